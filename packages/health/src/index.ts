@@ -14,7 +14,8 @@
  * The report also includes the member status that the watcher saw last, and the restorer's last scan of the repository (a *reading*). These
  * substitute for the other two sources, so a report alone is enough to find the problems of a cluster.
  *
- * If there is no report, `absent-daemon.ts` decides whether a daemon is missing.
+ * If there is no report, `absent-daemon.ts` decides whether a daemon is missing. If etcd cannot be used, `missing-access.ts` decides whether
+ * that is due to the caller's machine.
  *
  * These rules always hold:
  * - The evaluation is a pure function without state, so a problem clears as soon as its cause is no longer observed.
@@ -66,6 +67,13 @@ export {
   type Lease,
 } from './absent-daemon.ts';
 export { judgeVerdict, type Verdict } from './judge-verdict.ts';
+export {
+  findMissingCredentials,
+  judgeAccess,
+  missingCredentials,
+  type EtcdAttempt,
+  type MissingAccess,
+} from './missing-access.ts';
 export type { HealthFacts } from './health-facts.ts';
 export { isProtected, isWell, observedEtcd, unconfigured } from './invariants.ts';
 export { compareChain } from './backups/compare-chain.ts';

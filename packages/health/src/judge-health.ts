@@ -172,7 +172,11 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     const reported = withBackups(running, { report }, options).filter(({ id }) => id !== 'store-unreadable');
     return [...reported, { id: 'store-unreadable', facts: { failure: failureOf(backups) } }];
   }
-  const stored = judgeRepository(backups, { ...options, live: members && liveHead(members) });
+  const stored = judgeRepository(backups, {
+    ...options,
+    live: members && liveHead(members),
+    writerHead: facts.writerHead,
+  });
   if (report === undefined) return [...running, ...stored];
   // A daemon with a new state directory has no record of earlier backups, so only the repository can show whether a first backup exists.
   const others = running.filter((one) => one.id !== 'first-backup' && !wasUndoneElsewhere(one, report, backups));

@@ -57,6 +57,19 @@ describe('etcd-ops check without a running cluster', () => {
     expect(result.stdout).toMatch(/FAIL +newest full snapshot +The store holds no full snapshot/);
   });
 
+  test('a store that cannot be read is reported once, and nothing else is', async () => {
+    s3.server.faults.add({
+      operation: 'ListObjectsV2',
+      times: 100,
+      effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
+    });
+    const [text, json] = [await check(...onS3, '--no-etcd'), await check(...onS3, '--no-etcd', '-o', 'json')];
+    s3.server.faults.clear();
+    expectFailure(text, { code: 'STORE_DENIED', exitCode: 9, says: /AccessDenied/ });
+    expect(text.stdout).not.toContain('AccessDenied');
+    expect(JSON.parse(json.stdout)).toMatchObject({ problems: [{ id: 'store-unreadable' }] });
+  });
+
   test('S3: a lifecycle rule that deletes chains, a missing permission, and no credentials in the output', async () => {
     const { bucket } = s3;
     bucket.lifecycle = [{ id: 'tidy', prefix: '', expireAfterDays: 7 }];

@@ -7,7 +7,7 @@ import {
   readProofs,
   readProtection,
   readRetentionRecords,
-  isLiveWriter,
+  readStandbys,
   readWriters,
   type Identities,
   type Inventory,
@@ -19,17 +19,23 @@ import type { InvariantId, Invariants } from '@etcd-ops/texts';
 import {
   alarmPins,
   compareChain,
+  judgeAbsence,
+  judgeAccess,
   judgeCluster,
-  judgeServices,
+  judgeLease,
   liveHead,
   mostUrgentFirst,
   readBackupFacts,
   readRemoteFacts,
   unconfigured,
+  type AbsentServices,
   type AgeLimits,
   type BackupFacts,
+  type EtcdAttempt,
+  type HealthFacts,
   type HealthProblem,
-  type LiveHead,
+  type Lease,
+  type RepositoryContext,
 } from '@etcd-ops/health';
 import { tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { readHostRecovery } from '@etcd-ops/health/recovery';
@@ -37,8 +43,8 @@ import { skip, type CheckFinding } from './check-finding.ts';
 import { checkOffsite, untestedDestinations, type OffsiteStore } from './check-offsite.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
 import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';
-import { judgeEtcd } from './judge-etcd.ts';
-import { judgeStore } from './judge-store.ts';
+import { judgeEtcd, judgeUnseenEtcd } from './judge-etcd.ts';
+import { judgeStore, type StoreFacts } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
 import { probeProblems } from './probe-problems.ts';
 import { readStoreFacts } from './store-facts.ts';
@@ -48,6 +54,8 @@ export interface ServicesReport {
   report?: ClusterReport | undefined;
   /** The problems of the daemon or fleet as a whole. */
   problems: HealthProblem[];
+  /** Why the services have not responded. */
+  absent?: AbsentServices;
 }
 
 export interface CheckRequest {
@@ -56,6 +64,11 @@ export interface CheckRequest {
   etcd: ClusterSpec | undefined;
   /** True if etcd is skipped because its endpoints are unknown. It is false if the user asked to skip etcd. */
   lacksEndpoints?: boolean;
+  etcdAccess: Pick<EtcdAttempt, 'isBorrowed' | 'hasCredentials'>;
+  /** Whether this machine takes no backups. */
+  isWorkstation: boolean;
+  /** How far this host's clock is known to be ahead of the store's clock, by which leases are dated. */
+  clockAheadMs: number;
   store: ObjectStore;
   storeSpec: StoreSpec;
   offsite?: OffsiteStore | undefined;
@@ -76,11 +89,9 @@ export interface CheckRequest {
    * Requests the status report from the services. `pins` lists the repository's revisions that are protected from deletion. The report can
    * add health problems to the result, but does not change the outcome of any single check.
    */
-  askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport | undefined>;
-  /** Returns the health problems of this host. It is called only if there is no report from the services. */
-  findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
-  /** If the daemon on this host is running but is not backing up, returns the reasons. */
-  findIdleDaemon?: () => HealthProblem[] | undefined;
+  askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;
+  /** Returns the health problems of this host. */
+  findHostProblems: (facts: HealthFacts & Pick<StoreReading, 'backups' | 'lease'>) => Promise<HealthProblem[]>;
   signal: AbortSignal;
   /** The results of the caller's own checks. */
   moreFindings?: readonly CheckFinding[] | undefined;
@@ -108,42 +119,50 @@ const NO_ENDPOINTS = {
  * @throws EtcdOpsError CONFIG_INVALID, CANCELLED.
  */
 export async function checkCluster(request: CheckRequest): Promise<CheckResult> {
-  const { limits, signal } = request;
-  const recorded = request.etcd && (await tryReadRecordedCluster(request.store, request.cluster));
-  const etcd = request.etcd && (await readEtcdFacts(request.etcd, recorded, signal));
-  const stored = await checkStore(request, etcd && liveHead(etcd.cluster));
+  const { store, cluster, limits, signal } = request;
+  const recorded = request.etcd && (await tryReadRecordedCluster(store, cluster));
+  const asked = request.etcd && (await readEtcdFacts(request.etcd, recorded, signal));
+  const stored = await readStore(request);
+  const { backups, lease } = stored;
+  // With --store-as-of, the bucket is read as it was in the past, which cannot be compared with the running etcd or the daemon.
+  const isStoreCurrent = store.asOfMs === undefined;
+  const remote = isStoreCurrent ? await readRemoteFacts(store, cluster, stored.writers ?? []) : {};
+  const { writerHead, alertedOutage } = remote;
+  const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
+  const services = isStoreCurrent ? await request.askReport(pins) : undefined;
+  const report = services?.report;
+  const hasReportedOutage = report === undefined ? alertedOutage !== undefined : report.capture?.watching !== true;
+  const { endpoints = [], clusterId } = asked?.cluster.facts ?? {};
+  const isOtherCluster =
+    recorded !== undefined && endpoints.some(({ status }) => status) && clusterId !== recorded.clusterId;
+  const attempt = { ...request.etcdAccess, endpoints, isOtherCluster };
+  const missing = asked && judgeAccess(attempt, { lease, hasReportedOutage });
+  const members = missing === undefined ? asked?.cluster : undefined;
+  const notAsked = skip(request.lacksEndpoints === true ? NO_ENDPOINTS : NOT_ASKED);
   const findings = [
-    ...(etcd === undefined ? [skip(request.lacksEndpoints === true ? NO_ENDPOINTS : NOT_ASKED)] : judgeEtcd(etcd)),
-    ...stored.findings,
+    ...(asked === undefined ? [notAsked] : missing === undefined ? judgeEtcd(asked) : judgeUnseenEtcd(missing)),
+    ...(await checkStore(request, stored, { live: members && liveHead(members), writerHead })),
     ...(await checkCopies(request, stored)),
     ...(request.moreFindings ?? []),
   ];
-  const { backups } = stored;
-  const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
-  const services = await request.askReport(pins);
-  const { store, cluster } = request;
-  // With --store-as-of, the bucket is read as it was in the past, which cannot be compared with the running etcd.
-  const isStoreCurrent = store.asOfMs === undefined;
-  const compared =
-    request.etcd && isStoreCurrent ? await compareChain(request.etcd, etcd?.cluster, backups) : undefined;
   // If the services sent no report, their state is read from the records that they have written to the store.
-  const needsStoredReport = services?.report === undefined && isStoreCurrent;
-  const { writerHead, found = [] } = needsStoredReport
-    ? await readRemoteFacts(store, cluster, stored.writers ?? [])
-    : {};
-  const ofHost = (needsStoredReport && (await request.findHostProblems?.(backups))) || [];
+  const needsRecords = report === undefined && isStoreCurrent;
+  const ofHost = isStoreCurrent ? await request.findHostProblems({ report, members, backups, lease }) : [];
   const facts = {
-    report: services?.report,
-    members: etcd?.cluster,
+    report,
+    members,
     backups,
-    compared,
+    compared: request.etcd && isStoreCurrent ? await compareChain(request.etcd, members, backups) : undefined,
     writerHead,
+    alertedOutage,
     recovery: isStoreCurrent ? await readHostRecovery(cluster, Date.now()) : undefined,
-    found: [...found, ...ofHost],
+    found: [...((needsRecords && remote.found) || []), ...ofHost],
   };
   const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
-  const isUnattended = needsStoredReport && stored.isUnattended === true;
-  const ofAbsence = isUnattended ? (request.findIdleDaemon?.() ?? judgeServices(undefined)) : [];
+  // `check` also serves repositories of one-off backups, which need no daemon.
+  const ofAbsence = needsRecords
+    ? judgeAbsence(services?.absent ?? { state: 'none' }, [lease], { acceptsUnused: true }).problems
+    : [];
   const ofServices = services?.problems.length ? services.problems : ofAbsence;
   return {
     findings,
@@ -154,25 +173,15 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   };
 }
 
-/**
- * Returns whether a daemon once wrote to this repository, but no daemon is active now. The result is false for an off-site copy, because
- * the records of which daemon is active are not copied. It is also false for a repository without deltas, which holds only one-off backups.
- */
-function isUnattendedRepository({ timelines }: Inventory, entries: readonly WriterEntry[]): boolean {
-  const writing = entries.filter(({ record }) => record.state === 'writes');
-  const hadDaemon = writing.length > 0 || (entries.length > 0 && timelines.some(({ deltas }) => deltas.length > 0));
-  return hadDaemon && !writing.some((entry) => isLiveWriter(entry, Date.now()));
-}
-
-interface CheckedStore {
-  findings: CheckFinding[];
+interface StoreReading {
+  probed: StoreFacts;
   backups: BackupFacts | EtcdOpsError;
-  inventory?: Inventory | undefined;
-  writers?: WriterEntry[] | undefined;
-  isUnattended?: boolean | undefined;
+  lease: Lease;
+  inventory?: Inventory;
+  writers?: WriterEntry[];
 }
 
-async function checkCopies(request: CheckRequest, { backups, inventory }: CheckedStore): Promise<CheckFinding[]> {
+async function checkCopies(request: CheckRequest, { backups, inventory }: StoreReading): Promise<CheckFinding[]> {
   const { cluster, store, offsite, identities, signal } = request;
   // A past state of the primary store cannot be compared with the current off-site copy.
   if (store.asOfMs !== undefined) return [];
@@ -186,32 +195,48 @@ async function checkCopies(request: CheckRequest, { backups, inventory }: Checke
   ];
 }
 
-async function checkStore(request: CheckRequest, live: LiveHead | undefined): Promise<CheckedStore> {
-  const { cluster, store, storeSpec: spec, identities, probe, fullProbe, changes, limits, signal } = request;
-  const facts = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
-  if (facts.list !== true) return { findings: [...judgeStore(facts), unknownBackups(facts.list)], backups: facts.list };
-  const nowMs = Date.now();
+async function readStore(request: CheckRequest): Promise<StoreReading> {
+  const { cluster, store, storeSpec: spec, identities, probe, fullProbe, signal } = request;
+  const probed = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
+  const unread = (error: EtcdOpsError): StoreReading => ({ probed, backups: error, lease: { state: 'unknown' } });
+  if (probed.list !== true) return unread(probed.list);
   const read = await orError(async () => {
     const [inventory, proofs] = await Promise.all([
       readInventory(store, cluster, { signal }),
       readProofs(store, cluster, { signal }),
     ]);
     const keys = { decryption: { identities }, naming: { identities: () => Promise.resolve(identities) } };
-    const backups = await readBackupFacts(store, { inventory, proofs, ...keys, nowMs, signal });
-    const writers = await readWriters(store, cluster, inventory.writers ?? []);
-    return { inventory, backups, writers, isUnattended: isUnattendedRepository(inventory, writers) };
+    const backups = await readBackupFacts(store, { inventory, proofs, ...keys, nowMs: Date.now(), signal });
+    const [writers, standbys] = await Promise.all([
+      readWriters(store, cluster, inventory.writers ?? []),
+      readStandbys(store, cluster, { listed: inventory.standbys ?? [], signal }),
+    ]);
+    const lease = judgeLease({ inventory, writers, standbys }, Date.now() - request.clockAheadMs);
+    return { probed, inventory, backups, writers, lease };
   });
-  const { inventory, backups, writers, isUnattended } = read instanceof EtcdOpsError ? { backups: read } : read;
+  return read instanceof EtcdOpsError ? unread(read) : read;
+}
+
+async function checkStore(
+  { cluster, store, changes, limits, deletions, isWorkstation, signal }: CheckRequest,
+  { probed, backups, inventory }: StoreReading,
+  ofEtcd: Pick<RepositoryContext, 'live' | 'writerHead'>,
+): Promise<CheckFinding[]> {
+  if (probed.list !== true) return [...judgeStore(probed), unknownBackups()];
+  const nowMs = Date.now();
   const isRead = !(backups instanceof EtcdOpsError);
-  const bucket = facts.bucket instanceof Error ? undefined : facts.bucket;
+  const bucket = probed.bucket instanceof Error ? undefined : probed.bucket;
   const scope = { cluster, nowMs, sinceMs: changes?.sinceMs, bucket, signal };
-  const records = request.deletions ? await readRetentionRecords(store, cluster, { signal }) : undefined;
-  const findings = [
-    ...judgeStore({ ...facts, newestFullBytes: isRead ? backups.newestFull?.bytes : undefined }),
-    ...(isRead ? judgeBackups(backups, { nowMs, live, limits }) : [unknownBackups(backups)]),
+  const records = deletions ? await readRetentionRecords(store, cluster, { signal }) : undefined;
+  return [
+    ...judgeStore({
+      ...probed,
+      isReader: isWorkstation,
+      newestFullBytes: isRead ? backups.newestFull?.bytes : undefined,
+    }),
+    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [unknownBackups(backups)]),
     ...(changes === undefined ? [] : judgeChanges(await readVersionsView(store, scope))),
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),
   ];
-  return { findings, backups, inventory, writers, isUnattended };
 }

@@ -32,6 +32,17 @@ test('intact backups pass every check', () => {
   );
 });
 
+test.for([
+  ['ok', 120, 60_000],
+  ['fail', 121, 60_000],
+  ['fail', 120, 2 * HOUR],
+] as const)('without etcd, an old delta is %s if the daemon saw revision %i %i ms ago', ([level, revision, agoMs]) => {
+  const writerHead = { revision, at: new Date(NOW - agoMs).toISOString() };
+  const idle = { ...SOUND, end: { revision: 120, timeMs: NOW - 100 * HOUR } };
+  const findings = judgeBackups(idle, { nowMs: NOW, writerHead, limits: { maxDeltaAgeMs: HOUR } });
+  expect(findings.find(({ id }) => id === 'backup.end')?.level).toBe(level);
+});
+
 const LOST: NonNullable<BackupFacts['lost']>[number] = {
   what: 'keys',
   before: { timeline: 1, revision: 90, clusterId: 'ab', keys: 8, time: '2026-11-20T10:00:00Z' },

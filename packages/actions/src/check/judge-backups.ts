@@ -187,9 +187,12 @@ function ago(ageMs: number | undefined): LocalizedText {
   return { en: `${formatSpan(ageMs, 'en')} ago`, zh: `${formatSpan(ageMs, 'zh')}前` };
 }
 
-/** Returns the finding for a store that cannot be read, so that the state of the backups is unknown. */
-export function unknownBackups(error: EtcdOpsError): CheckFinding {
-  const why = { en: `the backups cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
+/** Returns the finding for backups that cannot be read. `error` is left out if another finding reports it. */
+export function unknownBackups(error?: EtcdOpsError): CheckFinding {
+  const why =
+    error === undefined
+      ? { en: 'unknown', zh: '未知' }
+      : { en: `the backups cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
   return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
 }
 

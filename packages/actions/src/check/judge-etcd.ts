@@ -11,7 +11,9 @@ import {
 } from '@etcd-ops/health/members';
 import type { EtcdOpsError, Remedy } from '@etcd-ops/core';
 import type { MissingRight } from '@etcd-ops/etcd-client';
+import type { MissingAccess } from '@etcd-ops/health';
 import { formatBytes, formatCount } from '@etcd-ops/texts';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 
@@ -27,6 +29,12 @@ export interface EtcdFacts {
 /** The etcd API calls that backups require. */
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
 const OLDEST_VERSION = [3, 4];
+
+const QUORUM = { id: 'etcd.quorum', what: { en: 'quorum', zh: '法定人数' } };
+const MEMBERS = { id: 'etcd.members', what: { en: 'members', zh: '成员' } };
+const ALARMS = { id: 'etcd.alarms', what: { en: 'alarms', zh: '告警' } };
+const RIGHTS = { id: 'etcd.rights', what: { en: 'permissions', zh: '权限' } };
+const UNKNOWN = { en: 'unknown', zh: '未知' };
 
 /** Returns the findings of `etcd-ops check` about the running etcd, such as its endpoints, quorum, space, alarms and clocks. */
 export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFacts): CheckFinding[] {
@@ -46,6 +54,17 @@ export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFact
       const what = { en: `clock of ${endpoint}`, zh: `${endpoint} 的时钟` };
       return judgeClock({ id: 'etcd.clock', what, aheadMs, code: 'ETCD_FAILED' });
     }),
+  ];
+}
+
+/** Returns the findings for an etcd that this machine cannot use. The cause is stated once, and the other checks keep their ids. */
+export function judgeUnseenEtcd({ error, isExpected }: MissingAccess): CheckFinding[] {
+  const about = { id: 'etcd.endpoint', what: 'etcd' };
+  const { message, remedy } = failureTexts(error);
+  const why = { en: `${message.en}. ${remedy.en.slice(0, -1)}`, zh: `${message.zh}。${remedy.zh.slice(0, -1)}` };
+  return [
+    isExpected ? skip({ ...about, why }) : fail({ ...about, ...findingOfFailure(error) }),
+    ...[QUORUM, MEMBERS, ALARMS, RIGHTS].map((one) => skip({ ...one, why: UNKNOWN })),
   ];
 }
 
@@ -75,7 +94,7 @@ function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isReached: 
 }
 
 function judgeQuorum(cluster: Assessment): CheckFinding {
-  const about = { id: 'etcd.quorum', what: { en: 'quorum', zh: '法定人数' } };
+  const about = QUORUM;
   const { quorum, facts, members } = cluster;
   const heads = [...facts.endpoints, ...members].flatMap(({ readRevision }) => readRevision ?? []);
   if (facts.sides !== undefined) {
@@ -157,7 +176,7 @@ function judgeLag(cluster: Assessment): CheckFinding {
 }
 
 function judgeMembers(cluster: Assessment): CheckFinding {
-  const about = { id: 'etcd.members', what: { en: 'members', zh: '成员' } };
+  const about = MEMBERS;
   const { members, listed, facts, advice } = cluster;
   if (facts.sides !== undefined) return skip({ ...about, why: listed.reason });
   if (listed.value !== 'yes') {
@@ -228,7 +247,7 @@ function judgeSpace(cluster: Assessment): CheckFinding {
 }
 
 function judgeAlarms(cluster: Assessment): CheckFinding {
-  const about = { id: 'etcd.alarms', what: { en: 'alarms', zh: '告警' } };
+  const about = ALARMS;
   const { alarms, facts } = cluster;
   if (facts.failure !== undefined) {
     const { en, zh } = findingOfFailure(facts.failure).why;
@@ -250,7 +269,7 @@ function judgeAlarms(cluster: Assessment): CheckFinding {
 }
 
 function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
-  const about = { id: 'etcd.rights', what: { en: 'permissions', zh: '权限' } };
+  const about = RIGHTS;
   if (!Array.isArray(rights)) {
     const { en, zh } = findingOfFailure(rights).why;
     return [skip({ ...about, why: { en: `the permissions could not be checked: ${en}`, zh: `无法检查：${zh}` } })];

@@ -51,6 +51,13 @@ test('a working store passes every check', () => {
 const CASES: [string, Partial<StoreFacts>, string, CheckLevel, RegExp][] = [
   ['it cannot be listed', { list: denied }, 'store.list', 'fail', /AccessDenied/],
   ['it cannot be written', { probe: { key: 'k', write: denied } }, 'store.write', 'fail', /AccessDenied/],
+  [
+    'a workstation cannot write',
+    { probe: { key: 'k', write: denied }, isReader: true },
+    'store.write',
+    'skip',
+    /only read/,
+  ],
   ['nothing is tried', { probe: undefined }, 'store.write', 'skip', /--no-probe/],
   ['it cannot be read', { probe: probe({ read: denied }) }, 'store.read', 'fail', /AccessDenied/],
   ['it changes bytes', { probe: probe({ read: 'other' }) }, 'store.read', 'fail', /differs from the data written/],

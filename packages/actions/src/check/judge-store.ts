@@ -35,6 +35,8 @@ export interface StoreFacts {
   bucket?: BucketFacts | EtcdOpsError | undefined;
   /** Free space is known only for a local store. */
   freeBytes?: number | undefined;
+  /** Whether this machine takes no backups, so that its credentials may be read-only. */
+  isReader?: boolean | undefined;
   /** The size of the largest recent backup, as an estimate for the next full snapshot. */
   newestFullBytes?: number | undefined;
 }
@@ -54,7 +56,7 @@ export function judgeStore(facts: StoreFacts): CheckFinding[] {
     (isFacts(bucket) ? bucket.clockAheadMs : undefined) ?? (typeof probe === 'object' ? probe.clockAheadMs : undefined);
   return [
     reach,
-    ...(typeof probe === 'object' ? judgeProbe(probe) : [notProbed(probe)]),
+    ...(typeof probe === 'object' ? judgeProbe(probe, facts) : [notProbed(probe)]),
     ...(facts.behaviours === undefined ? [] : judgeBehaviours(facts.behaviours)),
     ...(facts.freeBytes === undefined ? [] : [judgeSpace(facts.freeBytes, facts.newestFullBytes)]),
     ...(bucket === undefined ? [] : judgeBucket(bucket, facts.prefix)),
@@ -93,7 +95,12 @@ function notProbed(reason: 'locked-today' | undefined): CheckFinding {
   });
 }
 
-function judgeProbe({ key, write, read, list, conditional, multipart, remove, isLocked }: ProbeFacts): CheckFinding[] {
+function judgeProbe(probe: ProbeFacts, { isReader = false }: StoreFacts): CheckFinding[] {
+  const { key, write, read, list, conditional, multipart, remove, isLocked } = probe;
+  if (write !== true && isReader && write.code === 'STORE_DENIED') {
+    const why = { en: 'this workstation may only read the store', zh: '本工作站只有读取存储的权限' };
+    return [skip({ id: 'store.write', what: { en: 'write', zh: '写入' }, why })];
+  }
   if (write !== true) {
     return [
       failure(

@@ -30,10 +30,12 @@ const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
  * check `etcd.quorum` failed.
  */
 export function probeProblems(findings: readonly CheckFinding[], problems: readonly HealthProblem[]): HealthProblem[] {
+  const hasUnusableEndpoint = findings.some(({ id, level }) => id === 'etcd.endpoint' && level === 'fail');
   return findings.flatMap((finding): HealthProblem[] => {
     const { id: check, level, what, why, remedy } = finding;
     const isExplained = problems.some(({ id }) => REPORTED_AS[id]?.[0] === check || CAUSES[check]?.includes(id));
-    if (remedy === undefined || isExplained || isOnlyHint(finding)) return [];
+    const isRepeated = check === 'etcd.quorum' && hasUnusableEndpoint;
+    if (remedy === undefined || isExplained || isRepeated || isOnlyHint(finding)) return [];
     const message = {
       en: `The check of "${what.en}" found: ${why.en.replace(/\.$/, '')}.`,
       zh: `“${what.zh}”检查发现：${why.zh.replace(/。$/, '')}。`,

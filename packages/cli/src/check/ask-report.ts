@@ -1,39 +1,39 @@
 import type { ServicesReport } from '@etcd-ops/actions/check';
 import { judgeApply, judgeNodes, judgeServices } from '@etcd-ops/health';
-import { readConnectionFile } from '@etcd-ops/bus';
 import { EtcdOpsError, orError } from '@etcd-ops/core';
 import { natsAccess, readHostFilesFailures, requestOptions, type NatsOptions, type OpsOptions } from '@etcd-ops/daemon';
+import { findAbsentServices } from '../status/absent-services.ts';
 import { askServices, reportOf } from '../status/ask-services.ts';
 
 interface ReportOptions extends NatsOptions, OpsOptions {
   clusterName: string;
   stateDir: string;
+  /** The state directory in this host's settings. */
+  ownStateDir: string;
 }
 
 /**
- * Requests a cluster's status from the daemon or fleet over NATS, for `etcd-ops check`. Returns undefined if no daemon or fleet manages the
- * cluster. If a daemon or fleet should be running but does not respond, a problem is reported. `pins` lists the IDs of the repository's
- * pins, which protect backups from deletion. The list is used to tell whether an alarm about deleted keys has been cleared.
+ * Requests a cluster's status from the daemon or fleet over NATS, for `etcd-ops check`. `pins` lists the IDs of the repository's pins, which
+ * show whether an alarm about deleted keys has been cleared.
  */
-export async function askReport(
-  options: ReportOptions,
-  pins: readonly string[] | undefined,
-): Promise<ServicesReport | undefined> {
-  const { clusterName: cluster, stateDir } = options;
+export async function askReport(options: ReportOptions, pins: readonly string[] | undefined): Promise<ServicesReport> {
+  const { clusterName: cluster, stateDir, ownStateDir } = options;
   const isFleet = options.nats !== undefined;
   const answer = await orError(
     async () => await askServices({ nats: natsAccess(requestOptions(options)), stateDir, cluster }),
   );
   if (answer instanceof EtcdOpsError) {
-    const isExpected = isFleet || (await readConnectionFile(stateDir)) !== undefined;
-    return isExpected && answer.code !== 'USAGE' ? { problems: judgeServices(undefined, { isFleet }) } : undefined;
+    // With USAGE, the services have responded that they do not manage the cluster.
+    if (answer.code === 'USAGE') return { problems: [] };
+    return { problems: [], absent: await findAbsentServices(answer, { isFleet, stateDir, ownStateDir }) };
   }
+  const { isChanging } = answer;
   const [status] = answer.status.clusters;
   const failures = [...(await readHostFilesFailures(stateDir)), ...(status?.failures ?? [])];
   return {
-    report: status && reportOf({ ...status, failures }, answer, pins),
+    report: isChanging === true ? undefined : status && reportOf({ ...status, failures }, answer, pins),
     problems: [
-      ...judgeServices(answer.status.services ?? {}, { isFleet }),
+      ...judgeServices(answer.status.services ?? {}, { isFleet, isChanging }),
       ...judgeApply(answer.lastApply),
       ...judgeNodes(answer.degradedNodes),
     ],

@@ -70,4 +70,5 @@ export const checkFlags = {
   ...outputFlags,
 };
 
-export type CheckOptions = OptionsOf<typeof checkFlags> & Pick<SavedOptions, 'offsite' | 'isOfWorkstation'>;
+export type CheckOptions = OptionsOf<typeof checkFlags> &
+  Pick<SavedOptions, 'offsite' | 'isOfWorkstation' | 'areEndpointsBorrowed' | 'daemonStateDir'>;

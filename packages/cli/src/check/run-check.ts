@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import {
   CHECK_LEVELS,
   checkCluster,
@@ -7,25 +6,24 @@ import {
   type CheckFinding,
   type CheckResult,
   type OffsiteStore,
-  type ServicesReport,
 } from '@etcd-ops/actions/check';
 import type { DescribedProblem } from '@etcd-ops/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, renderOn } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
+import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
-import { etcdSpecOf } from '../options/etcd-spec.ts';
+import { etcdSpecOf, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { invariantRows } from '../output/invariant-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { describeProblems, renderProblems } from '../output/render-problems.ts';
-import { findHostProblems, findWaitingStandby } from '../status/host-problems.ts';
-import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
+import { askReport } from './ask-report.ts';
 import type { CheckOptions } from './check-flags.ts';
+import { findProblemsHere } from './problems-here.ts';
 
 const TEXTS = {
   en: {
@@ -49,9 +47,9 @@ export async function runCheck(options: CheckOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { clusterName: cluster, output } = options;
   const result = await check(options, cancel.signal);
-  if (output === 'json') emitJson(checkDocument(cluster, result));
-  else emitText(renderCheck(cluster, result, terminalLanguage()));
   const failure = failureOf(result.findings, options) ?? criticalFailure(result, options);
+  if (output === 'json') emitJson(checkDocument(cluster, result));
+  else emitText(renderCheck(cluster, withoutFinalError(result), terminalLanguage()));
   if (failure !== undefined) throw failure;
 }
 
@@ -75,10 +73,14 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   // With --store-as-of, the bucket is read-only, and changes to the bucket after that time are expected.
   const isPresent = options.storeAsOf === undefined;
   const stateDir = options.stateDir ?? stateDirectory(options);
+  const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
   return await checkCluster({
     cluster: options.clusterName,
     etcd,
     lacksEndpoints: options.etcd && etcd === undefined,
+    etcdAccess: { isBorrowed: options.areEndpointsBorrowed === true, hasCredentials: hasEtcdCredentials(options) },
+    isWorkstation: options.isOfWorkstation === true,
+    clockAheadMs: await readFastClockMs(ownStateDir),
     store,
     storeSpec: spec,
     offsite: offsiteStore(options),
@@ -89,14 +91,22 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
     deletions: options.deletions,
     limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
-    askReport: async (pins) => (isPresent ? await askReport({ ...options, stateDir }, pins) : undefined),
-    findHostProblems: async (backups) => {
-      const ofHost = specsOfStateDir(stateDir).find(({ name }) => name === options.clusterName);
-      return await findHostProblems(ofHost, backups, stateDir);
-    },
-    findIdleDaemon: () => findWaitingStandby(stateDir),
+    askReport: (pins) => askReport({ ...options, stateDir, ownStateDir }, pins),
+    findHostProblems: (facts) => findProblemsHere(facts, { cluster: options.clusterName, stateDir, ownStateDir }),
     signal,
   });
+}
+
+/** Removes the error of an unreadable store from the result, if the command ends with that error and therefore prints it anyway. */
+function withoutFinalError(result: CheckResult): CheckResult {
+  const first = result.findings.find(({ level }) => level === 'fail');
+  if (first?.id !== 'store.list') return result;
+  const why = { en: 'its objects cannot be listed', zh: '无法列出对象' };
+  return {
+    ...result,
+    findings: result.findings.map((one) => (one === first ? { ...one, why } : one)),
+    problems: result.problems.filter(({ id }) => id !== 'store-unreadable'),
+  };
 }
 
 function offsiteStore({ offsite, isOfWorkstation = false }: CheckOptions): OffsiteStore | undefined {
@@ -105,15 +115,6 @@ function offsiteStore({ offsite, isOfWorkstation = false }: CheckOptions): Offsi
   // A workstation copies the path of the off-site directory from the etcd hosts' settings. The directory need not exist on the workstation.
   if (isOfWorkstation && store.provider === 'Local' && !existsSync(store.bucket)) return undefined;
   return { ...offsite, open: () => openGivenStore(store), mayLackAccess: isOfWorkstation };
-}
-
-/** Requests the status over NATS. The NATS client is slow to load, so it is loaded only if a daemon or fleet may be running. */
-async function askReport(
-  options: CheckOptions & { stateDir: string },
-  pins: readonly string[] | undefined,
-): Promise<ServicesReport | undefined> {
-  if (options.nats === undefined && !existsSync(join(options.stateDir, 'nats.json'))) return undefined;
-  return await (await import('./ask-report.ts')).askReport(options, pins);
 }
 
 function etcdSpec(options: CheckOptions): ClusterSpec {

@@ -167,7 +167,10 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
   const isUnset = needsEndpoints(search) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
   if (!isUnset || !isSet('bucket') || isLeftToFleet(search) || options['allowOtherCluster'] === true) return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
-  if (await isDefaultPortServed(systemPath('/proc/net', host.environment))) return options;
+  if (await isDefaultPortServed(systemPath('/proc/net', host.environment))) {
+    // An etcd on a workstation is either a tunnel to the cluster, or has nothing to do with it.
+    return options['isOfWorkstation'] === true ? { ...options, areEndpointsBorrowed: true } : options;
+  }
   const name = (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER;
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, name));
   const reach = recorded && reachOfRecord(recorded, options);
@@ -178,7 +181,7 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
       zh: `无法验证记录中的成员，因此不向其发送凭证。若地址无误，请给出 ${flag}`,
     });
   }
-  return { ...options, ...reach };
+  return { ...options, ...reach, areEndpointsBorrowed: true };
 }
 
 /** Refuses --store-as-of with a daemon or fleet, because their services can read only the current state of the store. */
@@ -282,7 +285,8 @@ function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses
   const insecureTransport =
     etcd['insecureTransport'] === false && !isSet('insecureTransport') ? ['insecureTransport'] : [];
   const taken = [...keys.flat(), ...insecureTransport].map((key) => [key, etcd[key]]);
-  return { ...options, ...Object.fromEntries(taken), endpoints };
+  const isOfFleet = known.fleet !== undefined && options['endpoints'] === undefined;
+  return { ...options, ...Object.fromEntries(taken), endpoints, ...(isOfFleet && { areEndpointsBorrowed: true }) };
 }
 
 /** Moves the etcd password into a file, so that later code sees only a user name and a password file. */

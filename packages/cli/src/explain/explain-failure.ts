@@ -3,7 +3,8 @@
  * core package reports only that it found no backup. This module adds that the directory is missing, or that it contains a repository with
  * a similar name.
  *
- * 1. The store that the settings name, and the key that `init` saved, are checked for a likely cause.
+ * 1. The store that the settings name, and the key that `init` saved, are checked for a likely cause. So is this machine's access
+ *    to etcd (`missing-access.ts`).
  * 2. Notes about the saved settings are appended to the remedy (`remedy-notes.ts`).
  * 3. If a path exists only for the services of a fleet, the remedy is replaced (`fleet-paths.ts`).
  * 4. The flags of the failed command are added to the suggested commands (`suggested-commands.ts`).
@@ -32,7 +33,10 @@ export async function explainFailure(thrown: unknown, call: FailedCall, host: Ho
 async function explain(error: unknown, call: FailedCall, host: Host): Promise<unknown> {
   if (error instanceof SelectionError) return new UsageError([error.said]);
   if (!isEtcdOpsError(error)) return error;
-  const withNotes = addRemedyNotes(await findCause(error, call.target), call);
+  const ofAccess = error.code.startsWith('ETCD_')
+    ? await (await import('./missing-access.ts')).explainByAccess(error, call, host)
+    : error;
+  const withNotes = addRemedyNotes(await findCause(ofAccess, call.target), call);
   return completeSuggestedCommands(await explainByFleet(withNotes, call, host), call);
 }
 

@@ -44,6 +44,7 @@ import { isNetworkVariable, replaceVariables } from '../store/store-env.ts';
 import { ClaimLost } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitResult } from './init-result.ts';
+import { warnOfMissingCredentials } from './missing-credentials.ts';
 import { CommandFailure } from './own-command.ts';
 import { findPackagedService, readUnitEnvironment } from './packaged-service.ts';
 import { planInit, type InitPlan } from './plan-init.ts';
@@ -131,6 +132,7 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     }
     const config = path === user || path === system ? [] : ['--config', path];
     const ssh = await rehearseSsh(plan, context, config);
+    warnOfMissingCredentials(plan, context);
     showWarnings();
     if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config })}`);
     if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });

@@ -30,6 +30,10 @@ export function etcdSpecOf(options: ConnectionOptions): EtcdSpec {
   return { endpoints: endpointsOf(options), ...(tls && { tls }), ...authOf(options) };
 }
 
+export function hasEtcdCredentials({ cert, etcdUsername }: ConnectionOptions): boolean {
+  return (cert ?? etcdUsername) !== undefined;
+}
+
 /** `--insecure-transport false` has the same meaning as in etcdctl: no unencrypted connections. */
 function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: ConnectionOptions): string[] {
   if (insecureTransport !== false) return endpoints;

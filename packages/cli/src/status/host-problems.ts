@@ -45,14 +45,11 @@ export async function findRemovedCluster(
   return fenced.length > 0 ? [] : [{ id: 'no-daemon', facts: { state: 'removed' } }];
 }
 
-/** Returns the problem for a cluster without an active daemon, if this host's daemon is running as its standby. */
-export function findWaitingStandby(stateDir: string): HealthProblem[] | undefined {
-  if (readDaemonRecord(stateDir)?.isLiveStandby !== true) return undefined;
-  return [{ id: 'no-daemon', facts: { state: 'standing-by' } }];
-}
-
 /** Returns a problem if this host's standby has exited, while another host backs up the cluster. */
-export function findStandbyProblems({ cluster, backups }: RepositoryReading, stateDir: string): HealthProblem[] {
+export function findStandbyProblems(
+  { cluster, backups }: Pick<RepositoryReading, 'cluster' | 'backups'>,
+  stateDir: string,
+): HealthProblem[] {
   // A few minutes after the standby exits, the check of the repository reports this problem too. Do not list it twice.
   if (!(backups instanceof EtcdOpsError) && backups.deadStandbys?.includes(hostname()) === true) return [];
   const isDown =

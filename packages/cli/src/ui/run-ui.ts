@@ -9,6 +9,7 @@ import {
   type MomentCacheOptions,
 } from '@etcd-ops/core';
 import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
+import { findMissingCredentials } from '@etcd-ops/health';
 import { startHeapCollector } from '@etcd-ops/service-kit';
 import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
 import { serveConsole } from '@etcd-ops/daemon/console';
@@ -48,7 +49,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       ? await openLocal(options, { signal, opened })
       : { ...fleet, ...(await reachFleet(fleet, options, { signal, opened })) };
   const { live, name = options.clusterName } = served;
-  if (live?.failure !== undefined) reportFailure(live.failure, process.stderr);
+  if (live?.failure !== undefined) reportFailure(findMissingCredentials(live.failure) ?? live.failure, process.stderr);
   const { link, hasUsers } = await serveConsole(
     {
       reads: served.reads,
@@ -60,6 +61,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       isDaemon: fleet?.isDaemon === true,
       port: options.port,
       accessFile: options.accessFile,
+      explain: live && findMissingCredentials,
       onFailure: (error) => void reportFailure(error, process.stderr),
     },
     opened,

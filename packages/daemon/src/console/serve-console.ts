@@ -16,6 +16,8 @@ interface ServedConsole extends Pick<
   accessFile: string | undefined;
   /** Receives errors that the HTTP responses do not report, such as an unusable renewed certificate. */
   onFailure: (error: unknown) => void;
+  /** Returns a better error to show for a failed request, if there is one. */
+  explain?: ((error: EtcdOpsError) => EtcdOpsError | undefined) | undefined;
 }
 
 /**
@@ -24,7 +26,7 @@ interface ServedConsole extends Pick<
  * @throws EtcdOpsError CONFIG_INVALID; USAGE when the port is in use.
  */
 export async function serveConsole(
-  { isDaemon, port, accessFile, onFailure, ...served }: ServedConsole,
+  { isDaemon, port, accessFile, onFailure, explain, ...served }: ServedConsole,
   opened: AsyncDisposableStack,
 ): Promise<{ link: () => string; hasUsers: boolean }> {
   const bus = served.fleet?.bus;
@@ -36,7 +38,7 @@ export async function serveConsole(
       audit: auditLog({ hasUsers: signIn !== undefined, bus }),
       version: etcdOpsVersion(),
       pages: consolePages(),
-      describeFailure: (language, error) => describeFailure(error, language),
+      describeFailure: (language, error) => describeFailure(explain?.(error) ?? error, language),
       onFault: onFailure,
       onCertificateFailure: onFailure,
     }),

@@ -70,6 +70,7 @@ export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError
       endpoint: place.endpoint,
       user: place.user,
       needs: place.needs,
+      ...(lacksLogin(place, serverText) && { lacks: 'password' }),
       ...(explanation === undefined ? {} : { etcdSaid: serverText }),
     },
     ...(WRONG_PASSWORD.test(serverText) && { remedy: passwordRemedy(place) }),
@@ -97,8 +98,9 @@ function withoutJargon(details: string): string {
 /**
  * Explains an authentication or permission error in consistent words. etcd's own message for the same problem varies by call and version.
  */
-function refusal({ user, needs }: CallPlace, serverText: string): string | undefined {
-  if (/user name is empty/.test(serverText) && user === undefined) {
+function refusal(place: CallPlace, serverText: string): string | undefined {
+  const { user, needs } = place;
+  if (lacksLogin(place, serverText)) {
     return 'etcd requires a login, but no credentials were given';
   }
   if (WRONG_PASSWORD.test(serverText)) {
@@ -111,6 +113,10 @@ function refusal({ user, needs }: CallPlace, serverText: string): string | undef
     return 'etcd rejected the auth token immediately after a new login';
   }
   return undefined;
+}
+
+function lacksLogin({ user }: CallPlace, serverText: string): boolean {
+  return user === undefined && serverText.includes('user name is empty');
 }
 
 /** True when a new login may help: the token expired, the server lost it, or auth was enabled meanwhile. */

@@ -7,6 +7,11 @@ type Explain = (tls: EtcdTlsAccess) => string;
 const ownCertificate = ({ certFile }: EtcdTlsAccess): string =>
   certFile === undefined ? 'the client certificate (none is given)' : `the client certificate ${certFile}`;
 
+const UNKNOWN_CA =
+  /SELF_SIGNED|self-signed|UNABLE_TO_(GET_ISSUER|VERIFY)|unable to (get|verify)|CERT_SIGNATURE_FAILURE|certificate signature failure|CERT_UNTRUSTED/i;
+const CLIENT_CERTIFICATE_WANTED =
+  /alert (certificate required|number 116|bad certificate)|ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE)/i;
+
 const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
   [
     /alert (certificate required|number 116)|ALERT_CERTIFICATE_REQUIRED/i,
@@ -32,7 +37,7 @@ const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
   [/CERT_NOT_YET_VALID|not yet valid/i, () => 'the server certificate is not valid yet; check the clocks'],
   [/ERR_TLS_CERT_ALTNAME_INVALID|altname/i, () => 'the server certificate is for another host name'],
   [
-    /SELF_SIGNED|self-signed|UNABLE_TO_(GET_ISSUER|VERIFY)|unable to (get|verify)|CERT_SIGNATURE_FAILURE|certificate signature failure|CERT_UNTRUSTED/i,
+    UNKNOWN_CA,
     ({ caFile }) =>
       caFile === undefined
         ? 'the server certificate is signed by an unknown CA; specify the CA file'
@@ -56,9 +61,15 @@ export function tlsFailure(endpoint: string, error: unknown, tls: EtcdTlsAccess 
   const sentence = say === undefined ? 'the TLS handshake failed' : say(tls);
   return new EtcdOpsError('ETCD_TLS', {
     message: `${endpoint}: ${sentence} (${shortTextOf(error)})`,
-    facts: { endpoint },
+    facts: { endpoint, ...(lacksCertificates(text, tls) && { lacks: 'certificates' }) },
     cause: error,
   });
+}
+
+/** Returns whether the handshake failed for want of a file that was not given. A given file that does not fit is another failure. */
+function lacksCertificates(text: string, { caFile, certFile }: EtcdTlsAccess): boolean {
+  if (certFile !== undefined) return false;
+  return CLIENT_CERTIFICATE_WANTED.test(text) || (caFile === undefined && UNKNOWN_CA.test(text));
 }
 
 /** True when the text describes a TLS failure, not a network failure. */

@@ -29,6 +29,8 @@ export interface LiveHead {
 export interface RepositoryContext {
   nowMs: number;
   live?: LiveHead | undefined;
+  /** The newest revision of etcd that the daemon has recorded. It substitutes for `live`. */
+  writerHead?: { revision: number; at: string } | undefined;
   limits?: AgeLimits | undefined;
 }
 
@@ -153,7 +155,8 @@ function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: st
  * Checks the age of the backups against the limits that the user has set. There are no default limits, because the store alone does not
  * show whether backups are late or the cluster is idle.
  */
-function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} }: RepositoryContext): HealthProblem[] {
+function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext): HealthProblem[] {
+  const { nowMs, live, writerHead, limits = {} } = context;
   const { maxAgeMs, maxDeltaAgeMs } = limits;
   const problems: HealthProblem[] = [];
   if (maxAgeMs !== undefined) {
@@ -162,7 +165,8 @@ function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} 
   }
   // An idle cluster produces no deltas, so the age limit does not apply while the backups have etcd's newest revision.
   if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
-    const old = olderThan(end.timeMs, maxDeltaAgeMs, nowMs);
+    const idleMs = live === undefined && writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
+    const old = olderThan(Math.max(end.timeMs, Math.min(idleMs, nowMs)), maxDeltaAgeMs, nowMs);
     if (old !== undefined) problems.push({ id: 'not-stored', ...old, facts: { limitMs: maxDeltaAgeMs } });
   }
   return problems;

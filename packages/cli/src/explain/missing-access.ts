@@ -1,0 +1,37 @@
+import { generalRemedy, listWriters, readWriters, type EtcdOpsError } from '@etcd-ops/core';
+import { findMissingCredentials, judgeAccess, judgeLease, readRemoteFacts } from '@etcd-ops/health';
+import { usesOfCall } from '../options/call.ts';
+import { addressOf, ENDPOINTS_DEFAULT, hasEtcdCredentials } from '../options/etcd-spec.ts';
+import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
+import { fromStore, type StoreHost } from '../store/stored-clusters.ts';
+import type { FailedCall } from './failed-call.ts';
+
+/** Replaces an error of etcd if its cause is that this machine has no certificates, no password or no route to etcd. */
+export async function explainByAccess(error: EtcdOpsError, call: FailedCall, host: StoreHost): Promise<EtcdOpsError> {
+  if (!isOfOwnConnection(error, call)) return error;
+  const lacking = findMissingCredentials(error);
+  if (lacking !== undefined) return lacking;
+  const { target } = call;
+  // A command that has got as far as changing the cluster gives its own remedy, which must be kept.
+  const isOfConnecting = error.remedy === generalRemedy(error.code) || usesOfCall(call).etcd === 'alone';
+  if (target.areEndpointsBorrowed !== true || !isOfConnecting) return error;
+  const cluster = target.clusterName ?? DEFAULT_CLUSTER;
+  const daemon = await fromStore(target, host, async (store) => {
+    const writers = await readWriters(store, cluster, await listWriters(store, cluster));
+    const { alertedOutage } = await readRemoteFacts(store, cluster, writers);
+    const lease = judgeLease({ inventory: { timelines: [] }, writers, standbys: [] }, Date.now());
+    return { lease, hasReportedOutage: alertedOutage !== undefined };
+  });
+  const endpoints = (target.endpoints ?? ENDPOINTS_DEFAULT).map((endpoint) => ({ endpoint, failure: error }));
+  const attempt = { endpoints, isBorrowed: true, hasCredentials: hasEtcdCredentials(target) };
+  return judgeAccess(attempt, daemon ?? { lease: { state: 'unknown' }, hasReportedOutage: false })?.error ?? error;
+}
+
+/** Returns whether the command itself has connected to the cluster's etcd, and not a daemon, a mirror's target or a tunnel to a host. */
+function isOfOwnConnection({ facts: { endpoint } }: EtcdOpsError, call: FailedCall): boolean {
+  const { etcd, fleet, isDaemon } = usesOfCall(call);
+  const { endpoints } = call.target;
+  if (endpoint === undefined || etcd === undefined || isDaemon === true) return false;
+  if (endpoints === undefined && (etcd === 'if-named' || fleet !== undefined)) return etcd !== 'if-named';
+  return (endpoints ?? ENDPOINTS_DEFAULT).map(addressOf).includes(addressOf(String(endpoint)));
+}

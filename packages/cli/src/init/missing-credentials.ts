@@ -1,0 +1,28 @@
+import { missingCredentials } from '@etcd-ops/health';
+import { failureTexts } from '@etcd-ops/texts/failures';
+import { withoutMissingFiles } from '../store/daemon-specs.ts';
+import type { InitContext } from './init-context.ts';
+import type { InitPlan } from './plan-init.ts';
+
+/** Warns a workstation if the daemon's recorded settings show that etcd needs certificates or a password, and it has none. */
+export function warnOfMissingCredentials(
+  { etcd, stored }: InitPlan,
+  { draft, environment, warnings }: InitContext,
+): void {
+  const spec = stored?.spec;
+  if (etcd !== undefined || spec === undefined) return;
+  const needsCertificates = (spec.tls?.caFile ?? spec.tls?.certFile) !== undefined;
+  const hasCertificates =
+    draft.has(spec.tls?.certFile === undefined ? 'cacert' : 'cert') ||
+    environment['ETCDCTL_CACERT'] !== undefined ||
+    withoutMissingFiles(spec).tls !== undefined;
+  const hasPassword = draft.has('etcdUsername') || environment['ETCDCTL_USER'] !== undefined;
+  const lacksPassword = (spec.auth ?? spec.maintenanceAuth) !== undefined && !hasPassword;
+  const what = needsCertificates && !hasCertificates ? 'certificates' : lacksPassword ? 'password' : undefined;
+  if (what === undefined) return;
+  const { message, remedy } = failureTexts(missingCredentials(what));
+  warnings.push({
+    en: `${message.en}, which a command such as \`undelete\` needs. ${remedy.en}`,
+    zh: `${message.zh}，而 \`undelete\` 等命令需要它。${remedy.zh}`,
+  });
+}
