@@ -1,7 +1,8 @@
+import assert from 'node:assert/strict';
 import { copyFileSync, rmSync } from 'node:fs';
 import { createAuthority, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { beforeSuite, UserShell } from '../fixture/index.ts';
+import { beforeSuite, Keys, UserShell } from '../fixture/index.ts';
 import { configOf } from '../init/init-machines.ts';
 
 const NO_CERTIFICATES =
@@ -18,7 +19,9 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
     const scratch = owned.use(tempDir());
     const authority = createAuthority(scratch.path, 'etcd');
     const [client, expired] = [authority.issue('client'), authority.issue('old', { expired: true })];
-    ({ endpoint } = owned.use(await startEtcd({ tls: { ...authority.issue('member'), clientCertAuth: true } })));
+    const etcd = owned.use(await startEtcd({ tls: { ...authority.issue('member'), clientCertAuth: true } }));
+    ({ endpoint } = etcd);
+    await new Keys(etcd, client).put('/a', 'value');
     const ca = ['--cacert', client.caFile];
     const withPair = ({ certFile, keyFile }: typeof client) => [...ca, '--cert', certFile, '--key', keyFile];
     flags = { ca, right: withPair(client), expired: withPair(expired) };
@@ -36,7 +39,7 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
       endpoint,
       ...withPair({ ...client, keyFile }),
     ]);
-    expect(backup.exitCode, backup.stderr).toBe(0);
+    assert.equal(backup.exitCode, 0, backup.stderr);
     rmSync(keyFile);
     shell = new UserShell(scratch.file('workstation'), {});
     setUp = (await shell.run(['init', '--role', 'workstation', ...place, '--config', configOf(shell)])).stdout;
@@ -58,7 +61,7 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
     expect((await shell.run(['check', '--max-age', '1ms'])).exitCode).toBe(6);
   });
 
-  test.for([['undelete', '--prefix', '/a', '--revision', '1', '--plan'], ['members'], ['backup']])(
+  test.for([['undelete', '/a', '--revision', '2', '--plan'], ['members'], ['backup']])(
     'is told so by %s',
     async (words) => {
       const { stderr, exitCode } = await shell.run(words);

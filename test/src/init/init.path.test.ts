@@ -29,8 +29,8 @@ test('init ends with a proven backup, and writes only with consent', skipFor(mis
   for (const secret of ['the-token', 'AGE-SECRET', s3.secret]) expect(readable).not.toContain(secret);
   expect(statSync(join(shell.home, 'etcd-recovery-key.txt')).mode & 0o077).toBe(0);
 
-  const advised = /^ +etcd-ops (init .*--heartbeat-url) URL$/m.exec(stdout)![1]!.split(' ');
-  const withHeartbeat = await shell.run([...advised, `${webhook.url}/beat`, '--config', configOf(shell), '--yes']);
+  const advised = /^ +(?:sudo )?etcd-ops (init .*--heartbeat-url) URL$/m.exec(stdout)![1]!.split(' ');
+  const withHeartbeat = await shell.run([...advised, `${webhook.url}/beat`, '--yes']);
   expect(withHeartbeat.exitCode, withHeartbeat.stderr).toBe(0);
   expect(withHeartbeat.stdout).not.toContain('--heartbeat-url');
   expect(webhook.calls.map(({ path }) => path)).toContain('/beat');

@@ -22,9 +22,11 @@ import {
   judgeAbsence,
   judgeAccess,
   judgeCluster,
+  judgeHealth,
   judgeLease,
   liveHead,
   mostUrgentFirst,
+  OUTAGE_IDS,
   readBackupFacts,
   readRemoteFacts,
   unconfigured,
@@ -42,7 +44,7 @@ import { readHostRecovery } from '@etcd-ops/health/recovery';
 import { skip, type CheckFinding } from './check-finding.ts';
 import { checkOffsite, untestedDestinations, type OffsiteStore } from './check-offsite.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
-import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';
+import { judgeBackups, judgeDeletions, unknownBackups, unreadableBackups } from './judge-backups.ts';
 import { judgeEtcd, judgeUnseenEtcd } from './judge-etcd.ts';
 import { judgeStore, type StoreFacts } from './judge-store.ts';
 import { judgeChanges, judgeProtection } from './judge-versions.ts';
@@ -86,8 +88,7 @@ export interface CheckRequest {
   deletions: boolean;
   limits: AgeLimits;
   /**
-   * Requests the status report from the services. `pins` lists the repository's revisions that are protected from deletion. The report can
-   * add health problems to the result, but does not change the outcome of any single check.
+   * Requests the status report from the services. `pins` lists the repository's revisions that are protected from deletion.
    */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;
   /** Returns the health problems of this host. */
@@ -131,7 +132,10 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
   const services = isStoreCurrent ? await request.askReport(pins) : undefined;
   const report = services?.report;
-  const hasReportedOutage = report === undefined ? alertedOutage !== undefined : report.capture?.watching !== true;
+  const hasReportedOutage =
+    report === undefined
+      ? alertedOutage !== undefined
+      : judgeHealth({ report }, { nowMs: Date.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
   const { endpoints = [], clusterId } = asked?.cluster.facts ?? {};
   const isOtherCluster =
     recorded !== undefined && endpoints.some(({ status }) => status) && clusterId !== recorded.clusterId;
@@ -141,7 +145,11 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const notAsked = skip(request.lacksEndpoints === true ? NO_ENDPOINTS : NOT_ASKED);
   const findings = [
     ...(asked === undefined ? [notAsked] : missing === undefined ? judgeEtcd(asked) : judgeUnseenEtcd(missing)),
-    ...(await checkStore(request, stored, { live: members && liveHead(members), writerHead })),
+    ...(await checkStore(request, stored, {
+      live: members && liveHead(members),
+      writerHead,
+      isEtcdUnseen: missing !== undefined,
+    })),
     ...(await checkCopies(request, stored)),
     ...(request.moreFindings ?? []),
   ];
@@ -220,11 +228,13 @@ async function readStore(request: CheckRequest): Promise<StoreReading> {
 async function checkStore(
   { cluster, store, changes, limits, deletions, isWorkstation, signal }: CheckRequest,
   { probed, backups, inventory }: StoreReading,
-  ofEtcd: Pick<RepositoryContext, 'live' | 'writerHead'>,
+  { isEtcdUnseen, ...ofEtcd }: Pick<RepositoryContext, 'live' | 'writerHead'> & { isEtcdUnseen: boolean },
 ): Promise<CheckFinding[]> {
   if (probed.list !== true) return [...judgeStore(probed), unknownBackups()];
   const nowMs = Date.now();
   const isRead = !(backups instanceof EtcdOpsError);
+  // A check that skips etcd or the test write by itself must not pass without having seen the backups.
+  const unread = isEtcdUnseen || isWorkstation ? unreadableBackups : unknownBackups;
   const bucket = probed.bucket instanceof Error ? undefined : probed.bucket;
   const scope = { cluster, nowMs, sinceMs: changes?.sinceMs, bucket, signal };
   const records = deletions ? await readRetentionRecords(store, cluster, { signal }) : undefined;
@@ -234,7 +244,7 @@ async function checkStore(
       isReader: isWorkstation,
       newestFullBytes: isRead ? backups.newestFull?.bytes : undefined,
     }),
-    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [unknownBackups(backups)]),
+    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [unread(backups)]),
     ...(changes === undefined ? [] : judgeChanges(await readVersionsView(store, scope))),
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),

@@ -1,5 +1,5 @@
 import type { ErrorCode, EtcdOpsError, Remedy } from '@etcd-ops/core';
-import type { LocalizedText } from '@etcd-ops/texts';
+import { oneLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 
 /** The levels of a finding. `skip` means that the check could not run; it is reported, but does not affect the result. */
@@ -38,5 +38,10 @@ function finding(level: CheckLevel, { what, ...found }: Found): CheckFinding {
 
 /** Converts an error to the parts of a finding: its message, its remedy and its code. */
 export function findingOfFailure(failure: EtcdOpsError): Omit<Trouble, 'id' | 'what'> {
-  return { why: failureLine(failure), remedy: (say) => failureTexts(failure, say).remedy, code: failure.code };
+  const { en, zh } = failureLine(failure);
+  return {
+    why: { en: oneLine(en), zh: oneLine(zh) },
+    remedy: (say) => failureTexts(failure, say).remedy,
+    code: failure.code,
+  };
 }

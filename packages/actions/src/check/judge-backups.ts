@@ -11,7 +11,7 @@ import {
   type ProblemId,
   type RepositoryContext,
 } from '@etcd-ops/health';
-import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
 /** The subjects that `check` reports about the backups, by finding id, in the order of the report. */
 const SUBJECTS = {
@@ -194,6 +194,11 @@ export function unknownBackups(error?: EtcdOpsError): CheckFinding {
       ? { en: 'unknown', zh: '未知' }
       : { en: `the backups cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
   return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
+}
+
+/** Like `unknownBackups`, but fails the check. */
+export function unreadableBackups(error: EtcdOpsError): CheckFinding {
+  return fail({ ...findingOfFailure(error), id: 'backup.full', what: unknownBackups().what });
 }
 
 /**

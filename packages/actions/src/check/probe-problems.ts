@@ -20,7 +20,15 @@ const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
   'etcd.space': ['refuses-writes', 'almost-full'],
   'etcd.alarms': ['refuses-writes', 'corrupt'],
   'store.list': ['store-unreadable'],
-  'backup.full': ['first-backup', 'etcd-unreachable', 'not-captured', 'repository-gone', 'backup-fails', 'not-stored'],
+  'backup.full': [
+    'first-backup',
+    'etcd-unreachable',
+    'not-captured',
+    'repository-gone',
+    'backup-fails',
+    'not-stored',
+    'store-unreadable',
+  ],
   'backup.deletion': ['deletion'],
 };
 

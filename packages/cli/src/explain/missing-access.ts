@@ -1,5 +1,6 @@
-import { generalRemedy, listWriters, readWriters, type EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, generalRemedy, listWriters, readWriters } from '@etcd-ops/core';
 import { findMissingCredentials, judgeAccess, judgeLease, readRemoteFacts } from '@etcd-ops/health';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { usesOfCall } from '../options/call.ts';
 import { addressOf, ENDPOINTS_DEFAULT, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
@@ -10,8 +11,8 @@ import type { FailedCall } from './failed-call.ts';
 export async function explainByAccess(error: EtcdOpsError, call: FailedCall, host: StoreHost): Promise<EtcdOpsError> {
   if (!isOfOwnConnection(error, call)) return error;
   const lacking = findMissingCredentials(error);
-  if (lacking !== undefined) return lacking;
   const { target } = call;
+  if (lacking !== undefined) return target.areEndpointsBorrowed === true ? lacking : withRemedyOf(lacking, error);
   // A command that has got as far as changing the cluster gives its own remedy, which must be kept.
   const isOfConnecting = error.remedy === generalRemedy(error.code) || usesOfCall(call).etcd === 'alone';
   if (target.areEndpointsBorrowed !== true || !isOfConnecting) return error;
@@ -25,6 +26,13 @@ export async function explainByAccess(error: EtcdOpsError, call: FailedCall, hos
   const endpoints = (target.endpoints ?? ENDPOINTS_DEFAULT).map((endpoint) => ({ endpoint, failure: error }));
   const attempt = { endpoints, isBorrowed: true, hasCredentials: hasEtcdCredentials(target) };
   return judgeAccess(attempt, daemon ?? { lease: { state: 'unknown' }, hasReportedOutage: false })?.error ?? error;
+}
+
+/** Keeps the error's message, because a user who has named the endpoints needs to know what they asked for. */
+function withRemedyOf(lacking: EtcdOpsError, { code, message, facts, cause }: EtcdOpsError): EtcdOpsError {
+  const { message: what, remedy: advice } = failureTexts(lacking);
+  const remedy = { en: `${what.en}. ${advice.en}`, zh: `${what.zh}。${advice.zh}` };
+  return EtcdOpsError.relayed(code, { message, remedy, facts, cause });
 }
 
 /** Returns whether the command itself has connected to the cluster's etcd, and not a daemon, a mirror's target or a tunnel to a host. */

@@ -24,14 +24,14 @@ const COMMENT = {
 /**
  * Runs a recovery drill on the hosts of --ssh, or offers to run one on a workstation. It saves all hosts in the configuration file, because
  * any of them may be the only host that survives a disaster.
- * @param config The `--config` flag for printed commands; empty for a default file.
+ * @param initAgain The command that runs `init` with the same file.
  * @returns The hosts that were tested, as `member=destination`.
  * @throws EtcdOpsError if planning the recovery fails on the hosts of --ssh.
  */
 export async function rehearseSsh(
   plan: InitPlan,
   context: InitContext,
-  config: readonly string[],
+  initAgain: readonly string[],
 ): Promise<string[] | undefined> {
   const { given, draft, warnings, signal } = context;
   const isShown = given.output !== 'json';
@@ -48,7 +48,7 @@ export async function rehearseSsh(
     await rehearseOnHosts({ ...(await draft.options()), ssh, ...(sudoPasswordFile && { sudoPasswordFile }) }, signal);
   const rehearsal = given.ssh === undefined ? await askAndRehearse(context, rehearse) : await rehearse(given.ssh);
   if (rehearsal === undefined) {
-    const command = shellLine(['etcd-ops', 'init', ...config, '--ssh', 'user@host']);
+    const command = shellLine([...initAgain, '--ssh', 'user@host']);
     const hint = {
       en: `No recovery drill was run. To run one, use \`${command}\`. That command also saves the SSH hosts, so that the recovery commands in alerts can use them.`,
       zh: `尚未演练恢复。\`${command}\` 可进行演练，并保存各主机，供告警中的命令使用。`,

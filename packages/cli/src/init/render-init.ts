@@ -210,11 +210,14 @@ export function renderPlan(
   );
 }
 
-/** Renders the summary at the end of `init`. `config` is the `--config` flag for the printed commands, and is empty for a default file. */
+/**
+ * Renders the summary at the end of `init`. `config` is the `--config` flag for the printed commands, and is empty for a default file.
+ * `initAgain` is the command that runs `init` with the same file.
+ */
 export function renderOutcome(
   plan: InitPlan,
   result: InitResult,
-  { language, config }: { language: Language; config: string[] },
+  { language, config, initAgain }: { language: Language; config: string[]; initAgain: string[] },
 ): string {
   const texts = TEXTS[language];
   const { name, draft, service } = plan;
@@ -256,7 +259,7 @@ export function renderOutcome(
     result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
     result.role === 'host' &&
       !draft.has('heartbeatUrlFile') &&
-      `${texts.heartbeat}\n    ${line('etcd-ops', 'init', ...config, '--heartbeat-url', 'URL')}`,
+      `${texts.heartbeat}\n    ${shellLine([...initAgain, '--heartbeat-url', 'URL'])}`,
     // Repeat the warnings about values that were not saved. Otherwise the success message could suggest that they were saved.
     ...draft.notTaken.map((note) => renderWarning(note[language], language)),
   ]

@@ -80,7 +80,8 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
   const shell = { ...processEnvironment() };
   const { user, system } = defaultConfigPaths({ environment: shell, service: SERVICE_FOLDERS });
   const isRoot = process.getuid?.() === 0;
-  const path = resolve(given.config ?? (isRoot ? system : (user ?? system)));
+  const defaultPath = isRoot ? system : (user ?? system);
+  const path = resolve(given.config ?? defaultPath);
   const service = isRoot && path === system ? findPackagedService() : undefined;
   const hasService = given.role !== 'workstation' && (service !== undefined || (isRoot && given.installService));
   const earlier = new Map([
@@ -131,10 +132,13 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
       await applyInit(plan, context).finally(showWarnings);
     }
     const config = path === user || path === system ? [] : ['--config', path];
-    const ssh = await rehearseSsh(plan, context, config);
+    // Other commands find either default file, but `init` writes only the one that belongs to its user.
+    const sudo = isRoot && (plan.service ?? shell['SUDO_USER']) !== undefined ? ['sudo'] : [];
+    const initAgain = [...sudo, 'etcd-ops', 'init', ...(path === defaultPath ? [] : ['--config', path])];
+    const ssh = await rehearseSsh(plan, context, initAgain);
     warnOfMissingCredentials(plan, context);
     showWarnings();
-    if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config })}`);
+    if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config, initAgain })}`);
     if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
   } catch (error) {
     const note = plan.service && describeShellOnly(context);

@@ -350,9 +350,7 @@ const STAGED: readonly WarningId[] = ['changesNotStored', 'writerUnreachable', '
 /** Returns the warnings with the advice that fits a stage of a restore. */
 export function warningsAtStage(warnings: readonly Warning[], stage: RestoreStage | undefined): Warning[] {
   return warnings.map((one) =>
-    stage !== undefined && STAGED.includes(one.id)
-      ? new Warning(one.id, { ...(one.facts as EndFacts), stage } as never)
-      : one,
+    stage !== undefined && STAGED.includes(one.id) ? new Warning(one.id, { ...(one.facts as EndFacts), stage }) : one,
   );
 }
 
