@@ -158,7 +158,8 @@ function findHeld(
   }
 }
 
-function withWarning({ isLonger: _, ...hold }: Hold): Hold {
+function withWarning(held: Hold): Hold {
+  const { isLonger: _, ...hold } = held;
   return hold;
 }
 

@@ -80,9 +80,9 @@ export async function endAlarm(pin: PinRecord, context: AlarmContext): Promise<t
   const { repository, cluster, signal } = context;
   if (!clusterIdsOf(repository, undefined).includes((await cluster.head()).clusterId)) return {};
   const verdict = await judgeAlarm(pin, context);
-  if (verdict === true)
-    await recordUndone(repository.store, { cluster: pin.cluster, deletions: [pin.deletion!], signal });
-  return verdict;
+  if (verdict !== true) return verdict;
+  await recordUndone(repository.store, { cluster: pin.cluster, deletions: [pin.deletion!], signal });
+  return true;
 }
 
 async function judgeAlarm(pin: PinRecord, context: AlarmContext): ReturnType<typeof endAlarm> {

@@ -124,10 +124,12 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     expect(await site.readFate()).toBe(fate);
   });
 
-  test.for<[string, Fate, { etcd: string; stored: string }]>([
+  test.for<[string, Fate, { etcd: string; stored: string; later?: { compacted?: number; timeline?: number } }]>([
     ['has these rows', 'kept silently', { etcd: 'own', stored: 'own' }],
     ['has other rows', 'differs', { etcd: 'other', stored: 'other' }],
     ['has these rows, unlike the backups', 'unknown', { etcd: 'own', stored: 'other' }],
+    ['fits only a later timeline', 'unknown', { etcd: 'own', stored: 'other', later: { timeline: 3 } }],
+    ['fits only the backups after a gap', 'unknown', { etcd: 'own', stored: 'other', later: { compacted: 8 } }],
   ])('without a digest of its last row, beside an etcd that %s, is: %s', async ([, fate, values], { signal }) => {
     await using site = await siteOf({ hasOnlyDigests });
     await using etcd = await startEtcd();
@@ -136,7 +138,8 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
       await keys.write([], [{ key: Buffer.from('a'), value: Buffer.from(values.etcd), lease: 0n }]);
     }
     const clusterId = (await keys.readTogether([])).clusterId.toString(16);
-    await addFull(site.repository, rowsOf(2, 9, values.stored), { clusterId });
+    await addFull(site.repository, rowsOf(2, values.later ? 6 : 9, values.stored), { clusterId });
+    if (values.later) await addFull(site.repository, rowsOf(2, 9, values.etcd), { clusterId, ...values.later });
     await using own = await openPrivateBus(site.options);
     await discardBacklog(own.bus, { ...site.options, cluster: { ...site.spec, endpoints: etcd.endpoints } });
     expect(await site.readFate()).toBe(fate);

@@ -69,8 +69,8 @@ export async function judgeBacklog(backlog: Backlog, upTo?: BacklogEnd): Promise
   );
   if (checked === 'differs') return 'contradicts';
   const isOverlapped = stored.deltas.some(({ first, last }) => last > revision && first <= end.last);
-  if (base === undefined || (isOverlapped && !stored.deltas.some(({ last }) => checked.includes(last))))
-    return 'unknown';
+  const hasMatchingDelta = stored.deltas.some(({ last }) => checked.includes(last));
+  if (base === undefined || (isOverlapped && !hasMatchingDelta)) return 'unknown';
   const newest = ranges.at(-1)!;
   return newest.timeline > timeline || newest.to >= end.last ? 'fills' : 'extends';
 }

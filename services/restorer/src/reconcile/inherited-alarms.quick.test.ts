@@ -17,7 +17,10 @@ describe('a deletion alarm from before the watcher started', skipFor(missingServ
     using keys = new EtcdKeys({ endpoints: etcd.endpoints }, { signal });
     const put = (key: string) => keys.write([], [{ key: Buffer.from(key), value, lease: 0n }]);
     // The backups have the keys at revision 2, and their deletion at revision 3.
-    const rows = rowsOfHistory([KEYS.map((key) => ({ key, value })), KEYS.map((key) => ({ key, deleted: true as const }))]);
+    const rows = rowsOfHistory([
+      KEYS.map((key) => ({ key, value })),
+      KEYS.map((key) => ({ key, deleted: true as const })),
+    ]);
     for (const key of ['/2', '/3']) await put(key);
     const repository = new TestRepository(dir.file('store'));
     const [{ store }, nowMs] = [repository, Date.now()];

@@ -33,8 +33,8 @@ export class InheritedAlarms {
     const check = async (pin: PinRecord): Promise<boolean> => {
       using cluster = new TargetCluster(etcdAccess(spec), limited);
       const missing = this.#missing.get(pin.id);
-      if (missing !== undefined && (await cluster.store.read([Buffer.from(missing, 'latin1')])).size === 0)
-        return false;
+      const found = missing === undefined ? undefined : await cluster.store.read([Buffer.from(missing, 'latin1')]);
+      if (found?.size === 0) return false;
       const repository = { store, inventory, identities: await identities() };
       const verdict = await endAlarm(pin, { repository, cluster, signal: limited });
       if (verdict !== true && verdict.missing !== undefined) this.#missing.set(pin.id, verdict.missing);

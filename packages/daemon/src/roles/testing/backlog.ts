@@ -10,15 +10,19 @@ export function rowsOf(first: number, last: number, value = 'own') {
   return rowsOfHistory(history).filter(({ main }) => main >= first);
 }
 
-/** Stores a full snapshot of the second timeline. */
+/** Stores a full snapshot, by default of the second timeline. */
 export async function addFull(
   repository: TestRepository,
   rows: ReturnType<typeof rowsOf>,
-  { compacted, clusterId = '1' }: { compacted?: number | undefined; clusterId?: string } = {},
+  {
+    compacted,
+    clusterId = '1',
+    timeline = 2,
+  }: { compacted?: number | undefined; clusterId?: string; timeline?: number } = {},
 ): Promise<string> {
   await using dir = tempDir();
   writeModelStore(dir.file('db'), rows, compacted === undefined ? {} : { scheduled: compacted, finished: compacted });
-  return await repository.addFull(dir.file('db'), { timeline: 2, manifest: { clusterId } });
+  return await repository.addFull(dir.file('db'), { timeline, manifest: { clusterId } });
 }
 
 /** Registers a cluster, and captures its revisions 3 to 5 in two frames. Those up to `uploaded` are recorded as stored, unless it is 0. */
