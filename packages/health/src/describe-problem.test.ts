@@ -60,3 +60,12 @@ test('a command that names its cluster gets no second --cluster-name', () => {
     '`etcd-ops cluster edit --cluster-name prod` or `etcd-ops list --cluster-name prod`',
   );
 });
+
+test.for([
+  [{}, /^It is unknown whether the backups contain/],
+  [{ differs: true }, /are not in the backups/],
+] as const)('changes that were set aside with %j are described as %s', ([more, words]) => {
+  const facts = { host: 'cp1', path: '/aside', isBacklog: true, ...more };
+  const { message } = describeProblem({ id: 'nats-set-aside', facts }, { language: 'en', cluster: 'prod' });
+  expect(message).toMatch(words);
+});

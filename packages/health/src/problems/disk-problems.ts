@@ -35,8 +35,8 @@ function describeSetAsideStore({ host, path }: SetAsideFacts): ProblemTexts {
 function describeDifferingBacklog({ host, path }: SetAsideFacts): ProblemTexts {
   return {
     message: {
-      en: `Changes captured on ${host} are not in the backups, which have different changes at the same revisions. They were moved to ${path}.`,
-      zh: `主机 ${host} 捕获的变更不在备份中：备份在相同的 revision 上是另外的变更。这些变更已移至 ${path}。`,
+      en: `Changes captured on ${host} are not in the backups, which have different changes at the same revisions, so they were moved to ${path}.`,
+      zh: `主机 ${host} 捕获的变更不在备份中：备份在相同的 revision 上是另外的变更，因此它们已移至 ${path}。`,
     },
     advice: {
       en: `etcd was probably restored without these changes, so that directory may hold their only copy. Write those that you still need to etcd, and then delete the directory. To list the keys and values, run on ${host}:`,
