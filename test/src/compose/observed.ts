@@ -5,8 +5,8 @@ import { prometheusSees } from '../observe/prometheus-sees.ts';
 import type { ComposeProject } from './compose-project.ts';
 import { isDone, WAIT } from './is-done.ts';
 
-/** The demo fleet has no destinations to copy to. */
-const WITHOUT = /^etcdops_destination_/;
+/** The demo fleet has no destinations to copy to, and its test restores do not start etcd. */
+const WITHOUT = /^etcdops_destination_|etcdops_chain_recovery_seconds.* > 0/;
 
 /** Checks that the Prometheus of the profile `observe` finds each service by its name, and has all series that rules and dashboards use. */
 export async function isObserved(project: ComposeProject, services: readonly string[]): Promise<void> {
