@@ -5,8 +5,12 @@ import type { RunTasksOptions, TaskKind } from '@etcd-ops/bus';
  * - `concurrencyMax` is the number of tasks that may run at once (slots), of which `reserved` are kept free for other clusters or stores.
  * - `sizeLimits` cap large tasks. For example, `above(16, 8)` allows 8 tasks of more than 16 MiB.
  * - `intake` limits how fast the worker accepts tasks: it takes `tasks` at a time, and takes more once those have run for `patienceMs`.
+ * - `bulk` does the same for the start of the tasks above a size, so that a quiet cluster's delta passes the backlogs of others.
  */
-type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 'sizeLimits' | 'usesDisk' | 'memory'> &
+type Capacity = Pick<
+  RunTasksOptions<TaskKind>,
+  'concurrencyMax' | 'reserved' | 'bulk' | 'sizeLimits' | 'usesDisk' | 'memory'
+> &
   Required<Pick<RunTasksOptions<TaskKind>, 'intake'>>;
 
 const MIB = 1024 * 1024;
@@ -33,7 +37,12 @@ const REBUILDS: Capacity = {
 
 /** The default concurrency limits for each kind of task. docs/operations/scheduling.md shows the same table. */
 const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
-  delta: { ...slots(48), sizeLimits: [above(4, 8)], intake: FAST_INTAKE },
+  delta: {
+    ...slots(48),
+    sizeLimits: [above(4, 8)],
+    bulk: { aboveBytes: MIB / 4, tasks: 4, patienceMs: 500 },
+    intake: { ...FAST_INTAKE, tasks: 8 },
+  },
   full: DATABASE_TRANSFERS,
   restore: DATABASE_TRANSFERS,
   verify: REBUILDS,

@@ -40,10 +40,10 @@ const STARTS_MAX = 16;
 /** How often this task may lose the race with another uploader to record the upload position. After that, the task returns to the queue. */
 const RACES_MAX = 20;
 /**
- * A delta task older than this is considered late, as after an outage of the store. A late task must also upload the events that arrived
+ * A delta task older than this is considered late, as after an outage of the store, or behind other clusters. A late task must also upload the events that arrived
  * while it waited, because no other delta task could be queued for its cluster in that time.
  */
-const LATE_MS = 30_000;
+const LATE_MS = 5_000;
 
 /** Returns a delta task for an immediate upload that does not go through the task queue. */
 export function flushTask(cluster: string, cutSequence: number, clock: Clock): DeltaTask {

@@ -127,7 +127,7 @@ describe('the uploader', skipFor(missingServers()), () => {
     await run(fixture, { ...deltaTask(2), createdAt: new Date(Date.now() + 3_600_000).toISOString() });
     const readSequence = async () => (await positions(fixture.bus).get(positionKey(CLUSTER)))?.value.sequence;
     expect(await readSequence()).toBe(2);
-    await run(fixture, { ...deltaTask(3), createdAt: new Date(0).toISOString() });
+    await run(fixture, { ...deltaTask(3), createdAt: new Date(Date.now() - 6_000).toISOString() });
     expect(await readSequence()).toBe(6);
   });
 

@@ -20,7 +20,7 @@ const POLL_MS = 50;
  * fraction of the CPU time. It stops while the process is starved of CPU, so that the worker then pulls no further tasks. Additional tasks
  * would only delay each other until their requests time out.
  */
-function availableMs(): number {
+export function availableMs(): number {
   const { user, system } = process.cpuUsage();
   return performance.eventLoopUtilization().idle + (CPU_WEIGHT * (user + system)) / 1_000;
 }

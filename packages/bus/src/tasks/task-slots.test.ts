@@ -5,9 +5,10 @@ import { TaskSlots, type Obstacle, type SlotClaim, type SlotDemand, type SlotOpt
 const SIZED = { concurrencyMax: 48, reserved: 12, sizeLimits: [{ aboveBytes: 100, concurrencyMax: 3, reserved: 1 }] };
 const OUTAGE: Obstacle = { reason: 'store', message: 'away' };
 
-function setUp(options: SlotOptions) {
+/** With `isStarved`, the worker gets no CPU while the clock advances. */
+function setUp(options: SlotOptions, { isStarved = false } = {}) {
   const clock = new ManualClock();
-  const slots = new TaskSlots(options, clock);
+  const slots = new TaskSlots(options, clock, () => (isStarved ? 0 : clock.now()));
   let count = 0;
   const claim = ({ bytes = 1, ...demand }: Partial<SlotDemand> & { bytes?: number } = {}): SlotClaim =>
     slots.claim({
@@ -67,6 +68,26 @@ test('no size is measured while there are slots for any size', () => {
   const measure = vi.fn<SlotDemand['measure']>();
   expect(running(setUp(SIZED).many(2, { measure }))).toBe(2);
   expect(measure).not.toHaveBeenCalled();
+});
+
+test('more bulk tasks start when the running ones take long, and neither small tasks nor requests wait for them', async () => {
+  const { clock, claim, many } = setUp({ ...SIZED, bulk: { aboveBytes: 10, tasks: 2, patienceMs: 900 } });
+  const bulk = many(30, { bytes: 11 });
+  const small = many(5, { bytes: 10 });
+  await clock.advance(500);
+  expect([bulk, small].map(running)).toEqual([2, 5]);
+  await clock.advance(500);
+  expect([bulk, bulk.slice(0, 4)].map(running)).toEqual([4, 4]);
+  expect(running([claim({ bytes: 11, isRequested: true })])).toBe(1);
+});
+
+test('a cluster whose task only waited for CPU keeps its place', async () => {
+  const { clock, claim } = setUp({ concurrencyMax: 1 }, { isStarved: true });
+  const first = claim({ cluster: 'quiet' });
+  const line = [claim({ cluster: 'quiet' }), claim()];
+  await clock.advance(60_000);
+  first[Symbol.dispose]();
+  expect(line.map((one) => running([one]))).toEqual([1, 0]);
 });
 
 test('a request goes first, and a cluster that was slow goes last', async () => {

@@ -1,6 +1,7 @@
 import { monotonicMs, type Clock } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
 import type { WaitReason } from '../messages/tasks/waiting-for.ts';
+import { availableMs, type IntakeOptions } from './task-intake.ts';
 
 // Decides which of the tasks that a worker has received may run. The worker has a fixed number of slots, and each running task occupies
 // one. Round-robin scheduling would not be fair, because slow tasks run longest and would eventually occupy all slots. Some slots are
@@ -14,6 +15,7 @@ import type { WaitReason } from '../messages/tasks/waiting-for.ts';
 // - Under each concurrency limit, the last few free slots are reserved. A task gets no reserved slot in three cases: its cluster already
 //   has a slot, its store already has at least as many slots as are still free, or it is a scheduled task of a cluster that was recently
 //   slow. If there is only one cluster or store, nothing is reserved for other clusters or stores.
+// - Bulk tasks start a few at a time, in the order of their age. Smaller tasks pass them, and never take their turn.
 // - A blocked task, such as one whose store is unreachable, gets no slot. If it is already running, it loses its slot as soon as another
 //   task needs the slot.
 
@@ -30,6 +32,11 @@ export interface SlotLimit {
 export interface SlotOptions extends SlotLimit {
   /** Lower concurrency limits for large tasks. Each applies to the tasks above `aboveBytes`, and the list is in ascending order of size. */
   sizeLimits?: readonly (SlotLimit & { aboveBytes: number })[];
+  /**
+   * Limits how quickly the tasks above `aboveBytes` start. They wait here instead of in the queue, where they would hold up the small tasks
+   * behind them. `tasks` must be below that of the worker's intake, or the worker would not reach those small tasks.
+   */
+  bulk?: IntakeOptions & { aboveBytes: number };
   /** If set, a task starts alongside other tasks only if there is enough free disk space for all of them. */
   usesDisk?: boolean;
   /**
@@ -92,6 +99,8 @@ interface Entry extends SlotDemand {
   isSilent?: boolean;
   measuring?: Promise<void>;
   startedMs?: number;
+  /** When the task started, by the clock of `availableMs`. */
+  startedAvailableMs?: number;
   waitsFor: Obstacle | undefined;
   grant: () => void;
   decide: () => void;
@@ -108,6 +117,7 @@ interface Usage extends SlotLimit {
 }
 
 const REVIEW_MS = 500;
+const BULK_TURN: Obstacle = { reason: 'slot', message: 'This task waits for its turn among the large tasks.' };
 /**
  * A task is considered slow if it takes longer than `afterMs` plus one second per megabyte. The task's cluster is then considered slow for
  * ten minutes, or until another task of that cluster finishes quickly.
@@ -134,6 +144,7 @@ const PREEMPT_GRACE_MS = 2_000;
 export class TaskSlots {
   readonly #options: SlotOptions;
   readonly #clock: Clock;
+  readonly #availableMs: () => number;
   readonly #waiting = new Set<Entry>();
   readonly #running = new Set<Entry>();
   readonly #slowUntilMs = new Map<string, number>();
@@ -141,7 +152,8 @@ export class TaskSlots {
   readonly #smallBytesMax: number | undefined;
   #isPolling = false;
 
-  constructor(options: SlotOptions, clock: Clock) {
+  constructor(options: SlotOptions, clock: Clock, available = availableMs) {
+    this.#availableMs = available;
     this.#options = options;
     this.#clock = clock;
     this.#smallBytesMax = options.sizeLimits?.[0]?.aboveBytes;
@@ -182,7 +194,8 @@ export class TaskSlots {
   #release(entry: Entry): void {
     this.#waiting.delete(entry);
     if (!this.#running.delete(entry)) return;
-    const tookMs = monotonicMs(this.#clock) - entry.startedMs!;
+    // A task that only waited for this worker's CPU is not slow. Its cluster would otherwise queue behind the backlogs that took the CPU.
+    const tookMs = this.#availableMs() - entry.startedAvailableMs!;
     if (tookMs > SLOW.afterMs + entry.bytes / SLOW.bytesPerMs) this.#markSlow(entry);
     else this.#slowUntilMs.delete(entry.cluster);
     this.#review();
@@ -213,6 +226,7 @@ export class TaskSlots {
       this.#waiting.delete(next);
       this.#running.add(next);
       next.startedMs = monotonicMs(this.#clock);
+      next.startedAvailableMs = this.#availableMs();
       next.grant();
       next.decide();
     }
@@ -236,6 +250,7 @@ export class TaskSlots {
       Number(this.#isSlow(left)) - Number(this.#isSlow(right)) ||
       slotsOf(left) - slotsOf(right) ||
       left.createdMs - right.createdMs;
+    const bytesMax = this.#startableBytesMax();
     let next: Entry | undefined;
     for (const entry of ready) {
       const reached = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
@@ -243,9 +258,19 @@ export class TaskSlots {
         reached === undefined
           ? (this.#lackOfMemory(entry, usages[0]!) ?? this.#lackOfDiskSpace(entry))
           : lackOfSlots(reached);
+      if (entry.bytes > bytesMax && !entry.isRequested) entry.waitsFor ??= BULK_TURN;
       if (entry.waitsFor === undefined && (next === undefined || compare(entry, next) < 0)) next = entry;
     }
     return next;
+  }
+
+  /** Returns the size above which a task must wait, because enough bulk tasks have started recently. */
+  #startableBytesMax(): number {
+    const { bulk } = this.#options;
+    if (bulk === undefined) return Infinity;
+    const sinceMs = this.#availableMs() - bulk.patienceMs;
+    const recent = [...this.#running].filter((one) => one.bytes > bulk.aboveBytes && one.startedAvailableMs! > sinceMs);
+    return recent.length < bulk.tasks ? Infinity : bulk.aboveBytes;
   }
 
   #usages(): Usage[] {
