@@ -4,6 +4,9 @@ import { NotTextError, readBounded } from '../../base/text-file.ts';
 
 /** Maximum file size. The CA bundle of a whole system has some 250 kB. */
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
+const FILES_MAX = 64;
+/** The last content of each file. The file is read before each request, and parsing a system's bundle costs more than the request. */
+const parsed = new Map<string, { bytes: Uint8Array; pem: string }>();
 
 /**
  * Reads the CA certificates for a store, as PEM.
@@ -11,7 +14,13 @@ const FILE_BYTES_MAX = 16 * 1024 * 1024;
  */
 export async function readStoreCertificates(path: string): Promise<string> {
   try {
-    return readPem(await readBounded(path, FILE_BYTES_MAX), 'certificates');
+    const bytes = await readBounded(path, FILE_BYTES_MAX);
+    const known = parsed.get(path);
+    if (known !== undefined && Buffer.compare(known.bytes, bytes) === 0) return known.pem;
+    const pem = readPem(bytes, 'certificates');
+    if (parsed.size >= FILES_MAX) parsed.clear();
+    parsed.set(path, { bytes, pem });
+    return pem;
   } catch (cause) {
     if (cause instanceof UnusablePemError || cause instanceof NotTextError) {
       throw new EtcdOpsError('CONFIG_INVALID', {

@@ -259,8 +259,9 @@ interface Opened {
   client: S3Client;
 }
 
+/** The certificates are compared separately, because encoding a whole bundle would cost more than a request. */
 function canShareClient(left: S3Settings, right: S3Settings): boolean {
   const connectionKey = ({ identity, ...rest }: S3Settings): string =>
-    JSON.stringify([rest, identity.kind === 'keys' ? 'keys' : identity]);
-  return connectionKey(left) === connectionKey(right);
+    JSON.stringify([{ ...rest, ca: undefined }, identity.kind === 'keys' ? 'keys' : identity]);
+  return left.ca === right.ca && connectionKey(left) === connectionKey(right);
 }
