@@ -119,6 +119,14 @@ export class Documents<T> {
     return entry?.operation === 'DEL' && entry.string() === SUSPENDED;
   }
 
+  /** Returns a text that changes with each write to the bucket, also if NATS has lost messages and reuses their sequences. */
+  async version(): Promise<string> {
+    const { created, state } = await this.#try('Asking for its state', () =>
+      leaderInfo(this.#bus, bucketStream(this.#bucket)),
+    );
+    return [created, state.last_seq, state.last_ts, state.messages].join();
+  }
+
   /** Returns the TTL of the bucket's entries, or 0 if they never expire. */
   async ttlMs(): Promise<number> {
     return (await this.#try('Asking for its settings', (kv) => kv.status())).ttl;

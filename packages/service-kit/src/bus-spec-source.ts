@@ -33,13 +33,19 @@ export function busSpecSource(bus: Bus): SpecSource {
       else if ((revisions.get(change.entry.key) ?? 0) < change.entry.revision) onChange(change.entry.key);
     }
   };
+  let listed: { version: string; specs: Awaited<ReturnType<SpecSource['list']>> } | undefined;
   return {
     async list() {
+      // Read the version first, so that a write during the listing causes another one.
+      const version = await documents.version();
+      if (listed?.version === version) return listed.specs;
       // Also read the keys that have disappeared from the bucket, which clears the revisions remembered for them. If the bucket is
       // recreated, its revisions start lower than the remembered ones, and its changes would otherwise be ignored.
       const keys = new Set([...(await documents.keys()), ...revisions.keys()]);
       const found = await fetchAll([...keys], read, BUS_READS);
-      return new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));
+      const specs = new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));
+      listed = { version, specs };
+      return specs;
     },
     read,
     async watch(onChange, signal) {

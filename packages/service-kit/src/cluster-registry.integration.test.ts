@@ -1,4 +1,5 @@
 import {
+  bucketStream,
   clusterKey,
   clusterSpecs,
   clusterSpecSchema,
@@ -7,7 +8,8 @@ import {
   ensureTopology,
 } from '@etcd-ops/bus';
 import { eventually, findBinary, missingBinary, oldestAndNewestNats, startNats, tempDir } from '@etcd-ops/test-kit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { busSpecSource } from './bus-spec-source.ts';
 import { createLogger } from './logger.ts';
 import { createMetrics } from './metrics.ts';
 import { createServiceContext } from './service-context.ts';
@@ -21,6 +23,28 @@ const base = clusterSpecSchema.parse({
 });
 
 describe.each(oldestAndNewestNats())('the clusters on nats-server %s', (version) => {
+  it('are read again only after a change, also of a bucket that was created anew', async ({ skip }) => {
+    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
+    await using nats = await startNats({ version });
+    await using bus = await connectBus({ url: nats.url, name: 'test' });
+    await ensureTopology(bus);
+    const source = busSpecSource(bus);
+    const put = (name: string) => clusterSpecs(bus).put(clusterKey(name), { ...base, name });
+    const names = async () => [...(await source.list()).keys()];
+    await put('first');
+    expect(await names()).toEqual(['first']);
+    const request = vi.spyOn(bus.nc, 'request');
+    expect(await names()).toEqual(['first']);
+    expect(request).toHaveBeenCalledTimes(1);
+
+    await (await bus.jsm()).streams.delete(bucketStream(CLUSTERS_BUCKET));
+    await ensureTopology(bus);
+    await put('second');
+    expect(await names()).toEqual(['second']);
+    await clusterSpecs(bus).delete(clusterKey('second'));
+    expect(await names()).toEqual([]);
+  });
+
   it('follow changes, survive an outage, and keep the last version of an unreadable spec', async ({ skip }) => {
     skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
     await using dir = tempDir();
