@@ -43,6 +43,8 @@ class FakePort implements SchedulerPort {
   readonly busy = new Set<string>();
   stream: StreamState & { recordedSequence: number } = { headSequence: 0, bytes: 0, recordedSequence: 0 };
   polls = 0;
+  /** If set, each poll finds one more event. */
+  grows = false;
   /** Number of reads of the recorded position. */
   positionsRead = 0;
   broken = false;
@@ -83,6 +85,7 @@ class FakePort implements SchedulerPort {
 
   streamState(): Promise<StreamState> {
     this.polls++;
+    if (this.grows) this.stream = { ...this.stream, headSequence: this.stream.headSequence + 1 };
     return this.broken
       ? Promise.reject(new EtcdOpsError('BUS_UNREACHABLE', { message: 'away' }))
       : Promise.resolve(this.stream);
@@ -306,14 +309,59 @@ describe('deltas', () => {
     };
     expect(await pollsOf(60_000)).toBe(60);
     clusters = 300;
+    port.grows = true;
     await clock.advance(20_000);
     expect(await pollsOf(60_000)).toBe(12);
+    port.grows = false;
     clusters = 5_000;
     await clock.advance(20_000);
     port.stream = { headSequence: 7, bytes: 900, recordedSequence: 3 };
+    port.accepted.length = 0;
     expect(await pollsOf(60_000)).toBe(6);
     expect(port.accepted).toHaveLength(6);
     await end();
+  });
+
+  it.each([10_000, 60_000])(
+    'checks a still stream of a fleet seldom, with a period of %i ms',
+    async (deltaPeriodMs) => {
+      const port = quiet();
+      const { clock, end } = start({ port, fleet: () => 100, spec: makeSpec({ snapshots: { deltaPeriodMs } }) });
+      const pollsOfMinute = async (): Promise<number> => {
+        await clock.advance(10_000);
+        const before = port.polls;
+        await clock.advance(60_000);
+        return port.polls - before;
+      };
+      await clock.advance(deltaPeriodMs);
+      expect(await pollsOfMinute()).toBe(6);
+      port.grows = true;
+      expect(await pollsOfMinute()).toBe(60);
+      port.grows = false;
+      // A large backlog does not count as still, because its task may have found the queue busy.
+      port.stream = { ...port.stream, bytes: 11 * 1024 * 1024 };
+      expect(await pollsOfMinute()).toBe(60);
+      expect(port.accepted.some((task) => task.startsWith('delta bytes'))).toBe(true);
+      await end();
+    },
+  );
+
+  it('requests the delta of a rare write at the same time in a large fleet as after a busy time', async () => {
+    const requested = async (wasBusy: boolean): Promise<string[]> => {
+      const port = quiet();
+      const { clock, end } = start({ port, fleet: () => 100 });
+      port.grows = wasBusy;
+      await clock.advance(36_000);
+      Object.assign(port, { grows: false, stream: { headSequence: 70, bytes: 900, recordedSequence: 3 } });
+      port.accepted.length = 0;
+      await clock.advance(10_000);
+      await end();
+      return port.accepted;
+    };
+    expect([await requested(false), await requested(true)]).toEqual([
+      ['delta period 09:03:40 to 70'],
+      ['delta period 09:03:40 to 70'],
+    ]);
   });
 
   it('continues after an outage, with the tick that is due then', async () => {

@@ -11,6 +11,11 @@ import { ticks } from './ticks.ts';
 
 /** The interval at which event streams are polled grows by this much for each cluster in the fleet. It never exceeds the delta period. */
 const POLL_SPACING_MS = 10;
+/**
+ * A stream that has not grown since the last poll is polled less often. The polls between two periods only look for a large backlog, for
+ * which the watcher requests a delta too.
+ */
+const STILL_POLL_MS = { each: 100, max: 10_000 };
 
 /** Requests the tasks of one cluster until the signal is aborted: full snapshots, deltas, test restores and maintenance. */
 export async function runClusterSchedule(options: ClusterScheduleOptions): Promise<void> {
@@ -83,9 +88,14 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   // Retry failed delta tasks. A delta task may fail even after it has uploaded its delta. Without a retry, the failure would stay in the
   // status of an idle cluster, which gets no further delta task.
   catchUps.add({ kind: 'delta', schedule: period });
+  let polledSequence: number | undefined;
+  let isStill = false;
   // The interval is computed for each poll, because the fleet grows as its clusters are registered.
-  const pollMs = (): number =>
-    partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, options.fleetSize() * POLL_SPACING_MS));
+  const pollMs = (): number => {
+    const clusters = options.fleetSize();
+    const stillMs = isStill ? Math.min(clusters * STILL_POLL_MS.each, STILL_POLL_MS.max) : 0;
+    return partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, clusters * POLL_SPACING_MS, stillMs));
+  };
   const jitter = (): number =>
     jitterMs(spec.name, { clusters: options.fleetSize(), jitterMsMax: deltaPeriodMs, periodMs: deltaPeriodMs });
   let afterMs = clock.now();
@@ -110,6 +120,8 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
+      isStill = cutSequence === polledSequence && state.bytes < deltaBytesMax;
+      polledSequence = cutSequence;
       // If the event stream has grown since the previous delta was requested, there are certainly new events. Only if it has not grown is
       // it necessary to read how far the uploader has got.
       const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
@@ -139,6 +151,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
         logger.warn({ error }, 'Could not read the state of the event stream; no deltas are scheduled meanwhile');
       }
       failing = true;
+      isStill = false;
     }
   }
 }

@@ -41,7 +41,7 @@ export const schedulerSettings = z.object({
     'The interval for two kinds of cleanup while no new backups are uploaded. Garbage collection runs at this interval if there is no new full snapshot. Deltas are merged at this interval if there is no new delta.',
   ),
   schedulerBytesCheckMs: integerSetting({ min: 100, max: 60_000, default: 1_000 }).describe(
-    'How often the scheduler checks the size of the changes that are not yet uploaded. If a cluster has enough such changes, they are uploaded immediately, without waiting for the next scheduled delta.',
+    'How often the scheduler checks the size of the changes that are not yet uploaded. If a cluster has enough such changes, they are uploaded immediately, without waiting for the next scheduled delta. A large fleet checks less often.',
   ),
   schedulerNotifications: jsonSetting(notificationsSchema).describe(
     'Where notifications go, as JSON: `{"webhook":{"urlFile":"/run/secrets/hook"}}`.',
