@@ -22,6 +22,7 @@ import { randomUUID } from 'node:crypto';
 import { followFence, type ClusterClaim, type FenceKind } from '@etcd-ops/writer';
 import { MemoryBudget } from './capture/memory-budget.ts';
 import { readRepositoryPoint } from './resume/captured-points.ts';
+import type { AuthAnswers } from './session/auth-follower.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
 import { createRecordedClaim, type RecordedClaim } from './resume/cluster-recorder.ts';
@@ -98,6 +99,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
       const budget = new MemoryBudget({ limitBytes: context.memoryBytes, clusterCount: () => captures.size });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
       const authPace = new Pace({ periodMs: AUTH_PACE_MS, clock });
+      const authAnswers: AuthAnswers = new Map();
       const pollPace = new Pace({ periodMs: POLL_PACE_MS, clock });
       const running = fleet.run(signal);
       const { claimOf, isLast } = claimsOf({ context, settings, fleet, share, signal });
@@ -122,14 +124,25 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
               facts: () => captures.get(spec.name)?.facts(),
               abandoned: () => fleet.abandoned(spec.name),
             }),
-            renewMs: () => fleet.renewMs(share.owned),
+            renewMs: () => fleet.renewalPauseMs(share.owned),
             contendMs: settings.ownerContendMs,
             clock: context.clock,
             logger: context.logger.child({ cluster: spec.name }),
             signal: jobSignal,
             spread: spreadOf(spec.name, { fleet, share, peers: context.peers, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
-              const shared = { context, settings, metrics, slots, budget, later, authPace, pollPace, isLast };
+              const shared = {
+                context,
+                settings,
+                metrics,
+                slots,
+                budget,
+                later,
+                authPace,
+                authAnswers,
+                pollPace,
+                isLast,
+              };
               const capture = new ClusterCapture({ spec, claim, recorder, fence, ...shared, onFailure: renewNow });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);

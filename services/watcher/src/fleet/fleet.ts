@@ -29,6 +29,10 @@ export interface FleetOptions {
  * interval. With more clusters, the interval is longer.
  */
 const OWNERS_AT_FULL_RATE = 100;
+/** The owner keys are renewed in this many groups in each interval. */
+const RENEWAL_ROUNDS = 10;
+/** A timer may fire a little early. Without this slack, its key would then move to the previous group each time. */
+const TIMER_SLACK_MS = 3;
 /** Interval between checks for watchers whose heartbeats have stopped. */
 const CHECK_MS = 250;
 /** Watchers try in turn to acquire an unowned cluster. This is the delay between their attempts, so that they do not compete. */
@@ -92,6 +96,15 @@ export class Fleet {
     const { renewMs } = this.#options;
     const scaledMs = Math.max(renewMs, (owned * renewMs) / OWNERS_AT_FULL_RATE);
     return Math.max(renewMs, Math.min(scaledMs, this.#ttlMs / 4));
+  }
+
+  /**
+   * Returns the pause before a cluster's next renewal, which is never longer than the interval. The pauses of many clusters end together,
+   * because waking the watcher and NATS for each key costs more than writing it.
+   */
+  renewalPauseMs(owned: number): number {
+    const renewMs = this.renewMs(owned);
+    return Math.min(renewMs, renewMs - (this.#monotonicMs() % (renewMs / RENEWAL_ROUNDS)) + TIMER_SLACK_MS);
   }
 
   /** Returns how long to wait before trying to acquire the cluster: 0 to try now, or undefined while the cluster has an owner. */

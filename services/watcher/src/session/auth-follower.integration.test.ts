@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { dispatchTask, lastDone, lastDoneKey } from '@etcd-ops/bus';
 import { laterAuthChange, readInventory, readWriters } from '@etcd-ops/core';
+import { EtcdCluster } from '@etcd-ops/etcd-client';
 import {
   etcdReleases,
   etcdVersions,
@@ -17,7 +18,7 @@ import { expect, test, vi } from 'vitest';
 import type { CaptureTelemetry } from '../metrics.ts';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 import { CLUSTER, put, WatcherFixture } from '../testing/watcher-fixture.ts';
-import { followAuth } from './auth-follower.ts';
+import { followAuth, type AuthAnswers } from './auth-follower.ts';
 
 const AUTH_POLL_MS = 200;
 
@@ -110,6 +111,7 @@ test('no second full is requested for users that the running full has', skipFor(
       return await loan.cluster.anyStatus();
     },
     recorder: { noteAuth },
+    authAnswers: new Map(),
     signal: stop.signal,
   });
   try {
@@ -124,3 +126,59 @@ test('no second full is requested for users that the running full has', skipFor(
     await following;
   }
 });
+
+test(
+  'two clusters with the same etcd leave it idle, and both notice a new user',
+  skipFor(missingServers()),
+  async () => {
+    await using etcd = await startEtcd({ version: '3.5' });
+    await using fixture = await WatcherFixture.open(etcd);
+    const context = await fixture.createContext('watcher');
+    const stop = new AbortController();
+    // The context's own connections check their permissions in the background, which would add raft entries.
+    await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
+    vi.spyOn(context.etcd, 'borrow').mockResolvedValue({ cluster, [Symbol.asyncDispose]: async () => {} });
+    const authAnswers: AuthAnswers = new Map();
+    const followers = ['first', 'second'].map((name) => {
+      const steps = { poll: Promise.withResolvers<void>(), noted: Promise.withResolvers<number | undefined>() };
+      stop.signal.addEventListener('abort', () => steps.poll.resolve());
+      const ended = followAuth({
+        spec: { ...fixture.spec, name },
+        context,
+        telemetry: { cluster: name, logger: context.logger } as CaptureTelemetry,
+        settings: { authPollMs: AUTH_POLL_MS, fullRequestDelayMs: 20 },
+        async nextStatus() {
+          await steps.poll.promise;
+          steps.poll = Promise.withResolvers();
+          return await cluster.anyStatus({ signal: stop.signal });
+        },
+        recorder: { noteAuth: async ({ authRevision }) => steps.noted.resolve(authRevision) },
+        authAnswers,
+        signal: stop.signal,
+      });
+      return { steps, ended };
+    });
+    /** Lets each follower poll once, and returns the auth revisions that they found. */
+    const pollEach = async (): Promise<unknown[]> => {
+      const found = [];
+      for (const { steps } of followers) {
+        steps.noted = Promise.withResolvers();
+        steps.poll.resolve();
+        found.push(await steps.noted.promise);
+      }
+      return found;
+    };
+    try {
+      expect(await pollEach()).toEqual([1, 1]);
+      const { raftIndex } = await cluster.anyStatus();
+      await pollEach();
+      await pollEach();
+      expect((await cluster.anyStatus()).raftIndex).toBe(raftIndex);
+      await etcd.etcdctl('user', 'add', 'root:secret');
+      expect(await pollEach()).toEqual([2, 2]);
+    } finally {
+      stop.abort();
+      await Promise.all(followers.map(({ ended }) => ended));
+    }
+  },
+);

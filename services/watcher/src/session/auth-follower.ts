@@ -17,6 +17,12 @@ import { requestFull } from '../capture/full-request.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 
+/**
+ * The last auth state that each etcd returned, by its endpoints and credentials. Clusters that name the same etcd share the answer.
+ * Otherwise each would take the other's query for a change in the raft log, and they would query an idle etcd for ever.
+ */
+export type AuthAnswers = Map<string, AuthState & Parameters<typeof isCurrent>[0]>;
+
 export interface AuthFollowerOptions {
   spec: ClusterSpec;
   context: ServiceContext;
@@ -25,6 +31,7 @@ export interface AuthFollowerOptions {
   /** Returns the result of the next periodic status request to the cluster. */
   nextStatus: () => Promise<LogPosition>;
   recorder: Pick<ClusterRecorder, 'noteAuth'>;
+  authAnswers: AuthAnswers;
   signal: AbortSignal;
 }
 
@@ -95,10 +102,11 @@ export class AuthFullPauses {
  * and changes to users are backed up only by the scheduled full snapshots.
  */
 export async function followAuth(options: AuthFollowerOptions): Promise<void> {
-  const { spec, context, telemetry, settings, nextStatus, recorder, signal } = options;
+  const { spec, context, telemetry, settings, nextStatus, recorder, authAnswers, signal } = options;
   const { clock, bus, etcd } = context;
   const pauses = new AuthFullPauses(settings.authPollMs);
-  let answer: (AuthState & Parameters<typeof isCurrent>[0]) | undefined;
+  const access = JSON.stringify([spec.endpoints, spec.tls, spec.auth, spec.maintenanceAuth]);
+  using _forget = { [Symbol.dispose]: () => void authAnswers.delete(access) };
   /** The state of etcd's users and roles in the newest full snapshot, as last read. */
   let recorded: AuthState | undefined;
   let polls = 1;
@@ -108,9 +116,11 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       if (polls > 1) await clock.sleep((polls - 1) * settings.authPollMs, signal);
       polls = 1;
       const { memberId, raftIndex } = await nextStatus();
+      let answer = authAnswers.get(access);
       if (answer === undefined || !isCurrent(answer, { memberId, raftIndex })) {
         await using loan = await etcd.borrow(spec, { signal });
         answer = { memberId, raftIndex, ...(await loan.cluster.authState({ signal })) };
+        authAnswers.set(access, answer);
         if (!answer.isProposal) polls = POLLS_PER_METRICS;
       }
       if (recorded === undefined || authFullIsDue(answer, recorded)) recorded = await readRecorded(recorded, options);

@@ -10,7 +10,7 @@ import {
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
 import { followFence, type ClusterClaim, type FenceKind } from '@etcd-ops/writer';
-import { followAuth } from './auth-follower.ts';
+import { followAuth, type AuthAnswers } from './auth-follower.ts';
 import { ClusterPoll } from './cluster-poll.ts';
 import { HealthFollower } from './health-follower.ts';
 import { CaptureMemory } from '../capture/capture-memory.ts';
@@ -41,6 +41,7 @@ export interface ClusterCaptureOptions {
    */
   later: Pace;
   authPace: Pace;
+  authAnswers: AuthAnswers;
   pollPace: Pace;
   /** The permission of this daemon or fleet to write to the repository. */
   claim: ClusterClaim;
