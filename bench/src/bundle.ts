@@ -1,15 +1,15 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { rolldown } from 'rolldown';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 
 /** Returns the file that bin/etcd-ops runs. Any call of bin/etcd-ops bundles the sources first when they are newer. */
-export async function bundledProgram(): Promise<string> {
-  await promisify(execFile)(join(ROOT, 'bin', 'etcd-ops'), ['version']);
-  const programs = join(ROOT, '.tools', 'program');
+export async function bundledProgram(checkout = ROOT): Promise<string> {
+  const programs = resolve(checkout, '.tools', 'program');
+  await promisify(execFile)(resolve(checkout, 'bin', 'etcd-ops'), ['version']);
   const name = await readFile(join(programs, 'stamp'), 'utf8');
   return join(programs, name.trim(), 'lib', 'main.js');
 }

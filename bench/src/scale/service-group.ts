@@ -12,6 +12,7 @@ export type ServiceName = 'scheduler' | 'watcher' | 'uploader' | 'garbage-collec
 export type ServiceCounts = Partial<Record<ServiceName, number>>;
 
 const READY_MS_MAX = 60_000;
+const STOP_MS_MAX = 40_000;
 /** Above the numbers of the processes started first, because each needs its own folder. */
 const STARTED_AGAIN = 100;
 
@@ -26,6 +27,8 @@ interface StartOptions {
   dir: string;
   nodeFlags: readonly string[];
   counts: ServiceCounts;
+  /** The checkout whose services run. The default is this one. */
+  checkout?: string | undefined;
   /** For `up`: a file that names one of the clusters. */
   fleetFile?: string;
   env?: Partial<Record<ServiceName, Record<string, string>>>;
@@ -59,7 +62,7 @@ export class ServiceGroup implements AsyncDisposable {
   }
 
   static async start(options: StartOptions): Promise<ServiceGroup> {
-    const group = new ServiceGroup(await bundledProgram(), options);
+    const group = new ServiceGroup(await bundledProgram(options.checkout), options);
     try {
       await group.#spawnAll();
       await group.#allReady();
@@ -126,7 +129,11 @@ export class ServiceGroup implements AsyncDisposable {
     await this.#running.find(({ process }) => process.pid === pid)?.process.kill();
   }
 
-  /** Replaces a killed process; clusters move to it gradually. */
+  async stopOne(pid: number): Promise<void> {
+    await this.#running.find(({ process }) => process.pid === pid)?.process.stop(STOP_MS_MAX);
+  }
+
+  /** Replaces a process that has ended; clusters move to it gradually. */
   async startAgain(pid: number): Promise<void> {
     const gone = this.#running.findIndex(({ process }) => process.pid === pid);
     const [{ name }] = this.#running.splice(gone, 1) as [Running];
@@ -145,7 +152,7 @@ export class ServiceGroup implements AsyncDisposable {
   async stop(): Promise<string[]> {
     const alive = this.#running.filter(({ process }) => process.running);
     const ends = alive.map(async ({ name, process }) => {
-      await process.stop(40_000);
+      await process.stop(STOP_MS_MAX);
       const { code, signal } = await process.exited;
       return code === 0 ? [] : [`${name} ended with ${code ?? signal}`];
     });
