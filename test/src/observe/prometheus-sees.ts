@@ -54,7 +54,9 @@ export async function prometheusSees(
     ...selectors.filter(
       ({ expr }) => ![NEVER_HAPPENED, NOT_OF_A_LONE_MEMBER, without].some((absent) => absent.test(expr)),
     ),
-    ...panels.filter(({ who, expr }) => !(who in EMPTY_WHILE_WELL) && !NOT_OF_A_LONE_MEMBER.test(expr) && !without.test(expr)),
+    ...panels.filter(
+      ({ who, expr }) => !(who in EMPTY_WHILE_WELL) && !NOT_OF_A_LONE_MEMBER.test(expr) && !without.test(expr),
+    ),
   ];
   await eventually(async () => {
     open = await unanswered(prometheus, open);
