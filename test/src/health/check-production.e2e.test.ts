@@ -91,7 +91,7 @@ describe('`check` and the console, where the daemons have no private key', skipF
     expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(8);
     const stateDir = production.scratch.file('standby-state');
     const readMessage = async () => (await check('workstation', '--state-dir', stateDir)).problems[0]!.message;
-    expect(await readMessage()).toContain('No daemon responds');
+    expect(await readMessage()).toMatch(/^The daemon on \S+ has stopped/);
     // The process of this test stands in for a standby that cannot take over.
     registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
     expect(await readMessage()).toContain('is a standby');
