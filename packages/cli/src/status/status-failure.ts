@@ -1,9 +1,9 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { shellLine } from '@etcd-ops/texts';
+import { shellLine, type LocalizedText } from '@etcd-ops/texts';
 import { ShownFailure } from '../failure/failure.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { StatusReading } from './read-status.ts';
-import { hasBackups } from './repository-status.ts';
+import { hasBackups, type RepositoryReading } from './repository-status.ts';
 
 /**
  * Returns the error with which `status` ends if no daemon or fleet has answered. It is the store's error if only the store keeps the command
@@ -26,6 +26,9 @@ export function statusFailure(
   if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon')))
     return notActiveYet();
   if (services.state === 'standby') return notTakenOver();
+  const isOfOtherHost =
+    services.state !== 'exited' && lacking.length > 0 && lacking.every(({ lease }) => 'host' in lease);
+  if (isOfOtherHost) return noActiveDaemon(status.clusters, lacking);
   // The error has a `path` only if it says that no daemon is running in the state directory.
   if (error.facts['path'] !== undefined && readings.some(hasBackups)) {
     const ofHost = options.stateDir ?? options.daemonStateDir;
@@ -48,6 +51,30 @@ function notActiveYet(): EtcdOpsError {
     facts: { whyZh: '有守护进程正在启动或停止。' },
     remedy: { en: 'Run the command again in a minute.', zh: '请一分钟后重新查询。' },
   });
+}
+
+/** Returns the error for leases that have lapsed. This machine may be a workstation, so it does not advise starting a daemon here. */
+function noActiveDaemon(clusters: readonly ClusterStatus[], lacking: readonly RepositoryReading[]): EtcdOpsError {
+  const names = lacking.map(({ cluster }) => cluster).join(', ');
+  const hosts = [...new Set(lacking.flatMap(({ lease }) => ('host' in lease ? lease.host : [])))].join(', ');
+  const first = firstStep(clusters);
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: `No daemon is backing up ${names}`, zh: `没有守护进程在备份 ${names}` },
+    cause: new Error(`The daemon that was active last is on ${hosts}. You can restore without it.`),
+    facts: { whyZh: `最近的活动守护进程在 ${hosts} 上。恢复并不需要它。` },
+    remedy: {
+      en: `${first.en}The log of the daemon on ${hosts} shows why the backups have stopped.`,
+      zh: `${first.zh}${hosts} 上守护进程的日志会说明备份停止的原因。`,
+    },
+  });
+}
+
+/** Repeats the command that fixes the most urgent problem of a cluster, because the error ends the output. */
+function firstStep(clusters: readonly ClusterStatus[]): LocalizedText {
+  const urgent = clusters.flatMap(({ problems }) => problems).find(({ severity }) => severity === 'critical');
+  if (urgent === undefined) return { en: '', zh: '' };
+  const command = `\`${shellLine(urgent.command)}\``;
+  return { en: `Begin with the critical problem above: ${command}. `, zh: `请先处理上面的严重问题：${command}。` };
 }
 
 function notTakenOver(): EtcdOpsError {
@@ -74,19 +101,17 @@ function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {
   });
 }
 
-/** Returns the error for a stopped daemon. This error ends the output, so it repeats the command that fixes the most urgent problem. */
 function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | undefined): EtcdOpsError {
   const names = clusters.map(({ cluster }) => cluster).join(', ');
-  const urgent = clusters.flatMap(({ problems }) => problems).find(({ severity }) => severity === 'critical');
-  const first = urgent && `\`${shellLine(urgent.command)}\``;
+  const first = firstStep(clusters);
   const place = stateDir === undefined ? '' : ` (${stateDir})`;
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No daemon runs for ${names} on this host${place}`, zh: `本机没有守护进程在备份 ${names}${place}` },
     cause: new Error('The daemon has stopped, or was never started on this host. You can restore without it.'),
     facts: { whyZh: '它已停止，或从未在本机启动。恢复并不需要它。' },
     remedy: {
-      en: `${first ? `Begin with the critical problem above: ${first}. ` : ''}To continue the backups, start \`etcd-ops snapshot\` or its service. If the daemon is already running, pass its --state-dir.`,
-      zh: `${first ? `请先处理上面的严重问题：${first}。` : ''}要继续备份，请启动 \`etcd-ops snapshot\` 或其服务；若它已在运行，请用 --state-dir 指定。`,
+      en: `${first.en}To continue the backups, start \`etcd-ops snapshot\` or its service. If the daemon is already running, pass its --state-dir.`,
+      zh: `${first.zh}要继续备份，请启动 \`etcd-ops snapshot\` 或其服务；若它已在运行，请用 --state-dir 指定。`,
     },
   });
 }
