@@ -50,6 +50,8 @@ export interface BusOptions {
   pingIntervalMs?: number;
   /** Timeout of the first connection; default 5 s. */
   connectTimeoutMs?: number;
+  /** If false, a lost connection is closed, which ends its pending requests at once. */
+  reconnects?: boolean;
 }
 
 export type BusStatus =
@@ -67,7 +69,7 @@ const QUICK_REQUEST_TIMEOUT_MS = 500;
 const SLOW_REQUEST_TIMEOUT_MS = 30_000;
 
 /**
- * Connects to NATS. Once the first connection has succeeded, the client reconnects indefinitely.
+ * Connects to NATS. Once the first connection has succeeded, the client by default reconnects indefinitely.
  * @throws EtcdOpsError BUS_UNREACHABLE if the first connection fails, CONFIG_INVALID if a file does not contain the expected credentials,
  * certificate or key.
  */
@@ -232,6 +234,7 @@ function connectionOptions(options: BusOptions, servers: string[]): ConnectionOp
     name: options.name,
     // Override the client's defaults. By default, it gives up reconnecting after ten attempts, and takes minutes to detect an unresponsive
     // server.
+    reconnect: options.reconnects ?? true,
     maxReconnectAttempts: -1,
     reconnectTimeWait: 250,
     reconnectJitter: 100,

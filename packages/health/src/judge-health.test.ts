@@ -1,6 +1,7 @@
 import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
+import type { BackupFacts } from './backups/backup-facts.ts';
 import { clusterState } from './report/cluster-state.ts';
 import { describeProblem } from './describe-problem.ts';
 import { judgeHealth } from './judge-health.ts';
@@ -375,4 +376,36 @@ describe('an etcd that does not respond', () => {
     const frozen = capture({ etcd: etcd({ silentSince: ago(10), silentBecause }) });
     expect(described({ ...FINE, capture: frozen })[0]!.message).toContain('(10.0.0.1:2379: no answer in time)');
   });
+});
+
+test('a daemon that is starting or stopping needs no watcher, but its failures count', () => {
+  const idsOf = (report: ClusterReport, isChanging: boolean) =>
+    judgeHealth({ report, isChanging }, { nowMs: NOW }).map(({ id }) => id);
+  const { watcher: _, capture: __, ...unwatched } = FINE;
+  expect(idsOf(unwatched, false)).toEqual(['not-captured']);
+  expect(idsOf(unwatched, true)).toEqual([]);
+  const failing = { ...FINE, capture: capture({ watching: false }), failures: [failure('capture', 5)] };
+  expect(idsOf(failing, true)).toEqual(['not-captured']);
+});
+
+test.for([
+  [-60, [expect.stringMatching(/^The backup services cannot read the store/)]],
+  [60, []],
+] as const)('a store that only the services cannot read, by a scan that expired %i s ago', ([expiredS, messages]) => {
+  const problems = [{ id: 'store-unreadable', facts: { failure: { code: 'STORE_FAILED', message: 'no client' } } }];
+  const report = { ...FINE, repository: { at: ago(120), expiresAt: ago(expiredS), problems } };
+  const newestFull = { key: 'full', revision: 500, bytes: 1, timeMs: NOW - 600_000, clusterId: 'ab' };
+  const chain = { isSound: true, recipients: [] } as unknown as BackupFacts['chain'];
+  const backups = {
+    newestFull,
+    chain,
+    gaps: [],
+    damaged: [],
+    lost: [],
+    future: [],
+    refusedDeletions: 0,
+    alarmPins: [],
+  };
+  const found = judgeHealth({ report, backups }, { nowMs: NOW });
+  expect(found.map((one) => describeProblem(one, { language: 'en' }).message)).toEqual(messages);
 });

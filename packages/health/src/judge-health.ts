@@ -197,7 +197,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   const differing = isReadingSuperseded(facts)
     ? []
     : problemsOfReading(report).filter(({ id }) => id === 'recipients-differ');
-  const all = [...others, ...differing, ...additional];
+  const all = [...others, ...differing, ...additional, ...unreadByServices(report, others, options.nowMs)];
   // Keep the problems that only the services can detect. They know their most recent upload, and the content of their recipients files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
@@ -212,6 +212,17 @@ function wasUndoneElsewhere(
   if (problem.id !== 'deletion' || problem.facts.pin === undefined) return false;
   const isEarlier = Date.parse(problem.since ?? '') < Date.parse(watchedSince);
   return isEarlier && !alarmPins.some(({ pin }) => pin === problem.facts.pin);
+}
+
+/**
+ * Returns a problem if the services cannot read a store that the caller has read. While etcd is idle, no upload fails that would show it.
+ */
+function unreadByServices(report: ClusterReport, known: readonly HealthProblem[], nowMs: number): HealthProblem[] {
+  const isOutdated = nowMs > Date.parse(report.repository?.expiresAt ?? '') || hasFullSinceReading(report);
+  if (isOutdated || known.some((one) => ruleOf(one).group === 'storing')) return [];
+  return problemsOfReading(report).flatMap((one) =>
+    one.id === 'store-unreadable' ? { ...one, facts: { ...one.facts, isOfServices: true } } : [],
+  );
 }
 
 function problemsOfReading({ repository }: ClusterReport): HealthProblem[] {

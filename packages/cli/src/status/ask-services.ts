@@ -47,10 +47,14 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     await using bus = await connectBus({
       ...(nats ?? (await localDaemon(stateDir))),
       name: 'etcd-ops status',
+      // A daemon that restarts has a new port, so reconnecting would only wait for the timeout.
+      reconnects: nats !== undefined,
     });
-    const status = await (cluster === undefined
-      ? askFleetStatus(bus)
-      : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
+    const asking =
+      cluster === undefined ? askFleetStatus(bus) : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
+    const status = await asking.catch((error: unknown) => {
+      throw nats === undefined && bus.nc.isClosed() ? stoppedMeanwhile(stateDir) : error;
+    });
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
@@ -63,6 +67,13 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     if (error instanceof EtcdOpsError) return error;
     throw error;
   }
+}
+
+function stoppedMeanwhile(stateDir: string): EtcdOpsError {
+  return new EtcdOpsError('BUS_UNREACHABLE', {
+    message: { en: `The daemon of ${stateDir} closed the connection`, zh: `${stateDir} 的守护进程关闭了连接` },
+    facts: { path: stateDir },
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { closedOnDispose, type OpenedStore } from './common/opened-store.ts';
 import { STORE_PROVIDERS, type RemoteProviderName } from './providers/providers.ts';
-import { EtcdOpsError } from '../base/errors.ts';
+import { describeError, EtcdOpsError } from '../base/errors.ts';
 import { meteredStore } from './metered-store.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import type { OpenStoreOptions } from './common/store-meter.ts';
@@ -20,7 +20,7 @@ const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Nam
 /**
  * Opens a store from its configuration, without sending a request. The provider's adapter is loaded on demand, so that a process loads no
  * unused SDK. Open each store only once per process, because each instance enforces its limits separately.
- * @throws EtcdOpsError CONFIG_INVALID for a provider that this version does not support.
+ * @throws EtcdOpsError CONFIG_INVALID for a provider that this version does not support, STORE_FAILED if its SDK cannot be loaded.
  */
 export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {}): Promise<OpenedStore> {
   const store = await openPlain(spec, options);
@@ -47,8 +47,29 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
       options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });
   }
-  const [adapter, { remoteStoreOf }] = await Promise.all([loadAdapter(spec), import('./remote/open-remote.ts')]);
-  return remoteStoreOf(await namingStore(spec, () => adapter.open(spec)), spec, options);
+  const open = async () => await (await loadAdapter(spec)).open(spec);
+  const [bucket, { remoteStoreOf }] = await Promise.all([
+    namingStore(spec, () => open().catch((error: unknown) => Promise.reject(asStoreFailure(error, spec)))),
+    import('./remote/open-remote.ts'),
+  ]);
+  return remoteStoreOf(bucket, spec, options);
+}
+
+/** Gives the failure of an SDK an error code, because only errors with a code are reported as problems of the store. */
+function asStoreFailure(error: unknown, { provider }: RemoteStoreSpec): EtcdOpsError {
+  if (error instanceof EtcdOpsError) return error;
+  const reason = describeError(error);
+  return new EtcdOpsError('STORE_FAILED', {
+    message: {
+      en: `The client for ${provider} cannot be loaded: ${reason}`,
+      zh: `无法加载 ${provider} 的客户端：${reason}`,
+    },
+    remedy: {
+      en: 'Check that etcd-ops is installed completely, and that its service unit or container permits what failed. Then restart etcd-ops.',
+      zh: '请确认 etcd-ops 安装完整，且其服务单元或容器允许失败的操作，然后重启 etcd-ops。',
+    },
+    cause: error,
+  });
 }
 
 async function loadAdapter({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {

@@ -97,6 +97,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   async #read(cluster: string): Promise<void> {
     const known = this.#known.get(cluster);
     // Keep the last known spec while the daemon restarts.
+    if (known !== undefined && !this.#options.bus.connected) return;
     const spec = await this.#options
       .specOf(cluster)
       .catch((error: unknown) => known?.spec ?? Promise.reject(error as Error));

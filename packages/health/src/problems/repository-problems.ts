@@ -32,13 +32,17 @@ function probeKind(severity: 'critical' | 'warning') {
 
 /** The problems of the stored backups. */
 export const REPOSITORY_PROBLEMS = {
-  'store-unreadable': problemKind<{ failure: Failure }>({
+  /** `isOfServices` is true if the command has read the store, but the services cannot. */
+  'store-unreadable': problemKind<{ failure: Failure; isOfServices?: boolean }>({
     severity: 'critical',
     page: 'monitoring.md#backups-stand-still',
-    describe: ({ failure }) => {
+    describe: ({ failure, isOfServices = false }) => {
       const { cause, remedy } = describeCause(failure);
+      const { en, zh } = isOfServices
+        ? { en: 'The backup services cannot read the store', zh: '备份服务无法读取存储' }
+        : { en: 'The backups cannot be read from here', zh: '无法从本机读取备份' };
       return {
-        message: { en: `The backups cannot be read from here: ${cause.en}.`, zh: `无法从本机读取备份：${cause.zh}。` },
+        message: { en: `${en}: ${cause.en}.`, zh: `${zh}：${cause.zh}。` },
         advice: remedy,
         lead: { en: 'Then test the store:', zh: '然后检查存储：' },
         command: ['check', '--no-etcd'],
