@@ -41,12 +41,11 @@ const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
  */
 export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health {
   const { report } = facts;
-  const all =
+  const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
-  const reported = all.filter(
+  const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]).filter(
     (one) => !(facts.isChanging === true && one.id === 'not-captured' && failureCode(one) === ''),
   );
-  const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]);
   const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);
   // `first-backup` advises waiting, which does not help while etcd cannot be read. It is dropped last, because it fails the check `chain`.

@@ -1,11 +1,9 @@
 import { expect, test, vi } from 'vitest';
 import { openStore } from './open-store.ts';
-
-vi.mock('./oss/oss-open.ts', () => ({
-  openOssBucket: () => Promise.reject(new Error('uv_interface_addresses returned an unknown error')),
-}));
+import { ossAdapter } from './oss/oss-adapter.ts';
 
 test('an SDK that cannot start is a failure of the store, which the services report', async () => {
+  using _open = vi.spyOn(ossAdapter, 'open').mockRejectedValue(new Error('uv_interface_addresses failed'));
   await expect(openStore({ provider: 'OSS', bucket: 'backups', endpoint: 'http://127.0.0.1:1' })).rejects.toMatchObject(
     {
       code: 'STORE_FAILED',
