@@ -52,6 +52,8 @@ interface LeaseRecords {
   standbys: readonly (StandbyRecord & { modifiedAtMs: number })[];
 }
 
+const UNATTENDED: HealthProblem = { id: 'no-daemon', facts: { state: 'unattended' } };
+
 /** Returns the state of a repository's lease. `nowMs` must be by the same clock as the modification times of the records. */
 export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs: number): Lease {
   const live = writers
@@ -127,7 +129,7 @@ export function judgeAbsence(
   if (!isOfAll) return { problems: own === undefined ? [] : [own], ofClusters: each, isNormal };
   // The host of one cluster's last daemon says nothing about the other clusters.
   const isSame = each.every(([problem]) => isDeepStrictEqual(problem!.facts, first.facts));
-  const ofAll: HealthProblem = isSame || first.id !== 'no-daemon' ? first : { id: 'no-daemon', facts: {} };
+  const ofAll: HealthProblem = isSame || first.id !== 'no-daemon' ? first : UNATTENDED;
   const problems = own === undefined || own.id === 'daemon-changing' ? [ofAll] : [ofAll, own];
   return { problems, ofClusters: leases.map(() => []), isNormal };
 }
@@ -179,7 +181,8 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
     return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state: 'cut-off' } } }];
   if (local === 'standby') return [{ id: 'no-daemon', ...since, facts: { state: 'standing-by' } }];
   if (local === 'changing') return [{ id: 'no-daemon', ...since, facts: { state: 'starting' } }];
-  if (local === 'exited' || !('host' in lease)) return [{ id: 'no-daemon', facts: {} }];
+  if (local === 'exited') return [{ id: 'no-daemon', facts: {} }];
+  if (!('host' in lease)) return [UNATTENDED];
   const state = lease.state === 'expired' ? 'expired' : 'ended';
   return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state } } }];
 }

@@ -130,7 +130,10 @@ export async function readStatus(
   const showsEmptyRepositories =
     answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
   const isShown = (one: RepositoryReading): boolean =>
-    hasBackups(one) || (showsEmptyRepositories && (absent.state !== 'forbidden' || one.lease.state === 'unknown'));
+    hasBackups(one) ||
+    (one.lease.state === 'unknown'
+      ? answer === undefined && !isFleet
+      : showsEmptyRepositories && absent.state !== 'forbidden');
   // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
   const isPast = options.storeAsOf !== undefined && found.readings.some(hasBackups);
   const leases = found.readings.map(({ lease }) => lease);

@@ -110,8 +110,6 @@ const STARTING: ProblemTexts = {
   },
   command: ['status'],
 };
-/** The texts for cases in which the services do not respond, but starting a daemon would not help. */
-const SILENCES = { removed: REMOVED, 'standing-by': STANDING_BY, starting: STARTING, 'fleet-silent': FLEET_SILENT };
 const NO_DAEMON: ProblemTexts = {
   message: {
     en: 'No daemon responds on this host, so new changes may not be backed up.',
@@ -123,6 +121,22 @@ const NO_DAEMON: ProblemTexts = {
   }),
   lead: { en: 'To compare the backups with etcd:', zh: '将备份与 etcd 比较：' },
   command: ['check'],
+};
+
+const UNATTENDED: ProblemTexts = {
+  ...NO_DAEMON,
+  message: {
+    en: 'No daemon is writing to this store, so new changes may not be backed up.',
+    zh: '没有守护进程在写入该存储，新的变更可能没有备份。',
+  },
+};
+/** The texts for cases other than a missing daemon on this host. */
+const SILENCES = {
+  removed: REMOVED,
+  'standing-by': STANDING_BY,
+  starting: STARTING,
+  'fleet-silent': FLEET_SILENT,
+  unattended: UNATTENDED,
 };
 
 /** What a repository's lease shows about the daemon that was active last. */
