@@ -31,7 +31,6 @@ describe('the verdict in each place', skipFor(missingProduction() ?? missingBrow
     site = owned.use(await startProduction());
     // With one standby, it is certain which host takes over.
     await site.hosts[2].daemon.stop();
-    // This machine has no certificates for etcd.
     shells = { first: site.hosts[0].shell, standby: site.hosts[1].shell, workstation: site.shell('newMachine') };
     const open = async (shell: UserShell) => owned.use(await enterUi(shell.start(['ui'])));
     consoles = {
@@ -69,13 +68,13 @@ describe('the verdict in each place', skipFor(missingProduction() ?? missingBrow
     for (const place of PLACES) expect(await statusAt(shells[place])).toBe('0');
     const writer = { host: hostname() };
     expect(await verdictAt('standby')).toMatchObject({ verdict: 'well', problems: [], writer });
-    expect(await verdictAt('workstation')).toMatchObject({ verdict: 'backups-well', problems: [], writer });
+    expect(await verdictAt('workstation')).toMatchObject({ verdict: 'well', problems: [], writer });
     const page = await consoles.standby.open(browser, '#/timeline');
     await untilHeadline(page, /^All is well/);
     await page.getByText(`The active daemon is on ${hostname()}`).waitFor();
     const options = { locale: 'zh-CN', viewport: { width: 390, height: 800 } };
     const chinese = await consoles.workstation.open(browser, '#/timeline', options);
-    await untilHeadline(chinese, /^备份正常，etcd 的状态未知/);
+    await untilHeadline(chinese, /^一切正常/);
     await checkPage(chinese, 'workstation-zh');
   });
 
