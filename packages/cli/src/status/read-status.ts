@@ -96,11 +96,6 @@ export async function readStatus(
   // The services are queried before the repository is read. That way, every backup that they report is already in the repository's listing.
   const asked = await askServices({ nats, stateDir, named: options.clusterName });
   const answer = asked instanceof EtcdOpsError ? undefined : asked;
-  const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
-  const absent: AbsentServices =
-    asked instanceof EtcdOpsError
-      ? await findAbsentServices(asked, { isFleet, stateDir, ownStateDir })
-      : { state: 'none' };
   const services = answer?.status.services;
   const isEmpty = isFleet && services === undefined && (await isNatsEmpty(options));
   const specs = answer?.specs ?? (isFleet ? [] : specsOfStateDir(stateDir));
@@ -110,6 +105,12 @@ export async function readStatus(
     findRepositories(options, { specs: [...specs, ...remembered], reported }),
     askMembers(answer?.specs ?? []),
   ]);
+  // This comes after the slow reading of the store, during which a daemon may have finished its restart.
+  const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
+  const absent: AbsentServices =
+    asked instanceof EtcdOpsError
+      ? await findAbsentServices(asked, { isFleet, stateDir, ownStateDir })
+      : { state: 'none' };
   const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
   const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
   const context: StatusContext = {
