@@ -94,7 +94,8 @@ describe('`check` and the console, where the daemons have no private key', skipF
     expect(await readMessage()).toMatch(/^The daemon on \S+ has stopped/);
     // The process of this test stands in for a standby that cannot take over.
     registerDaemon({ stateDir, clusters: [], isStandby: true }, {});
-    expect(await readMessage()).toContain('is a standby');
+    // A standby is given some time to become active after a clean stop.
+    expect(await readMessage()).toMatch(/is a standby|until it restarts or a standby becomes active/);
 
     await production.hosts[0].restartDaemon(['--identity-file', production.identityFile]);
     await production.shell('active').run(['status']);
