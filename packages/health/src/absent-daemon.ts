@@ -62,8 +62,9 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
   const running = live.filter(({ record }) => record.state === 'writes');
   const holders = running.filter((entry) => etcdSilentMs(entry) <= MEMBERS_SILENT_MS).map(({ record }) => record);
   if (holders[0] !== undefined) return { state: 'held', host: holders[0].host, holders };
-  if (running[0] !== undefined)
+  if (running[0] !== undefined) {
     return { state: 'cut-off', host: running[0].record.host, since: running[0].record.seenAt };
+  }
   // A restarted daemon replaces its own record with a claim, so the claim may be the only record.
   const last = lastWriter(writers) ?? live[0];
   const hasDeltas = inventory.timelines.some(({ deltas }) => deltas.length > 0);
@@ -177,8 +178,9 @@ function judgeHolder(lease: Lease, { state: local }: AbsentServices): HealthProb
       return [{ id: 'daemon-changing', ...since, facts: { releasedBy: lease.host } }];
     }
   }
-  if (lease.state === 'cut-off')
+  if (lease.state === 'cut-off') {
     return [{ id: 'no-daemon', ...since, facts: { last: { host: lease.host, state: 'cut-off' } } }];
+  }
   if (local === 'standby') return [{ id: 'no-daemon', ...since, facts: { state: 'standing-by' } }];
   if (local === 'changing') return [{ id: 'no-daemon', ...since, facts: { state: 'starting' } }];
   if (local === 'exited') return [{ id: 'no-daemon', facts: {} }];

@@ -23,8 +23,9 @@ export function statusFailure(
   const lacking = readings.filter(({ lease }) => lease.state !== 'held' && lease.state !== 'unknown');
   const unread = readings.find(({ lease }) => lease.state === 'unknown')?.backups;
   if (unread instanceof EtcdOpsError && lacking.length === 0 && services.state !== 'exited') return once(unread);
-  if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon')))
+  if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon'))) {
     return notActiveYet();
+  }
   if (services.state === 'standby') return notTakenOver();
   const isOfOtherHost =
     services.state !== 'exited' && lacking.length > 0 && lacking.every(({ lease }) => 'host' in lease);
