@@ -54,7 +54,7 @@ export function ClusterPage(props: {
   // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
   // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over.
-  const fallback = useVerdict(cluster, isOld);
+  const fallback = useVerdict(cluster, error instanceof ApiProblem && error.problem.code === 'BUS_UNREACHABLE');
   const verdict = fallback.verdict?.verdict === 'unknown' ? undefined : fallback.verdict;
   const problems: ClusterProblem[] = verdict?.problems ?? (data === undefined ? [] : problemsOf(data, seen, timeline));
   const leads = problems[0]?.severity === 'critical';
