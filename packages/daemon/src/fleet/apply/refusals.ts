@@ -40,8 +40,8 @@ export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan):
     fittingBytes === 0
       ? raise
       : {
-          en: `Set ${value} or less for ${count === 1 ? 'this cluster' : `all ${count} clusters`} in the YAML file (for `cluster add`, use --file), or give NATS more storage. ${raise.en}`,
-          zh: `请在 YAML 文件（`cluster add` 的 --file）中为这 ${count} 个集群设置 ${value} 或更小的值，或为 NATS 增加存储空间。${raise.zh}`,
+          en: `Set ${value} or less for ${count === 1 ? 'this cluster' : `all ${count} clusters`} in the YAML file (for \`cluster add\`, use --file), or give NATS more storage. ${raise.en}`,
+          zh: `请在 YAML 文件（\`cluster add\` 的 --file）中为这 ${count} 个集群设置 ${value} 或更小的值，或为 NATS 增加存储空间。${raise.zh}`,
         },
   );
 }
