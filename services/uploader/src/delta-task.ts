@@ -40,8 +40,8 @@ const STARTS_MAX = 16;
 /** How often this task may lose the race with another uploader to record the upload position. After that, the task returns to the queue. */
 const RACES_MAX = 20;
 /**
- * A delta task older than this is considered late, as after an outage of the store, or behind other clusters. A late task must also upload the events that arrived
- * while it waited, because no other delta task could be queued for its cluster in that time.
+ * A delta task older than this is considered late, as after an outage of the store, or behind other clusters. A late task must also upload
+ * the events that arrived while it waited, because no other delta task could be queued for its cluster in that time.
  */
 const LATE_MS = 5_000;
 

@@ -159,6 +159,23 @@ describe('a backlog that is discarded', skipFor(missingServers()), () => {
     expect(await site.readFate()).toBe(fate);
   });
 
+  test.for<[Fate, number, string]>([
+    ['deleted', 2, 'own'],
+    ['differs', 2, 'other'],
+    ['deleted', 3, 'own'],
+    ['differs', 3, 'other'],
+  ])('is %s if it has its revisions again in timeline %i, with the value %s', async ([fate, timeline, value]) => {
+    await using site = await siteOf({ deltas: [rowsOf(3, 9)] });
+    await site.repository.addDelta(rowsOf(3, 9), { timeline: 3 });
+    await using own = await openPrivateBus(site.options);
+    const { writer } = await EventWriter.open(own.bus, 'test');
+    const start = { timeline, clusterId: 1n, observedMs: 1, digest: null, revision: 2 };
+    await writer.publish({ ...start, kind: 'start', cause: 'resume' });
+    await captureRows(own.bus, rowsOf(3, 5, value), timeline);
+    await discardBacklog(own.bus, site.options);
+    expect(await site.readFate()).toBe(fate);
+  });
+
   test('is reported by the worst of its directories, also by one of version 0.10', async () => {
     await using site = await siteOf({});
     const add = async (ending: string, ageMs: number) => {
