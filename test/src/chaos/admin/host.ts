@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findNatsServer } from '@etcd-ops/bus';
-import { COMMAND_VARIABLES, startEtcd, type CertificateFiles, type TestEtcd } from '@etcd-ops/test-kit';
+import { COMMAND_VARIABLES, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { Keys, UserShell, type CliOptions, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 import { NO_FAULTS } from '../world/process-faults.ts';
@@ -28,9 +28,9 @@ export interface HostOptions {
   through?: readonly string[];
   /** The namespaces in which the daemon and all commands run. */
   machine?: Machine;
-  /** The host's member, and the certificate for it. The default is a lone etcd on the host's disk. */
+  /** The host's member, and a client of it. The default is a lone etcd on the host's disk. */
   etcd?: TestEtcd;
-  client?: CertificateFiles;
+  keys?: Keys;
   httpPort?: number;
   /** No application writes to etcd on this host. */
   isQuiet?: boolean;
@@ -64,7 +64,7 @@ export class Host implements AsyncDisposable {
     this.#options = options;
     this.name = options.name;
     this.etcd = etcd;
-    this.keys = new Keys(etcd, options.client);
+    this.keys = options.keys ?? new Keys(etcd);
     this.disk = options.disk;
     this.home = join(options.disk, 'home');
     this.configFile = join(this.home, 'config.yaml');
@@ -79,7 +79,7 @@ export class Host implements AsyncDisposable {
   }
 
   /** Returns another machine with these settings, whose daemon backs up the same cluster. By default, it uses this host's member. */
-  async addPeer(own: Pick<HostOptions, 'name' | 'disk' | 'machine' | 'etcd' | 'httpPort'>): Promise<Host> {
+  async addPeer(own: Pick<HostOptions, 'name' | 'disk' | 'machine' | 'etcd' | 'keys' | 'httpPort'>): Promise<Host> {
     const peer = new Host({ ...this.#options, httpPort: 0, isQuiet: true, ...own }, own.etcd ?? this.etcd);
     await mkdir(peer.home, { recursive: true });
     const settings = await readFile(this.configFile, 'utf8');

@@ -1,9 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { eventually, freePorts, QUIET_SCHEDULE, startNats, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { enterUi } from '../../../console/start-ui.ts';
-import { Keys, runCliOk, startS3Bucket, startWebhook, UserShell, type S3Bucket } from '../../../fixture/index.ts';
+import { runCliOk, startS3Bucket, startWebhook, UserShell, type S3Bucket } from '../../../fixture/index.ts';
 import { startPrometheus } from '../../../observe/prometheus.ts';
 import { Backlog } from '../../oracle/backlog.ts';
+import { PATIENT_COMMAND } from '../../oracle/new-machine.ts';
 import { Oracle } from '../../oracle/oracle.ts';
 import type { Truth } from '../../oracle/reports.ts';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
@@ -38,15 +39,15 @@ export async function startFleet(owned: AsyncDisposableStack) {
   const nats = owned.use(await startNats());
   const addEtcd = async (name: string): Promise<TestEtcd> => {
     const [etcd] = await machines.startEtcd(name, 1, owned);
-    await new Keys(etcd!, machines.client).put(`/${name}`, 'value');
+    await machines.keysOf(etcd!).put(`/${name}`, 'value');
     return etcd!;
   };
   const [busy, idle] = await Promise.all([addEtcd('busy'), addEtcd('idle')]);
-  const keys = new Keys(busy, machines.client);
+  const keys = machines.keysOf(busy);
   const write = (): void => void keys.put(`/busy/${Date.now()}`, 'value').catch(() => undefined);
   owned.adopt(setInterval(write, WRITE_PERIOD_MS), clearInterval);
   const backlogs = LASTING.map((name) => {
-    const own = name.startsWith('busy') ? keys : new Keys(idle, machines.client);
+    const own = name.startsWith('busy') ? keys : machines.keysOf(idle);
     return owned.use(new Backlog(name, s3.bucket, () => own.revision()));
   });
   const oracle = owned.use(
@@ -62,7 +63,7 @@ export async function startFleet(owned: AsyncDisposableStack) {
 
   const through = machines.add('backup-machine')();
   const shell = new UserShell(scratch.file('operator'), s3.variables);
-  const run = (words: readonly string[]) => shell.run([...words, '--nats', nats.url], { through });
+  const run = (words: readonly string[]) => shell.run([...words, '--nats', nats.url], { ...PATIENT_COMMAND, through });
   const clusters = new Map<string, FleetCluster>(
     [...LASTING, ...OTHERS].map((name) => [name, { etcd: name.startsWith('busy') ? busy : idle, s3 }]),
   );

@@ -29,7 +29,7 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
   const partsOf = (name: string, index: number) => ({
     machine: machines.add(name),
     etcd: members[index]!,
-    client: machines.client,
+    keys: machines.keysOf(members[index]!),
     httpPort: ports[index]!,
   });
   const newMachine = machines.add('new-machine', { hasCertificates: false });
@@ -37,7 +37,7 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
   const { host, s3, scratch, webhook } = site;
   const hosts = [host];
   const backlog = owned.use(
-    new Backlog('prod', s3.bucket, () => Promise.any(hosts.map(({ keys }) => keys.revision()))),
+    new Backlog('prod', s3.bucket, () => (hosts.find((one) => !one.isMemberDown) ?? host).keys.revision()),
   );
   const { exitCode, stderr } = await site.init(...machines.tlsFlags);
   if (exitCode !== 0) throw new Error(`init has ended with ${exitCode}:\n${stderr}`);

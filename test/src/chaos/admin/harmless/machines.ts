@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { Agent } from 'node:https';
 import { dirname } from 'node:path';
 import {
   createAuthority,
@@ -10,9 +11,12 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
+import { Keys } from '../../../fixture/index.ts';
 
 /** The members advertise this name, because etcd-ops does not try a recorded loopback address from another machine. */
 const ETCD_NAME = 'etcd.test';
+/** A TLS handshake for each poll would take most of the drill's CPU time. */
+const AGENT = new Agent({ keepAlive: true });
 const ENTER = [
   'hostname "$0"',
   'mount --bind "$1" /proc/sys/kernel/random/boot_id',
@@ -60,6 +64,10 @@ export class Machines {
       container,
       ...files,
     ];
+  }
+
+  keysOf(etcd: TestEtcd): Keys {
+    return new Keys(etcd, this.client, AGENT);
   }
 
   /** Starts a cluster, and returns each member as an etcd of its own. */

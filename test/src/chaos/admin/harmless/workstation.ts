@@ -30,7 +30,7 @@ export async function setUpWorkstation(options: WorkstationOptions, owned: Async
       return {
         machine: 'workstation',
         cluster,
-        run: (words) => shell.run([...words, ...config], { through }),
+        run: (words) => shell.run([...words, ...config], { ...PATIENT_COMMAND, through }),
         ui: owned.use(await enterUi(shell.start(['ui', '--port', '0', ...config], { through }))),
       };
     }),
