@@ -1,7 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { eventually } from '@etcd-ops/test-kit';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
 import { BACKUP_MACHINE, LASTING, type FleetStage } from './fleet-stage.ts';
 import { newest, OF_LOSS, OF_REFUSAL, refuseUploads } from './host-faults.ts';
+import { WAIT } from './host-stage.ts';
 import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
 import { limitsOn, RULES, WEBHOOK } from './places.ts';
 import { WATCHER_KEY_ID } from './services.ts';
@@ -70,15 +72,24 @@ export const FLEET_FAULTS = {
   },
 } satisfies Record<string, Fault<FleetStage>>;
 
-/** Replaces the watcher with one that cannot finish the start of any capture, because the store never answers it. */
+/**
+ * Replaces the watcher with one that cannot finish the start of any capture, because the store never answers it. It returns when the
+ * captures have begun to start, because the limit of `not-stored` counts from then (docs/operations/monitoring.md).
+ */
 async function startHangingWatcher({ services, s3 }: FleetStage): Promise<void> {
   await services.stop('watcher', 'SIGKILL');
+  const isOfWatcher = ({ headers }: Pick<(typeof s3.server.seen)[number], 'headers'>): boolean =>
+    headers['authorization']?.includes(WATCHER_KEY_ID) === true;
   s3.server.faults.add({
-    matches: ({ headers }) => headers['authorization']?.includes(WATCHER_KEY_ID) === true,
+    matches: isOfWatcher,
     times: Infinity,
     effect: { kind: 'hold', until: new Promise(() => undefined) },
   });
+  const before = s3.server.seen.length;
   await services.start('watcher');
+  const hasBegun = (cluster: string): boolean =>
+    s3.server.seen.slice(before).some((request) => isOfWatcher(request) && request.url.includes(cluster));
+  await eventually(() => LASTING.every(hasBegun), WAIT);
 }
 
 async function keepCrashing({ services }: FleetStage, signal: AbortSignal): Promise<void> {
