@@ -108,3 +108,11 @@ test('a repository with one-off backups needs a daemon only if the caller expect
   expect(judgeAbsence({ state: 'none' }, leases).problems).toMatchObject([{ id: 'no-daemon' }]);
   expect(judgeAbsence({ state: 'none' }, leases, { acceptsUnused: true }).problems).toEqual([]);
 });
+
+test('a cluster that has been idle since its first backup has no deltas, but its daemon may be changing', () => {
+  const successorsOf = (lease: Lease) => (lease.state === 'released' ? lease.successors : lease.state);
+  expect(successorsOf(leaseOf([writer(1, { state: 'claims' })], [], []))).toEqual(['cp1']);
+  expect(successorsOf(leaseOf([writer(10, STOPPED)], [standby('cp2')], []))).toEqual(['cp2']);
+  expect(successorsOf(leaseOf([writer(10, STOPPED)], [], []))).toBe('unused');
+  expect(successorsOf(leaseOf([writer(61, STOPPED)], [standby('cp2')], []))).toBe('unused');
+});

@@ -67,20 +67,23 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
   }
   // A restarted daemon replaces its own record with a claim, so the claim may be the only record.
   const last = lastWriter(writers) ?? live[0];
-  const hasDeltas = inventory.timelines.some(({ deltas }) => deltas.length > 0);
-  if (last === undefined || !(hasDeltas || writers.some(({ record }) => record.state === 'writes'))) {
-    return { state: 'unused' };
-  }
+  if (last === undefined) return { state: 'unused' };
   const { host, state, graceMs, isRemoved } = last.record;
   const since = new Date(last.modifiedAtMs).toISOString();
   const claiming = live.map(({ record }) => record.host);
   if (state === 'writes') return { state: 'expired', host, since };
   const isRecent = graceMs !== undefined && isRemoved !== true && nowMs - last.modifiedAtMs < HANDOVER_MS;
-  if (!isRecent && claiming.length === 0) return { state: 'ended', host, since };
+  const isReleased = isRecent || claiming.length > 0;
   const waiting = standbys
     .filter((one) => one.host !== host && one.canCapture !== false && nowMs - one.modifiedAtMs <= one.ttlMs)
     .map((one) => one.host);
-  return { state: 'released', host, since, successors: [...claiming, ...waiting] };
+  const successors = isReleased ? [...claiming, ...waiting] : [];
+  // An idle cluster has no deltas either, so a successor also shows that these are no one-off backups.
+  const hasDeltas = inventory.timelines.some(({ deltas }) => deltas.length > 0);
+  if (!hasDeltas && successors.length === 0 && !writers.some(({ record }) => record.state === 'writes')) {
+    return { state: 'unused' };
+  }
+  return isReleased ? { state: 'released', host, since, successors } : { state: 'ended', host, since };
 }
 
 /** Returns whether the daemon of a state directory has only just begun to start or to stop, so that some of its services may be missing. */
