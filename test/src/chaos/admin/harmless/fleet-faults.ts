@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { eventually } from '@etcd-ops/test-kit';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
 import { BACKUP_MACHINE, LASTING, type FleetStage } from './fleet-stage.ts';
-import { newest, OF_LOSS, OF_REFUSAL, refuseUploads } from './host-faults.ts';
+import { newest, OF_LOSS, OF_REFUSAL, REFUSAL_RULE_MS, refuseUploads } from './host-faults.ts';
 import { WAIT } from './host-stage.ts';
 import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
 import { limitsOn, RULES, WEBHOOK } from './places.ts';
@@ -54,7 +54,7 @@ export const FLEET_FAULTS = {
       ...limitsOn(BACKUP_MACHINE, 0),
       ...limitsOn(WORKSTATION, LEASE_MS),
       [WEBHOOK]: NOTIFY_MS,
-      [RULES]: RULE_MS.problem,
+      [RULES]: REFUSAL_RULE_MS,
     },
   },
   'fleet-full-is-deleted': {

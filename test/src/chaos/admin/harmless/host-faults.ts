@@ -1,6 +1,6 @@
 import type { S3Bucket } from '../../../fixture/index.ts';
 import { ACTIVE, STANDBY, type HostStage } from './host-stage.ts';
-import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS } from './limits.ts';
+import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
 import { limitsOn, RULES, WEBHOOK } from './places.ts';
 import type { Fault } from './stage.ts';
 import { WORKSTATION } from './workstation.ts';
@@ -16,6 +16,8 @@ export const OF_LOSS = [
   'backup.whole',
   'backup.full',
 ];
+/** `backup-fails` turns into `not-stored` just before its alert would fire, and the rule then waits anew. */
+export const REFUSAL_RULE_MS = UNSTORED_MS + RULE_MS.problem;
 /** The other machines learn of stopped backups from the lease in the bucket. */
 const FROM_THE_LEASE = { ...limitsOn(STANDBY, LEASE_MS), ...limitsOn(WORKSTATION, LEASE_MS) };
 
@@ -39,7 +41,7 @@ export const HOST_FAULTS = {
     strike: ({ s3 }) => refuseUploads(s3),
     ids: OF_REFUSAL,
     clusters: ['prod'],
-    limitsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE, [WEBHOOK]: NOTIFY_MS, [RULES]: RULE_MS.problem },
+    limitsMs: { ...limitsOn(ACTIVE, 0), ...FROM_THE_LEASE, [WEBHOOK]: NOTIFY_MS, [RULES]: REFUSAL_RULE_MS },
   },
   'delta-is-deleted': loss((s3) => s3.bucket.remove(newest(s3, /^prod\/.*\/delta\//, 3))),
   'full-is-cut': loss((s3) => {

@@ -99,7 +99,9 @@ export class Survey implements AsyncDisposable {
     const question = [place, machine, cluster].filter(Boolean).join(', ');
     const names = reports.map((one) => `${one.isCritical ? 'CRITICAL ' : ''}${one.id} ${one.cluster ?? ''}`.trim());
     const said = reason ?? ([...new Set(names)].join(', ') || 'no problem');
-    if (this.#lastSaid.get(question) !== said) this.#note(`${question} (${untilMs - fromMs} ms): ${said}`);
+    const message = reports.find(({ isCritical }) => isCritical)?.message ?? '';
+    const line = `${question} (${untilMs - fromMs} ms): ${said}  ${message}`;
+    if (this.#lastSaid.get(question) !== said) this.#note(line);
     this.#lastSaid.set(question, said);
   }
 }
