@@ -45,6 +45,12 @@ describe('an event stream drops nothing that is not stored elsewhere', skipFor(m
     return revisions;
   }
 
+  test('a stream that was just created is read as empty', async () => {
+    const cluster = randomUUID();
+    await ensureEventStream(bus, cluster, { bytesMax: 1024 * KIB });
+    expect(await revisionsIn(cluster)).toEqual([]);
+  });
+
   test('a trim removes exactly the named messages, and never the last one', async () => {
     const { cluster } = await streamUpTo(5);
     const left: string[] = [];

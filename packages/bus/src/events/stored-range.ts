@@ -50,7 +50,8 @@ export async function* storedMessages(
   const to = Math.min(options.to, facts.lastSequence);
   const from = Math.max(options.from, facts.firstSequence);
   if (from > options.from && options.from <= to) yield missing(options.from, Math.min(from - 1, to));
-  if (from > to) return;
+  // A stream that has never had a message reports the sequence 0, which NATS refuses to read.
+  if (from > to || to === 0) return;
   const skipsPayloads = options.headersOnly === true && facts.bytes > DIRECT_HEADERS_STREAM_BYTES_MAX;
   if (to - from < DIRECT_MESSAGES_MAX && !skipsPayloads) {
     yield* messagesOneByOne(bus, cluster, { ...options, from, to });
