@@ -60,6 +60,7 @@ export const statusSchema = z.object({
           version: z.int(),
           watcher: z.string(),
           since: z.string(),
+          startedAt: z.string().describe('when the capture began to start, including attempts that failed').optional(),
           capture: z
             .object({
               at: z.string(),
@@ -95,6 +96,7 @@ export const statusSchema = z.object({
             .optional(),
         })
         .optional(),
+      startedAt: z.string().describe('set instead of owner while a watcher is about to take the cluster').optional(),
       position: z
         .object({
           version: z.int(),
