@@ -125,6 +125,8 @@ export class ClusterCapture {
     if (lag !== undefined && this.#watching) this.#options.recorder.noteCaptured(lag);
     const { clockSkew } = this.#options.claim;
     const { seen } = this.#options.recorder;
+    // Readers take the failure of a capture that is not watching for a current one.
+    const failure = this.#watching || this.#failingSince !== undefined ? this.#failure : undefined;
     return {
       at: new Date(nowMs).toISOString(),
       watching: this.#watching,
@@ -138,7 +140,7 @@ export class ClusterCapture {
       ...(clockSkew === undefined ? {} : { clockSkew }),
       ...(this.#failingSince === undefined ? {} : { failingSince: this.#failingSince }),
       ...(this.#repositoryGoneSince === undefined ? {} : { repositoryGoneSince: this.#repositoryGoneSince }),
-      ...(this.#failure === undefined ? {} : { failure: this.#failure }),
+      ...(failure === undefined ? {} : { failure }),
     };
   }
 
@@ -293,6 +295,7 @@ export class ClusterCapture {
     const lost = AbortSignal.any([claim.watchLoss(), leave.signal]);
     using slot = await slots.take(signal);
     this.#firstTurn.resolve();
+    const mayFallBack = this.#failingSince === undefined && context.etcd.fallbackEndpoints(spec) === undefined;
     try {
       await this.#chooseEndpoints(signal);
       await using loan = await context.etcd.borrow(spec, { signal });
@@ -337,6 +340,8 @@ export class ClusterCapture {
       // that cause, instead of the errors that followed.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
+      const isLost = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
+      if (isLost && (await this.#members.findFallback(signal))) return;
       context.peers?.noteFailure(spec.name, error);
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };
       this.#failedWith = this.#failure.code;

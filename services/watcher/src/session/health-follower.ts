@@ -68,6 +68,7 @@ export class HealthFollower implements Disposable {
     const { spec, context, logger, metrics, members, signal, onDiverged, watched } = this.#options;
     const { clock, etcd, clusters } = context;
     const startedAt = new Date(clock.now()).toISOString();
+    const mayFallBack = etcd.fallbackEndpoints(spec) === undefined && this.#facts?.silentSince === undefined;
     try {
       // Read the certificates before querying the members, because the query fails once the certificates have expired.
       await this.#readCertificates(this.#clientCertificates, (access) => certificateEnds(access, signal));
@@ -85,6 +86,8 @@ export class HealthFollower implements Disposable {
       const isWell = cluster.writable.value === 'yes' && endpoints.every(({ failure }) => !failure);
       return { statuses: endpoints.flatMap(({ status }) => status ?? []), pauseMs: pauseFor(clusters.size, isWell) };
     } catch (error) {
+      const isLost = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
+      if (isLost && (await members.findFallback(signal))) return await this.read();
       if (!signal.aborted) {
         metrics.assessed(spec.name, undefined);
         // Log at debug level only, because the code that watches the cluster already logs outages.

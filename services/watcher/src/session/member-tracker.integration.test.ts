@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
-import { lastEvent } from '@etcd-ops/bus';
+import { clusterKey, lastEvent, owners } from '@etcd-ops/bus';
 import { membershipFields, type RecordedMember } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { followMajority, readMembers } from '@etcd-ops/health/members';
 import { eventually, freePorts, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { put, WatcherFixture } from '../testing/watcher-fixture.ts';
+import { headOf, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 
 // When the configured member leaves, the watcher's poll may record the new member list before the watch has failed over. The tests begin
 // with that record, so they do not depend on which comes first.
@@ -57,5 +57,27 @@ describe('a cluster whose only recorded member is not at the configured endpoint
     const context = await fixture.createContext('uploader');
     await followMajority(fixture.spec, context, signal);
     expect(context.etcd.fallbackEndpoints(fixture.spec)).toEqual(isFollowed ? etcd.endpoints : undefined);
+  });
+});
+
+describe('a cluster with one configured member of three', skipFor(missingServers()), () => {
+  test('has no failure when that member stops, and has one when all have stopped', async () => {
+    await using etcd = await startEtcd({ members: 3 });
+    const [own, ...others] = etcd.members;
+    await using fixture = await WatcherFixture.open({ endpoints: [own!.endpoint] }, { name: 'test' });
+    await using watcher = await fixture.startWatcher();
+    const readCapture = async () => (await owners(fixture.bus).get(clusterKey('test')))?.value.capture;
+    await watcher.watching();
+    await eventually(async () => (await readCapture())?.etcd?.members.length === 3);
+
+    await own!.kill();
+    const survivors = { endpoints: others.map(({ endpoint }) => endpoint) };
+    await eventually(() => put(survivors, 1));
+    const head = await headOf(survivors);
+    await eventually(async () => (await readCapture())?.revision === head);
+    expect(await readCapture()).not.toHaveProperty('failure');
+
+    await etcd.kill();
+    await eventually(async () => (await readCapture())?.failingSince !== undefined);
   });
 });

@@ -111,6 +111,19 @@ export class MemberTracker implements Disposable {
   }
 
   /**
+   * Looks for fallback endpoints after the configured ones have stopped responding, and returns whether there are any. Callers do this
+   * before they report an outage, because the restart of one member is none.
+   */
+  async findFallback(signal: AbortSignal): Promise<boolean> {
+    const { recorder, context, spec } = this.#options;
+    const recorded = fallbackRecord(recorder.lastRecorded);
+    if (recorded === undefined) return false;
+    // The caller reports its own error if this search fails too.
+    await this.#inspectAndRoute(recorded, 'never', signal).catch(() => undefined);
+    return context.etcd.fallbackEndpoints(spec) !== undefined;
+  }
+
+  /**
    * Checks that a member belongs to the majority of its cluster. The check is used when a member's history differs from the captured
    * history. It runs before the watcher accepts the difference and begins a new backup history.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED if a majority may still continue the captured history.
