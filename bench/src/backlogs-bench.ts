@@ -9,7 +9,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { positionKey, positions } from '@etcd-ops/bus';
+import { positionKey, positions, streamFacts } from '@etcd-ops/bus';
 import { percentile } from './capture-stage.ts';
 import { describeMachine, interruption } from './scale/conditions.ts';
 import { VALUE_BYTES, type ObjectWriter } from './scale/object-writer.ts';
@@ -80,6 +80,14 @@ async function writeEvery(periodMs: number, writer: ObjectWriter, stop: AbortSig
   return writes;
 }
 
+/** Returns when the new watcher first publishes a change of the cluster. It opens only a few clusters at a time. */
+async function awaitCapture({ name }: RealCluster): Promise<number> {
+  const { lastSequence } = await streamFacts(bus, name);
+  const hasGrown = async (): Promise<boolean> => (await streamFacts(bus, name)).lastSequence > lastSequence;
+  await until(hasGrown, { ...WAIT, pollMs: 250, message: () => `${name} is not captured`, signal });
+  return performance.now();
+}
+
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 const [stopWriting, stopFollowing] = [new AbortController(), new AbortController()];
 using stops = new DisposableStack();
@@ -95,6 +103,7 @@ console.log(
   `${busyCount} clusters are ${values.mebibytes} MiB behind, and get ${values.rate} writes a second; ${describeMachine()}`,
 );
 const begunMs = performance.now();
+const capturing = Promise.all(quiet.map(awaitCapture));
 await services.startAgain(watcher);
 const writing = Promise.all([
   ...quiet.map(({ writer }, index) => writeEvery(QUIET_PERIODS_MS[index]!, writer, stopWriting.signal)),
@@ -117,13 +126,22 @@ await until(isSeen, { ...WAIT, message: () => 'A position was not seen', signal 
 stopFollowing.abort();
 await following;
 
-for (const [index, cluster] of quiet.entries()) {
-  const waits = writes[index]!.map(({ revision, atMs }) => storedAtMs(cluster, revision)! - atMs).toSorted(
-    (left, right) => left - right,
+function describeWaits(cluster: RealCluster, some: readonly Event[]): string {
+  const waits = some.map(({ revision, atMs }) => storedAtMs(cluster, revision)! - atMs);
+  if (waits.length === 0) return 'no writes';
+  waits.sort((left, right) => left - right);
+  const [median, p99, max] = [percentile(waits, 0.5), percentile(waits, 0.99), waits.at(-1)!].map(seconds);
+  return `median ${median}, p99 ${p99}, at most ${max} (${waits.length} writes)`;
+}
+
+for (const [index, capturedMs] of (await capturing).entries()) {
+  const [cluster, all] = [quiet[index]!, writes[index]!];
+  const later = all.filter(({ atMs }) => atMs >= capturedMs);
+  console.log(
+    `a write every ${QUIET_PERIODS_MS[index]! / 1_000} s reaches the bucket after: ${describeWaits(cluster, all)}`,
   );
   console.log(
-    `a write every ${QUIET_PERIODS_MS[index]! / 1_000} s reaches the bucket after: median ${seconds(percentile(waits, 0.5))},` +
-      ` p99 ${seconds(percentile(waits, 0.99))}, at most ${seconds(waits.at(-1)!)} (${waits.length} writes)`,
+    `  its capture resumed after ${seconds(capturedMs - begunMs)}; since then: ${describeWaits(cluster, later)}`,
   );
 }
 const used = services
