@@ -47,6 +47,8 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
       options.meter && (await import('./local/mount-limit.ts')).mountLimit(resolve(spec.bucket), options.onRequest);
     return new LocalStore(spec.bucket, { keepsReserve: true, ...(limit && { limit }) });
   }
+  // An unknown provider is rejected first, because `namingStore` needs the provider's description.
+  requireProvider(spec);
   const open = async () => await (await loadAdapter(spec)).open(spec);
   const [bucket, { remoteStoreOf }] = await Promise.all([
     namingStore(spec, () => open().catch((error: unknown) => Promise.reject(asStoreFailure(error, spec)))),
@@ -72,8 +74,13 @@ function asStoreFailure(error: unknown, { provider }: RemoteStoreSpec): EtcdOpsE
   });
 }
 
-async function loadAdapter({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {
-  if (Object.hasOwn(ADAPTERS, provider)) return await ADAPTERS[provider]();
+async function loadAdapter(spec: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {
+  requireProvider(spec);
+  return await ADAPTERS[spec.provider]();
+}
+
+function requireProvider({ provider }: RemoteStoreSpec): void {
+  if (Object.hasOwn(ADAPTERS, provider)) return;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `The store provider ${JSON.stringify(provider)} is not supported by this version`,
