@@ -1,4 +1,3 @@
-import { createPin } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
 import type { UndeleteRequest } from '../undelete/index.ts';
 import { outcomeOf, WAYS, World } from '../undelete/testing/index.ts';
@@ -70,23 +69,6 @@ test('the list tells what is back, and --since passes over a deletion that is', 
   expect(await list(world, { prefix: '/app/r' })).toMatchObject([{ id: ids.first }]);
   await world.undelete({ since: times[2]!, overwrite: true });
   expect(world.etcd.values('/jobs/')).toEqual({ '/jobs/1': 'changed on purpose' });
-});
-
-test('only a whole accident that is back is recorded as undone, which ends its alarm', async () => {
-  const { world, ids } = await withDeletions();
-  const target = { kind: 'revision', revision: world.backups.newest } as const;
-  const alarm = { cluster: 'test', target, deletion: ids.app, reason: 'an alarm', nowMs: Date.now() };
-  await createPin((await world.backups.repository()).store, alarm);
-  const undone = async (): Promise<string[]> => (await world.backups.pins()).flatMap((pin) => pin.undone ?? []);
-  const deletion = `${ids.app}-all`;
-  world.isDaemonUp = false;
-  expect((await world.undelete({ deletion: ids.app })).accidents).toMatchObject([{ id: deletion, left: { keys: 1 } }]);
-  await world.undelete({ deletion, prefix: '/app/' });
-  await world.undelete({ deletion, toPrefix: '/copy' });
-  await world.undelete({ deletion }, { afterPlan: () => world.etcd.set({ '/jobs/1': 'theirs' }) });
-  expect(await undone()).toEqual([]);
-  await world.undelete({ deletion });
-  expect(await undone()).toEqual([ids.app]);
 });
 
 test('a request that names no single deletion is refused', async () => {

@@ -59,6 +59,11 @@ describe('the alarm of an earlier daemon', () => {
       ({ world, printed }) => world.undelete({ ...printed, keys: ['/app/a/0'] }),
     ],
     ['a copy', true, ({ world, printed }) => world.undelete({ ...printed, prefix: '/app/a/', toPrefix: '/copy/' })],
+    [
+      'the printed command, if a key has changed since the plan',
+      true,
+      ({ world, printed }) => world.undelete(printed, { afterPlan: () => world.etcd.set({ '/app/a/0': 'theirs' }) }),
+    ],
     ['a plan that is not written', true, ({ skip, printed }) => skip(printed)],
     ['an empty plan of other keys', true, ({ skip, revision }) => skip({ prefix: '/app/b/', revision })],
     [
