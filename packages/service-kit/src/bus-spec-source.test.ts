@@ -18,7 +18,8 @@ test('a cluster is removed when the leader lacks it, and not when a lagging repl
   const info = async () => ({
     config: { num_replicas: 3 },
     cluster: { leader: 'n1' },
-    state: { subjects: Object.fromEntries([...leader.keys()].map((key) => [`$KV.${CLUSTERS_BUCKET}.${key}`, 1])) },
+    // Each write changes the state of the stream.
+    state: { last_seq: JSON.stringify([...leader]).length, subjects: Object.fromEntries([...leader.keys()].map((key) => [`$KV.${CLUSTERS_BUCKET}.${key}`, 1])) },
   });
   const jsm = async () => ({ streams: { info } });
   const bus = { requestTimeoutMs: 2_000, jsm, js: { views: { kv: async () => kv } } } as unknown as Bus;

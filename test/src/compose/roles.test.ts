@@ -18,10 +18,10 @@ test('the secret of each NATS role has a volume, and its folder in the image bel
   expect(folders!.trim().split(' ').toSorted()).toEqual(names);
 });
 
-test('only the containers that decrypt mount the private key', () => {
+test('only the containers that decrypt, and the job that repairs permissions, mount the private key', () => {
   const { services } = parse(read('deploy/compose.yaml'), { merge: true, maxAliasCount: -1 }) as {
     services: Record<string, { volumes: string[] }>;
   };
   const withKey = Object.keys(services).filter((name) => services[name]!.volumes.some((one) => one.includes('/keys:')));
-  expect(withKey).toEqual(['restorer', 'cli']);
+  expect(withKey).toEqual(['prepare', 'restorer', 'cli']);
 });

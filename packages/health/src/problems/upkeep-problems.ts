@@ -49,8 +49,8 @@ export const UPKEEP_PROBLEMS = {
     page: 'monitoring.md#health-of-the-clusters',
     describe: ({ path }) => ({
       message: {
-        en: `The TLS file ${path} cannot be read. Backups can continue over open connections, but stop at the next restart.`,
-        zh: `无法读取 TLS 文件 ${path}。备份可通过已建立的连接继续，但下次重启后会停止。`,
+        en: `The TLS file ${path} cannot be read, so the backups stop when their open connections end.`,
+        zh: `无法读取 TLS 文件 ${path}，因此现有连接断开后备份会停止。`,
       },
       advice:
         composeCall() === undefined
