@@ -91,7 +91,7 @@ export async function isChanging(stateDir: string): Promise<boolean> {
   return (await readChangeAgeMs(stateDir)) < CHANGING_MS;
 }
 
-/** Returns whether a service is not running, or no watcher has taken a cluster yet. */
+/** Returns whether a service is not running, no watcher has taken a cluster yet, or another host was quicker to take it. */
 export function isPartialAnswer(
   services: Readonly<Record<string, boolean>> | undefined,
   reports: readonly Pick<ClusterReport, 'watcher' | 'capture' | 'schedules'>[],
@@ -100,8 +100,18 @@ export function isPartialAnswer(
     Object.values(services ?? {}).includes(false) ||
     reports.some(
       ({ watcher, capture, schedules }) => (watcher ?? capture) === undefined && schedules.deltaPeriodMs !== 0,
-    )
+    ) ||
+    reports.some(({ capture }) => capture?.watching === false && isLostTakeover(capture.failure))
   );
+}
+
+/**
+ * Returns whether a capture waits for a daemon on another host that backs up an etcd with the same id. That happens if two standbys take
+ * over at once, until one of them steps down.
+ */
+export function isLostTakeover(failure: Pick<Failure, 'code' | 'facts'> | undefined): boolean {
+  const { clusterId, ownClusterId, host, ownHost, fence } = failure?.facts ?? {};
+  return failure?.code === 'REPOSITORY_IN_USE' && fence === undefined && clusterId === ownClusterId && host !== ownHost;
 }
 
 /** Returns whether the repository shows that no daemon is in contact with etcd. Only then is a silent etcd evidence of an outage. */

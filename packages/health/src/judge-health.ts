@@ -2,6 +2,7 @@ import { failureOf, type ClusterReport, type Failure, type FleetAnswer } from '@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
+import { isLostTakeover } from './absent-daemon.ts';
 import type { Assessment } from './members/assessment.ts';
 import { describeEtcd } from './members/describe-etcd.ts';
 import type { HealthFacts } from './health-facts.ts';
@@ -43,8 +44,10 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
   const { report } = facts;
   const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
+  const isOfChange = (one: HealthProblem): boolean =>
+    one.id === 'not-captured' && (one.facts.failure === undefined || isLostTakeover(one.facts.failure));
   const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]).filter(
-    (one) => !(facts.isChanging === true && one.id === 'not-captured' && failureCode(one) === ''),
+    (one) => !(facts.isChanging === true && isOfChange(one)),
   );
   const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);

@@ -19,7 +19,10 @@ test('a cluster is removed when the leader lacks it, and not when a lagging repl
     config: { num_replicas: 3 },
     cluster: { leader: 'n1' },
     // Each write changes the state of the stream.
-    state: { last_seq: JSON.stringify([...leader]).length, subjects: Object.fromEntries([...leader.keys()].map((key) => [`$KV.${CLUSTERS_BUCKET}.${key}`, 1])) },
+    state: {
+      last_seq: JSON.stringify([...leader]).length,
+      subjects: Object.fromEntries([...leader.keys()].map((key) => [`$KV.${CLUSTERS_BUCKET}.${key}`, 1])),
+    },
   });
   const jsm = async () => ({ streams: { info } });
   const bus = { requestTimeoutMs: 2_000, jsm, js: { views: { kv: async () => kv } } } as unknown as Bus;
