@@ -395,7 +395,9 @@ describe('the console in a browser', skipFor(reason), () => {
       .waitFor();
     expect(await page.getByRole('button', { name: 'Back up now' }).count()).toBe(0);
     await page.getByRole('link', { name: 'Overview' }).click();
-    await page.getByRole('heading', { level: 1, name: /^The deletion \S+ may be an accident/ }).waitFor();
+    await page
+      .getByRole('heading', { level: 1, name: 'It is not known whether this cluster is healthy and backed up' })
+      .waitFor();
     await page.getByRole('button', { name: 'Acknowledge…' }).click();
     const command = await page.getByRole('dialog').locator('code').textContent();
     expect(await page.getByRole('button', { name: 'Acknowledge and release' }).count()).toBe(0);
