@@ -120,6 +120,8 @@ class OperationTimer {
 }
 
 function outcomeOfError(error: unknown): StoreOutcome {
+  // If one of several parallel reads fails, the others are cancelled. That says nothing about the store.
+  if (isEtcdOpsError(error, 'CANCELLED')) return 'cancelled';
   return isEtcdOpsError(error, 'STORE_NOT_FOUND') ? 'not-found' : 'failed';
 }
 

@@ -31,7 +31,7 @@ export const STORE_OPERATIONS = [
 export type StoreOperation = (typeof STORE_OPERATIONS)[number];
 
 /** The outcome of an operation. A missing object does not count as a failure, because many records are optional. */
-export type StoreOutcome = 'ok' | 'not-found' | 'failed';
+export type StoreOutcome = 'ok' | 'not-found' | 'cancelled' | 'failed';
 
 export interface StoreMeter {
   /** Called when an operation on the store begins. */
