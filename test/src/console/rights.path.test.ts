@@ -54,6 +54,7 @@ const UNSEALED = [{ ...SELECTIONS[0], plan: 'unsealed'.repeat(8) }];
  */
 const ROUTES: Readonly<Record<string, [shows: Mark[], inputs?: Input[]]>> = {
   'GET /timeline': [NONE],
+  'GET /verdict': [NONE],
   'GET /activity': [NONE, [{ from: '2026-01-01T00:00:00Z', to: '2036-01-01T00:00:00Z' }]],
   'GET /deleted': [NONE],
   'GET /history': [BOTH, eachKey({}, { secrets: 'hide' })],
