@@ -71,7 +71,8 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
       action: `${request.method} ${routeOptions.url ?? ''}`,
       ...(Object.keys(about).length === 0 ? {} : { about }),
       outcome: reply.statusCode < 400 ? 'ok' : (problemCode ?? String(reply.statusCode)),
-      address: ip,
+      // A socket has no address once the client has closed it. Source: Node's documentation of `socket.remoteAddress`.
+      address: ip ?? 'unknown',
     };
     request.auditLine = line;
     audit(line);
