@@ -7,7 +7,7 @@
  * such as encryption recipients, retention or notification receivers. The file takes precedence over etcdctl's environment variables and
  * over the settings of all daemons. The file also applies to commands that create a repository.
  */
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { followDiskRecord } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
 import { etcdctlEndpoints, isSameStore, namesOtherBackups, ownsEndpoints } from '../choose-cluster/known-cluster.ts';
@@ -19,7 +19,7 @@ import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { readVariables } from '../settings/read-variables.ts';
-import { defaultConfigPaths, isReadable } from '../settings/service-folders.ts';
+import { defaultConfigPaths, isReadable, isServiceConfig } from '../settings/service-folders.ts';
 import { offerNetworkVariables } from '../store/store-env.ts';
 
 const USERS = /^(?:etcd|maintenance|write)(?:Username|Password)/;
@@ -137,8 +137,7 @@ export function followNetworkOfService({ saved, options }: Call, host: Host): vo
   // that proxy here, because it may be unable to reach the Kubernetes API server.
   if (options['kubeconfig'] !== undefined && options.storageProvider === 'Local') return;
   const file = join(host.service.settings, 'snapshot.env');
-  const isOfService = saved !== undefined && resolve(saved.path) === defaultConfigPaths(host).system;
-  if (isOfService && isReadable(file)) offerNetworkVariables(readVariables(file));
+  if (isServiceConfig(saved?.path, host) && isReadable(file)) offerNetworkVariables(readVariables(file));
 }
 
 /**

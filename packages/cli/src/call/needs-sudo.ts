@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import type { Host } from '../choose-cluster/list-known.ts';
 import { usesOfCall, type Call } from '../options/call.ts';
-import { defaultConfigPaths, systemPath } from '../settings/service-folders.ts';
+import { isServiceConfig, systemPath } from '../settings/service-folders.ts';
 
 /**
  * Returns whether suggested commands begin with sudo. They do if this process reads the settings of the installed service with permissions
@@ -11,7 +10,7 @@ import { defaultConfigPaths, systemPath } from '../settings/service-folders.ts';
 export function needsSudo(call: Call, host: Host, isRoot = process.geteuid?.() === 0): boolean {
   const { environment, service } = host;
   if (call.command.task === 'shell' || !existsSync(systemPath('/usr/bin/sudo', environment))) return false;
-  const hasSystemFile = call.saved !== undefined && resolve(call.saved.path) === defaultConfigPaths(host).system;
+  const hasSystemFile = isServiceConfig(call.saved?.path, host);
   // systemd sets STATE_DIRECTORY for a unit that has StateDirectory=. Source: systemd.exec(5).
   if (usesOfCall(call).isDaemon === true) return hasSystemFile || environment['STATE_DIRECTORY'] === service.state;
   // In root's own shell, settings may come from environment variables, which sudo would remove.

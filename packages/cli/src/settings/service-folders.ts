@@ -1,5 +1,5 @@
 import { accessSync, closeSync, constants, openSync } from 'node:fs';
-import { isAbsolute, join } from 'node:path';
+import { isAbsolute, join, resolve } from 'node:path';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -36,6 +36,11 @@ export function defaultConfigPaths({
     user: folder ? join(folder, 'etcd-ops', 'config.yaml') : undefined,
     system: join(service.settings, 'config.yaml'),
   };
+}
+
+/** Returns whether a path is the configuration file of the installed service. */
+export function isServiceConfig(path: string | undefined, host: Parameters<typeof defaultConfigPaths>[0]): boolean {
+  return path !== undefined && resolve(path) === defaultConfigPaths(host).system;
 }
 
 export function isReadable(path: string | undefined): boolean {
