@@ -18,10 +18,10 @@ const SOURCES = ['config', 'bucket', 'storageProvider', 'stateDir', 'nats', 'fro
  * @throws UsageError
  */
 export async function requireServiceSettings(call: Call, host: Host): Promise<void> {
+  if (call.saved !== undefined || SOURCES.some((key) => call.settings.has(key))) return;
   const { user, system } = defaultConfigPaths(host);
   const path = [system, join(host.service.settings, 'clusters.yaml'), host.service.state].find(isForbidden);
-  if (path === undefined || call.saved !== undefined || isReadable(user)) return;
-  if (SOURCES.some((key) => call.settings.has(key)) || !(await needsSettings(call, host))) return;
+  if (path === undefined || isReadable(user) || !(await needsSettings(call, host))) return;
   throw new UsageError([
     {
       message: {
