@@ -68,7 +68,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: [
       ...inFolder(
         'packages/writer/src',
-        'fence-rules lease/repository-claim evidence/divergence-check evidence/stored-end evidence/possible-original',
+        'fence-rules lease/repository-lease evidence/divergence-check evidence/stored-end evidence/possible-original',
         'fence-file/writer-fence fence-file/fence-review fence-file/fenced-store fence-file/fence-files',
         'fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
       ),
@@ -115,7 +115,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder('packages/daemon/src/run', 'final-delta unflushed-mark'),
     ],
     tests: [
-      'services/watcher/src/resume/cluster-claim.test.ts',
+      'services/watcher/src/resume/repository-lease.test.ts',
       'packages/daemon/src/run/final-delta.test.ts',
       'packages/bus/src/events/*.test.ts',
       'packages/bus/src/forget-cluster.quick.test.ts',

@@ -484,7 +484,7 @@ export {
   disputePin,
   findDispute,
   openDispute,
-  readClaimant,
+  readDisplacedHost,
   withdrawDispute,
   type Dispute,
 } from './operations/retention/disputes.ts';

@@ -508,7 +508,7 @@ test.for([true, false])(
     await recordSpec(store, first, arrival(writer));
     if (isAtWork) await addActiveWriter(store, first, { writer, clusterId: '1' });
     for (const record of [settleRetention, recordSpec]) {
-      await record(store, second, { ...arrival('b'), isUnclaimed: true });
+      await record(store, second, { ...arrival('b'), isWithoutLease: true });
       expect((await readClusterRecord(store, 'prod'))!.spec).toEqual(isAtWork ? first : second);
     }
   },

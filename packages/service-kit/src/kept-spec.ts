@@ -46,7 +46,7 @@ export interface KeepSpecOptions {
    * Set if the task runs without holding the lease that makes a daemon the repository's only writer. The task then does not update
    * `cluster.json`, because that is the job of the daemon that holds the lease.
    */
-  isUnclaimed?: boolean;
+  isWithoutLease?: boolean;
   /** True for a one-off backup, which does not follow the schedule in its configuration. */
   isOneOff?: boolean | undefined;
   clock: Clock;
@@ -55,7 +55,7 @@ export interface KeepSpecOptions {
 }
 
 type RecordOptions = Omit<SpecArrival, 'host'> &
-  Pick<KeepSpecOptions, 'isUnclaimed'> & { logger?: Logger; signal: AbortSignal };
+  Pick<KeepSpecOptions, 'isWithoutLease'> & { logger?: Logger; signal: AbortSignal };
 
 /**
  * The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if the configuration in the
@@ -76,7 +76,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     bus,
     lastDone,
     isStale = false,
-    isUnclaimed = false,
+    isWithoutLease = false,
     isOneOff = false,
     clock,
     logger,
@@ -89,7 +89,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
   try {
     const source = bus && { ...(await readSpecSource(bus)), ...(!isOneOff && { isScheduled: true }) };
     if (bus !== undefined && (await hasOutdatedRetention(bus, spec))) return {};
-    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isUnclaimed, logger, signal });
+    await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isWithoutLease, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
     // The repository has no `cluster.json` yet. The first full snapshot or delta creates that file.
@@ -175,8 +175,8 @@ async function isOfOthers(
   { cluster, specSource }: ClusterRecord,
   options: RecordOptions,
 ): Promise<boolean> {
-  const { isUnclaimed, source, atMs: nowMs, signal } = options;
-  if (isUnclaimed !== true || source === undefined || source.fleet === specSource?.fleet) return false;
+  const { isWithoutLease, source, atMs: nowMs, signal } = options;
+  if (isWithoutLease !== true || source === undefined || source.fleet === specSource?.fleet) return false;
   return (await otherWriters(store, { cluster, writer: source.fleet, nowMs, signal })).length > 0;
 }
 

@@ -23,7 +23,7 @@
  * | begins when | another process renews the lease under this writer id,     | the etcd of a waiting writer has diverged                  |
  * |             | the etcd of a standby has diverged,                        |                                                            |
  * |             | or the user has chosen the other host in a dispute         |                                                            |
- * | enforced by | `WriterFence`, before each write to the store              | `RepositoryClaim`: the other writer's lease never expires  |
+ * | enforced by | `WriterFence`, before each write to the store              | `RepositoryLease`: the other writer's lease never expires  |
  * | ends when   | the diverged etcd matches the backups or is replaced,      | etcd matches the backups,                                  |
  * |             | or a clone's original stays down and no data contradicts   | or is replaced while the other writer is not running       |
  * | by hand     | delete the file, or choose this host with `unpin`          | `cluster edit --set takeOver=ID`, or remove the cluster    |
@@ -42,12 +42,12 @@ export { withFences, reviewCluster } from './fence-file/daemon-fences.ts';
 export { FenceFiles } from './fence-file/fence-files.ts';
 export { followFence } from './fence-record/follow-fence.ts';
 export {
-  ClusterClaim,
-  type ClusterClaimOptions,
+  RepositoryLeaseKeeper,
+  type RepositoryLeaseKeeperOptions,
   type ObservedCluster,
   type RecordContent,
-} from './lease/cluster-claim.ts';
-export { RepositoryClaim, type WriterFacts } from './lease/repository-claim.ts';
+} from './lease/repository-lease-keeper.ts';
+export { RepositoryLease, type WriterFacts } from './lease/repository-lease.ts';
 export { guardFull, refusalOfForeignCluster } from './lease/repository-guard.ts';
 export { writerFacts } from './lease/writer-facts.ts';
 export type { FenceKind } from './fence-rules.ts';

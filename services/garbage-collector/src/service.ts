@@ -68,7 +68,7 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       observe(metrics, cluster, report);
       // A dry run writes nothing.
       const keep = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
-      const kept = report.dryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
+      const kept = report.dryRun ? {} : await keepSpec(spec, { ...keep, isWithoutLease: true });
       const held = retention !== spec.retention && { isRetentionHeld: true };
       return { changed: report.changed, summary: { ...summaryOf(report), ...kept, ...held } };
     },
@@ -101,7 +101,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
         // Record the destination in the repository before copying to it. A later removal of the destination from the spec is then noticed,
         // even if no backup is taken in between.
         const keep = { store: source, bus, lastDone, clock, logger, signal };
-        const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isUnclaimed: true });
+        const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isWithoutLease: true });
         const retention = await collector.settleRetention(spec, keep, { name, store: target });
         const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, signal);
         const { summary } = await runCopyTask({
@@ -151,7 +151,7 @@ class Collector {
     const source = { ...(await readSpecSource(bus)), isScheduled: true };
     const arrival = { atMs: clock.now(), source, logger: this.#logger };
     const dryRun = this.#settings.garbageCollectorDryRun || (await hasOutdatedRetention(bus, spec));
-    return await settleRetention(store, spec, { ...arrival, destination, dryRun, isUnclaimed: true, signal });
+    return await settleRetention(store, spec, { ...arrival, destination, dryRun, isWithoutLease: true, signal });
   }
 
   /**

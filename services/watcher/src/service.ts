@@ -19,13 +19,13 @@ import {
   type ServiceHealth,
 } from '@etcd-ops/service-kit';
 import { randomUUID } from 'node:crypto';
-import { followFence, type ClusterClaim, type FenceKind } from '@etcd-ops/writer';
+import { followFence, type RepositoryLeaseKeeper, type FenceKind } from '@etcd-ops/writer';
 import { MemoryBudget } from './capture/memory-budget.ts';
 import { readRepositoryPoint } from './resume/captured-points.ts';
 import type { AuthAnswers } from './session/auth-follower.ts';
 import { ClusterCapture } from './session/cluster-capture.ts';
 import { FairShare } from './fleet/fair-share.ts';
-import { createRecordedClaim, type RecordedClaim } from './resume/cluster-recorder.ts';
+import { createRecordedRepositoryLease, type RecordedRepositoryLease } from './resume/cluster-recorder.ts';
 import { FirstStart } from './fleet/first-start.ts';
 import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
@@ -102,16 +102,16 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
       const authAnswers: AuthAnswers = new Map();
       const pollPace = new Pace({ periodMs: POLL_PACE_MS, clock });
       const running = fleet.run(signal);
-      const { claimOf, isLast } = claimsOf({ context, settings, fleet, share, signal });
+      const { repositoryLeaseOf, isLast } = repositoryLeasesOf({ context, settings, fleet, share, signal });
       await runClusterJobs({
         registry: context.clusters,
         logger: context.logger,
         clock: context.clock,
         signal,
         job: async (spec, jobSignal) => {
-          const { claim, recorder } = claimOf(spec);
+          const { repositoryLease, recorder } = repositoryLeaseOf(spec);
           if (!isCaptured(spec)) {
-            return await manageWithoutDeltas({ spec, claim, fence, context, fleet, isLast }, jobSignal);
+            return await manageWithoutDeltas({ spec, repositoryLease, fence, context, fleet, isLast }, jobSignal);
           }
           const start = new FirstStart(spec.name, context);
           await contendForOwnership({
@@ -143,7 +143,14 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
                 pollPace,
                 isLast,
               };
-              const capture = new ClusterCapture({ spec, claim, recorder, fence, ...shared, onFailure: renewNow });
+              const capture = new ClusterCapture({
+                spec,
+                repositoryLease,
+                recorder,
+                fence,
+                ...shared,
+                onFailure: renewNow,
+              });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);
               metrics.owned.set({ cluster: spec.name }, 1);
@@ -168,25 +175,31 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
   };
 }
 
-interface Claims {
-  claimOf: (spec: ClusterSpec) => RecordedClaim;
+interface RepositoryLeases {
+  repositoryLeaseOf: (spec: ClusterSpec) => RecordedRepositoryLease;
   /** Returns whether the whole service is stopping, so that no other watcher will take over. */
   isLast: () => boolean;
 }
 
-function claimsOf(options: {
+function repositoryLeasesOf(options: {
   context: ServiceContext;
   settings: WatcherSettings;
   fleet: Fleet;
   share: FairShare;
   signal: AbortSignal;
-}): Claims {
+}): RepositoryLeases {
   const { context, settings, fleet, share, signal } = options;
   const isAlone = (): boolean => fleet.size === 1;
   const renewMs = (): number => Math.max(settings.writerRenewMs, share.owned * RENEWAL_PACE_MS);
   return {
-    claimOf: (spec) =>
-      createRecordedClaim({ spec, context, logger: context.logger.child({ cluster: spec.name }), renewMs, isAlone }),
+    repositoryLeaseOf: (spec) =>
+      createRecordedRepositoryLease({
+        spec,
+        context,
+        logger: context.logger.child({ cluster: spec.name }),
+        renewMs,
+        isAlone,
+      }),
     isLast: () => signal.aborted && isAlone(),
   };
 }
@@ -199,7 +212,7 @@ function claimsOf(options: {
 async function manageWithoutDeltas(
   job: {
     spec: ClusterSpec;
-    claim: ClusterClaim;
+    repositoryLease: RepositoryLeaseKeeper;
     fence: FenceKind;
     context: ServiceContext;
     fleet: Fleet;
@@ -207,13 +220,16 @@ async function manageWithoutDeltas(
   },
   signal: AbortSignal,
 ): Promise<void> {
-  const { spec, claim, fence, context, fleet, isLast } = job;
+  const { spec, repositoryLease, fence, context, fleet, isLast } = job;
   await requestFirstFull(spec, context, signal);
   // Normally only the watcher that ranks first for this cluster renews the writer record in the store. If only some watchers can serve the
   // cluster, all watchers try, because the first one may be unable to reach the store.
   const isOurs = (): boolean => fleet.isFirst(spec.name) || context.peers?.isRestricted(spec.name) === true;
-  await Promise.all([claim.keep(signal, isOurs), followFence({ spec, context, claim, fence, isOurs, signal })]);
-  await claim.leave({ isLast: isLast() });
+  await Promise.all([
+    repositoryLease.keep(signal, isOurs),
+    followFence({ spec, context, repositoryLease, fence, isOurs, signal }),
+  ]);
+  await repositoryLease.leave({ isLast: isLast() });
 }
 
 /** Stops exporting a cluster's metrics, because the cluster was removed or another watcher owns it. */

@@ -15,7 +15,7 @@ const RELEASED_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
 const RELEASED_IMAGE = 'etcd-ops:test-0.7';
 const PREFIX = `etcd-ops-months-${process.pid}`;
 const ZONE = 'Asia/Shanghai';
-/** The claim of a lost machine expires after three minutes. */
+/** The lease of a lost machine expires after three minutes. */
 const WAIT = { timeoutMs: 360_000, intervalMs: 3_000 };
 
 /** A project in a folder of its own stands for a machine. */

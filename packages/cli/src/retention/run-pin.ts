@@ -1,7 +1,7 @@
 import {
   createPin,
   EtcdOpsError,
-  readClaimant,
+  readDisplacedHost,
   removePins,
   type ObjectStore,
   type PinRecord,
@@ -90,12 +90,12 @@ async function reportRemoval(
       zh: `已解除固定 ${id}${what}。保留策略重新生效。`,
     }),
   );
-  const claimant = record?.dispute && (await readClaimant(store, cluster, record.dispute.timeline));
-  if (claimant === undefined) return;
+  const displaced = record?.dispute && (await readDisplacedHost(store, cluster, record.dispute.timeline));
+  if (displaced === undefined) return;
   emitText(
     ownText({
-      en: `The daemon on ${claimant.host}, whose history diverged, becomes active within about three minutes. Until then, a restore still asks you which host's history to restore.`,
-      zh: `历史已分叉的 ${claimant.host} 上的守护进程约三分钟内接管。在此之前，恢复时仍会要求选择。`,
+      en: `The daemon on ${displaced.host}, whose history diverged, becomes active within about three minutes. Until then, a restore still asks you which host's history to restore.`,
+      zh: `历史已分叉的 ${displaced.host} 上的守护进程约三分钟内接管。在此之前，恢复时仍会要求选择。`,
     }),
   );
 }

@@ -5,7 +5,7 @@ import {
   lazily,
   listWriters,
   openDispute,
-  readClaimant,
+  readDisplacedHost,
   readWriters,
   withdrawDispute,
   type ObjectStore,
@@ -75,7 +75,7 @@ async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
   const { store, cluster, files, end, nowMs, fencing } = reviewed;
   const other = await reviewed.readOther();
   const isRejected = async (timeline: number): Promise<boolean> =>
-    (await readClaimant(store, cluster, timeline))?.isChosen === true;
+    (await readDisplacedHost(store, cluster, timeline))?.isChosen === true;
   if (end?.rows === 'other') {
     const state = await files.readState();
     const isDisplaced = other !== undefined && wasDisplaced(state, other.record);
@@ -98,10 +98,10 @@ async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
 async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }: Reviewed): Promise<FenceEvidence> {
   if (end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes)) return { dispute: 'obsolete' };
   // When two hosts have diverged histories, this host marks its backups with a pin, which protects them from deletion. The user chooses the
-  // other host's history by removing that pin, and `claimant` is then undefined.
-  const claimant = await readClaimant(store, cluster, fencing.disputes!);
-  if (claimant === undefined) return { dispute: 'lost' };
-  if (!claimant.isChosen) return { dispute: 'open' };
+  // other host's history by removing that pin, and `displaced` is then undefined.
+  const displaced = await readDisplacedHost(store, cluster, fencing.disputes!);
+  if (displaced === undefined) return { dispute: 'lost' };
+  if (!displaced.isChosen) return { dispute: 'open' };
   const other = await readOther();
   return { dispute: 'won', isLeaseVacant: other === undefined || !isLiveWriter(other, nowMs) };
 }
@@ -134,6 +134,6 @@ async function joinDispute({ store, cluster, files, end, readOther }: Reviewed):
   const wrote = (await files.readState())?.wrote;
   if (wrote === undefined) return false;
   const parties = { host: wrote.host, rival: (await readOther())!.record.host, timeline: end!.timeline };
-  const claimant = await readClaimant(store, cluster, parties.timeline);
-  return claimant === undefined ? await openDispute(store, cluster, parties, wrote) : claimant.host === wrote.host;
+  const displaced = await readDisplacedHost(store, cluster, parties.timeline);
+  return displaced === undefined ? await openDispute(store, cluster, parties, wrote) : displaced.host === wrote.host;
 }

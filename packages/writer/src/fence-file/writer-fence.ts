@@ -16,7 +16,7 @@
  * The state directory is also outdated if another daemon has uploaded the revisions of the backlog. That is checked first, because a
  * renewed record would hide that the other daemon wrote last.
  *
- * This class protects against a second process with the same writer id. `RepositoryClaim` keeps writers with different ids apart.
+ * This class protects against a second process with the same writer id. `RepositoryLease` keeps writers with different ids apart.
  */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -27,7 +27,7 @@ import {
   EtcdOpsError,
   isLiveWriter,
   pollUntil,
-  readClaimant,
+  readDisplacedHost,
   readWriters,
   renewalDueMs,
   writerKey,
@@ -125,11 +125,11 @@ export class WriterFence {
   /** Fences this host if two hosts had diverged histories, and the user has chosen the other host's history. */
   async #fenceIfRejected(timeline: number): Promise<boolean> {
     const { store, cluster, compare } = this.#options;
-    const claimant = await readClaimant(store, cluster, timeline);
-    if (claimant?.isChosen !== true) return false;
+    const displaced = await readDisplacedHost(store, cluster, timeline);
+    if (displaced?.isChosen !== true) return false;
     const end = await compare();
     const rows = end?.timeline === timeline ? end.rows : undefined;
-    return (await this.#applyRules({ isTimelineRejected: true, rows }, claimant.host)) !== undefined;
+    return (await this.#applyRules({ isTimelineRejected: true, rows }, displaced.host)) !== undefined;
   }
 
   /**

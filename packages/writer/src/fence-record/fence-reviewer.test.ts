@@ -9,7 +9,7 @@ import {
   writerKey,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { RepositoryClaim } from '../lease/repository-claim.ts';
+import { RepositoryLease } from '../lease/repository-lease.ts';
 import type { StoredEnd } from '../evidence/stored-end.ts';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -56,8 +56,8 @@ function openSite(fence: FenceReviewerOptions['fence'] = 'record') {
       return await readFence(store, OWN);
     },
     skip: (seconds: number) => void (skippedMs += seconds * 1_000),
-    newClaim: () =>
-      new RepositoryClaim({ store, facts: () => ({ ...OWN, ...FACTS }), ttlMs: () => 180_000, clock: systemClock }),
+    newLease: () =>
+      new RepositoryLease({ store, facts: () => ({ ...OWN, ...FACTS }), ttlMs: () => 180_000, clock: systemClock }),
     [Symbol.asyncDispose]: () => dir.remove(),
   };
 }
@@ -90,12 +90,12 @@ test('a standby leaves the fence to its election', async () => {
   expect(await site.watch()).toBeUndefined();
 });
 
-test('after a restart, a fenced writer neither claims, stores nor collects in the place of a stopped rival', async () => {
+test('after a restart, a fenced writer neither takes the lease, stores nor collects in the place of a stopped rival', async () => {
   await using site = openSite();
   const fence = await site.watch();
   await site.renew({ state: 'ended' });
   for (const kinship of ['unproven', 'other-history'] as const) {
-    await expect(site.newClaim().take(kinship)).rejects.toMatchObject({
+    await expect(site.newLease().take(kinship)).rejects.toMatchObject({
       code: 'REPOSITORY_IN_USE',
       facts: { side: 'newcomer' },
       remedy: expect.stringContaining(`--set takeOver=${fence!.id}`),
@@ -105,7 +105,7 @@ test('after a restart, a fenced writer neither claims, stores nor collects in th
   expect(await otherWriters(site.store, { ...OWN, nowMs })).toMatchObject([{ writer: RIVAL.writer }]);
   expect(await otherWriters(site.store, { ...OWN, writer: 'c'.repeat(16), nowMs })).toEqual([]);
   expect(await readStandbys(site.store, 'prod')).toEqual([]);
-  await site.newClaim().take('same-cluster');
+  await site.newLease().take('same-cluster');
   expect(await readFence(site.store, OWN)).toBeUndefined();
 });
 

@@ -2,7 +2,7 @@ import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, repeatEvery } from '@etcd-ops/core';
 import { compareStoredEnd } from '../evidence/stored-end.ts';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import type { ClusterClaim } from '../lease/cluster-claim.ts';
+import type { RepositoryLeaseKeeper } from '../lease/repository-lease-keeper.ts';
 import type { FenceKind } from '../fence-rules.ts';
 import { FenceReviewer } from './fence-reviewer.ts';
 
@@ -11,7 +11,7 @@ const REVIEWS_PER_RENEWAL = 12;
 export interface FollowFenceOptions {
   spec: ClusterSpec;
   context: ServiceContext;
-  claim: ClusterClaim;
+  repositoryLease: RepositoryLeaseKeeper;
   /** How this installation is blocked from writing if its etcd has a diverged history: by a local `file`, or by a `record` in the store. */
   fence: FenceKind;
   /** Returns whether this watcher is the one in its fleet that is responsible for checking the fence record. */
@@ -24,13 +24,13 @@ export interface FollowFenceOptions {
  * That record blocks this installation from writing. The function runs until the signal is aborted, and never fails.
  */
 export async function followFence(options: FollowFenceOptions): Promise<void> {
-  const { spec, context, claim, fence, isOurs, signal } = options;
+  const { spec, context, repositoryLease, fence, isOurs, signal } = options;
   const { bus, clock, logger } = context;
   const reviewer = new FenceReviewer({ spec, clock, fence });
   const review = async (): Promise<void> => {
     // Normally this check runs only after the watcher has noticed a competing daemon or fleet. A cluster without deltas has no etcd watch,
     // so for such a cluster the check runs whenever this installation does not hold the lease.
-    const waits = !claim.isHeld && (claim.isOpposed || spec.snapshots.deltaPeriodMs === 0);
+    const waits = !repositoryLease.isHeld && (repositoryLease.isOpposed || spec.snapshots.deltaPeriodMs === 0);
     if (!waits || isOurs?.() === false) return reviewer.forget();
     const store = await context.openStore(spec.store);
     await using loan = await context.etcd.borrow(spec, { signal }).catch(() => undefined);
@@ -41,7 +41,7 @@ export async function followFence(options: FollowFenceOptions): Promise<void> {
   const report = (error: unknown): void =>
     logger.debug({ cluster: spec.name, reason: describeError(error) }, 'Could not review the fence');
   await repeatEvery(() => review().catch(report), {
-    everyMs: () => claim.renewMs / REVIEWS_PER_RENEWAL,
+    everyMs: () => repositoryLease.renewMs / REVIEWS_PER_RENEWAL,
     clock,
     signal,
   });

@@ -1,6 +1,6 @@
 import { clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
 import { listWriters, LocalStore, readWriters, systemClock } from '@etcd-ops/core';
-import { RepositoryClaim } from './repository-claim.ts';
+import { RepositoryLease } from './repository-lease.ts';
 import { createLogger } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -35,7 +35,7 @@ test('without deltas, a second writer stores only what the history has, until ro
     logger: createLogger({ level: 'silent', name: 'test' }),
     signal: new AbortController().signal,
   };
-  const rival = new RepositoryClaim({
+  const rival = new RepositoryLease({
     store,
     facts: () => ({
       cluster: CLUSTER,

@@ -11,7 +11,7 @@ import {
   withFreshEnd,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { RepositoryClaim } from './repository-claim.ts';
+import { RepositoryLease } from './repository-lease.ts';
 import { repositoryInUse } from './repository-in-use.ts';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import { writerFacts } from './writer-facts.ts';
@@ -76,7 +76,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   const writer = await fleetId(bus);
   const list = await options.etcd?.memberList({ signal }).catch(() => undefined);
   const members = list && membershipFields(nextMembership(await tryReadRecordedCluster(store, spec.name), list));
-  const claim = new RepositoryClaim({
+  const lease = new RepositoryLease({
     store,
     facts: () =>
       writerFacts(spec, { writer, isAlone: false, seenAtMs: clock.now(), cluster: { ...cluster, ...members } }),
@@ -84,7 +84,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
     clock,
     onProblem: (reason) => logger.warn({ cluster: spec.name, reason }, 'Could not store the writer record'),
   });
-  await claim.take('same-cluster', signal);
+  await lease.take('same-cluster', signal);
 }
 
 /** Returns the error for a full snapshot that does not continue the existing backups, if another writer is active in the repository. */

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { machineId, placeOfPids, processStart } from '@etcd-ops/core';
-import type { WriterFacts } from './repository-claim.ts';
+import type { WriterFacts } from './repository-lease.ts';
 
 export interface WriterOfCluster {
   /** Id of the installation, a single daemon or a fleet of services, that writes the backups. */

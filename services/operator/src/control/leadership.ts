@@ -42,7 +42,7 @@ export class Leadership {
     const { logger, clock, seconds } = this.#options;
     while (!signal.aborted) {
       const sinceMs = performance.now();
-      if ((await this.#claim()) !== 'held') {
+      if ((await this.#acquireOrRenew()) !== 'held') {
         await clock.sleep((seconds * 1000) / ATTEMPTS, signal).catch(() => undefined);
         continue;
       }
@@ -68,7 +68,7 @@ export class Leadership {
     let heldAtMs = clock.now();
     const renew = async (): Promise<void> => {
       const askedMs = performance.now();
-      const outcome = await this.#claim();
+      const outcome = await this.#acquireOrRenew();
       // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The monotonic clock stops while the machine is suspended.
       const hasLapsed = outcome === 'unknown' && clock.now() - heldAtMs > seconds * 1000;
       if (outcome === 'taken' || hasLapsed) term.abort();
@@ -85,7 +85,7 @@ export class Leadership {
    * Acquires or renews the Lease. Returns `held` if this replica has the Lease, `taken` if another replica has it, and `unknown` if the
    * request failed.
    */
-  async #claim(): Promise<'held' | 'taken' | 'unknown'> {
+  async #acquireOrRenew(): Promise<'held' | 'taken' | 'unknown'> {
     const { api, logger, seconds } = this.#options;
     // The field `renewTime` requires microsecond precision.
     const renewTime = new Date().toISOString().replace('Z', '000Z');

@@ -1,6 +1,6 @@
 import { utimesSync } from 'node:fs';
 import { listWriters, LocalStore, systemClock } from '@etcd-ops/core';
-import { RepositoryClaim } from '@etcd-ops/writer';
+import { RepositoryLease } from '@etcd-ops/writer';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { findForgotten } from './forgotten-clusters.ts';
@@ -43,7 +43,7 @@ test.for<[string, Written[], boolean]>([
       seenAt: at.toISOString(),
       ...own,
     };
-    await new RepositoryClaim({ store, facts: () => facts, ttlMs: () => 3 * MINUTE_MS, clock: systemClock }).take(
+    await new RepositoryLease({ store, facts: () => facts, ttlMs: () => 3 * MINUTE_MS, clock: systemClock }).take(
       'same-cluster',
     );
     const { key } = (await listWriters(store, cluster)).find(({ writer }) => writer === own.writer)!;

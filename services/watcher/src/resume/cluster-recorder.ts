@@ -13,8 +13,8 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import {
-  ClusterClaim,
-  type ClusterClaimOptions,
+  RepositoryLeaseKeeper,
+  type RepositoryLeaseKeeperOptions,
   type ObservedCluster,
   type RecordContent,
   type WriterFacts,
@@ -22,8 +22,8 @@ import {
 import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/health/members';
 import { SeenHead } from './seen-head.ts';
 
-type Options = Pick<ClusterClaimOptions, 'spec' | 'context'>;
-type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
+type Options = Pick<RepositoryLeaseKeeperOptions, 'spec' | 'context'>;
+type LeaseKeeper = Pick<RepositoryLeaseKeeper, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 
 /**
  * While capture is stalled, etcd's current revision is saved in the store. This is the maximum number of those writes between two renewals
@@ -32,15 +32,17 @@ type Claim = Pick<ClusterClaim, 'isHeld' | 'stored' | 'renewMs' | 'renewNow'>;
 const STALLED_WRITES_PER_RENEWAL = 20;
 
 /** The lease that allows writing to a cluster's repository, and the recorder that supplies the data for each renewal of that lease. */
-export interface RecordedClaim {
-  claim: ClusterClaim;
+export interface RecordedRepositoryLease {
+  repositoryLease: RepositoryLeaseKeeper;
   recorder: ClusterRecorder;
 }
 
-export function createRecordedClaim(options: Omit<ClusterClaimOptions, 'content'>): RecordedClaim {
-  const recorder: ClusterRecorder = new ClusterRecorder(options, () => claim);
-  const claim = new ClusterClaim({ ...options, content: recorder });
-  return { claim, recorder };
+export function createRecordedRepositoryLease(
+  options: Omit<RepositoryLeaseKeeperOptions, 'content'>,
+): RecordedRepositoryLease {
+  const recorder: ClusterRecorder = new ClusterRecorder(options, () => repositoryLease);
+  const repositoryLease = new RepositoryLeaseKeeper({ ...options, content: recorder });
+  return { repositoryLease, recorder };
 }
 
 /**
@@ -50,7 +52,7 @@ export function createRecordedClaim(options: Omit<ClusterClaimOptions, 'content'
  */
 export class ClusterRecorder implements RecordContent {
   readonly #options: Options;
-  readonly #claim: () => Claim;
+  readonly #repositoryLease: () => LeaseKeeper;
   readonly #head: SeenHead;
   #cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
   #recorded: RecordedCluster | undefined;
@@ -66,9 +68,9 @@ export class ClusterRecorder implements RecordContent {
   /** The monotonic time before which `noteStalled` writes no record. */
   #nextStalledWriteMs = -Infinity;
 
-  constructor(options: Options, claim: () => Claim) {
+  constructor(options: Options, repositoryLease: () => LeaseKeeper) {
     this.#options = options;
-    this.#claim = claim;
+    this.#repositoryLease = repositoryLease;
     this.#head = new SeenHead(options.context.clock, options.spec.snapshots.deltaPeriodMs);
   }
 
@@ -112,13 +114,13 @@ export class ClusterRecorder implements RecordContent {
    */
   async noteStalled(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.context;
-    const claim = this.#claim();
+    const repositoryLease = this.#repositoryLease();
     const due = this.#head.noteStalled();
-    const isRecorded = (due?.revision ?? 0) <= (claim.stored?.due?.revision ?? 0);
-    if (isRecorded || !claim.isHeld || monotonicMs(clock) < this.#nextStalledWriteMs) return;
+    const isRecorded = (due?.revision ?? 0) <= (repositoryLease.stored?.due?.revision ?? 0);
+    if (isRecorded || !repositoryLease.isHeld || monotonicMs(clock) < this.#nextStalledWriteMs) return;
     this.#nextStalledWriteMs = Infinity;
-    await claim.renewNow(signal);
-    this.#nextStalledWriteMs = monotonicMs(clock) + claim.renewMs / STALLED_WRITES_PER_RENEWAL;
+    await repositoryLease.renewNow(signal);
+    this.#nextStalledWriteMs = monotonicMs(clock) + repositoryLease.renewMs / STALLED_WRITES_PER_RENEWAL;
   }
 
   /**
@@ -135,7 +137,7 @@ export class ClusterRecorder implements RecordContent {
       since: new Date(this.#options.context.clock.now()).toISOString(),
     };
     this.#cluster = { ...this.#cluster, auth };
-    if (isUrgent) await this.#claim().renewNow(signal);
+    if (isUrgent) await this.#repositoryLease().renewNow(signal);
   }
 
   /** Records the member list, which must come from a member that has a quorum. A changed list is uploaded immediately. */
@@ -143,7 +145,7 @@ export class ClusterRecorder implements RecordContent {
     if (this.#cluster?.clusterId !== clusterId.toString(16) || !this.#hasCompared) return;
     const before = this.#recorded?.members;
     this.#setMembers(clusterId, list);
-    if (!isDeepStrictEqual(before, this.#recorded?.members)) await this.#claim().renewNow(signal);
+    if (!isDeepStrictEqual(before, this.#recorded?.members)) await this.#repositoryLease().renewNow(signal);
   }
 
   noteConnected({ clusterId, headRevision }: ObservedCluster): void {

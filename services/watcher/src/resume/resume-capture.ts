@@ -15,7 +15,7 @@ const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 
 type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
 type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'signal' | 'onWaiting'>;
-type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'openWatch' | 'claim'>;
+type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'openWatch' | 'repositoryLease'>;
 
 /**
  * Opens the watch at the last captured revision. If capture is very far behind, it first catches up from a full snapshot.

@@ -2,7 +2,7 @@ import type { ClusterSpec, EventWriter, FullTask } from '@etcd-ops/bus';
 import type { Revision } from '@etcd-ops/core';
 import type { EtcdMember, ResponseHeader } from '@etcd-ops/etcd-client';
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
-import type { ClusterClaim } from '@etcd-ops/writer';
+import type { RepositoryLeaseKeeper } from '@etcd-ops/writer';
 import type { CaptureMemory } from '../capture/capture-memory.ts';
 import type { CaptureWatch } from '../capture/capture-watch.ts';
 import type { MemoryBudget } from '../capture/memory-budget.ts';
@@ -24,7 +24,7 @@ export interface SessionTools {
   memory: CaptureMemory;
   budget: MemoryBudget;
   /** The permission of this daemon or fleet to write to the repository. */
-  claim: ClusterClaim;
+  repositoryLease: RepositoryLeaseKeeper;
   recorder: ClusterRecorder;
   /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;

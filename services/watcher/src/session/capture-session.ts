@@ -9,7 +9,7 @@ import {
   type ResponseHeader,
 } from '@etcd-ops/etcd-client';
 import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
-import type { ClusterClaim, ObservedCluster } from '@etcd-ops/writer';
+import type { RepositoryLeaseKeeper, ObservedCluster } from '@etcd-ops/writer';
 import { backlogNeedsGuard } from '../capture/backlog-guard.ts';
 import { FactsRecorder } from '../capture/facts-recorder.ts';
 import { awaitStore } from '../resume/absent-store.ts';
@@ -41,7 +41,7 @@ export interface SessionOptions {
   /** Hints that this process kept from its earlier attempts to watch the cluster. */
   memory: CaptureMemory;
   budget: MemoryBudget;
-  claim: ClusterClaim;
+  repositoryLease: RepositoryLeaseKeeper;
   recorder: ClusterRecorder;
   member: EtcdMember;
   /** The header of the linearizable read that selected the member. */
@@ -99,8 +99,8 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
       await options.beforeNewHistory();
       next.logForked?.();
     }
-    if (!('isWithoutStore' in next)) await options.claim.enter(next, seen, signal);
-    if (options.claim.isHeld) options.memory.awaitsAdmission = false;
+    if (!('isWithoutStore' in next)) await options.repositoryLease.enter(next, seen, signal);
+    if (options.repositoryLease.isHeld) options.memory.awaitsAdmission = false;
     if ('watch' in next) next.logResumed?.();
     for (;;) {
       const open = 'watch' in next ? next : await beginHistory(next, tools);
@@ -135,13 +135,13 @@ async function planResume(
   side: BackgroundWork,
   { seen, ...tail }: StreamTail & { seen: ObservedCluster },
 ): Promise<OpenWatch | NewHistory> {
-  const { context, spec, memory, claim } = tools;
+  const { context, spec, memory, repositoryLease } = tools;
   const { last, beginning } = tail;
   const { resume, state, repository, revisionBytes, writers, storeFailure } = await findCaptureEnd(tail, tools);
   if (storeFailure === undefined) {
-    await claim.poll(writers, seen, tools.signal);
-    memory.awaitsAdmission = writers.length > 0 && !claim.isHeld;
-  } else if (memory.awaitsAdmission && claim.isOpposed) throw storeFailure;
+    await repositoryLease.poll(writers, seen, tools.signal);
+    memory.awaitsAdmission = writers.length > 0 && !repositoryLease.isHeld;
+  } else if (memory.awaitsAdmission && repositoryLease.isOpposed) throw storeFailure;
   memory.hintRevisionBytes(revisionBytes);
   if (resume === undefined) return { cause: 'first', timeline: 1 };
   side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
@@ -211,7 +211,7 @@ async function capture(
       clock,
       stopping: tools.signal,
       admit: async () => {
-        if (open.isWithoutStore !== true) await tools.claim.admit(tools.signal);
+        if (open.isWithoutStore !== true) await tools.repositoryLease.admit(tools.signal);
         memory.awaitsAdmission = false;
       },
       requireRoom: (bytes) => context.requireStreamRoom?.(spec.name, bytes),
@@ -323,7 +323,13 @@ function abortLater(target: AbortController, signal: AbortSignal, delayMs: numbe
 /** Starts recording the compact revision and database size of the watched member, beginning at the last captured revision. */
 function recordFacts(
   { timeline, revision }: { timeline: number; revision: number },
-  { spec, context, member, claim, telemetry }: Tools<'spec' | 'context' | 'member' | 'claim' | 'telemetry'>,
+  {
+    spec,
+    context,
+    member,
+    repositoryLease,
+    telemetry,
+  }: Tools<'spec' | 'context' | 'member' | 'repositoryLease' | 'telemetry'>,
 ): FactsRecorder {
   let status: MemberStatus | undefined;
   return new FactsRecorder({
@@ -342,7 +348,7 @@ function recordFacts(
       memberId: (status?.memberId ?? 0n).toString(16),
       ...storedQuota(await readMemberQuota(member.endpoint, await context.etcd.accessOf(spec), status)),
     }),
-    openStore: async () => (claim.isHeld ? await context.openStore(spec.store) : undefined),
+    openStore: async () => (repositoryLease.isHeld ? await context.openStore(spec.store) : undefined),
     clock: context.clock,
     logger: telemetry.logger,
   });

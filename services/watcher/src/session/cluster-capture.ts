@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/core';
 import type { EtcdMember, MemberStatus } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
-import { followFence, type ClusterClaim, type FenceKind } from '@etcd-ops/writer';
+import { followFence, type RepositoryLeaseKeeper, type FenceKind } from '@etcd-ops/writer';
 import { followAuth, type AuthAnswers } from './auth-follower.ts';
 import { ClusterPoll } from './cluster-poll.ts';
 import { HealthFollower } from './health-follower.ts';
@@ -44,7 +44,7 @@ export interface ClusterCaptureOptions {
   authAnswers: AuthAnswers;
   pollPace: Pace;
   /** The permission of this daemon or fleet to write to the repository. */
-  claim: ClusterClaim;
+  repositoryLease: RepositoryLeaseKeeper;
   recorder: ClusterRecorder;
   fence: FenceKind;
   /** Returns true when the whole service stops, and no other watcher takes over. */
@@ -123,7 +123,7 @@ export class ClusterCapture {
     const { deltaPeriodMs } = this.#options.spec.snapshots;
     const idle = lag !== undefined && this.#watching ? this.#idleTimes.note(lag, nowMs, deltaPeriodMs) : undefined;
     if (lag !== undefined && this.#watching) this.#options.recorder.noteCaptured(lag);
-    const { clockSkew } = this.#options.claim;
+    const { clockSkew } = this.#options.repositoryLease;
     const { seen } = this.#options.recorder;
     // Readers take the failure of a capture that is not watching for a current one.
     const failure = this.#watching || this.#failingSince !== undefined ? this.#failure : undefined;
@@ -145,13 +145,13 @@ export class ClusterCapture {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { spec, context, claim, fence, isLast, settings, authPace, pollPace } = this.#options;
+    const { spec, context, repositoryLease, fence, isLast, settings, authPace, pollPace } = this.#options;
     using members = this.#members;
     const stop = new AbortController();
     const background = AbortSignal.any([signal, stop.signal]);
     const keeping = Promise.all([
-      claim.keep(background),
-      followFence({ spec, context, claim, fence, signal: background }),
+      repositoryLease.keep(background),
+      followFence({ spec, context, repositoryLease, fence, signal: background }),
     ]);
     const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
@@ -204,7 +204,7 @@ export class ClusterCapture {
       await repository;
       await keeping;
       if (this.#failedWith === 'DISK_FAILED') await this.#noteLastHead().catch(() => undefined);
-      await claim.leave({ isLast: isLast() });
+      await repositoryLease.leave({ isLast: isLast() });
     }
   }
 
@@ -288,11 +288,11 @@ export class ClusterCapture {
   }
 
   async #runSession(signal: AbortSignal): Promise<void> {
-    const { spec, context, settings, slots, budget, later, claim, recorder } = this.#options;
+    const { spec, context, settings, slots, budget, later, repositoryLease, recorder } = this.#options;
     const { logger, metrics, cluster } = this.#telemetry;
     metrics.sessions.add({ cluster });
     const leave = new AbortController();
-    const lost = AbortSignal.any([claim.watchLoss(), leave.signal]);
+    const lost = AbortSignal.any([repositoryLease.watchLoss(), leave.signal]);
     using slot = await slots.take(signal);
     this.#firstTurn.resolve();
     const mayFallBack = this.#failingSince === undefined && context.etcd.fallbackEndpoints(spec) === undefined;
@@ -315,7 +315,7 @@ export class ClusterCapture {
         telemetry: this.#telemetry,
         memory: this.#memory,
         budget,
-        claim,
+        repositoryLease,
         recorder,
         member,
         head,

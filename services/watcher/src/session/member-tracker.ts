@@ -12,13 +12,13 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, fallbackRecord, monotonicMs, type RecordedCluster } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
-import type { ClusterClaim } from '@etcd-ops/writer';
+import type { RepositoryLeaseKeeper } from '@etcd-ops/writer';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 
 export interface MemberTrackerOptions {
   spec: ClusterSpec;
   context: ServiceContext;
-  claim: ClusterClaim;
+  repositoryLease: RepositoryLeaseKeeper;
   recorder: ClusterRecorder;
   logger: Logger;
   /** Called when a poll finds that the members at the endpoints in use have diverged from the majority. */
@@ -169,11 +169,12 @@ export class MemberTracker implements Disposable {
 
   /** Gives up the role of the active daemon once the network partition has lasted for `STEP_DOWN_MS`. */
   async #notePartitioned(): Promise<void> {
-    const { context, claim, logger } = this.#options;
+    const { context, repositoryLease, logger } = this.#options;
     this.#partitionedSinceMs ??= monotonicMs(context.clock);
     if (monotonicMs(context.clock) - this.#partitionedSinceMs < STEP_DOWN_MS) return;
-    if (claim.isHeld) logger.warn('The majority cannot be reached from here; leaving the backups to another daemon');
-    await claim.stepDown();
+    if (repositoryLease.isHeld)
+      logger.warn('The majority cannot be reached from here; leaving the backups to another daemon');
+    await repositoryLease.stepDown();
   }
 }
 

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileDigest } from '../../file-io/file-digest.ts';
 import { RECEIPT_NAME } from '../../formats/datadir/receipt.ts';
 import { isBeingRestored } from '../restore/finish-killed.ts';
-import { Claim } from '../restore/stage-marker.ts';
+import { StageLock } from '../restore/stage-marker.ts';
 import { finishKilledSnapshot, writeSignedSnapshot } from './signed-snapshot.ts';
 
 let home: string;
@@ -37,8 +37,8 @@ test('the next attempt reports a complete file, and removes what is left beside 
   expect(result).toEqual({ revision: 7, file: { bytes: 4096 + 32, sha256: await fileDigest(path) } });
   // As if the process had been killed right after the file appeared.
   await mkdir(`${path}.part`);
-  using claim = new Claim(`${path}.part`, 'request');
-  await claim.take();
+  using lock = new StageLock(`${path}.part`, 'request');
+  await lock.take();
   expect(await finishKilledSnapshot(path, 'request')).toEqual(result);
   expect((await readdir(home)).toSorted()).toEqual([RECEIPT_NAME, 'snapshot.db']);
 

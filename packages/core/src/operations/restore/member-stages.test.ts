@@ -6,7 +6,7 @@ import { parseInitialCluster } from '../../formats/datadir/initial-cluster.ts';
 import { computeMembership } from '../../formats/datadir/membership.ts';
 import { FIRST_WAL_NAME } from '../../formats/datadir/wal-format.ts';
 import { MemberStages } from './member-stages.ts';
-import { Claim } from './stage-marker.ts';
+import { StageLock } from './stage-marker.ts';
 
 const [member] = computeMembership(parseInitialCluster('m=http://a:1'), 't').members;
 let home: string;
@@ -59,7 +59,7 @@ test('a restore that seemed dead after its first members appeared leaves them to
   const wanted = ['a', 'b'].map((name) => ({ member: member!, dataDir: join(home, name), walDir: undefined }));
   const stages = await MemberStages.prepare(wanted);
   await stages.members[0]!.data.publish();
-  using other = new Claim(join(home, 'b.part'));
+  using other = new StageLock(join(home, 'b.part'));
   await other.take();
   await expect(stages.publish()).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
   await stages.discard();

@@ -28,10 +28,10 @@ const POLLS = 30;
  */
 const deadHeartbeats = new Map<string, number>();
 
-/** The content of the marker file in a working directory. It identifies the owning process, and has the data that `Claim.note` added. */
+/** The content of the marker file in a working directory. It identifies the owning process, and has the data that `StageLock.note` added. */
 export interface StageMarker {
   tool: 'etcd-ops';
-  /** The ID of the restore attempt that owns the working directory (see `Claim`). */
+  /** The ID of the restore attempt that owns the working directory (see `StageLock`). */
   id: string;
   host: string;
   /** The PID namespace in which `pid` is valid. */
@@ -53,7 +53,7 @@ export async function readMarker(work: string): Promise<Partial<StageMarker>> {
  * A restore's ownership of a working directory. If this process is suspended or cut off from the volume for long enough to be considered
  * dead, another restore may take the directory over. This process must then change nothing in it.
  */
-export class Claim implements Disposable {
+export class StageLock implements Disposable {
   readonly id = randomUUID();
   readonly #work: string;
   readonly #request: string | undefined;

@@ -3,7 +3,7 @@ import { lstat, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
-import { Claim, isAtWork, MARKER, readMarker, type StageMarker } from './stage-marker.ts';
+import { StageLock, isAtWork, MARKER, readMarker, type StageMarker } from './stage-marker.ts';
 
 /**
  * Matches the names that a restore may leave in its working directory, besides the marker file. `content-*` is the result that was being
@@ -59,15 +59,15 @@ export async function clearRemains(work: string, kept: readonly string[]): Promi
 export async function inheritRemains(
   work: string,
   options: {
-    claim: Claim;
+    lock: StageLock;
     left: Partial<StageMarker>;
     onStale: (marker: Partial<StageMarker>) => Promise<void>;
   },
 ): Promise<void> {
-  const { claim, left, onStale } = options;
-  await claim.take(left.note);
+  const { lock, left, onStale } = options;
+  await lock.take(left.note);
   await onStale(left);
-  await clearRemains(work, claim.names);
+  await clearRemains(work, lock.names);
 }
 
 /** Deletes a working directory that no process is using. Files that no restore created are kept. */
@@ -77,9 +77,9 @@ export async function removeRemains(
 ): Promise<void> {
   const left = await remainsAt(work, signal);
   if (left === undefined || left === 'foreign') return;
-  using claim = new Claim(work, left.request);
-  await inheritRemains(work, { claim, left, onStale });
-  await claim.release();
+  using lock = new StageLock(work, left.request);
+  await inheritRemains(work, { lock, left, onStale });
+  await lock.release();
 }
 
 export function occupied(path: string, rule: string): EtcdOpsError {

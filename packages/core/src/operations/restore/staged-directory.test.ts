@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { placeOfPids, processStart } from '../../base/process-start.ts';
-import { Claim } from './stage-marker.ts';
+import { StageLock } from './stage-marker.ts';
 import { StagedDirectory } from './staged-directory.ts';
 
 let home: string;
@@ -143,7 +143,7 @@ describe('StagedDirectory', () => {
     const stage = await StagedDirectory.prepare(target);
     await fill(stage);
     await stage.publish();
-    using other = new Claim(`${target}.part`);
+    using other = new StageLock(`${target}.part`);
     await other.take();
     await stage.discard();
     expect(await readdir(join(target, 'member'))).toEqual(['db']);
@@ -153,7 +153,7 @@ describe('StagedDirectory', () => {
     const target = join(home, 'data');
     const stage = await StagedDirectory.prepare(target);
     await fill(stage);
-    using other = new Claim(`${target}.part`);
+    using other = new StageLock(`${target}.part`);
     await other.take();
     await expect(stage.note({ inode: 1 })).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
     await expect(stage.publish()).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });

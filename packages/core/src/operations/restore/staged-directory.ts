@@ -5,7 +5,7 @@ import { syncDirectory } from '../../base/atomic-file.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
 import { occupies, WORK_INSIDE } from '../../formats/datadir/broken-name.ts';
 import { systemErrorCode } from '../../storage/common/local-errors.ts';
-import { Claim, isAtWork, readMarker, type StageMarker } from './stage-marker.ts';
+import { StageLock, isAtWork, readMarker, type StageMarker } from './stage-marker.ts';
 import { clearRemains, inheritRemains, occupied, remainsAt, removeRemains } from './stage-remains.ts';
 
 const CONTENT = 'content';
@@ -42,7 +42,7 @@ export class StagedDirectory {
   /** The parent directories that were created for the target, deepest first. */
   readonly #madeParents: string[];
   #content: string;
-  #claim: Claim | undefined;
+  #lock: StageLock | undefined;
   #published: string | undefined;
 
   private constructor(target: string, inside: boolean, content: string, madeParents: string[] = []) {
@@ -72,10 +72,10 @@ export class StagedDirectory {
       // The target exists, so this restore works inside it. But a killed restore may have run before the target was created or mounted, and
       // left its working directory next to the target. Delete that directory.
       if (inside) await removeRemains(workOf(target, false), { onStale, signal });
-      const claim = new Claim(workOf(target, inside), request);
-      stage = new StagedDirectory(target, inside, contentOf(claim), inside ? [] : await makeParents(target));
-      stage.#claim = claim;
-      await stage.#begin(claim, { onStale, signal });
+      const lock = new StageLock(workOf(target, inside), request);
+      stage = new StagedDirectory(target, inside, contentOf(lock), inside ? [] : await makeParents(target));
+      stage.#lock = lock;
+      await stage.#begin(lock, { onStale, signal });
       return stage;
     } catch (error) {
       await stage?.close().catch(() => undefined);
@@ -118,30 +118,30 @@ export class StagedDirectory {
    */
   async takeOver(request: string): Promise<void> {
     const { note } = await readMarker(this.#work);
-    const claim = new Claim(this.#work, request);
-    await claim.take(note);
-    this.#claim = claim;
+    const lock = new StageLock(this.#work, request);
+    await lock.take(note);
+    this.#lock = lock;
     const left = this.content;
-    this.#content = contentOf(claim);
+    this.#content = contentOf(lock);
     // The content is missing if the killed restore had already moved it to the target.
     if ((await entryType(left)) !== undefined) await rename(left, this.content);
-    await clearRemains(this.#work, [...claim.names, this.#content]);
+    await clearRemains(this.#work, [...lock.names, this.#content]);
   }
 
   /** Stops using the working directory without deleting anything, so that the next restore finds it as it is. */
   leave(): void {
-    this.#claim?.[Symbol.dispose]();
+    this.#lock?.[Symbol.dispose]();
   }
 
   /** Stores recovery data in the marker file, for a later restore to use if this process is killed. */
   async note(note?: StageMarker['note']): Promise<void> {
     await this.refuseIfLost();
-    await this.#claim?.note(note);
+    await this.#lock?.note(note);
   }
 
   /** Returns whether another restore has taken over the directory, because this process appeared dead. */
   async isLost(): Promise<boolean> {
-    return (await this.#claim?.isLost()) === true;
+    return (await this.#lock?.isLost()) === true;
   }
 
   /** Renames `content` to the target, durably. Everything in it must be synced already. */
@@ -177,7 +177,7 @@ export class StagedDirectory {
       await rm(this.content, { recursive: true, force: true });
       // Release the working directory, and stop its heartbeat, only after the cleanup. Otherwise another restore could start there during
       // the cleanup.
-      await this.#claim?.release();
+      await this.#lock?.release();
       if (this.#published === undefined) {
         for (const parent of this.#madeParents) await rmdir(parent).catch(() => undefined);
       }
@@ -208,7 +208,10 @@ export class StagedDirectory {
   }
 
   /** Creates the working directory, or takes over that of a killed restore. */
-  async #begin(claim: Claim, { onStale, signal }: Required<Pick<PrepareOptions, 'onStale' | 'signal'>>): Promise<void> {
+  async #begin(
+    lock: StageLock,
+    { onStale, signal }: Required<Pick<PrepareOptions, 'onStale' | 'signal'>>,
+  ): Promise<void> {
     const isNew = await mkdir(this.#work, { mode: 0o700 }).then(
       () => true,
       (error: unknown) => {
@@ -217,7 +220,7 @@ export class StagedDirectory {
       },
     );
     if (isNew) {
-      await claim.take();
+      await lock.take();
     } else {
       const left = await remainsAt(this.#work, signal);
       if (left === 'foreign') {
@@ -227,14 +230,14 @@ export class StagedDirectory {
         );
       }
       if (left === undefined) throw occupied(this.#work, 'another restore was using it until just now');
-      await inheritRemains(this.#work, { claim, left, onStale });
+      await inheritRemains(this.#work, { lock, left, onStale });
       await this.note();
     }
     await mkdir(this.content, { mode: 0o700 });
   }
 }
 
-function contentOf({ id }: Claim): string {
+function contentOf({ id }: StageLock): string {
   return `${CONTENT}-${id}`;
 }
 

@@ -58,7 +58,7 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
  * If so, returns that original host, and whether an operator has chosen it. If not, the check takes only one request to the store.
  * @throws EtcdOpsError STORE_...
  */
-export async function readClaimant(
+export async function readDisplacedHost(
   store: ObjectStore,
   cluster: string,
   timeline: number,

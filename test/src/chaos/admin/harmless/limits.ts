@@ -10,8 +10,8 @@ export const UNSTORED_MS = 180_000 + 3 * DELTA_PERIOD_MS;
 export const LEASE_MS = 180_000;
 /** A standby takes over within this time after a clean stop (docs/operations/kubernetes.md). */
 export const HANDOVER_MS = 30_000;
-/** A watcher's claim on a cluster expires after this time (`OWNER_TTL_MS`). */
-export const CLAIM_MS = 20_000;
+/** A watcher's ownership of a cluster expires after this time (`OWNER_TTL_MS`). */
+export const OWNERSHIP_MS = 20_000;
 /** The daemon probes the store this often while etcd is written to (docs/operations/monitoring.md). */
 export const PROBE_MS = 60_000;
 /** Most problems are sent to the webhook within this time (docs/operations/notifications.md). */

@@ -4,7 +4,7 @@ import { metricsPortIn } from '../../../fixture/metrics-port.ts';
 import type { RunningPrometheus } from '../../../observe/prometheus.ts';
 import type { Truth } from '../../oracle/reports.ts';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
-import { CLAIM_MS } from './limits.ts';
+import { OWNERSHIP_MS } from './limits.ts';
 
 /** The watchers use an account of their own, so that a fault of the store can strike only them. */
 export const WATCHER_KEY_ID = 'AKIDOFTHEWATCHERS';
@@ -28,7 +28,7 @@ export class Services implements AsyncDisposable {
   readonly #wanted = new Map<string, RunningCli>();
   readonly #ready = new Set<RunningCli>();
   readonly #all: { label: string; command: RunningCli }[] = [];
-  #unclaimedUntilMs = 0;
+  #unownedUntilMs = 0;
 
   constructor(options: ServicesOptions) {
     this.#options = options;
@@ -61,7 +61,7 @@ export class Services implements AsyncDisposable {
   async stop(label: string, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const command = this.#wanted.get(label)!;
     this.#ready.delete(command);
-    if (serviceOf(label) === 'watcher' && signal === 'SIGKILL') this.#unclaimedUntilMs = Date.now() + CLAIM_MS;
+    if (serviceOf(label) === 'watcher' && signal === 'SIGKILL') this.#unownedUntilMs = Date.now() + OWNERSHIP_MS;
     await command.stop(signal);
   }
 
@@ -79,11 +79,11 @@ export class Services implements AsyncDisposable {
   truths(): Truth[] {
     const served = [...this.#wanted].filter(([, one]) => this.#ready.has(one)).map(([label]) => serviceOf(label));
     const missing = SERVICE_NAMES.filter((name) => !served.includes(name));
-    const isUnclaimed = missing.includes('watcher') || Date.now() < this.#unclaimedUntilMs;
+    const isUnowned = missing.includes('watcher') || Date.now() < this.#unownedUntilMs;
     return [
       ...(missing.length > 0 ? [{ ids: ['service-missing'] }] : []),
       ...(missing.includes('restorer') ? [{ ids: ['no-daemon'], machine: 'backup-machine' }] : []),
-      ...(isUnclaimed ? [{ ids: ['not-captured'] }] : []),
+      ...(isUnowned ? [{ ids: ['not-captured'] }] : []),
       ...(missing.includes('watcher') ? [{ ids: ['no-daemon'], machine: 'workstation' }] : []),
     ];
   }

@@ -9,11 +9,11 @@ import {
   type RecordedMember,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { RepositoryClaim, type Kinship, type WriterFacts } from './repository-claim.ts';
+import { RepositoryLease, type Kinship, type WriterFacts } from './repository-lease.ts';
 import { writerFacts } from './writer-facts.ts';
 import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 
-export interface ClusterClaimOptions {
+export interface RepositoryLeaseKeeperOptions {
   spec: ClusterSpec;
   context: Pick<ServiceContext, 'bus' | 'clock' | 'openStore'>;
   logger: Logger;
@@ -37,7 +37,7 @@ export interface ObservedCluster {
 
 /**
  * Supplies the fields that describe the etcd cluster in the writer record, which is this installation's status record in the store.
- * `ClusterClaim` stores these fields with each renewal of the lease, and never reads them.
+ * `RepositoryLeaseKeeper` stores these fields with each renewal of the lease, and never reads them.
  */
 export interface RecordContent {
   /** False until etcd has answered or an earlier status record has been loaded. While it is false, no status record can be written. */
@@ -81,14 +81,14 @@ const END_TIMEOUT_MS = 3_000;
 
 /**
  * Holds the lease on a repository on behalf of the watcher, and blocks capture while another writer holds a lease, unless that writer is
- * known to back up the same etcd cluster. `RepositoryClaim` implements the protocol. This class decides when to acquire, renew and release
+ * known to back up the same etcd cluster. `RepositoryLease` implements the protocol. This class decides when to acquire, renew and release
  * the lease.
  *
  * Each watch session calls `poll` and then `enter`. It calls `admit` before it publishes its first change. `keep` renews the lease.
  */
-export class ClusterClaim {
-  readonly #options: ClusterClaimOptions;
-  #claim: RepositoryClaim | undefined;
+export class RepositoryLeaseKeeper {
+  readonly #options: RepositoryLeaseKeeperOptions;
+  #lease: RepositoryLease | undefined;
   #writer = '';
   /**
    * The revision of the local etcd when a competing daemon or fleet was first seen. If the competitor uploads changes after this revision,
@@ -106,7 +106,7 @@ export class ClusterClaim {
   #hasSteppedDown = false;
   #removal: Pick<WriterFacts, 'isRemoved' | 'isSuspended'> | undefined;
 
-  constructor(options: ClusterClaimOptions) {
+  constructor(options: RepositoryLeaseKeeperOptions) {
     this.#options = options;
   }
 
@@ -124,22 +124,22 @@ export class ClusterClaim {
   }
 
   get clockSkew(): ClockSkew | undefined {
-    return this.#claim?.clockSkew;
+    return this.#lease?.clockSkew;
   }
 
   /** This installation's most recent status record that the store has accepted. */
   get stored(): WriterRecord | undefined {
-    return this.#claim?.stored;
+    return this.#lease?.stored;
   }
 
   /** True while this installation may write to the repository. */
   get isHeld(): boolean {
-    return this.#claim?.isHeld === true;
+    return this.#lease?.isHeld === true;
   }
 
   /** True if another daemon or fleet was seen to be active, or if the lease was given up with `stepDown`. Acquiring the lease resets it. */
   get isOpposed(): boolean {
-    return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#claim?.wasRefused === true;
+    return this.#headAtConflict !== undefined || this.#hasSteppedDown || this.#lease?.wasRefused === true;
   }
 
   /**
@@ -156,26 +156,26 @@ export class ClusterClaim {
    */
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
-    const claim = await this.#open().catch(() => undefined);
-    await this.#serialize(async () => await claim?.end({ signal: responseTimeout(END_TIMEOUT_MS) })).catch(
+    const lease = await this.#open().catch(() => undefined);
+    await this.#serialize(async () => await lease?.end({ signal: responseTimeout(END_TIMEOUT_MS) })).catch(
       () => undefined,
     );
   }
 
   /** Checks for other active daemons or fleets when the watcher connects to etcd. `listed` has their status records in the repository. */
   async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
-    const claim = await this.#open();
+    const lease = await this.#open();
     this.#options.content.noteConnected(seen);
-    if (claim.isHeld) return;
+    if (lease.isHeld) return;
     const own = listed.find(({ writer }) => writer === this.#writer);
-    const others = listed.some((one) => one !== own) ? await claim.others(signal) : [];
+    const others = listed.some((one) => one !== own) ? await lease.others(signal) : [];
     if (this.#headAtConflict === Infinity) this.#headAtConflict = seen.headRevision;
     if (others.length > 0) {
       this.#headAtConflict ??= seen.headRevision;
-    } else if (own !== undefined && !claim.wasRefused && !this.#hasSteppedDown) {
+    } else if (own !== undefined && !lease.wasRefused && !this.#hasSteppedDown) {
       // Continue this fleet's existing lease without a request to the store. When a watcher dies, hundreds of clusters move to other
       // watchers at once, and each would need a request.
-      claim.adopt(this.#ageMs(own, listed));
+      lease.adopt(this.#ageMs(own, listed));
     }
   }
 
@@ -234,8 +234,8 @@ export class ClusterClaim {
    * the fleet is shutting down.
    */
   async leave({ isLast }: { isLast: boolean }): Promise<void> {
-    const claim = this.#claim;
-    if (claim?.isHeld !== true) return;
+    const lease = this.#lease;
+    if (lease?.isHeld !== true) return;
     const { bus } = this.#options.context;
     // Also release the lease if NATS has restarted without its data. The fleet then gets a new id, and would otherwise have to wait until
     // the lease under its old id expires.
@@ -243,7 +243,7 @@ export class ClusterClaim {
     if (!isLast && !hasNewFleetId) return await this.#recordRemoval().catch(() => undefined);
     const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
     const signal = responseTimeout(END_TIMEOUT_MS);
-    await this.#serialize(() => claim.end({ graceMs, signal })).catch(() => undefined);
+    await this.#serialize(() => lease.end({ graceMs, signal })).catch(() => undefined);
   }
 
   async #continueHistory(next: Continuation, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
@@ -263,7 +263,7 @@ export class ClusterClaim {
     if (cause === 'fork' && this.#headAtConflict !== undefined) this.#headAtConflict = Infinity;
     const wasHeld = this.isHeld;
     await this.#acquire(cause === 'gap' ? 'unproven' : 'other-history', signal);
-    if (wasHeld && isNewTimeline) await this.#claim?.renew(signal);
+    if (wasHeld && isNewTimeline) await this.#lease?.renew(signal);
   }
 
   /**
@@ -280,8 +280,8 @@ export class ClusterClaim {
   }
 
   async #acquire(kinship: Kinship, signal: AbortSignal): Promise<void> {
-    const claim = await this.#open();
-    await this.#serialize(() => claim.take(kinship, signal));
+    const lease = await this.#open();
+    await this.#serialize(() => lease.take(kinship, signal));
     this.#headAtConflict = undefined;
   }
 
@@ -290,9 +290,9 @@ export class ClusterClaim {
     // when the watcher is about to capture changes.
     if (this.#headAtConflict !== undefined || this.#hasSteppedDown) return;
     const { content } = this.#options;
-    const claim = await this.#open();
-    await content.load(() => claim.own(signal));
-    if (content.isKnown) await this.#serialize(() => claim.renew(signal));
+    const lease = await this.#open();
+    await content.load(() => lease.own(signal));
+    if (content.isKnown) await this.#serialize(() => lease.renew(signal));
   }
 
   /** Runs the uploads of the status record one after the other, so that an older state cannot overwrite a newer one. */
@@ -308,14 +308,14 @@ export class ClusterClaim {
     return nowMs - own.modifiedAtMs;
   }
 
-  /** Returns the lease object (`RepositoryClaim`) for the fleet's current id. That id changes when NATS loses its data. */
-  async #open(): Promise<RepositoryClaim> {
+  /** Returns the lease for the fleet's current id. That id changes when NATS loses its data. */
+  async #open(): Promise<RepositoryLease> {
     const { spec, context, logger, renewMs, isAlone, content } = this.#options;
     const writer = await fleetId(context.bus);
-    if (this.#claim !== undefined && writer === this.#writer) return this.#claim;
-    await this.#claim?.end();
+    if (this.#lease !== undefined && writer === this.#writer) return this.#lease;
+    await this.#lease?.end();
     this.#writer = writer;
-    this.#claim = new RepositoryClaim({
+    this.#lease = new RepositoryLease({
       store: await context.openStore(spec.store),
       facts: () => {
         const { cluster, seenAtMs } = content.fields();
@@ -333,6 +333,6 @@ export class ClusterClaim {
         this.#lastLoggedProblem = problem;
       },
     });
-    return this.#claim;
+    return this.#lease;
   }
 }

@@ -20,7 +20,7 @@ import {
   type ObjectStore,
   type WriterRecord,
 } from '@etcd-ops/core';
-import { RepositoryClaim, type Kinship, type WriterFacts } from './repository-claim.ts';
+import { RepositoryLease, type Kinship, type WriterFacts } from './repository-lease.ts';
 
 const CLUSTER = 'prod';
 const TTL_MS = 60_000;
@@ -30,7 +30,7 @@ let stores = 0;
 let store: LocalStore;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'claims-'));
+  folder = await mkdtemp(join(tmpdir(), 'leases-'));
 });
 afterAll(async () => await rm(folder, { recursive: true, force: true }));
 beforeEach(() => {
@@ -69,8 +69,8 @@ interface Setup {
   onProblem?: (reason: string) => void;
 }
 
-function claimOf(writer: string, { at = store, clock = clockWith(), facts, ...rest }: Setup = {}): RepositoryClaim {
-  return new RepositoryClaim({ store: at, facts: () => factsOf(writer, facts), ttlMs: () => TTL_MS, clock, ...rest });
+function leaseOf(writer: string, { at = store, clock = clockWith(), facts, ...rest }: Setup = {}): RepositoryLease {
+  return new RepositoryLease({ store: at, facts: () => factsOf(writer, facts), ttlMs: () => TTL_MS, clock, ...rest });
 }
 
 /** Makes the record look as if the store had last written it this long ago. */
@@ -90,32 +90,32 @@ describe('one writer', () => {
   test.each<Kinship>(['other-history', 'unproven', 'same-cluster'])(
     'takes an empty repository (%s)',
     async (kinship) => {
-      const claim = claimOf(FIRST);
-      expect(claim.isHeld).toBe(false);
-      await claim.take(kinship);
-      expect(claim.isHeld).toBe(true);
+      const lease = leaseOf(FIRST);
+      expect(lease.isHeld).toBe(false);
+      await lease.take(kinship);
+      expect(lease.isHeld).toBe(true);
       expect(await states()).toEqual({ [FIRST]: 'writes' });
     },
   );
 
   test('is never blocked by its own record, whatever happened to its cluster', async () => {
-    await claimOf(FIRST).take('other-history');
-    const restarted = claimOf(FIRST);
+    await leaseOf(FIRST).take('other-history');
+    const restarted = leaseOf(FIRST);
     await restarted.take('other-history');
     await restarted.take('other-history');
     expect(restarted.isHeld).toBe(true);
   });
 
-  test('keeps its claim until its record expires, and then checks again', async () => {
+  test('keeps its lease until its record expires, and then checks again', async () => {
     let nowMs = 0;
-    const claim = claimOf(FIRST, { monotonicMs: () => nowMs });
-    await claim.take('unproven');
+    const lease = leaseOf(FIRST, { monotonicMs: () => nowMs });
+    await lease.take('unproven');
     nowMs = TTL_MS - 1;
-    expect(claim.isHeld).toBe(true);
+    expect(lease.isHeld).toBe(true);
     nowMs = TTL_MS;
-    expect(claim.isHeld).toBe(false);
-    await claim.renew();
-    expect(claim.isHeld).toBe(true);
+    expect(lease.isHeld).toBe(false);
+    await lease.renew();
+    expect(lease.isHeld).toBe(true);
   });
 });
 
@@ -123,8 +123,8 @@ describe('two writers', () => {
   test.each<Kinship>(['other-history', 'unproven'])(
     'the second is refused while the first lives (%s)',
     async (kinship) => {
-      await claimOf(FIRST).take('other-history');
-      const second = claimOf(SECOND, { facts: { clusterId: 'abc', endpoints: ['http://10.0.0.2:2379'] } });
+      await leaseOf(FIRST).take('other-history');
+      const second = leaseOf(SECOND, { facts: { clusterId: 'abc', endpoints: ['http://10.0.0.2:2379'] } });
       const refusal = await second.take(kinship).catch((error: unknown) => error);
       expect(refusal).toEqual(inUse);
       // The error names both writers, and the solution.
@@ -133,7 +133,7 @@ describe('two writers', () => {
         remedy: expect.stringMatching(/^Give the cluster .*--cluster-name/),
       });
       // With equal ids, another name would begin a second repository for what may be the same cluster.
-      await expect(claimOf(SECOND).take(kinship)).rejects.toMatchObject({
+      await expect(leaseOf(SECOND).take(kinship)).rejects.toMatchObject({
         remedy: expect.stringMatching(
           /^If both daemons back up the same cluster, .* Otherwise, give the cluster .*--cluster-name/,
         ),
@@ -144,7 +144,7 @@ describe('two writers', () => {
   );
 
   test('can both write when they capture the same running cluster', async () => {
-    const [first, second] = [claimOf(FIRST), claimOf(SECOND)];
+    const [first, second] = [leaseOf(FIRST), leaseOf(SECOND)];
     await first.take('other-history');
     await second.take('same-cluster');
     expect(await states()).toEqual({ [FIRST]: 'writes', [SECOND]: 'writes' });
@@ -156,42 +156,42 @@ describe('two writers', () => {
 
   test('on one machine, two at one address read one cluster: the second does not wait for rows, but for a new history', async () => {
     const process = { place: placeOfPids(), pid: globalThis.process.pid, start: processStart(globalThis.process.pid)! };
-    const first = claimOf(FIRST, { facts: { process } });
+    const first = leaseOf(FIRST, { facts: { process } });
     await first.take('other-history');
-    await expect(claimOf(SECOND).take('other-history')).rejects.toEqual(inUse);
-    await expect(claimOf(SECOND, { facts: { clusterId: 'abc' } }).take('unproven')).rejects.toEqual(inUse);
-    await expect(claimOf(SECOND, { facts: { endpoints: ['http://10.0.0.2:2379'] } }).take('unproven')).rejects.toEqual(
+    await expect(leaseOf(SECOND).take('other-history')).rejects.toEqual(inUse);
+    await expect(leaseOf(SECOND, { facts: { clusterId: 'abc' } }).take('unproven')).rejects.toEqual(inUse);
+    await expect(leaseOf(SECOND, { facts: { endpoints: ['http://10.0.0.2:2379'] } }).take('unproven')).rejects.toEqual(
       inUse,
     );
-    await claimOf(SECOND).take('unproven');
+    await leaseOf(SECOND).take('unproven');
     expect(await states()).toEqual({ [FIRST]: 'writes', [SECOND]: 'writes' });
   });
 
   test('the second takes over when the first has stopped, lost its heartbeat, or its process is gone', async () => {
-    const first = claimOf(FIRST);
+    const first = leaseOf(FIRST);
     await first.take('other-history');
     await first.end();
-    await claimOf(SECOND).take('other-history');
+    await leaseOf(SECOND).take('other-history');
 
     await age(SECOND, TTL_MS + 5_000);
-    await claimOf(FIRST).take('other-history');
+    await leaseOf(FIRST).take('other-history');
 
     const gone = { place: placeOfPids(), pid: 2 ** 22 + 1, start: '1' };
-    await claimOf(FIRST, { facts: { process: gone } }).renew();
-    await claimOf(SECOND).take('other-history');
+    await leaseOf(FIRST, { facts: { process: gone } }).renew();
+    await leaseOf(SECOND).take('other-history');
     expect(await states()).toMatchObject({ [SECOND]: 'writes' });
   });
 
   test('after a clean shutdown, other clusters leave the repository alone for as long as a restart takes', async () => {
     const graceMs = 60_000;
-    const first = claimOf(FIRST);
-    const clone = claimOf('3'.repeat(16));
+    const first = leaseOf(FIRST);
+    const clone = leaseOf('3'.repeat(16));
     await first.take('unproven');
     await expect(clone.take('unproven')).rejects.toEqual(inUse);
     await first.end({ graceMs });
     await expect(clone.take('unproven')).rejects.toEqual(inUse);
-    await expect(claimOf(SECOND).take('other-history')).rejects.toEqual(inUse);
-    const restarted = claimOf(FIRST);
+    await expect(leaseOf(SECOND).take('other-history')).rejects.toEqual(inUse);
+    const restarted = leaseOf(FIRST);
     await restarted.take('other-history');
     await restarted.end({ graceMs });
     await age(FIRST, graceMs + 5_000);
@@ -200,49 +200,49 @@ describe('two writers', () => {
   });
 
   test('a daemon that moved to another host continues at once', async () => {
-    const first = claimOf(FIRST);
+    const first = leaseOf(FIRST);
     await first.take('unproven');
     await first.end({ graceMs: 60_000 });
-    await claimOf(SECOND).take('unproven');
+    await leaseOf(SECOND).take('unproven');
     expect(await states()).toEqual({ [FIRST]: 'ended', [SECOND]: 'writes' });
   });
 
   test('a writer that is refused keeps the record of what it wrote, and knows its first timeline', async () => {
-    const before = claimOf(FIRST);
+    const before = leaseOf(FIRST);
     await before.take('other-history');
     await before.end({ graceMs: 60_000 });
     await age(FIRST, TTL_MS + 5_000);
-    const second = claimOf(SECOND, { facts: { timeline: 2 } });
+    const second = leaseOf(SECOND, { facts: { timeline: 2 } });
     await second.take('other-history');
-    await expect(claimOf(FIRST, { facts: { timeline: 3 } }).take('other-history')).rejects.toEqual(inUse);
+    await expect(leaseOf(FIRST, { facts: { timeline: 3 } }).take('other-history')).rejects.toEqual(inUse);
     const recordOf = async (writer: string): Promise<WriterRecord | undefined> =>
       (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER))).find((one) => one.writer === writer)
         ?.record;
     expect(await recordOf(FIRST)).toMatchObject({ state: 'ended', timeline: 1 });
     await second.end();
-    await claimOf(FIRST, { facts: { timeline: 3 } }).take('other-history');
+    await leaseOf(FIRST, { facts: { timeline: 3 } }).take('other-history');
     expect(await recordOf(FIRST)).toMatchObject({ state: 'writes', timeline: 3, firstTimeline: 1 });
     expect(await recordOf(SECOND)).toMatchObject({ timeline: 2, firstTimeline: 2 });
   });
 
   test('the first one finds itself replaced when it comes back', async () => {
     let nowMs = 0;
-    const first = claimOf(FIRST, { monotonicMs: () => nowMs });
+    const first = leaseOf(FIRST, { monotonicMs: () => nowMs });
     await first.take('unproven');
     await age(FIRST, TTL_MS + 5_000);
-    await claimOf(SECOND).take('other-history');
+    await leaseOf(SECOND).take('other-history');
     nowMs = TTL_MS + 5_000;
     await expect(first.renew()).rejects.toEqual(inUse);
     await expect(first.take('other-history')).rejects.toEqual(inUse);
   });
 
   test('one that restarts after a clean shutdown checks whether another one took over', async () => {
-    const before = claimOf(FIRST);
+    const before = leaseOf(FIRST);
     await before.take('other-history');
     await before.end();
-    const restarted = claimOf(FIRST);
+    const restarted = leaseOf(FIRST);
     restarted.adopt(1_000);
-    await claimOf(SECOND).take('other-history');
+    await leaseOf(SECOND).take('other-history');
     await expect(restarted.renew()).rejects.toEqual(inUse);
     expect(restarted.isHeld).toBe(false);
   });
@@ -259,14 +259,14 @@ describe('two writers', () => {
       ttlMs: 30_000,
     } as const;
     await store.put(writerKey({ cluster: CLUSTER, writer: other }), encodeWriter({ ...record, ...factsOf(other) }));
-    const taken = claimOf(own).take('other-history');
+    const taken = leaseOf(own).take('other-history');
     if (goesOn) await taken;
     else await expect(taken).rejects.toEqual(inUse);
     expect(await states()).toEqual(goesOn ? { [own]: 'writes', [other]: 'claims' } : { [other]: 'claims' });
   });
 
   test('a claim loses to a writer that had checked before it', async () => {
-    const other = claimOf(SECOND);
+    const other = leaseOf(SECOND);
     const record = {
       version: 1,
       kind: 'writer',
@@ -277,7 +277,7 @@ describe('two writers', () => {
     await store.put(writerKey({ cluster: CLUSTER, writer: SECOND }), encodeWriter({ ...record, ...factsOf(SECOND) }));
     const clock = clockWith(async () => await other.renew());
     // It had checked before this one claimed, and writes its record while the other one waits.
-    const raced = claimOf(FIRST, { clock });
+    const raced = leaseOf(FIRST, { clock });
     other.adopt(0);
     await expect(raced.take('other-history')).rejects.toEqual(inUse);
     expect(await states()).toEqual({ [SECOND]: 'writes' });
@@ -294,7 +294,7 @@ describe('two writers', () => {
           rest();
           await Promise.all(resting.map(({ promise }) => promise));
         });
-        await claimOf(one, { clock }).take('other-history').finally(rest);
+        await leaseOf(one, { clock }).take('other-history').finally(rest);
       }),
     );
     expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(1);
@@ -310,10 +310,10 @@ test('a store that accepts no record does not stop backups', async () => {
       return typeof value === 'function' ? value.bind(target) : value;
     },
   });
-  const claim = claimOf(FIRST, { at: refusing, onProblem: (reason) => problems.push(reason) });
-  await claim.take('other-history');
+  const lease = leaseOf(FIRST, { at: refusing, onProblem: (reason) => problems.push(reason) });
+  await lease.take('other-history');
   // The store has no record that would show this writer to others.
-  expect(claim.isHeld).toBe(false);
+  expect(lease.isHeld).toBe(false);
   expect(problems).toContain('read only');
 });
 
@@ -321,17 +321,17 @@ test('services that store only occasionally detect other writers, unless their o
   const poll = async (writer: string): Promise<string[]> =>
     (await otherWriters(store, { cluster: CLUSTER, writer, nowMs: Date.now() })).map((one) => one.writer);
   expect(await poll(FIRST)).toEqual([]);
-  await claimOf(SECOND).take('other-history');
+  await leaseOf(SECOND).take('other-history');
   expect(await poll(FIRST)).toEqual([SECOND]);
   expect(await poll(SECOND)).toEqual([]);
-  await claimOf(FIRST).take('same-cluster');
+  await leaseOf(FIRST).take('same-cluster');
   expect(await poll(FIRST)).toEqual([]);
   await age(FIRST, TTL_MS + 5_000);
   expect(await poll(FIRST)).toEqual([SECOND]);
 });
 
 test('a copied folder has no writer', async () => {
-  await claimOf(FIRST).take('unproven');
+  await leaseOf(FIRST).take('unproven');
   const bytes = await store.get(writerKey({ cluster: CLUSTER, writer: FIRST }));
   await store.put(writerKey({ cluster: 'rescued', writer: FIRST }), bytes);
   expect(await readWriters(store, 'rescued', await listWriters(store, 'rescued'))).toEqual([]);
@@ -339,21 +339,21 @@ test('a copied folder has no writer', async () => {
   expect(isLiveWriter(entry!, Date.now())).toBe(true);
 });
 
-test('a claim ends while the machine is suspended, although the monotonic clock stands still', async () => {
+test('a lease ends while the machine is suspended, although the monotonic clock stands still', async () => {
   let nowMs = Date.now();
-  const claim = claimOf(FIRST, { clock: { ...clockWith(), now: () => nowMs }, monotonicMs: () => 0 });
-  await claim.take('unproven');
-  expect(claim.isHeld).toBe(true);
+  const lease = leaseOf(FIRST, { clock: { ...clockWith(), now: () => nowMs }, monotonicMs: () => 0 });
+  await lease.take('unproven');
+  expect(lease.isHeld).toBe(true);
   nowMs += TTL_MS;
-  expect(claim.isHeld).toBe(false);
+  expect(lease.isHeld).toBe(false);
 });
 
 test('the record tells of a wrong clock at once, and keeps its period over a restart with the right one', async () => {
-  const slow = claimOf(FIRST, { clock: { ...clockWith(), now: () => Date.now() - 600_000 } });
+  const slow = leaseOf(FIRST, { clock: { ...clockWith(), now: () => Date.now() - 600_000 } });
   await slow.take('unproven');
   expect(slow.clockSkew?.aheadSeconds).toBeLessThan(-500);
   expect(await readClockSkew(store, await readInventory(store, CLUSTER))).toEqual(slow.clockSkew);
-  const right = claimOf(FIRST);
+  const right = leaseOf(FIRST);
   await right.take('unproven');
   expect((await right.own())?.skew).toMatchObject({ isOver: true });
   expect(await readClockSkew(store, await readInventory(store, CLUSTER))).toBeUndefined();

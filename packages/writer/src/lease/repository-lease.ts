@@ -33,13 +33,13 @@ import { repositoryInUse } from './repository-in-use.ts';
  */
 export type Kinship = 'same-cluster' | 'unproven' | 'other-history';
 
-/** The fields of a writer record that describe the writer and the cluster. `RepositoryClaim` sets the other fields. */
+/** The fields of a writer record that describe the writer and the cluster. `RepositoryLease` sets the other fields. */
 export type WriterFacts = Omit<
   WriterRecord,
   'version' | 'kind' | 'state' | 'since' | 'ttlMs' | 'graceMs' | 'firstTimeline' | 'skew' | 'former'
 >;
 
-export interface RepositoryClaimOptions {
+export interface RepositoryLeaseOptions {
   store: ObjectStore;
   /** Returns the current values of the descriptive fields. It is called each time the writer record is written. */
   facts: () => WriterFacts;
@@ -76,8 +76,8 @@ const STAT_TIMEOUT_MS = 3_000;
  * and the writer with the lower id continues. Records expire by the store's clock. This writer derives the store's time from the
  * modification time of its own record.
  */
-export class RepositoryClaim {
-  readonly #options: RepositoryClaimOptions;
+export class RepositoryLease {
+  readonly #options: RepositoryLeaseOptions;
   readonly #monotonicMs: () => number;
   readonly #meter = new SkewMeter(() => ({ wallMs: this.#options.clock.now(), monotonicMs: this.#monotonicMs() }));
   #since = '';
@@ -98,7 +98,7 @@ export class RepositoryClaim {
   /** Difference between the store's clock and the monotonic clock. */
   #storeAheadMs: number | undefined;
 
-  constructor(options: RepositoryClaimOptions) {
+  constructor(options: RepositoryLeaseOptions) {
     this.#options = options;
     this.#monotonicMs = options.monotonicMs ?? (() => performance.now());
   }

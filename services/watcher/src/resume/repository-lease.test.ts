@@ -1,12 +1,12 @@
 import { hostname } from 'node:os';
 import { clusterSpecs, clusterSpecSchema, fleetId, type Bus } from '@etcd-ops/bus';
 import { encodeWriter, listWriters, LocalStore, readWriters, systemClock, writerKey } from '@etcd-ops/core';
-import { RepositoryClaim, type ClusterClaim } from '@etcd-ops/writer';
+import { RepositoryLease, type RepositoryLeaseKeeper } from '@etcd-ops/writer';
 import { ManualClock } from '@etcd-ops/core/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { createRecordedClaim } from './cluster-recorder.ts';
+import { createRecordedRepositoryLease } from './cluster-recorder.ts';
 
 const CLUSTER = 'prod';
 const RENEW_MS = 60_000;
@@ -27,7 +27,7 @@ async function openWorld(bucket: string) {
   });
   const store = new LocalStore(bucket);
   const clock = new ManualClock(Date.now());
-  const { claim, recorder } = createRecordedClaim({
+  const { repositoryLease, recorder } = createRecordedRepositoryLease({
     spec,
     context: { bus: BUS, clock, openStore: async () => store },
     logger: createLogger({ level: 'silent', name: 'test' }),
@@ -36,8 +36,8 @@ async function openWorld(bucket: string) {
   });
   const writer = await fleetId(BUS);
   const seenAt = new Date().toISOString();
-  /** A claim of the previous process, or of the uploader, in the same fleet. */
-  const before = new RepositoryClaim({
+  /** A lease of the previous process, or of the uploader, in the same fleet. */
+  const before = new RepositoryLease({
     store,
     facts: () => ({ cluster: CLUSTER, writer, host: 'before', endpoints: [], clusterId: 'abc', timeline: 1, seenAt }),
     ttlMs: () => 3 * RENEW_MS,
@@ -48,20 +48,20 @@ async function openWorld(bucket: string) {
     return entry === undefined ? '' : `${entry.record.state} from ${entry.record.host}`;
   };
   const read = async () => (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER)))[0]!.record;
-  return { claim, recorder, clock, before, store, recorded, read };
+  return { repositoryLease, recorder, clock, before, store, recorded, read };
 }
 
 test('a restarted daemon renews its writer record soon, however long it takes to reach etcd', async () => {
   await using dir = tempDir();
-  const { claim, clock, before, store, recorded } = await openWorld(dir.path);
+  const { repositoryLease, clock, before, store, recorded } = await openWorld(dir.path);
   await before.take('other-history');
   await before.end();
   const stop = new AbortController();
-  const keeping = claim.keep(stop.signal);
+  const keeping = repositoryLease.keep(stop.signal);
   // The first renewal happens before the cluster is known.
   await clock.advance(RENEW_MS / 20);
   await eventually(() => clock.sleeping === 1);
-  await claim.poll(await listWriters(store, CLUSTER), SEEN, stop.signal);
+  await repositoryLease.poll(await listWriters(store, CLUSTER), SEEN, stop.signal);
   await clock.advance(RENEW_MS / 10);
   await eventually(async () => (await recorded()) === `writes from ${hostname()}`);
   stop.abort();
@@ -70,9 +70,9 @@ test('a restarted daemon renews its writer record soon, however long it takes to
 
 test('without deltas, the record that the uploader writes with the first full is renewed', async () => {
   await using dir = tempDir();
-  const { claim, clock, before, recorded } = await openWorld(dir.path);
+  const { repositoryLease, clock, before, recorded } = await openWorld(dir.path);
   const stop = new AbortController();
-  const keeping = claim.keep(stop.signal);
+  const keeping = repositoryLease.keep(stop.signal);
   await clock.advance(RENEW_MS / 20);
   await eventually(() => clock.sleeping === 1);
   expect(await recorded()).toBe('');
@@ -91,13 +91,13 @@ test.for([
   'a watcher that leaves records a removal only if there was one: %s, suspended: %s',
   async ([wasDeleted, isSuspended], { signal }) => {
     await using dir = tempDir();
-    const { claim, before, store } = await openWorld(dir.path);
+    const { repositoryLease, before, store } = await openWorld(dir.path);
     const specs = Object.getPrototypeOf(clusterSpecs(BUS)) as ReturnType<typeof clusterSpecs>;
     using _deleted = vi.spyOn(specs, 'wasDeleted').mockResolvedValue(wasDeleted);
     using _suspended = vi.spyOn(specs, 'isSuspended').mockResolvedValue(isSuspended);
     await before.take('same-cluster');
-    await claim.poll(await listWriters(store, CLUSTER), SEEN, signal);
-    await claim.leave({ isLast: false });
+    await repositoryLease.poll(await listWriters(store, CLUSTER), SEEN, signal);
+    await repositoryLease.leave({ isLast: false });
     const { record } = (await readWriters(store, CLUSTER, await listWriters(store, CLUSTER)))[0]!;
     expect([record.state, record.isRemoved === true, record.isSuspended === true]).toEqual([
       'writes',
@@ -110,8 +110,8 @@ test.for([
 /** Returns a daemon whose capture has begun at revision 7. */
 async function openCapturing(bucket: string, signal: AbortSignal) {
   const world = await openWorld(bucket);
-  await world.claim.poll([], SEEN, signal);
-  await world.claim.enter({ cause: 'first', timeline: 1 }, SEEN, signal);
+  await world.repositoryLease.poll([], SEEN, signal);
+  await world.repositoryLease.enter({ cause: 'first', timeline: 1 }, SEEN, signal);
   return world;
 }
 
@@ -132,31 +132,31 @@ test('a paused capture records each new revision out of turn, but not in a rush'
 
 test('a stop records the last captured revision, and only an old one as due', async ({ signal }) => {
   await using dir = tempDir();
-  const { claim, recorder, clock, read } = await openCapturing(dir.path, signal);
+  const { repositoryLease, recorder, clock, read } = await openCapturing(dir.path, signal);
   await clock.advance(30_000);
   for (const revision of [8, 9, 3]) recorder.noteCaptured({ timeline: 1, revision });
   recorder.noteCaptured({ timeline: 2, revision: 50 });
-  await claim.leave({ isLast: true });
+  await repositoryLease.leave({ isLast: true });
   expect(await read()).toMatchObject({ state: 'ended', headRevision: 9, due: { revision: 7 } });
 });
 
 test('a restart without etcd keeps its last answer, until a restored cluster is compared', async ({ signal }) => {
   await using dir = tempDir();
   const { seenAt } = await (await openCapturing(dir.path, signal)).read();
-  const { claim, clock, read } = await openWorld(dir.path);
+  const { repositoryLease, clock, read } = await openWorld(dir.path);
   const stop = new AbortController();
-  const keeping = claim.keep(stop.signal);
+  const keeping = repositoryLease.keep(stop.signal);
   await clock.advance(RENEW_MS / 20);
-  await eventually(() => claim.isHeld);
+  await eventually(() => repositoryLease.isHeld);
   stop.abort();
   await keeping;
   expect(await read()).toMatchObject({ headRevision: 7, seenAt, due: { revision: 7 } });
   expect(await read()).not.toHaveProperty('silentMs');
 
   const restored = { ...SEEN, headRevision: 5 };
-  await claim.poll([], restored, signal);
-  await claim.enter({ point: { timeline: 1, revision: 5 } }, restored, signal);
-  await claim.leave({ isLast: true });
+  await repositoryLease.poll([], restored, signal);
+  await repositoryLease.enter({ point: { timeline: 1, revision: 5 } }, restored, signal);
+  await repositoryLease.leave({ isLast: true });
   expect(await read()).toMatchObject({ headRevision: 5 });
   expect(await read()).not.toHaveProperty('due');
 });
@@ -168,12 +168,12 @@ test.for([
   'an etcd that comes back at revision %i leaves %s as the head of the old timeline',
   async ([head, former], { signal }) => {
     await using dir = tempDir();
-    const { claim, recorder, read } = await openCapturing(dir.path, signal);
+    const { repositoryLease, recorder, read } = await openCapturing(dir.path, signal);
     const forked = { ...SEEN, headRevision: head! };
     await recorder.noteStalled(signal);
-    await claim.poll([], forked, signal);
-    await claim.enter({ cause: 'fork', timeline: 2 }, forked, signal);
-    await claim.leave({ isLast: true });
+    await repositoryLease.poll([], forked, signal);
+    await repositoryLease.enter({ cause: 'fork', timeline: 2 }, forked, signal);
+    await repositoryLease.leave({ isLast: true });
     const record = await read();
     expect([record.former?.revision, record.due]).toEqual([former, undefined]);
   },
@@ -181,17 +181,17 @@ test.for([
 
 test('a renewal that the store has refused is repeated early, and opposes nobody', async ({ signal }) => {
   await using dir = tempDir();
-  const { claim, clock, store } = await openCapturing(dir.path, signal);
+  const { repositoryLease, clock, store } = await openCapturing(dir.path, signal);
   using put = vi.spyOn(store, 'put').mockRejectedValueOnce(new Error('It is read-only'));
   const stop = new AbortController();
-  const keeping = claim.keep(stop.signal);
+  const keeping = repositoryLease.keep(stop.signal);
   const hasPutAfter = async (ms: number): Promise<boolean> => {
     put.mockClear();
     await clock.advance(ms);
     await eventually(() => clock.sleeping === 1);
     return put.mock.calls.length > 0;
   };
-  expect([await hasPutAfter(RENEW_MS / 20), claim.isOpposed]).toEqual([true, false]);
+  expect([await hasPutAfter(RENEW_MS / 20), repositoryLease.isOpposed]).toEqual([true, false]);
   expect([await hasPutAfter(RENEW_MS / 3), await hasPutAfter(RENEW_MS / 3)]).toEqual([true, false]);
   stop.abort();
   await keeping;
@@ -199,18 +199,18 @@ test('a renewal that the store has refused is repeated early, and opposes nobody
 
 test('rows that a restore has brought do not prove that the other writer has the same etcd', async ({ signal }) => {
   await using dir = tempDir();
-  const { claim, before, store, read } = await openWorld(dir.path);
+  const { repositoryLease, before, store, read } = await openWorld(dir.path);
   await before.take('same-cluster');
   const rival = { ...(await read()), writer: 'b'.repeat(16) };
   await before.end();
   await store.put(writerKey(rival), encodeWriter(rival));
-  const begin = async (headRevision: number, next: Parameters<ClusterClaim['enter']>[0]): Promise<void> => {
-    await claim.poll(await listWriters(store, CLUSTER), { ...SEEN, headRevision }, signal);
-    await claim.enter(next, { ...SEEN, headRevision }, signal);
+  const begin = async (headRevision: number, next: Parameters<RepositoryLeaseKeeper['enter']>[0]): Promise<void> => {
+    await repositoryLease.poll(await listWriters(store, CLUSTER), { ...SEEN, headRevision }, signal);
+    await repositoryLease.enter(next, { ...SEEN, headRevision }, signal);
   };
   await expect(begin(1, { cause: 'fork', timeline: 2 })).rejects.toMatchObject({ code: 'REPOSITORY_IN_USE' });
   await begin(7, { point: { timeline: 1, revision: 7 }, isCompared: true });
-  expect(claim.isHeld).toBe(false);
+  expect(repositoryLease.isHeld).toBe(false);
   await begin(8, { point: { timeline: 1, revision: 8 }, isCompared: true });
-  expect(claim.isHeld).toBe(true);
+  expect(repositoryLease.isHeld).toBe(true);
 });
