@@ -108,7 +108,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder('packages/cli/src', 'store/flush-captured store/request-flush choose-cluster/find-capture'),
       ...inFolder(
         'packages/actions/src',
-        'moment/resolve-moment moment/moment-doubts moment/daemon-records moment/unstored-changes undelete/flushed-backups',
+        'moment/resolve-moment moment/moment-doubts moment/writer-records moment/unstored-changes undelete/flushed-backups',
         'restore/backup-freshness',
       ),
       ...inFolder('services/watcher/src/resume', 'seen-head cluster-recorder'),

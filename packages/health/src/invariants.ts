@@ -161,7 +161,7 @@ function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
   if (compared.rows === 'other') return 'no';
   // An idle cluster may have compacted the changes of its newest revision. In that case, only the revision numbers can be compared.
   if (compared.ahead === 0) return 'yes';
-  // etcd is ahead of the backups, and the store does not show since when. But the active daemon's record may show that etcd was still at
+  // etcd is ahead of the backups, and the store does not show since when. But the writer record may show that etcd was still at
   // the last backed-up revision. In that case, etcd has moved ahead only after the time in that record.
   const quietMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
   const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);

@@ -13,7 +13,7 @@ export type Verdict =
 /**
  * Returns the verdict on a cluster without problems, for `status` and the console. It is `well` only if the health checks are known to have
  * passed.
- * @param lacksNewest Whether the daemons' records show changes that should have been uploaded by now.
+ * @param lacksNewest Whether the writer records show changes that should have been uploaded by now.
  */
 export function judgeVerdict(
   facts: HealthFacts,

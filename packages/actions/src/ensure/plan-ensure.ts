@@ -21,7 +21,7 @@ import {
   type Warning,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { readDaemonRecords } from '../moment/daemon-records.ts';
+import { readWriterRecords } from '../moment/writer-records.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 import { DirectoryStates } from '../recover/directory-states.ts';
 import { originOf, readBackupWriters, type BackupOrigin } from '../restore/backup-origin.ts';
@@ -276,7 +276,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   if (newest === undefined) throw nothingToRestore(wanted, notes);
   // If the backups end before the newest revision that the daemon captured, refuse the restore unless the request allows this.
   const to = wantedMoment(request);
-  const records = await readDaemonRecords({ store: backups.store, inventory }, signal);
+  const records = await readWriterRecords({ store: backups.store, inventory }, signal);
   const options = { allowOlder: request.allowOlder, records, stage: 'planned' as const, signal };
   const plan =
     backups.kind === 'foreign' ? planRestore(inventory, to, options) : (await resolveMoment(backups, to, options)).plan;

@@ -12,7 +12,7 @@ part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "
 
 /**
  * Returns whether a backup daemon will back up the recovered cluster, so that the recovery can wait for that backup. `writers` are the
- * heartbeat records that active daemons write to the store. These records can mislead: a record remains for some minutes after its host is
+ * writer records that active daemons write to the store. These records can mislead: a record remains for some minutes after its host is
  * lost, and a standby daemon has none. The hosts are therefore checked too. `isAllNew` means that every host replaces a lost host.
  * @param lost The members that are left out or replaced.
  */

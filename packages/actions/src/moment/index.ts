@@ -6,7 +6,7 @@
  * 2. `resolveMoment` chooses the timeline and the revision. It calls `listBackups` itself, unless several points in time of one request
  *    share a listing.
  * 3. `momentDoubts` returns warnings if the chosen state may not be the state that the user intended. `unstoredWarnings` compares the end
- *    of the backups with the daemons' records, and warns if recent changes are missing.
+ *    of the backups with the writer records, and warns if recent changes are missing.
  */
 export { unstoredWarnings } from './unstored-changes.ts';
 export { isMomentDoubt } from './moment-doubts.ts';

@@ -2,7 +2,7 @@ import { skewAt, Warning, warningsAtStage, type Inventory, type RestorePlan, typ
 import { isInFuture } from '@etcd-ops/texts';
 import { alarmPins, DELETION_ALARM_MS } from '@etcd-ops/health';
 import type { WantedMoment } from '../restore/restore-request.ts';
-import { readDaemonRecords, type DaemonRecords } from './daemon-records.ts';
+import { readWriterRecords, type WriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 import { dependsOnLater, formerEndWarnings, unstoredWarnings } from './unstored-changes.ts';
 
@@ -18,8 +18,8 @@ const DOUBTS: readonly WarningId[] = [
 ];
 
 export interface DoubtOptions {
-  /** The records of the daemons, if the caller has read them. */
-  records?: DaemonRecords | undefined;
+  /** The writer records, if the caller has read them. */
+  records?: WriterRecords | undefined;
   /** Set for a restore, whose warnings then advise how to get the changes that are missing from the backups. */
   stage?: 'planned';
   nowMs?: number | undefined;
@@ -42,7 +42,7 @@ export async function momentDoubts(
   // A revision or a backup name identifies the state exactly, so no warning is needed, even after an accidental deletion.
   if (to.kind === 'revision' || to.kind === 'snapshot') return [];
   const { inventory } = backups;
-  const records = given ?? (await readDaemonRecords(backups, signal));
+  const records = given ?? (await readWriterRecords(backups, signal));
   const isPast = to.kind === 'time' && to.timeMs <= unchangedUntilMs(found, records);
   const doubts: Warning[] = unstoredWarnings(backups, isPast ? undefined : records, nowMs).filter(({ facts }) =>
     dependsOnLater(to, found, facts),
@@ -60,7 +60,7 @@ export async function momentDoubts(
 }
 
 /** Returns the latest time at which etcd is known to have still been at the given revision. */
-function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, { writers }: DaemonRecords): number {
+function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, { writers }: WriterRecords): number {
   const inState = writers.filter(({ record }) => record.timeline === timeline && record.headRevision === revision);
   return Math.max(latestObservedMs, ...inState.map(({ record }) => Date.parse(record.seenAt)));
 }

@@ -8,7 +8,7 @@ import {
   type UnstoredChanges,
 } from '@etcd-ops/core';
 import type { WantedMoment } from '../restore/restore-request.ts';
-import { readDaemonRecords } from './daemon-records.ts';
+import { readWriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 import { momentDoubts, type DoubtOptions } from './moment-doubts.ts';
 import { settleMoment, type SettledMoment } from './settle-moment.ts';
@@ -51,8 +51,8 @@ export async function resolveMoment(
   const backups = 'list' in source ? await listBackups(source, to) : source;
   const { store, inventory, identities } = backups;
   const { signal, allowOlder } = options;
-  // Read the daemons' status records while the restore is being planned, because planning often needs a round trip to the store too.
-  const readRecords = lazily(async () => options.records ?? (await readDaemonRecords(backups, signal)));
+  // Read the writer records while the restore is being planned, because planning often needs a round trip to the store too.
+  const readRecords = lazily(async () => options.records ?? (await readWriterRecords(backups, signal)));
   const reading = to.kind === 'revision' || to.kind === 'snapshot' ? undefined : readRecords();
   reading?.catch(() => undefined);
   try {

@@ -9,19 +9,19 @@ import {
 } from '@etcd-ops/core';
 import { warningTexts } from '@etcd-ops/texts';
 import type { WantedMoment } from '../restore/restore-request.ts';
-import { compareWithEnd, findResponses, newestAbove, type DaemonRecords } from './daemon-records.ts';
+import { compareWithEnd, findResponses, newestAbove, type WriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 
 type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
 
 /**
- * Warns about recent changes that are known or likely to be missing from the backups. The evidence is the daemons' status records, and the
+ * Warns about recent changes that are known or likely to be missing from the backups. The evidence is the writer records, and the
  * result of the request to upload the captured changes. A failed upload request causes no warning in three cases: the delta has been
  * uploaded since, a full snapshot contains the changes, or only lease TTLs were waiting for upload.
  */
 export function unstoredWarnings(
   { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,
-  records: DaemonRecords = { writers: [], standbys: [] },
+  records: WriterRecords = { writers: [], standbys: [] },
   nowMs = Date.now(),
 ): Lack[] {
   const range = restorableRanges(inventory).at(-1);
@@ -61,7 +61,7 @@ export function unstoredWarnings(
 export function formerEndWarnings(
   inventory: Inventory,
   timeline: number,
-  { writers }: DaemonRecords,
+  { writers }: WriterRecords,
   nowMs: number,
 ): Lack[] {
   const ranges = restorableRanges(inventory);
@@ -83,7 +83,7 @@ export function formerEndWarnings(
 export function findSeenAfterEnd(
   { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,
   end: RestorableRange,
-  { writers, standbys }: DaemonRecords,
+  { writers, standbys }: WriterRecords,
 ): SeenRevision | undefined {
   // Standbys and the response to an upload request describe only the newest timeline.
   const isNewest = restorableRanges(inventory).at(-1)?.timeline === end.timeline;

@@ -1,18 +1,18 @@
 import type { BackupFreshness } from '@etcd-ops/bus';
 import { orError, readReplicaReceipt, restorableRanges, type RestorePlan, type SeenRevision } from '@etcd-ops/core';
-import { findLastSeen, type DaemonRecords } from '../moment/daemon-records.ts';
+import { findLastSeen, type WriterRecords } from '../moment/writer-records.ts';
 import type { ListedBackups } from '../moment/listed-backups.ts';
 import { findSeenAfterEnd } from '../moment/unstored-changes.ts';
 
 /**
  * Returns how up to date the backups are for the history (timeline) that is restored. The result contains only revisions and times, and
- * does not say whether changes are missing. That cannot be known, because the daemon's status records look the same whether etcd has
+ * does not say whether changes are missing. That cannot be known, because the daemon's writer records look the same whether etcd has
  * stopped or is running but unreachable.
  */
 export function measureFreshness(
   backups: Pick<ListedBackups, 'inventory' | 'unstored'>,
   plan: RestorePlan,
-  records?: DaemonRecords,
+  records?: WriterRecords,
 ): BackupFreshness {
   const { timeline } = plan;
   const range = restorableRanges(backups.inventory).findLast((one) => one.timeline === timeline);
@@ -29,7 +29,7 @@ export function measureFreshness(
 }
 
 /**
- * Returns the most recent observation of etcd, from either the daemons' records or the newest backup. The backup may be more recent,
+ * Returns the most recent observation of etcd, from either the writer records or the newest backup. The backup may be more recent,
  * because the records are renewed only once a minute.
  */
 function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshness['backupsEnd']): SeenRevision | null {
@@ -40,7 +40,7 @@ function laterOf(seen: SeenRevision | undefined, { revision, at }: BackupFreshne
 
 /**
  * Returns when this repository was copied from another store, or undefined if it is not a copy. If the daemon maintains the copy, a receipt
- * file in the copy records the time. A copy that was made in another way is recognized because it has no daemon status records. The time of
+ * file in the copy records the time. A copy that was made in another way is recognized because it has no writer records. The time of
  * its newest backup is then returned.
  */
 export async function readCopyTime(

@@ -23,7 +23,7 @@ import {
   type RestorePlan,
 } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
-import { readDaemonRecords } from '../moment/daemon-records.ts';
+import { readWriterRecords } from '../moment/writer-records.ts';
 import { resolveMoment } from '../moment/resolve-moment.ts';
 import { isBeforeDelete, settleMoment } from '../moment/settle-moment.ts';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
@@ -129,7 +129,7 @@ async function planFromRepository(
 ): Promise<RestoreSource> {
   const { store, inventory, identities } = backups;
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
-  const [daemons, copiedAt] = await Promise.all([readDaemonRecords(backups, signal), readCopyTime(backups, signal)]);
+  const [daemons, copiedAt] = await Promise.all([readWriterRecords(backups, signal), readCopyTime(backups, signal)]);
   const { writers } = daemons;
   const resolving = { allowOlder, records: daemons, stage: 'planned' as const, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);

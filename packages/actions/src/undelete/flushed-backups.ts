@@ -1,5 +1,5 @@
 import type { UnstoredChanges, Warning } from '@etcd-ops/core';
-import { readDaemonRecords } from '../moment/daemon-records.ts';
+import { readWriterRecords } from '../moment/writer-records.ts';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { explainByUnstored, unstoredWarnings } from '../moment/unstored-changes.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
@@ -23,7 +23,7 @@ export function flushedBackups(
 ): UndeleteBackups {
   const flushNow = () => flush({ timeoutMs: FLUSH_MS_MAX });
   const readWarnings = async (repository: BackupRepository, unstored?: UnstoredChanges) =>
-    unstoredWarnings({ ...repository, unstored }, await readDaemonRecords(repository));
+    unstoredWarnings({ ...repository, unstored }, await readWriterRecords(repository));
   const findMissing = async () => {
     const unstored = await flushNow();
     const repository = unstored && (await backups.repository(false));

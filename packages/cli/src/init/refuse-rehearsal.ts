@@ -82,7 +82,7 @@ export async function refuseRehearsal(
 }
 
 /**
- * Returns the maximum age that a daemon's record in the repository can reach while its cluster is still running. Within that time, the
+ * Returns the maximum age that a writer record in the repository can reach while its cluster is still running. Within that time, the
  * daemon or its replacement must write a new record.
  */
 function longestSilenceMs(

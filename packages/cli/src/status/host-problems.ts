@@ -31,7 +31,7 @@ export async function findHostProblems(
 }
 
 /**
- * Returns a problem if this host's daemon was started to back up the cluster, but no longer lists the cluster. The daemon's record in the
+ * Returns a problem if this host's daemon was started to back up the cluster, but no longer lists the cluster. The writer record in the
  * repository stays valid for a few minutes after the cluster is removed, so that record does not prove that the backups continue. Only a
  * record written by another host proves that.
  */

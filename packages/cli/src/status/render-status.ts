@@ -173,7 +173,7 @@ function describeVerdict(cluster: ShownCluster, { nowMs, language }: RenderOptio
 }
 
 /**
- * Returns the warning that changes are missing from the backups. The warning is derived from the daemon's record in the repository. If the
+ * Returns the warning that changes are missing from the backups. The warning is derived from the writer record in the repository. If the
  * daemon has just reported its status directly, that report takes precedence over the record.
  */
 function missingOf({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {

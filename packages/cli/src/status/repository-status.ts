@@ -130,8 +130,8 @@ export async function readRepository(
     return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
   const { place, store, inventory, proofs, standbys } = read;
-  // Measure how far this host's clock is ahead of the store's clock. A daemon's record has a timestamp from the store, so without this
-  // correction a running daemon's record could seem expired.
+  // Measure how far this host's clock is ahead of the store's clock. A writer record has a timestamp from the store, so without this
+  // correction a running daemon's writer record could seem expired.
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
@@ -154,7 +154,7 @@ export async function readRepository(
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;
   // Detect whether this store is a copy of another store. A copy contains the cluster settings that were recorded in the original store,
-  // but no record of a daemon. Those settings list copy destinations, which apply only to the original store.
+  // but no writer record. Those settings list copy destinations, which apply only to the original store.
   const recorded =
     typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
   const destinations = options.offsite === undefined ? recorded : [options.offsite];

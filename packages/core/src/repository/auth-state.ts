@@ -39,7 +39,7 @@ export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManif
 
 /**
  * Warns if etcd's users changed after this full snapshot was taken. The evidence comes from a later snapshot of the same timeline (backup
- * history), or from the daemon's record.
+ * history), or from the writer record.
  */
 export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: readonly WriterRecord[]): Warning[] {
   const { timeline, manifest } = full;

@@ -131,7 +131,7 @@ export interface Inventory {
    * it.
    */
   promise?: StoredPromise;
-  /** The heartbeat records of the daemons that write to this repository, if they were listed. */
+  /** The writer records, if they were listed. */
   writers?: ListedWriter[];
   /** The records of the daemons that run with --standby, if any. */
   standbys?: ListedWriter[];

@@ -17,7 +17,7 @@ export interface RepositoryNames {
   deltasTo: Revision;
   /** The deltas, sorted by their first revision. */
   deltas: readonly Pick<DeltaEntry, 'first' | 'last' | 'bytes'>[];
-  /** The heartbeat records of the daemons, if there are any. */
+  /** The writer records, if there are any. */
   writers?: readonly ListedWriter[];
 }
 

@@ -31,7 +31,7 @@ export function isMissingOrDamaged(error: unknown): boolean {
 }
 
 /**
- * Returns whether an error means that a daemon's heartbeat record is missing, damaged or in archive storage, and so gives no information.
+ * Returns whether an error means that a writer record is missing, damaged or in archive storage, and so gives no information.
  */
 export function isNoRecord(error: unknown): boolean {
   return isArchived(error) || isMissingOrDamaged(error);

@@ -72,7 +72,7 @@ export interface BackupFacts {
   /** The occasions on which the cluster lost its data, each with the last backed-up state before the loss. */
   lost: LostState[];
   dispute?: Dispute | undefined;
-  /** The hosts whose standby daemons have stopped renewing their heartbeat records in the store. */
+  /** The hosts whose standby daemons have stopped renewing their records in the store. */
   deadStandbys?: string[];
   differingStandbys?: { host: string; settings: string[] }[];
   clockSkew?: ClockSkew | undefined;

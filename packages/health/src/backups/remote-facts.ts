@@ -14,7 +14,7 @@ const OUTAGE_MS_MIN = 10_000;
 
 /**
  * Reads the backup daemon's state from the repository, for a standby or a workstation that cannot query the daemon. `writers` are the
- * daemons' heartbeat records. Returns the etcd revision that the active daemon saw last (`writerHead`), and its firing alerts about an etcd
+ * writer records. Returns the etcd revision that the active daemon saw last (`writerHead`), and its firing alerts about an etcd
  * outage or undelivered notifications.
  */
 export async function readRemoteFacts(
@@ -37,7 +37,7 @@ export async function readRemoteFacts(
 }
 
 /**
- * Returns whether a daemon's heartbeat record shows that etcd has responded since an outage alert was raised. A firing alert does not prove
+ * Returns whether a writer record shows that etcd has responded since an outage alert was raised. A firing alert does not prove
  * that etcd is still down, because the alert is never resolved if the daemon stopped soon after the outage.
  */
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {

@@ -58,7 +58,7 @@ export class DivergenceCheck {
   }
 
   /**
-   * Decides whether the active daemon or fleet backs up the local etcd. Its status record MUST have been read after the last call of
+   * Decides whether the active daemon or fleet backs up the local etcd. Its writer record MUST have been read after the last call of
    * `note`.
    */
   judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {

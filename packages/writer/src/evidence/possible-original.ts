@@ -9,7 +9,7 @@ import type { WriterRecord } from '@etcd-ops/core';
 export const ORIGINAL_BOOT_MS = 120_000;
 
 /**
- * Returns whether this host may be a clone of the host whose daemon wrote the given status record. A different host name is not enough,
+ * Returns whether this host may be a clone of the host whose daemon wrote the given writer record. A different host name is not enough,
  * because a container gets a new name at each start. The record must also describe a single-member etcd on the loopback address. Such an
  * etcd is cloned together with its daemon, and keeps running on the clone.
  */

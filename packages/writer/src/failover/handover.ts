@@ -21,7 +21,7 @@ type FindLack = (host: HandoverHost, isWatching: boolean) => Promise<Lack | unde
 
 const TIMEOUT_MS = 5_000;
 /**
- * A standby's heartbeat record is used only if its age is below this fraction of its TTL. A standby renews its record after 0.3 of the TTL,
+ * A standby's record is used only if its age is below this fraction of its TTL. A standby renews its record after 0.3 of the TTL,
  * so an older record may belong to a failed host.
  */
 const FRESH_SHARE = 0.4;
@@ -38,7 +38,7 @@ export class Handover {
   readonly #findLack: FindLack;
   /**
    * When this host became unable to capture changes, by the store's clock. The estimate is the modification time of the newest standby
-   * heartbeat record that was in the store when the fault was noticed.
+   * record that was in the store when the fault was noticed.
    */
   #sinceMs: number | undefined;
 

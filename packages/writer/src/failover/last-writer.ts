@@ -35,7 +35,7 @@ export interface LastWriterOptions {
 type LastWriter = Required<Situation>['lastWriter'];
 
 /**
- * Timeouts for listing the daemons' status records in the store. `first` is short, because capturing changes cannot start until the first
+ * Timeouts for listing the writer records in the store. `first` is short, because capturing changes cannot start until the first
  * listing has ended. `later` applies to all further listings. A request may keep hanging after the store has recovered from an outage, so
  * `later` must expire before the standbys fail over.
  */
@@ -65,7 +65,7 @@ export class LastWriterCheck {
   }
 
   /**
-   * Marks the status record of a crashed daemon as ended, after the changes that it captured have been uploaded. Otherwise restores would
+   * Marks the writer record of a crashed daemon as ended, after the changes that it captured have been uploaded. Otherwise restores would
    * keep warning that this host may have changes that are not uploaded. The renewal count in the record is unchanged. The method does
    * nothing if a running process may still renew the record.
    */
@@ -132,7 +132,7 @@ export class LastWriterCheck {
   }
 }
 
-/** Returns whether no other process can renew this status record, because it is marked as ended or was written by this process. */
+/** Returns whether no other process can renew this writer record, because it is marked as ended or was written by this process. */
 function hasEnded(entry: WriterEntry): boolean {
   const { process } = entry.record;
   return (

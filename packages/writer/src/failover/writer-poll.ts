@@ -28,7 +28,7 @@ const NOTICE_MS = 40_000;
 const HEAD_AGE_MS_MAX = 15_000;
 
 /**
- * Polls the status records that daemons and fleets (writers) keep in a repository, and shares the result within this process. At Amazon S3,
+ * Polls the writer records in a repository, and shares the result within this process. At Amazon S3,
  * one listing costs the same as twelve reads. So while the active writer renews its lease on time, the poll reads only that writer's record
  * instead of listing all records.
  *
@@ -47,7 +47,7 @@ export class WriterPoll {
   /** How far the store's clock is ahead of this process's monotonic clock. */
   #storeAheadMs: number;
   #hasSeenRenewal = false;
-  /** The last outage of the store. It is cleared as soon as an active daemon or fleet renews its status record. */
+  /** The last outage of the store. It is cleared as soon as an active daemon or fleet renews its writer record. */
   #outage: { endedMs?: number } | undefined;
   #head: { seen: StandbyRecord['seen']; atMs: number } | undefined;
 
@@ -118,7 +118,7 @@ export class WriterPoll {
   }
 
   /**
-   * Returns the status records of the daemons and fleets that write to the repository. While one of them is active, only its record is read
+   * Returns the writer records. While one of them is active, only its record is read
    * again.
    * @param ageMsMax An earlier result up to this age is reused if it shows an active daemon or fleet.
    */
@@ -140,7 +140,7 @@ export class WriterPoll {
     return this.#entries;
   }
 
-  /** Lists the current status records. Only the records that have changed since the last listing are downloaded. */
+  /** Lists the current writer records. Only the records that have changed since the last listing are downloaded. */
   async list(signal?: AbortSignal): Promise<WriterEntry[]> {
     const store = await this.openStore();
     const beganMs = monotonicMs(this.#clock);
@@ -164,7 +164,7 @@ export class WriterPoll {
   }
 
   /**
-   * Adjusts the estimate of the store's clock so that the newest status record stays valid long enough for its daemon to renew it once.
+   * Adjusts the estimate of the store's clock so that the newest writer record stays valid long enough for its daemon to renew it once.
    * Without this, a valid record could look expired just because this host's clock is fast.
    */
   #allowForSkew(newest: WriterEntry | undefined): void {

@@ -10,19 +10,19 @@ import type { FenceState } from '../fence-rules.ts';
 const writerStateSchema = z.object({
   writer: z.string(),
   /**
-   * The number of times that this daemon has renewed its status record in the store. If the stored record has a higher count, this state
+   * The number of times that this daemon has renewed its writer record in the store. If the stored record has a higher count, this state
    * directory is outdated.
    */
   count: z.number(),
   /**
-   * The nonce in the status record of a daemon process that is known to have exited. With this nonce saved, a restarted daemon need not
+   * The nonce in the writer record of a daemon process that is known to have exited. With this nonce saved, a restarted daemon need not
    * wait again to see whether that process is running.
    */
   outlived: z.string().optional(),
   /** Set if the captured changes in this daemon's NATS stream are older than the backups. The stream is then removed at the next start. */
   isOutdated: z.boolean().optional(),
   /**
-   * The host name, backup history (timeline) and revision that a daemon with this state directory most recently wrote into its status
+   * The host name, backup history (timeline) and revision that a daemon with this state directory most recently wrote into its writer
    * record in the store. If this host is a clone, `host` is the name of the original host.
    */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),

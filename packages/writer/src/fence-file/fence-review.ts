@@ -30,7 +30,7 @@ interface Review {
   nowMs: number;
 }
 
-/** `readOther` returns the other daemon's status record in the store. If there are several, it returns the most recently renewed one. */
+/** `readOther` returns the other daemon's writer record in the store. If there are several, it returns the most recently renewed one. */
 type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
 
 /**
@@ -57,7 +57,7 @@ export async function reviewFence(fencing: Fencing, review: Review): Promise<voi
 }
 
 /**
- * Returns whether this host was the active host until the daemon with the given status record took over. The answer comes from the state
+ * Returns whether this host was the active host until the daemon with the given writer record took over. The answer comes from the state
  * directory, but a clone has a copy of that directory, and would get the same answer. The result is therefore false if this host looks like
  * a clone: its name differs from the name in the state directory, or the other daemon uses the same id and backup history (timeline).
  */

@@ -6,7 +6,7 @@ import type { WriterFence } from './writer-fence.ts';
 /**
  * Wraps a store so that each write and deletion first waits for `WriterFence.admit`. That check fails on a cloned host, or on a host that
  * was reverted to an older disk image. `fenceOf` returns the `WriterFence` of the repository that holds a key, if any. The wrapper also
- * adds a counter and a nonce to the daemon's own status record (`fence.key`), so that the daemon can later tell whether it wrote that
+ * adds a counter and a nonce to the daemon's own writer record (`fence.key`), so that the daemon can later tell whether it wrote that
  * record.
  */
 export function fencedStore(store: ObjectStore, fenceOf: (key: string) => WriterFence | undefined): ObjectStore {

@@ -48,7 +48,7 @@ export interface WriterFenceOptions {
   files: FenceFiles;
   compare: () => Promise<StoredEnd | undefined>;
   clock: Clock;
-  /** Called once, before the daemon waits to see whether another process is still renewing this daemon's status record in the store. */
+  /** Called once, before the daemon waits to see whether another process is still renewing this daemon's writer record in the store. */
   onWaiting: (host: string) => void;
   onFenced: (refusal: EtcdOpsError) => void;
   /**
@@ -60,17 +60,17 @@ export interface WriterFenceOptions {
   hold?: (() => EtcdOpsError | undefined) | undefined;
   /** Returns whether another daemon has uploaded the revisions of this daemon's backlog. If so, the state directory is outdated. */
   isBacklogReplaced?: ((cluster: string) => Promise<boolean>) | undefined;
-  /** Cancels the wait to see whether another process is still renewing this daemon's status record. */
+  /** Cancels the wait to see whether another process is still renewing this daemon's writer record. */
   signal: AbortSignal;
 }
 
-/** How long a successful check of the daemon's status record stays valid, so that the writes of one task need only one check. */
+/** How long a successful check of the writer record stays valid, so that the writes of one task need only one check. */
 const ADMISSION_MS = 2_000;
 const WATCH_PERIOD_MS = 5_000;
 /** The maximum time that a daemon waits for a crashed predecessor on the same host, even if the renewal interval is longer. */
 const SAME_HOST_WAIT_MS_MAX = 65_000;
 /**
- * How many of its recent status records this process recognises as its own. Remembering only the last successfully written record is not
+ * How many of its recent writer records this process recognises as its own. Remembering only the last successfully written record is not
  * enough, because an upload that reported a failure may still have reached the store.
  */
 const OWN_RECORDS_MAX = 64;
@@ -103,12 +103,12 @@ export class WriterFence {
   }
 
   /**
-   * Adds the next renewal count and a nonce to the status record that is about to be uploaded, and saves the count in the state directory.
+   * Adds the next renewal count and a nonce to the writer record that is about to be uploaded, and saves the count in the state directory.
    */
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
     const [saved, record] = [await files.readState(), decodeWriter(body)];
-    // Continue from the count in the state directory, even if the store has no status record of this daemon. A missing record may reappear,
+    // Continue from the count in the state directory, even if the store has no writer record of this daemon. A missing record may reappear,
     // for example when a disk is remounted. If the count had restarted, that record would have a higher count, and the state directory
     // would look outdated.
     this.#count ||= saved?.count ?? 0;
@@ -158,7 +158,7 @@ export class WriterFence {
     this.#admittedMs = this.#options.clock.now();
   }
 
-  /** Takes over from the earlier process that wrote the status record in the store, unless that process is still running. */
+  /** Takes over from the earlier process that wrote the writer record in the store, unless that process is still running. */
   async #takeOverFrom(record: WriterRecord): Promise<void> {
     const { files, writer, process, onOutdated } = this.#options;
     const saved = await files.readState().then((state) => (state?.writer === writer ? state : undefined));
@@ -187,7 +187,7 @@ export class WriterFence {
     throw this.#outdated;
   }
 
-  /** Returns whether another process still uses this daemon's id. If necessary, it waits to see whether the status record is renewed. */
+  /** Returns whether another process still uses this daemon's id. If necessary, it waits to see whether the writer record is renewed. */
   async #isInUse(record: WriterRecord, mayBeClone: boolean): Promise<boolean> {
     const { store, writer, clock, signal, compare, onWaiting } = this.#options;
     const info = await store.stat(this.key);
@@ -216,7 +216,7 @@ export class WriterFence {
     }
   }
 
-  /** Returns the status record that is stored under this daemon's id, unless this process wrote it. */
+  /** Returns the writer record that is stored under this daemon's id, unless this process wrote it. */
   async #readForeign(): Promise<WriterRecord | undefined> {
     const { store, cluster, writer } = this.#options;
     const [entry] = await readWriters(store, cluster, [{ key: this.key, writer, bytes: 0, modifiedAtMs: 0 }]);
@@ -233,7 +233,7 @@ function stopping(message: string): EtcdOpsError {
 }
 
 /**
- * Returns a string that identifies one renewal of a status record. That is its nonce, or `seenAt` for versions before 0.6, which wrote no
+ * Returns a string that identifies one renewal of a writer record. That is its nonce, or `seenAt` for versions before 0.6, which wrote no
  * nonce.
  */
 function renewalId({ renewal, seenAt }: WriterRecord): string {

@@ -122,7 +122,7 @@ export class FenceReviewer {
     const { spec, clock } = this.#options;
     const isOfThisEtcd = ({ record }: WriterEntry): boolean =>
       record.clusterId === clusterId && record.endpoints.some((endpoint) => spec.endpoints.includes(endpoint));
-    // A fleet gets a new ID when it loses its NATS data, so its earlier status records may have a different ID. Such a record is recognised
+    // A fleet gets a new ID when it loses its NATS data, so its earlier writer records may have a different ID. Such a record is recognised
     // by its etcd endpoints instead. That works only if the competing daemon or fleet uses different endpoints.
     const isOwnEarlier = (entry: WriterEntry): boolean =>
       entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(other));

@@ -24,7 +24,7 @@ export interface GuardedFull {
   clock: Clock;
   logger: Logger;
   clusterId: bigint;
-  /** Lists the etcd members, which are included in this installation's status record in the store. */
+  /** Lists the etcd members, which are included in this installation's writer record in the store. */
   etcd?: Pick<EtcdCluster, 'memberList'>;
   /** True for a one-off full snapshot that is added to a repository whose active daemon or fleet runs elsewhere. */
   isGuest?: boolean | undefined;

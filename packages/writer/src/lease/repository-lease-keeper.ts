@@ -36,11 +36,11 @@ export interface ObservedCluster {
 }
 
 /**
- * Supplies the fields that describe the etcd cluster in the writer record, which is this installation's status record in the store.
+ * Supplies the fields that describe the etcd cluster in the writer record.
  * `RepositoryLeaseKeeper` stores these fields with each renewal of the lease, and never reads them.
  */
 export interface RecordContent {
-  /** False until etcd has answered or an earlier status record has been loaded. While it is false, no status record can be written. */
+  /** False until etcd has answered or an earlier writer record has been loaded. While it is false, no writer record can be written. */
   readonly isKnown: boolean;
   /** Called each time the watcher has connected to etcd. */
   noteConnected(seen: ObservedCluster): void;
@@ -127,7 +127,7 @@ export class RepositoryLeaseKeeper {
     return this.#lease?.clockSkew;
   }
 
-  /** This installation's most recent status record that the store has accepted. */
+  /** This installation's most recent writer record that the store has accepted. */
   get stored(): WriterRecord | undefined {
     return this.#lease?.stored;
   }
@@ -162,7 +162,7 @@ export class RepositoryLeaseKeeper {
     );
   }
 
-  /** Checks for other active daemons or fleets when the watcher connects to etcd. `listed` has their status records in the repository. */
+  /** Checks for other active daemons or fleets when the watcher connects to etcd. `listed` has their writer records in the repository. */
   async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
     const lease = await this.#open();
     this.#options.content.noteConnected(seen);
@@ -204,7 +204,7 @@ export class RepositoryLeaseKeeper {
    */
   async keep(signal: AbortSignal, isOurs: () => boolean = () => true): Promise<void> {
     const { context, renewMs, logger, content } = this.#options;
-    // Make the first renewal early, because the status record in the store may still say that this installation has stopped. A random delay
+    // Make the first renewal early, because the writer record in the store may still say that this installation has stopped. A random delay
     // keeps the clusters of a fleet from renewing at the same time.
     const firstMs = renewMs() / FIRST_RENEWAL_SHARE;
     for (let attempt = 1, pauseMs = firstMs * Math.random(); !signal.aborted; attempt++) {
@@ -295,7 +295,7 @@ export class RepositoryLeaseKeeper {
     if (content.isKnown) await this.#serialize(() => lease.renew(signal));
   }
 
-  /** Runs the uploads of the status record one after the other, so that an older state cannot overwrite a newer one. */
+  /** Runs the uploads of the writer record one after the other, so that an older state cannot overwrite a newer one. */
   async #serialize(write: () => Promise<void>): Promise<void> {
     const done = this.#lastWrite.then(() => this.#options.content.settle()).then(write);
     this.#lastWrite = done.catch(() => undefined);

@@ -43,18 +43,18 @@ export interface RepositoryLeaseOptions {
   store: ObjectStore;
   /** Returns the current values of the descriptive fields. It is called each time the writer record is written. */
   facts: () => WriterFacts;
-  /** Returns how long the status record stays valid after each renewal. */
+  /** Returns how long the writer record stays valid after each renewal. */
   ttlMs: () => number;
   clock: Clock;
   /**
-   * Called when the store rejects this installation's status record. Without the record, other daemons and fleets cannot detect this one.
+   * Called when the store rejects this installation's writer record. Without the record, other daemons and fleets cannot detect this one.
    */
   onProblem?: (reason: string) => void;
   /** A clock that never goes back, in milliseconds. */
   monotonicMs?: () => number;
 }
 
-/** The TTL of a status record in the state `claims`, in which its writer is still checking for competing daemons or fleets. */
+/** The TTL of a writer record in the state `claims`, in which its writer is still checking for competing daemons or fleets. */
 const CLAIM_TTL_MS = 30_000;
 /**
  * If another daemon or fleet is acquiring the lease at the same time, its record is read again after this pause. If it started first, it
@@ -87,7 +87,7 @@ export class RepositoryLease {
   /** False after `adopt` has continued an existing lease, until this writer has written its record again. */
   #isConfirmed = true;
   #writtenAtMs: number | undefined;
-  /** This installation's status record as it was in the store before this object overwrote it, or null if there was no record. */
+  /** This installation's writer record as it was in the store before this object overwrote it, or null if there was no record. */
   #previousRecord: WriterRecord | null | undefined;
   #firstTimeline = Infinity;
   /**
@@ -109,7 +109,7 @@ export class RepositoryLease {
     return Math.max(this.#monotonicMs(), this.#options.clock.now() - this.#wallAheadMs) < this.#heldUntilMs;
   }
 
-  /** True if this installation was refused the lease, and has not written its status record since. */
+  /** True if this installation was refused the lease, and has not written its writer record since. */
   get wasRefused(): boolean {
     return this.#wasRefused;
   }
@@ -126,7 +126,7 @@ export class RepositoryLease {
   }
 
   /**
-   * Continues an existing lease without a request to the store. The caller must have listed the status records of all daemons and fleets.
+   * Continues an existing lease without a request to the store. The caller must have listed the writer records of all daemons and fleets.
    * `ageMs` is the age of this installation's record in that listing, and all other records must have expired or ended.
    */
   adopt(ageMs: number): void {
@@ -207,7 +207,7 @@ export class RepositoryLease {
   }
 
   /**
-   * Returns the status records of other daemons and fleets that may be running. With `returning`, it also returns the records of those that
+   * Returns the writer records of other daemons and fleets that may be running. With `returning`, it also returns the records of those that
    * may only be restarting. If this installation is blocked by a fence record, the most recent of the other records is always included.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
@@ -225,7 +225,7 @@ export class RepositoryLease {
   }
 
   /**
-   * Looks for other daemons or fleets after this installation has announced in its status record that it wants the lease. If two do so at
+   * Looks for other daemons or fleets after this installation has announced in its writer record that it wants the lease. If two do so at
    * the same time, the one with the lower id wins.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
@@ -340,7 +340,7 @@ export class RepositoryLease {
   }
 
   /**
-   * Withdraws this installation's request for the lease after it was refused. The earlier status record is put back, because that record
+   * Withdraws this installation's request for the lease after it was refused. The earlier writer record is put back, because that record
    * shows which backup history (timeline) belongs to this cluster.
    */
   async #withdraw(): Promise<void> {

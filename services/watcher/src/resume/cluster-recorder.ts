@@ -234,7 +234,7 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Returns the cluster id and the backup history (timeline) for the daemon's record in the store. Until the watcher has compared etcd with
+   * Returns the cluster id and the backup history (timeline) for the writer record in the store. Until the watcher has compared etcd with
    * the backups, the values that are already in the repository are kept.
    */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {

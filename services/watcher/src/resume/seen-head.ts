@@ -64,7 +64,7 @@ export class SeenHead {
   }
 
   /**
-   * Returns the revision fields for the daemon's record in the store, for the given backup history (timeline). `seenAtMs` is 0 if no
+   * Returns the revision fields for the writer record in the store, for the given backup history (timeline). `seenAtMs` is 0 if no
    * revision is known.
    */
   fields(timeline: number): HeadFields & { seenAtMs: number } {

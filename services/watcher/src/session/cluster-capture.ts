@@ -304,7 +304,7 @@ export class ClusterCapture {
         .catch(explainNewClusterId);
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
-      // The daemon's record in the store must show that etcd responds, even while capture is waiting for free disk space.
+      // The writer record in the store must show that etcd responds, even while capture is waiting for free disk space.
       recorder.noteSeen(head.revision);
       await context.requireStreamRoom?.(spec.name, 0);
       using _head = this.#followHead(member);

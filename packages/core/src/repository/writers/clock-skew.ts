@@ -17,9 +17,9 @@ export type ClockSkew = { host: string; aheadSeconds: number };
 
 export type ClockReading = { wallMs: number; monotonicMs: number };
 
-/** Measures clock skew by comparing a daemon's clock with the timestamps that the store assigns to the daemon's heartbeat record. */
+/** Measures clock skew by comparing a daemon's clock with the timestamps that the store assigns to the writer record. */
 export class SkewMeter {
-  /** The period of clock skew to save in the daemon's heartbeat record. */
+  /** The period of clock skew to save in the writer record. */
   period: WriterRecord['skew'];
   readonly #read: () => ClockReading;
   #measured: ClockReading | undefined;

@@ -16,15 +16,15 @@ import {
 
 /**
  * The listing entry of a writer record. A writer is the active daemon or fleet, which uploads backups to the repository. It renews its
- * record as a heartbeat, with the state `claims` (about to start), `writes` or `ended`.
+ * record regularly, with the state `claims` (about to start), `writes` or `ended`.
  */
 export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
   /**
-   * Set if the daemon that wrote this heartbeat has fenced the local daemon (barred it from writing). The local daemon then treats the
-   * heartbeat as never expiring.
+   * Set if the daemon that wrote this record has fenced the local daemon (barred it from writing). The local daemon then treats the
+   * record as never expiring.
    */
   fence?: FenceRecord;
 }
@@ -33,7 +33,7 @@ type Reading = { signal?: AbortSignal | undefined };
 type OwnWriter = { cluster: string; writer: string } & Reading;
 
 /**
- * Lists the heartbeat records of a cluster's daemons with one request.
+ * Lists the writer records of a cluster with one request.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function listWriters(
@@ -50,7 +50,7 @@ export async function listWriters(
 }
 
 /**
- * Reads the listed heartbeat records of the daemons. Records that were deleted in the meantime, are damaged, or were copied from another
+ * Reads the listed writer records. Records that were deleted in the meantime, are damaged, or were copied from another
  * cluster's folder are skipped, because they do not indicate a running daemon.
  */
 export async function readWriters(
@@ -81,7 +81,7 @@ export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: numbe
 }
 
 /**
- * Returns how long etcd had been unreachable when a daemon last renewed its heartbeat record. Records from etcd-ops 0.6 and earlier do not
+ * Returns how long etcd had been unreachable when a daemon last renewed its writer record. Records from etcd-ops 0.6 and earlier do not
  * store this duration. For those, it is computed from a time by the host's clock and a time by the store's clock.
  */
 export function etcdSilentMs({ record, modifiedAtMs }: WriterEntry): number {
@@ -106,7 +106,7 @@ export function storingMs(deltaPeriodMs: number): number {
 
 /**
  * Returns whether a daemon that stopped cleanly may just be restarting. The result is false if the daemon ran on this machine and its
- * process is known to have exited. `isLiveWriter` makes the same exception for a crashed daemon whose heartbeat has not expired yet.
+ * process is known to have exited. `isLiveWriter` makes the same exception for a crashed daemon whose lease has not expired yet.
  */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;
@@ -131,7 +131,7 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
 }
 
 /**
- * Changes the state in this process's heartbeat record from `writes` to `ended`. The watcher service normally does this, but a one-off
+ * Changes the state in this process's writer record from `writes` to `ended`. The watcher service normally does this, but a one-off
  * backup runs no watcher.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
@@ -140,7 +140,7 @@ export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<voi
 }
 
 /**
- * Updates a daemon's heartbeat record to show that the cluster's backups, which were only suspended, have now been removed from the
+ * Updates a writer record to show that the cluster's backups, which were only suspended, have now been removed from the
  * configuration permanently.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
@@ -162,7 +162,7 @@ async function changeWriter(
 }
 
 /**
- * Returns the heartbeat record of the daemon that wrote the newest timeline (backup history). That is not always the most recently modified
+ * Returns the writer record of the daemon that wrote the newest timeline (backup history). That is not always the most recently modified
  * record, because a daemon that is refused access to the repository rewrites its own record.
  */
 export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undefined {
@@ -188,8 +188,8 @@ export async function withFencingWriter(
 }
 
 /**
- * Looks for other active daemons, if the caller's own daemon or fleet (`writer`) has no valid heartbeat record in the repository. It is
- * used by services that only occasionally upload or delete objects, and that rely on the watcher service to renew the heartbeat. To compute
+ * Looks for other active daemons, if the caller's own daemon or fleet (`writer`) has no valid writer record in the repository. It is
+ * used by services that only occasionally upload or delete objects, and that rely on the watcher service to renew the lease. To compute
  * a record's age, the current time is taken from this host's clock or the store's newest timestamp, whichever is later. If `returning` is
  * set, daemons that may just be restarting are included.
  */
@@ -219,7 +219,7 @@ export async function otherWriters(
 }
 
 /**
- * The number of heartbeat records that are kept regardless of their age. `ensure` uses them to find out which cluster a timeline (backup
+ * The number of writer records that are kept regardless of their age. `ensure` uses them to find out which cluster a timeline (backup
  * history) belongs to.
  */
 const RECORDS_KEPT = 16;

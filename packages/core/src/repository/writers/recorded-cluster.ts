@@ -13,7 +13,7 @@ export interface RecordedMember {
   isLearner: boolean;
 }
 
-/** The last known members of a cluster, from the heartbeat records (writer records) that its daemons keep in the repository. */
+/** The last known members of a cluster, from the writer records that its daemons keep in the repository. */
 export interface RecordedCluster {
   clusterId: bigint;
   timeline: number;
@@ -47,7 +47,7 @@ export async function readRecordedCluster(
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
   // A daemon in the state `claims` has not started writing yet, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
-  // etcd-ops up to 0.4 read the member list only at its first start, so even a recent heartbeat from such a version may contain an outdated
+  // etcd-ops up to 0.4 read the member list only at its first start, so even a recent record from such a version may contain an outdated
   // list.
   const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
   const newest = records
@@ -103,7 +103,7 @@ export function nextMembership(before: Membership | undefined, list: readonly Re
   return { members, former: [...(before?.former ?? []), ...(before?.members ?? [])].filter(isGone).slice(-FORMER_MAX) };
 }
 
-/** Converts a member list to the corresponding fields of a daemon's heartbeat record. */
+/** Converts a member list to the corresponding fields of a writer record. */
 export function membershipFields({ members, former }: Membership): Pick<WriterRecord, 'members' | 'formerMembers'> {
   const encode = (member: RecordedMember) => ({ ...member, id: member.id.toString(16) });
   return { members: members.map(encode), ...(former.length === 0 ? {} : { formerMembers: former.map(encode) }) };

@@ -13,7 +13,7 @@ import { readWriters } from './read-writers.ts';
 import { STANDBY_ID_PREFIX, writerKey, writerPrefix } from './writer-record.ts';
 
 /**
- * The heartbeat record of a daemon that runs with --standby. It shows the other hosts that the daemon is running, whether or not it is the
+ * The record of a daemon that runs with --standby. It shows the other hosts that the daemon is running, whether or not it is the
  * active daemon.
  */
 const standbySchema = lazily(() =>
@@ -62,7 +62,7 @@ export async function retireStandby(store: ObjectStore, cluster: string, host: s
 }
 
 /**
- * Tests that this host has permission to write a heartbeat (writer record), by uploading a test object. Readers ignore the test object, so
+ * Tests that this host has permission to write a writer record, by uploading a test object. Readers ignore the test object, so
  * it does no harm if it cannot be deleted.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
@@ -97,7 +97,7 @@ export interface Standbys {
   active?: StandbyRecord | undefined;
   waiting: StandbyRecord[];
   /**
-   * The hosts whose heartbeats had already expired when the active daemon last renewed its own heartbeat. Both times come from the store's
+   * The hosts whose records had already expired when the active daemon last renewed its writer record. Both times come from the store's
    * clock, so the clocks of the hosts do not matter.
    */
   dead: string[];

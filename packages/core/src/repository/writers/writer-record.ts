@@ -10,11 +10,11 @@ import { lazily } from '../../base/lazily.ts';
  */
 const WRITER_ID = /^[0-9a-f]{16}$/;
 /**
- * The prefix of the IDs in the heartbeat records of standby daemons. These records are named like those of active daemons, so that earlier
+ * The prefix of the IDs in the records of standby daemons. These records are named like those of active daemons, so that earlier
  * versions of etcd-ops and bucket lifecycle rules treat both kinds alike.
  */
 export const STANDBY_ID_PREFIX = '57a4db10';
-/** The maximum TTL of a daemon's heartbeat record. */
+/** The maximum TTL of a writer record. */
 const WRITER_TTL_MS_MAX = 86_400_000;
 const LIST_MAX = 100;
 
@@ -32,7 +32,7 @@ function membersField() {
 }
 
 /**
- * The writer record is a heartbeat in the repository. It shows which daemon or fleet writes to the repository, and which running cluster it
+ * The writer record shows which daemon or fleet writes to the repository, and which running cluster it
  * backs up. Each daemon or fleet has one record, and renews it while it runs. This detects a second cluster with the same name before the
  * two histories are mixed.
  */
@@ -98,7 +98,7 @@ export const writerRecordSchema = lazily(() =>
     /** The interval between deltas, which is how long a change usually waits for its upload. It is 0 if deltas are disabled. */
     deltaPeriodMs: countField().exactOptional(),
     /**
-     * Set by a daemon that runs its own NATS server. `count` grows each time the heartbeat is renewed, and `nonce` is random. By comparing
+     * Set by a daemon that runs its own NATS server. `count` grows each time the record is renewed, and `nonce` is random. By comparing
      * `count` with its state directory, a daemon detects that the directory is an outdated copy. By comparing `nonce`, it detects that its
      * host was cloned.
      */
@@ -146,7 +146,7 @@ export interface WriterKeyFacts {
   writer: string;
 }
 
-/** Returns `<cluster>/writer/<16 hex>.json`, the key of a daemon's heartbeat record. */
+/** Returns `<cluster>/writer/<16 hex>.json`, the key of a writer record. */
 export function writerKey({ cluster, writer }: Omit<WriterKeyFacts, 'kind'>): string {
   return `${writerPrefix(cluster)}${writer}.json`;
 }

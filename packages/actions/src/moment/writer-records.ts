@@ -16,13 +16,13 @@ import type { ListedBackups } from './listed-backups.ts';
 /** Daemons up to version 0.8 do not record how often they upload a delta, so this default interval is assumed for them. */
 const DELTA_PERIOD_MS = 10_000;
 
-/** The status records that the daemons of a cluster have written to its repository. A copy of the repository has no such records. */
-export interface DaemonRecords {
+/** The writer records that the daemons of a cluster have written to its repository. A copy of the repository has no such records. */
+export interface WriterRecords {
   writers: readonly WriterEntry[];
   standbys: readonly StandbyRecord[];
 }
 
-/** What the daemons' records reveal about changes that were made after the newest backup. */
+/** What the writer records reveal about changes that were made after the newest backup. */
 export interface AfterEnd {
   /**
    * A revision that etcd reached, but that is missing from the backups. It is not set if the revision is only waiting for the next regular
@@ -44,11 +44,11 @@ export interface AfterEnd {
  */
 type WriterState = 'running' | 'restarted' | 'silent' | 'ended';
 
-/** Reads the daemons' records in one round trip. Unreadable records are skipped, because a restore does not need them. */
-export async function readDaemonRecords(
+/** Reads the writer records in one round trip. Unreadable records are skipped, because a restore does not need them. */
+export async function readWriterRecords(
   { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,
   signal?: AbortSignal,
-): Promise<DaemonRecords> {
+): Promise<WriterRecords> {
   const [writers, standbys] = await Promise.all([
     readBackupWriters(store, inventory, signal),
     readStandbys(store, inventory.cluster, { listed: inventory.standbys ?? [], signal }).catch((error: unknown) => {
@@ -60,11 +60,11 @@ export async function readDaemonRecords(
 }
 
 /**
- * Compares the daemons' status records with the end of the backups. It uses the record of the daemon that most recently received a response
+ * Compares the writer records with the end of the backups. It uses the record of the daemon that most recently received a response
  * from etcd, and not the record with the highest revision. That highest revision may no longer exist, because the cluster may since have
  * been restored to the end of its backups.
  */
-export function compareWithEnd({ writers, standbys }: DaemonRecords, end: RestorableRange, nowMs: number): AfterEnd {
+export function compareWithEnd({ writers, standbys }: WriterRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writersOfTimeline(writers, end.timeline);
   const [last] = ofTimeline;
   if (last === undefined) return { hosts: [] };
@@ -89,7 +89,7 @@ export function compareWithEnd({ writers, standbys }: DaemonRecords, end: Restor
 }
 
 /** Returns the responses from etcd that `compareWithEnd` considers, whether or not the upload of their revisions is due. */
-export function findResponses({ writers, standbys }: DaemonRecords, timeline: number): SeenRevision[] {
+export function findResponses({ writers, standbys }: WriterRecords, timeline: number): SeenRevision[] {
   const [last] = writersOfTimeline(writers, timeline);
   if (last === undefined) return [];
   const { due } = last.record;
@@ -110,7 +110,7 @@ export function newestAbove(
  * Returns the most recent response from etcd that a daemon has recorded for one history (timeline). A daemon also renews its record without
  * a response from etcd, and such a renewal does not count.
  */
-export function findLastSeen({ writers, standbys }: DaemonRecords, timeline: number): SeenRevision | undefined {
+export function findLastSeen({ writers, standbys }: WriterRecords, timeline: number): SeenRevision | undefined {
   const [last] = writersOfTimeline(writers, timeline);
   // A standby daemon does not know which history (timeline) its revisions belong to, so its record is used only for the newest timeline.
   const isNewest = writers.every(({ record }) => record.timeline <= timeline);
@@ -150,7 +150,7 @@ function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
 type Writer = NonNullable<ReturnType<typeof describeWriter>>;
 
 /**
- * Summarises what a daemon's record says about etcd. Returns undefined if the record has no revision, for example because the daemon takes
+ * Summarises what a writer record says about etcd. Returns undefined if the record has no revision, for example because the daemon takes
  * no deltas.
  */
 function describeWriter(entry: WriterEntry) {
