@@ -380,6 +380,37 @@ importers:
         specifier: 'catalog:'
         version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.6(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/alerting:
+    dependencies:
+      '@etcd-ops/bus':
+        specifier: workspace:*
+        version: link:../bus
+      '@etcd-ops/core':
+        specifier: workspace:*
+        version: link:../core
+      '@etcd-ops/health':
+        specifier: workspace:*
+        version: link:../health
+      '@etcd-ops/service-kit':
+        specifier: workspace:*
+        version: link:../service-kit
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@etcd-ops/test-kit':
+        specifier: workspace:*
+        version: link:../../test/kit
+      '@types/node':
+        specifier: 'catalog:'
+        version: 24.10.1
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.0(@opentelemetry/api@1.10.0)(@types/node@24.10.1)(@vitest/coverage-v8@5.1.0)(vite@8.4.6(@types/node@24.10.1)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/bus:
     dependencies:
       '@etcd-ops/core':
@@ -419,6 +450,9 @@ importers:
       '@etcd-ops/actions':
         specifier: workspace:*
         version: link:../actions
+      '@etcd-ops/alerting':
+        specifier: workspace:*
+        version: link:../alerting
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../bus
@@ -638,6 +672,9 @@ importers:
       '@etcd-ops/actions':
         specifier: workspace:*
         version: link:../actions
+      '@etcd-ops/alerting':
+        specifier: workspace:*
+        version: link:../alerting
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../bus
@@ -1266,21 +1303,18 @@ importers:
 
   services/scheduler:
     dependencies:
+      '@etcd-ops/alerting':
+        specifier: workspace:*
+        version: link:../../packages/alerting
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../../packages/bus
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
-      '@etcd-ops/health':
-        specifier: workspace:*
-        version: link:../../packages/health
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
-      '@etcd-ops/texts':
-        specifier: workspace:*
-        version: link:../../packages/texts
       zod:
         specifier: 'catalog:'
         version: 4.6.7

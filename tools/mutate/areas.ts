@@ -33,13 +33,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
   losses: {
     files: [
       ...inFolder('packages/core/src', 'repository/lost-state repository/origins operations/moments/trace-origin'),
-      ...inFolder('services/scheduler/src', 'loss-metrics'),
+      ...inFolder('packages/alerting/src/metrics', 'loss-metrics'),
     ],
     tests: [
       'packages/core/src/repository/lost-state.test.ts',
       'packages/core/src/operations/moments/trace-origin.test.ts',
       'packages/core/src/operations/retention/next-promise.test.ts',
-      'services/scheduler/src/loss-metrics.test.ts',
+      'packages/alerting/src/metrics/loss-metrics.test.ts',
     ],
   },
   deleting: {

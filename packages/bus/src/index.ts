@@ -17,6 +17,7 @@ export {
   DEAD_STREAM,
   DEAD_SUBJECTS,
   deadSubject,
+  DISPATCHED_KINDS,
   DONE_SUBJECTS,
   doneSubject,
   eventsStream,
@@ -43,6 +44,7 @@ export {
   taskSubject,
   watcherKey,
   WATCHERS_PREFIX,
+  type DispatchedKind,
   type TaskKind,
   ANY_POOL,
 } from './names.ts';

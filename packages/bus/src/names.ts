@@ -7,6 +7,10 @@ import { decodeClusterName, encodeClusterName } from '@etcd-ops/core';
 export const TASK_KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];
 
+/** The task kinds that a scheduler requests. Restores are requested only by users. */
+export const DISPATCHED_KINDS = ['full', 'delta', 'gc', 'defrag', 'verify', 'merge', 'witness', 'copy'] as const;
+export type DispatchedKind = (typeof DISPATCHED_KINDS)[number];
+
 /**
  * The kinds of task of which one cluster can have several in the queue at a time. The NATS subjects of these tasks end with the task's ID.
  */

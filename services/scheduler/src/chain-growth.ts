@@ -1,6 +1,6 @@
+import { numberOf, recordOf } from '@etcd-ops/alerting';
 import type { TaskResult } from '@etcd-ops/bus';
 import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
-import { numberOf, recordOf } from './result-facts.ts';
 
 /**
  * The prefix of the task id of an interim full snapshot. An interim snapshot is made only so that restores need to apply fewer deltas. In

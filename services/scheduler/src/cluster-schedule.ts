@@ -1,8 +1,8 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { dueTick, parseSchedule, partOfPeriod, periodSchedule } from '@etcd-ops/service-kit/schedules';
+import { DISPATCHED_KINDS } from '@etcd-ops/bus';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { dueDelta } from './decisions.ts';
-import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 import { JOB_FACTORIES, type RecurringJob } from './recurring-jobs.ts';
 import { jitterMs } from './jitter.ts';
 import { DISPATCH_DEADLINE_MS_MAX, dispatchTick, kindTicks } from './kind-ticks.ts';

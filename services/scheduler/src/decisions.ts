@@ -1,6 +1,6 @@
+import { recordOf } from '@etcd-ops/alerting';
 import type { LastDone, TaskResult } from '@etcd-ops/bus';
 import { backoffMs, type ErrorCode } from '@etcd-ops/core';
-import { recordOf } from './result-facts.ts';
 import { z } from 'zod';
 
 /** The state of a cluster's event stream. */

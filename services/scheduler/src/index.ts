@@ -1,5 +1,5 @@
 /**
- * The scheduler requests tasks when they are due, and other services run them. It connects only to NATS, and never to etcd or a store.
+ * The scheduler requests tasks when they are due, and other services run them. It connects to NATS, and never to etcd or a store.
  *
  * Each cluster has one recurring job for each kind of task, and one for each copy destination (`recurring-jobs.ts`). A *tick* is one
  * scheduled time of a job. A job requests tasks in two ways:
@@ -9,8 +9,8 @@
  *    is a start of the scheduler, a lost connection, a task that failed all its attempts, or a tick whose task could not be queued. Without
  *    a disruption, this check sends no requests.
  *
- * The scheduler also follows the history of finished tasks. From that history it derives metrics and notifications, and requests a full
- * snapshot when a chain has grown too long.
+ * The scheduler also follows the history of finished tasks, and requests a full snapshot when a chain has grown too long. Its process runs
+ * the notifications and metrics of the package `alerting`.
  *
  * Guarantees:
  *
@@ -24,17 +24,5 @@
  */
 export { createSchedulerService } from './service.ts';
 export { schedulerSettings } from './settings.ts';
-export { eventsWanted, hasReceiver, notificationsSchema, type Notifications } from './notify/notification-settings.ts';
-export { isPagerDuty } from './notify/pagerduty-events.ts';
-export { isMicrosoftWorkflow } from './notify/teams-card.ts';
-export { AmbiguousUrlError, parseUrlFile } from './notify/url-file.ts';
-export { sendTestNotification } from './notify/test-notification.ts';
-export { readAddress, readUrlWarnings, readWebhook } from './notify/webhook.ts';
 export { createSchedulerMetrics } from './metrics.ts';
 export { ChainGrowths, dueBase } from './chain-growth.ts';
-export type { CommandContext } from './notify/wording.ts';
-export { NotificationLog } from './problems/notification-log.ts';
-export { observeServices, partialObservation, noDaemonObservation, type Observation } from './problems/observation.ts';
-export { ProblemMonitor } from './problems/problem-monitor.ts';
-export type { Monitoring } from './problems/run-monitoring.ts';
-export { repositoryLog } from './problems/repository-log.ts';

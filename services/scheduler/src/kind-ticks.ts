@@ -1,6 +1,5 @@
-import type { DispatchOutcome } from '@etcd-ops/bus';
+import type { DispatchOutcome, DispatchedKind } from '@etcd-ops/bus';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
-import type { DispatchedKind } from './dispatched-kinds.ts';
 import type { RecurringJob } from './recurring-jobs.ts';
 import { jitterMs } from './jitter.ts';
 import type { Schedule } from '@etcd-ops/service-kit/schedules';

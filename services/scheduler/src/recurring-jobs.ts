@@ -1,9 +1,8 @@
-import { isRepeatedTask, type DestinationSpec, type LastDone } from '@etcd-ops/bus';
+import { isRepeatedTask, type DestinationSpec, type LastDone, type DispatchedKind } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import { parseSchedule, periodSchedule, type Schedule } from '@etcd-ops/service-kit/schedules';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { copyIsDue, gcIsDue, gcPauseMs, leavesWork, mergeIsDue } from './decisions.ts';
-import type { DispatchedKind } from './dispatched-kinds.ts';
 
 /**
  * One kind of recurring task of a cluster. A *tick* is one of the job's scheduled times. A tick is *covered* once a task has done the work

@@ -1,3 +1,4 @@
+import { LossMetrics, noteResult, requireReceivers, runMonitoring, type Monitoring } from '@etcd-ops/alerting';
 import { queueDepths, type TaskKind, type TaskResult } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import {
@@ -13,11 +14,7 @@ import { runClusterSchedule } from './cluster-schedule.ts';
 import { DestinationLags } from './destination-lags.ts';
 import { needsTiebreaker } from './decisions.ts';
 import { followHistory } from './history-follower.ts';
-import { noteResult } from './history-metrics.ts';
-import { LossMetrics } from './loss-metrics.ts';
 import { createSchedulerMetrics } from './metrics.ts';
-import { requireReceivers } from './notify/check-receivers.ts';
-import { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
 import { RecipientChanges } from './recipient-changes.ts';
 import { busPort, measuredPort } from './scheduler-port.ts';
 import { schedulerSettings, type SchedulerSettings } from './settings.ts';

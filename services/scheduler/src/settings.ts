@@ -1,7 +1,7 @@
+import { notificationsSchema } from '@etcd-ops/alerting';
 import { brokenRule } from '@etcd-ops/core';
 import { integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
-import { notificationsSchema } from './notify/notification-settings.ts';
 
 const MIB = 1024 * 1024;
 

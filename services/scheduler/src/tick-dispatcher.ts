@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { repeatedTaskId, type DispatchOutcome, type TaskInput, type TaskOf } from '@etcd-ops/bus';
+import { repeatedTaskId, type DispatchOutcome, type TaskInput, type TaskOf, type DispatchedKind } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { isRetriable, retry, type Clock, type Logger, type Metrics } from '@etcd-ops/service-kit';
 import { INTERIM_TASK_NAME } from './chain-growth.ts';
-import type { DispatchedKind } from './dispatched-kinds.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import type { SchedulerPort } from './scheduler-port.ts';
 

@@ -20,10 +20,11 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   health: ['core', 'kubernetes', 'undo', 'bus', 'etcd-client', 'service-kit', 'texts'],
   actions: ['core', 'kubernetes', 'undo', 'bus', 'etcd-client', 'service-kit', 'texts', 'local-servers', 'health'],
   writer: ['core', 'bus', 'etcd-client', 'service-kit', 'health'],
+  alerting: ['core', 'texts', 'bus', 'service-kit', 'health'],
   'http-api': ['bus', 'actions'],
   console: ['http-api', 'texts'],
 };
-const belowServices = [...(belowPackages['actions'] ?? []), 'writer', 'actions', 'http-api'];
+const belowServices = [...(belowPackages['actions'] ?? []), 'writer', 'alerting', 'actions', 'http-api'];
 /** The test kit builds on `local-servers` alone, so that every other package can be tested with it without a cycle. */
 const belowTestKit = ['local-servers'];
 

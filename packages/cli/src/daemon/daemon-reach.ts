@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import type { CommandContext } from '@etcd-ops/scheduler';
+import type { CommandContext } from '@etcd-ops/alerting';
 import { reachFlags } from '../output/reach-flags.ts';
 
 /**

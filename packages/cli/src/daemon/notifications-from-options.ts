@@ -7,7 +7,7 @@ import {
   readAddress,
   readWebhook,
   type Notifications,
-} from '@etcd-ops/scheduler';
+} from '@etcd-ops/alerting';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 
 const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {

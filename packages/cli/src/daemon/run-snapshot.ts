@@ -1,6 +1,6 @@
 import { readRecipients } from '@etcd-ops/core';
 import { createLogger, processEnvironment, type Metrics } from '@etcd-ops/service-kit';
-import { readUrlWarnings } from '@etcd-ops/scheduler';
+import { readUrlWarnings } from '@etcd-ops/alerting';
 import { terminalLanguage } from '@etcd-ops/texts';
 import {
   ALONE,

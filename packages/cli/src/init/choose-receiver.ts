@@ -1,6 +1,6 @@
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
-import { isMicrosoftWorkflow, isPagerDuty, parseUrlFile } from '@etcd-ops/scheduler';
+import { isMicrosoftWorkflow, isPagerDuty, parseUrlFile } from '@etcd-ops/alerting';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { removeReceivers, removesReceiver } from './remove-receivers.ts';

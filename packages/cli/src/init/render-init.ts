@@ -1,7 +1,7 @@
 import type { StoreSpec } from '@etcd-ops/core';
 import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
 import { summarizePolicy } from '@etcd-ops/texts/retention';
-import { parseUrlFile } from '@etcd-ops/scheduler';
+import { parseUrlFile } from '@etcd-ops/alerting';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { flagName } from '../options/define-command.ts';
 import type { InitResult } from './init-result.ts';

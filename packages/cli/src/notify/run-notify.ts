@@ -5,10 +5,10 @@ import {
   eventsWanted,
   hasReceiver,
   readUrlWarnings,
-  schedulerSettings,
   sendTestNotification,
   type Notifications,
-} from '@etcd-ops/scheduler';
+} from '@etcd-ops/alerting';
+import { schedulerSettings } from '@etcd-ops/scheduler';
 import { processEnvironment, systemClock } from '@etcd-ops/service-kit';
 import { noReceiver, notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';

@@ -1,4 +1,4 @@
-import { notificationsSchema } from '@etcd-ops/scheduler';
+import { notificationsSchema } from '@etcd-ops/alerting';
 import { METRICS_COMPAT } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 import { PRESET_NAMES } from '@etcd-ops/texts/parse';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Notifications } from '@etcd-ops/scheduler';
+import type { Notifications } from '@etcd-ops/alerting';
 import type { FleetFile } from './fleet-schema.ts';
 
 /** Makes the paths in the settings of a fleet file absolute. They are relative to `directory`, the folder of that file. */

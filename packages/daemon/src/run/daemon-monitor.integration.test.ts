@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { clusterKey, clusterSpecs, clusterSpecSchema, notificationSchema } from '@etcd-ops/bus';
-import { notificationsSchema } from '@etcd-ops/scheduler';
+import { notificationsSchema } from '@etcd-ops/alerting';
 import { createLogger, createMetrics } from '@etcd-ops/service-kit';
 import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';

@@ -13,7 +13,8 @@ import {
   type Monitoring,
   type Observation,
   type CommandContext,
-} from '@etcd-ops/scheduler';
+} from '@etcd-ops/alerting';
+import { createSchedulerMetrics } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
 import { FenceFiles, WriterPoll } from '@etcd-ops/writer';
 import { announceStandby } from '../standby/announce-standby.ts';
@@ -130,6 +131,8 @@ export class DaemonMonitor implements AsyncDisposable {
    * these metrics.
    */
   addTo(metrics: Metrics): void {
+    // A standby runs no scheduler, but exports the same series.
+    createSchedulerMetrics(metrics);
     const [{ cluster }, writers] = [this.#options, this.shared?.writers];
     const health = cluster && writers && new StandbyHealth(() => readStandbyFacts(cluster, writers), systemClock);
     this.#monitor.addTo(metrics, async () => {

@@ -1,7 +1,7 @@
 import type { JudgedDisks } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { fakeDisk } from '@etcd-ops/core/testing';
-import type { Observation } from '@etcd-ops/scheduler';
+import type { Observation } from '@etcd-ops/alerting';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { DiskObserver } from './disk-observer.ts';

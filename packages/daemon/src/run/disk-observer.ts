@@ -9,7 +9,7 @@ import {
 import { surveyCluster } from '@etcd-ops/health/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
-import type { Observation } from '@etcd-ops/scheduler';
+import type { Observation } from '@etcd-ops/alerting';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { readStateProblems } from './state-problems.ts';
 import { readDatabaseBytes } from './storage-estimate.ts';

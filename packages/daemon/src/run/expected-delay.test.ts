@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
-import { partialObservation } from '@etcd-ops/scheduler';
+import { partialObservation } from '@etcd-ops/alerting';
 import { WriterWait } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { markingExpectedDelay } from './expected-delay.ts';

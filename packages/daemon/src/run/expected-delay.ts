@@ -1,6 +1,6 @@
 import { ruleOf, UNSTORED_MS } from '@etcd-ops/health';
 import { monotonicMs, type Clock } from '@etcd-ops/core';
-import type { Observation } from '@etcd-ops/scheduler';
+import type { Observation } from '@etcd-ops/alerting';
 import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
 
 /**

@@ -2,7 +2,7 @@ import { mkdirSync, rmdirSync } from 'node:fs';
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, Identities, LocalStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/core/testing';
-import { partialObservation, repositoryLog } from '@etcd-ops/scheduler';
+import { partialObservation, repositoryLog } from '@etcd-ops/alerting';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FenceFiles, WriterPoll } from '@etcd-ops/writer';

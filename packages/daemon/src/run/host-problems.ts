@@ -3,7 +3,7 @@ import { readFingerprints, recordDiffers, type HealthProblem } from '@etcd-ops/h
 import { readHostRecovery, withRecovery } from '@etcd-ops/health/recovery';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs, orError, readClusterRecord, responseTimeout, type Clock } from '@etcd-ops/core';
-import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';
+import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/alerting';
 import type { FenceFiles, WriterPoll } from '@etcd-ops/writer';
 import { readHostFilesFailures } from './host-files-alert.ts';
 

@@ -9,7 +9,7 @@ import {
   type ClusterSpec,
 } from '@etcd-ops/bus';
 import { Identities, responseTimeout, withTimeout } from '@etcd-ops/core';
-import type { Monitoring, Notifications } from '@etcd-ops/scheduler';
+import type { Monitoring, Notifications } from '@etcd-ops/alerting';
 import {
   createMetrics,
   createServiceContext,

@@ -10,7 +10,7 @@ import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { monotonicMs, renewalDueMs, responseTimeout, type Clock } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { partialObservation, type Observation } from '@etcd-ops/scheduler';
+import { partialObservation, type Observation } from '@etcd-ops/alerting';
 import type { WriterPoll } from '@etcd-ops/writer';
 
 /**

@@ -3,7 +3,7 @@ import type { TaskResult } from '@etcd-ops/bus';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { noteResult } from './history-metrics.ts';
-import { createSchedulerMetrics } from './metrics.ts';
+import { createHistoryMetrics } from './alert-metrics.ts';
 import { forgetLastStored, noteLastStored } from './repository-metrics.ts';
 
 const FULL = { cluster: 'prod', kind: 'full' } as const;
@@ -16,7 +16,7 @@ function fixture() {
     [...(await metrics.text()).matchAll(/^etcdops_last_(success|revision|proof|start)\w*\{.*="(\w+)"\} (\d+)$/gm)]
       .filter(([, , label]) => ['full', 'delta', 'ok', 'failed', 'first'].includes(label!))
       .map((match) => match.slice(1).join(' '));
-  return { gauges: createSchedulerMetrics(metrics), series };
+  return { gauges: createHistoryMetrics(metrics), series };
 }
 
 test('what is unknown has no series, and 0 means that the repository has none', async () => {

@@ -1,12 +1,11 @@
-import { isCancelledJob, type TaskResult } from '@etcd-ops/bus';
+import { DISPATCHED_KINDS, isCancelledJob, type TaskResult } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
-import { START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
+import { START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type HistoryMetrics } from './alert-metrics.ts';
 import { advance } from './repository-metrics.ts';
-import { alarmsOf, chainProofs, edgeVerdict, numberOf, startsOf } from './result-facts.ts';
-import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
+import { alarmsOf, chainProofs, edgeVerdict, numberOf, startsOf } from '../result-facts.ts';
 
 /** Updates the metrics from one entry of the task history. Entries MUST come in order. */
-export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void {
+export function noteResult(metrics: HistoryMetrics, result: TaskResult): void {
   const { cluster, summary } = result;
   const kind = DISPATCHED_KINDS.find((one) => one === result.kind);
   if (kind === undefined || isCancelledJob(result)) return;

@@ -1,8 +1,8 @@
 import type { TaskResult } from '@etcd-ops/bus';
 import { areMostKeysLost, type Origin } from '@etcd-ops/core';
-import type { SchedulerMetrics } from './metrics.ts';
-import { findBump, FULL_WAIT_MS } from './notify/explain-gap.ts';
-import { lossOf, numberOf, restoresIn, startsOf } from './result-facts.ts';
+import type { HistoryMetrics } from './alert-metrics.ts';
+import { findBump, FULL_WAIT_MS } from '../notify/explain-gap.ts';
+import { lossOf, numberOf, restoresIn, startsOf } from '../result-facts.ts';
 
 /** A jump in etcd's revision numbers. Either revisions were lost (a gap), or a restore bumped the revision. */
 interface Jump {
@@ -40,9 +40,9 @@ interface ClusterLosses {
  */
 export class LossMetrics {
   readonly #clusters = new Map<string, ClusterLosses>();
-  readonly #metrics: Pick<SchedulerMetrics, 'started' | 'lost'>;
+  readonly #metrics: Pick<HistoryMetrics, 'started' | 'lost'>;
 
-  constructor(metrics: Pick<SchedulerMetrics, 'started' | 'lost'>) {
+  constructor(metrics: Pick<HistoryMetrics, 'started' | 'lost'>) {
     this.#metrics = metrics;
   }
 

@@ -2,7 +2,7 @@ import type { TaskResult } from '@etcd-ops/bus';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { noteResult } from './history-metrics.ts';
-import { createSchedulerMetrics } from './metrics.ts';
+import { createHistoryMetrics } from './alert-metrics.ts';
 
 const AT = Date.parse('2026-11-20T06:00:00Z') / 1_000;
 
@@ -25,7 +25,7 @@ function result(kind: string, summary: Record<string, unknown>, changes: Partial
 async function after(...results: TaskResult[]): Promise<string[]> {
   const metrics = createMetrics('test');
   metrics.addCluster('prod');
-  const gauges = createSchedulerMetrics(metrics);
+  const gauges = createHistoryMetrics(metrics);
   for (const one of results) noteResult(gauges, one);
   const text = await metrics.text();
   return text.split('\n').filter((line) => line.startsWith('etcdops_last_') && !line.endsWith(' 0'));

@@ -24,12 +24,12 @@ import { kindOf, ruleOf } from '@etcd-ops/health';
 import { describeError, isStoreOutageCode, monotonicMs, repeatEvery, stretched, withTimeout } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS } from '@etcd-ops/texts';
-import { createSchedulerMetrics } from '../metrics.ts';
+import { createHistoryMetrics, createProblemMetrics } from '../metrics/alert-metrics.ts';
+import { forgetLastStored, noteLastStored } from '../metrics/repository-metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
 import { eventsWanted, hasReceiver, type Notifications } from '../notify/notification-settings.ts';
 import { Sender } from '../notify/sender.ts';
 import type { CommandContext, Wording } from '../notify/wording.ts';
-import { forgetLastStored, noteLastStored } from '../repository-metrics.ts';
 import { Announcer } from './announcer.ts';
 import type { NotificationLog } from './notification-log.ts';
 import { partialObservation, type Finding, type Observation } from './observation.ts';
@@ -131,8 +131,8 @@ export class ProblemMonitor {
    * @param readAsStandby Reads the repository on a standby, whose observations contain only problems.
    */
   addTo(metrics: Metrics, readAsStandby?: () => Promise<StandbyReading | undefined>): () => void {
-    const gauges = createSchedulerMetrics(metrics);
-    const { problem: gauge, invariant, notifications } = gauges;
+    const gauges = createHistoryMetrics(metrics);
+    const { problem: gauge, invariant, notifications } = createProblemMetrics(metrics);
     this.sender?.countIn(notifications);
     return metrics.onScrape(async () => {
       const { clock } = this.#options;

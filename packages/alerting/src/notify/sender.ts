@@ -1,5 +1,5 @@
 import type { NotifiedEvent } from '@etcd-ops/bus';
-import type { SchedulerMetrics } from '../metrics.ts';
+import type { ProblemMetrics } from '../metrics/alert-metrics.ts';
 import { ChannelQueue, type DeliveryFailure, type QueueOptions } from './channel-queue.ts';
 import { createChannels } from './deliver.ts';
 import { readWebhook } from './webhook.ts';
@@ -11,7 +11,7 @@ export type ChannelKinds = Readonly<Record<string, 'chat' | 'pager'>>;
 export class Sender {
   readonly #options: QueueOptions;
   readonly #queues: ReadonlyMap<string, ChannelQueue>;
-  #counter: SchedulerMetrics['notifications'] | undefined;
+  #counter: ProblemMetrics['notifications'] | undefined;
 
   constructor(options: QueueOptions, channels = createChannels(options.settings, options.clock, options.logger)) {
     this.#options = options;
@@ -39,7 +39,7 @@ export class Sender {
   /**
    * Sets the metric that counts notifications. A daemon creates new metrics whenever it restarts its services, and then calls this again.
    */
-  countIn(counter: SchedulerMetrics['notifications']): void {
+  countIn(counter: ProblemMetrics['notifications']): void {
     this.#counter = counter;
   }
 

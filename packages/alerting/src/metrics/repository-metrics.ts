@@ -1,13 +1,13 @@
 import type { LastStored } from '@etcd-ops/health';
 import type { GaugeMetric, Labels, LabelsOf } from '@etcd-ops/service-kit';
-import { STORED_KINDS, type SchedulerMetrics } from './metrics.ts';
+import { STORED_KINDS, type HistoryMetrics } from './alert-metrics.ts';
 
 /**
  * Updates the metrics of the last backups and test restores from the repository. The task history also sets these metrics, but it does not
  * include the work of other hosts, and it is lost with the state directory. On the other hand, a new task appears in the history before the
  * repository is read again. Each metric therefore takes the later of the times from the two sources.
  */
-export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last: LastStored): void {
+export function noteLastStored(metrics: HistoryMetrics, cluster: string, last: LastStored): void {
   for (const kind of STORED_KINDS) {
     const backup: LastStored['full'] = last[kind];
     if (backup === undefined) continue;
@@ -25,7 +25,7 @@ export function noteLastStored(metrics: SchedulerMetrics, cluster: string, last:
 }
 
 /** Removes the series that `noteLastStored` sets. A standby has no other source for them, and must not keep outdated values. */
-export function forgetLastStored({ success, revision, bytes, keys, proof, started, restored }: SchedulerMetrics): void {
+export function forgetLastStored({ success, revision, bytes, keys, proof, started, restored }: HistoryMetrics): void {
   for (const gauge of [success, revision, bytes, keys, proof, started, restored]) gauge.reset();
 }
 

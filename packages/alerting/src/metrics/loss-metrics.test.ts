@@ -2,7 +2,7 @@ import type { TaskResult } from '@etcd-ops/bus';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { LossMetrics } from './loss-metrics.ts';
-import { createSchedulerMetrics } from './metrics.ts';
+import { createHistoryMetrics } from './alert-metrics.ts';
 
 const BUMPED = 6_001_000;
 
@@ -16,7 +16,7 @@ function result(kind: string, summary: Record<string, unknown>, { minute = 0, ok
 async function alarmsAfter(results: TaskResult[]): Promise<string[]> {
   const metrics = createMetrics('test');
   metrics.addCluster('prod');
-  const losses = new LossMetrics(createSchedulerMetrics(metrics));
+  const losses = new LossMetrics(createHistoryMetrics(metrics));
   for (const one of results) losses.note(one);
   const lines = (await metrics.text()).matchAll(/^etcdops_last_(?:start|loss)_.*="(\w+)"\} 17951\d{5}$/gm);
   return [...lines].map(([, label]) => label!).toSorted();
