@@ -15,3 +15,12 @@ test.each([
     expect(standingAttempt('full', record)).toHaveLength(shown);
   },
 );
+
+test.each([
+  { code: 'WORKER_VANISHED', attempts: 1, shown: 0 },
+  { code: 'WORKER_VANISHED', attempts: 2, shown: 1 },
+  { code: 'STORE_FAILED', attempts: 1, shown: 1 },
+])('$code after $attempts attempts', ({ code, attempts, shown }) => {
+  const record = { version: 1 as const, taskId: 't', attempts, released: 0, updatedAt: new Date().toISOString() };
+  expect(standingAttempt('delta', { ...record, failure: { code, message: 'ended' } })).toHaveLength(shown);
+});

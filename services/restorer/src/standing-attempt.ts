@@ -13,6 +13,8 @@ export function standingAttempt(
 ): StandingFailure[] {
   const isLeftOver =
     attempts === 0 && waitingFor !== undefined && Date.now() - Date.parse(updatedAt) > WAIT_RECORD_AGE_MS_MAX;
-  if (failure === undefined || isLeftOver) return [];
+  // A reboot or a SIGKILL interrupts one attempt, and this record is written as the next one begins. Only a second crash is a failure.
+  const wasInterrupted = attempts === 1 && failure?.code === 'WORKER_VANISHED';
+  if (failure === undefined || isLeftOver || wasInterrupted) return [];
   return [{ of: kind, ...failure, at: updatedAt, ...(since && { since }), ...(attempts > 0 ? { attempts } : {}) }];
 }
