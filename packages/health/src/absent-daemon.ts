@@ -46,7 +46,7 @@ export interface Absence {
   isNormal: boolean;
 }
 
-interface LeaseRecords {
+export interface LeaseRecords {
   inventory: Pick<Inventory, 'timelines'>;
   writers: readonly WriterEntry[];
   standbys: readonly (StandbyRecord & { modifiedAtMs: number })[];

@@ -66,6 +66,7 @@ export {
   type AbsentServices,
   type Lease,
 } from './absent-daemon.ts';
+export { readLease } from './read-lease.ts';
 export { judgeVerdict, type Verdict } from './judge-verdict.ts';
 export {
   findMissingCredentials,

@@ -7,8 +7,6 @@ import {
   readProofs,
   readProtection,
   readRetentionRecords,
-  readStandbys,
-  readWriters,
   type Identities,
   type Inventory,
   type ObjectStore,
@@ -23,11 +21,11 @@ import {
   judgeAccess,
   judgeCluster,
   judgeHealth,
-  judgeLease,
   liveHead,
   mostUrgentFirst,
   OUTAGE_IDS,
   readBackupFacts,
+  readLease,
   readRemoteFacts,
   unconfigured,
   type AbsentServices,
@@ -186,7 +184,7 @@ interface StoreReading {
   backups: BackupFacts | EtcdOpsError;
   lease: Lease;
   inventory?: Inventory;
-  writers?: WriterEntry[];
+  writers?: readonly WriterEntry[];
 }
 
 async function checkCopies(request: CheckRequest, { backups, inventory }: StoreReading): Promise<CheckFinding[]> {
@@ -215,11 +213,7 @@ async function readStore(request: CheckRequest): Promise<StoreReading> {
     ]);
     const keys = { decryption: { identities }, naming: { identities: () => Promise.resolve(identities) } };
     const backups = await readBackupFacts(store, { inventory, proofs, ...keys, nowMs: Date.now(), signal });
-    const [writers, standbys] = await Promise.all([
-      readWriters(store, cluster, inventory.writers ?? []),
-      readStandbys(store, cluster, { listed: inventory.standbys ?? [], signal }),
-    ]);
-    const lease = judgeLease({ inventory, writers, standbys }, Date.now() - request.clockAheadMs);
+    const { writers, lease } = await readLease(store, inventory, { clockAheadMs: request.clockAheadMs, signal });
     return { probed, inventory, backups, writers, lease };
   });
   return read instanceof EtcdOpsError ? unread(read) : read;

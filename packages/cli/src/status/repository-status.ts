@@ -8,8 +8,6 @@ import {
   orError,
   readInventory,
   readProofs,
-  readStandbys,
-  readWriters,
   restorableRanges,
   type Inventory,
   type LostState,
@@ -20,9 +18,9 @@ import {
   type WriterEntry,
 } from '@etcd-ops/core';
 import {
-  judgeLease,
   newestSeen,
   readBackupFacts,
+  readLease,
   readRemoteFacts,
   type BackupFacts,
   type HealthFacts,
@@ -114,26 +112,21 @@ export async function readRepository(
   spec?: StoreSpec,
 ): Promise<RepositoryReading> {
   const { clusterName: cluster } = options;
+  // Writer records are dated by the store's clock, so a running daemon's record could seem expired on a host whose clock is ahead.
+  const clockAheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   await using opened = new AsyncDisposableStack();
   const read = await orError(async () => {
     const place = spec ?? storeSpec(options);
     const store = opened.use(await openGivenStore(place, options));
     const [inventory, proofs] = await Promise.all([readInventory(store, cluster), readProofs(store, cluster)]);
-    const [writers, standbys] = await Promise.all([
-      readWriters(store, cluster, inventory.writers ?? []),
-      readStandbys(store, cluster, { listed: inventory.standbys ?? [] }),
-    ]);
-    return { place, store, inventory, proofs, writers, standbys };
+    return { place, store, inventory, proofs, ...(await readLease(store, inventory, { clockAheadMs })) };
   });
   if (read instanceof EtcdOpsError) {
     const repositoryError = { code: read.code, message: describeError(read) };
     return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
-  const { place, store, inventory, proofs, standbys } = read;
-  // Measure how far this host's clock is ahead of the store's clock. A writer record has a timestamp from the store, so without this
-  // correction a running daemon's writer record could seem expired.
-  const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
-  const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + aheadMs }));
+  const { place, store, inventory, proofs, standbys, lease } = read;
+  const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + clockAheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const [missing] = options.storeAsOf === undefined ? unstoredWarnings({ inventory }, { writers, standbys }) : [];
   const repository = {
@@ -168,7 +161,7 @@ export async function readRepository(
     isEncrypted,
     recipients: newestFullOf(inventory)?.manifest.encryption?.recipients,
     hasHostFiles: inventory.timelines.some(({ fulls }) => fulls.some(({ hostFiles }) => hostFiles !== undefined)),
-    lease: judgeLease({ inventory, writers: read.writers, standbys }, Date.now() - aheadMs),
+    lease,
     status: { repository },
     backups,
     remote: await readRemoteFacts(store, cluster, writers),
