@@ -7,10 +7,11 @@ import {
   type CheckResult,
   type OffsiteStore,
 } from '@etcd-ops/actions/check';
-import type { DescribedProblem } from '@etcd-ops/health';
+import { judgeDisk, readHostDisk, type DescribedProblem, type HealthFacts, type HealthProblem } from '@etcd-ops/health';
+import { databaseBytes, describeEtcd } from '@etcd-ops/health/members';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, renderOn } from '@etcd-ops/core';
-import { readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
+import { readDaemonRecord, readFastClockMs, stateDirectory } from '@etcd-ops/daemon';
 import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import { etcdSpecOf, hasEtcdCredentials } from '../options/etcd-spec.ts';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -19,11 +20,12 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { invariantRows } from '../output/invariant-rows.ts';
 import { TERMINAL } from '../output/reach-flags.ts';
 import { describeProblems, renderProblems } from '../output/render-problems.ts';
+import { findHostProblems } from '../status/host-problems.ts';
+import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { askReport } from './ask-report.ts';
 import type { CheckOptions } from './check-flags.ts';
-import { findProblemsHere } from './problems-here.ts';
 
 const TEXTS = {
   en: {
@@ -92,9 +94,18 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     deletions: options.deletions,
     limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
     askReport: (pins) => askReport({ ...options, stateDir, ownStateDir }, pins),
-    findHostProblems: (facts) => findProblemsHere(facts, { cluster: options.clusterName, stateDir, ownStateDir }),
+    findHostProblems: async (facts) => [
+      ...(await findDiskProblems(facts, options.clusterName, stateDir)),
+      ...(await findHostProblems(facts, { cluster: options.clusterName, stateDir, ownStateDir })),
+    ],
     signal,
   });
+}
+
+async function findDiskProblems({ members }: HealthFacts, cluster: string, stateDir: string): Promise<HealthProblem[]> {
+  if (!specsOfStateDir(stateDir).some(({ name }) => name === cluster)) return [];
+  const disk = await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes);
+  return judgeDisk(disk, databaseBytes(members && describeEtcd(members)));
 }
 
 /** Removes the error of an unreadable store from the result, if the command ends with that error and therefore prints it anyway. */

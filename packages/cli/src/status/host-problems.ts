@@ -1,12 +1,36 @@
 import { hostname } from 'node:os';
-import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-ops/health';
+import { readFingerprints, type HealthFacts, type HealthProblem, type Lease } from '@etcd-ops/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { FenceFiles } from '@etcd-ops/writer';
-import { readDaemonRecord, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
+import { readDaemonRecord, readFenceProblems, readHostFilesProblems, readStateProblems } from '@etcd-ops/daemon';
 import { readConfigDigests } from '../daemon/config-digests.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { RepositoryReading } from './repository-status.ts';
+
+/**
+ * Returns the problems that this host's state directory and settings show for a cluster. `ownStateDir` is the state directory in the host's
+ * settings, and `lease` is unset if a past state of the bucket is read.
+ */
+export async function findHostProblems(
+  { report, backups, lease }: Pick<HealthFacts, 'report' | 'backups'> & { lease?: Lease | undefined },
+  { cluster, stateDir, ownStateDir }: { cluster: string; stateDir: string; ownStateDir: string },
+): Promise<HealthProblem[]> {
+  if (report !== undefined) {
+    return [...(await readStateProblems(stateDir)), ...(await findEditedFile(ownStateDir, cluster))];
+  }
+  const spec = specsOfStateDir(stateDir).find(({ name }) => name === cluster);
+  const problems =
+    spec === undefined
+      ? []
+      : [...(await readStateProblems(stateDir)), ...(await findInactiveDaemonProblems(spec, backups, stateDir))];
+  if (lease?.state !== 'held') return problems;
+  return [
+    ...problems,
+    ...findStandbyProblems(cluster, backups, ownStateDir),
+    ...(await findEditedFile(ownStateDir, cluster)),
+  ];
+}
 
 /**
  * Returns the problems that `status` can find on a host whose daemon is a standby or is down. `localSpec` is that daemon's configuration.
@@ -15,12 +39,11 @@ import type { RepositoryReading } from './repository-status.ts';
  * - The daemon would not encrypt to all public keys (recipients) that the backups use.
  * - The backup of this host's files, such as certificates, has a problem.
  */
-export async function findHostProblems(
-  localSpec: ClusterSpec | undefined,
+async function findInactiveDaemonProblems(
+  localSpec: ClusterSpec,
   backups: HealthFacts['backups'],
   stateDir: string,
 ): Promise<HealthProblem[]> {
-  if (localSpec === undefined) return [];
   const fenced = await readFenceProblems(new FenceFiles(stateDir, localSpec));
   if (fenced.length > 0 || backups === undefined || backups instanceof EtcdOpsError) return fenced;
   const configured = await readFingerprints(localSpec);
@@ -46,12 +69,9 @@ export async function findRemovedCluster(
 }
 
 /** Returns a problem if this host's standby has exited, while another host backs up the cluster. */
-export function findStandbyProblems(
-  { cluster, backups }: Pick<RepositoryReading, 'cluster' | 'backups'>,
-  stateDir: string,
-): HealthProblem[] {
+function findStandbyProblems(cluster: string, backups: HealthFacts['backups'], stateDir: string): HealthProblem[] {
   // A few minutes after the standby exits, the check of the repository reports this problem too. Do not list it twice.
-  if (!(backups instanceof EtcdOpsError) && backups.deadStandbys?.includes(hostname()) === true) return [];
+  if (!(backups instanceof EtcdOpsError) && backups?.deadStandbys?.includes(hostname()) === true) return [];
   const isDown =
     readDaemonRecord(stateDir)?.isDeadStandby === true &&
     specsOfStateDir(stateDir).some(({ name }) => name === cluster);

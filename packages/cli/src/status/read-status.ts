@@ -31,14 +31,7 @@ import { readHostRecovery } from '@etcd-ops/health/recovery';
 import type { ClusterSpec, StatusAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isCriticallyFull } from '@etcd-ops/core';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import {
-  natsAccess,
-  readDaemonRecord,
-  readHostFilesFailures,
-  readStateProblems,
-  requestOptions,
-  stateDirectory,
-} from '@etcd-ops/daemon';
+import { natsAccess, readDaemonRecord, readHostFilesFailures, requestOptions, stateDirectory } from '@etcd-ops/daemon';
 import type { Language, LocalizedText } from '@etcd-ops/texts';
 import { findRetention } from '@etcd-ops/actions/retention';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
@@ -51,7 +44,7 @@ import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
 import { describeCluster, withPinsLeft, type ClusterStatus, type Status } from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
-import { findEditedFile, findHostProblems, findRemovedCluster, findStandbyProblems } from './host-problems.ts';
+import { findHostProblems, findRemovedCluster } from './host-problems.ts';
 import { membersFromHere } from './members-from-here.ts';
 import type { ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
@@ -65,6 +58,8 @@ interface StatusContext extends FoundRepositories {
   /** Receives notes for the user. */
   tell: (note: LocalizedText) => void;
   stateDir: string;
+  /** The state directory in this host's settings. */
+  ownStateDir: string;
   isFleet: boolean;
   /** Whether the fleet's NATS has lost its data. If so, the fleet's reports cannot be used. */
   isEmpty: boolean;
@@ -120,6 +115,7 @@ export async function readStatus(
     language,
     tell,
     stateDir,
+    ownStateDir,
     isFleet,
     isEmpty,
     specs,
@@ -177,23 +173,19 @@ async function storedCluster(
   ofLease: readonly HealthProblem[],
   context: StatusContext,
 ): Promise<ShownCluster> {
-  const { options, language, specs } = context;
+  const { options, language, specs, stateDir, ownStateDir } = context;
   const { cluster: name, backups } = reading;
   const own = specs.find((spec) => spec.name === name);
   const isPresent = options.storeAsOf === undefined;
   const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
+  const lease = isPresent ? reading.lease : undefined;
   const found = [
     ...(reading.remote?.found ?? []),
     ...(reading.replicas?.problems ?? []),
     ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
     ...(await findMemberDiskProblems(own, members, context)),
-    ...(own === undefined ? [] : await readStateProblems(context.stateDir)),
-    ...(await findHostProblems(own, backups, context.stateDir)),
+    ...(await findHostProblems({ backups, lease }, { cluster: name, stateDir, ownStateDir })),
   ];
-  if (isPresent && reading.lease.state === 'held') {
-    const stateDir = options.stateDir ?? options.daemonStateDir ?? context.stateDir;
-    found.push(...findStandbyProblems(reading, stateDir), ...(await findEditedFile(stateDir, name)));
-  }
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const facts = { ...reading.remote, recovery, backups, members, compared, found };
@@ -264,16 +256,17 @@ async function reportedCluster(
   const compared = spec && isActiveRepository ? await compareChain(spec, members, backups) : undefined;
   const nowMs = Date.now();
   const recovery = context.isFleet ? undefined : await readHostRecovery(name, nowMs);
+  const report = reportOf(reported, answer, pins);
+  const { stateDir } = context;
   const facts = {
     recovery,
-    report: context.isEmpty ? undefined : reportOf(reported, answer, pins),
+    report: context.isEmpty ? undefined : report,
     isChanging: answer.isChanging,
     members,
     backups,
     compared,
     found: [
-      ...(await readStateProblems(context.stateDir)),
-      ...(await findEditedFile(context.stateDir, name)),
+      ...(await findHostProblems({ report }, { cluster: name, stateDir, ownStateDir: stateDir })),
       ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
       ...(await findMemberDiskProblems(spec, members, context)),
     ],
