@@ -91,18 +91,22 @@ export async function isChanging(stateDir: string): Promise<boolean> {
   return (await readChangeAgeMs(stateDir)) < CHANGING_MS;
 }
 
-/** Returns whether a service is not running, no watcher has taken a cluster yet, or another host was quicker to take it. */
-export function isPartialAnswer(
+/**
+ * Returns whether a daemon's answer is incomplete because the daemon is starting or stopping: a service is not running, no watcher has
+ * taken a cluster yet, or another host was quicker to take it.
+ */
+export async function isAnswerOfChange(
+  stateDir: string,
   services: Readonly<Record<string, boolean>> | undefined,
   reports: readonly Pick<ClusterReport, 'watcher' | 'capture' | 'schedules'>[],
-): boolean {
-  return (
+): Promise<boolean> {
+  const isPartial =
     Object.values(services ?? {}).includes(false) ||
     reports.some(
       ({ watcher, capture, schedules }) => (watcher ?? capture) === undefined && schedules.deltaPeriodMs !== 0,
     ) ||
-    reports.some(({ capture }) => capture?.watching === false && isLostTakeover(capture.failure))
-  );
+    reports.some(({ capture }) => capture?.watching === false && isLostTakeover(capture.failure));
+  return isPartial && (await isChanging(stateDir));
 }
 
 /**

@@ -57,8 +57,8 @@ export {
 } from './describe-problem.ts';
 export { judgeApply, judgeCluster, judgeHealth, judgeNodes, judgeServices, liveHead } from './judge-health.ts';
 export {
+  isAnswerOfChange,
   isChanging,
-  isPartialAnswer,
   isUnattended,
   judgeAbsence,
   judgeLease,

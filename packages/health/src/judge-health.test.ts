@@ -1,9 +1,11 @@
+import { writeFile } from 'node:fs/promises';
 import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import type { BackupFacts } from './backups/backup-facts.ts';
 import { clusterState } from './report/cluster-state.ts';
-import { isPartialAnswer } from './absent-daemon.ts';
+import { isAnswerOfChange } from './absent-daemon.ts';
 import { describeProblem } from './describe-problem.ts';
 import { judgeHealth } from './judge-health.ts';
 import { restorableMs } from './report/judge-report.ts';
@@ -417,10 +419,12 @@ test.for([
   ['the other daemon backs up another etcd', { clusterId: 'b' }, true, ['not-captured']],
   ['the other daemon runs on the same host', { host: 'cp1' }, true, ['not-captured']],
   ['the repository is fenced', { fence: 'f1' }, true, ['not-captured']],
-] as const)('a daemon that cannot use its repository because %s', ([, differing, isChanging, ids]) => {
+] as const)('a daemon that cannot use its repository because %s', async ([, differing, isChanging, ids]) => {
   const facts = { clusterId: 'a', ownClusterId: 'a', host: 'cp2', ownHost: 'cp1', ...differing };
   const refused = { ...failure('capture', 2), code: 'REPOSITORY_IN_USE', facts };
   const report = { ...FINE, capture: capture({ watching: false, failure: refused }), failures: [refused] };
   expect(judgeHealth({ report, isChanging }, { nowMs: NOW }).map(({ id }) => id)).toEqual(ids);
-  expect(isPartialAnswer({}, [report])).toBe(Object.keys(differing).length === 0);
+  await using stateDir = tempDir();
+  await writeFile(stateDir.file('nats.json'), '');
+  expect(await isAnswerOfChange(stateDir.path, {}, [report])).toBe(Object.keys(differing).length === 0);
 });

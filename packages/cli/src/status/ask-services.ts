@@ -1,4 +1,4 @@
-import { isChanging, isPartialAnswer, newestProof, reportFromStatus } from '@etcd-ops/health';
+import { isAnswerOfChange, newestProof, reportFromStatus } from '@etcd-ops/health';
 import {
   askFleetPage,
   askFleetStatus,
@@ -59,9 +59,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     const reports = status.clusters.map((one) => reportFromStatus(one, { pins: undefined, nowMs: Date.now() }));
-    const isPartial = isPartialAnswer(status.services, reports);
-    const changing = { isChanging: nats === undefined && isPartial && (await isChanging(stateDir)) };
-    return { status, specs, ...changing, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
+    const isChanging = nats === undefined && (await isAnswerOfChange(stateDir, status.services, reports));
+    return { status, specs, isChanging, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;

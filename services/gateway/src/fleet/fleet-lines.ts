@@ -1,6 +1,6 @@
 import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { isChanging, isPartialAnswer } from '@etcd-ops/health';
+import { isAnswerOfChange } from '@etcd-ops/health';
 
 /** The age at which the cached cluster list is fetched again. All users of one gateway share the list. */
 const FRESH_MS = 2_000;
@@ -90,9 +90,10 @@ export class FleetLines {
       clusters.push(...page.clusters);
       atMs = Math.min(atMs, Date.parse(page.at));
     } while (page.next !== undefined);
-    const isPartial = isPartialAnswer(page.services, clusters);
+    const isChanging =
+      this.#stateDir !== undefined && (await isAnswerOfChange(this.#stateDir, page.services, clusters));
     return {
-      ...(isPartial && this.#stateDir !== undefined && { isChanging: await isChanging(this.#stateDir) }),
+      ...(isChanging && { isChanging }),
       atMs,
       clusters,
       degradedNodes: page.degradedNodes,
