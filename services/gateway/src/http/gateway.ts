@@ -128,8 +128,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   const rights = await guard(app, access);
   app.addHook('preHandler', async ({ params, routeOptions }) => {
     const { cluster } = (params ?? {}) as { cluster?: string };
-    // The verdict must not wait for the settings of a daemon that has stopped.
-    if (cluster !== undefined && routeOptions.url?.endsWith('/verdict') !== true) await fleet?.nearby?.prepare(cluster);
+    if (cluster !== undefined && routeOptions.config.isWithoutDaemon !== true) await fleet?.nearby?.prepare(cluster);
   });
   await describeApi(app, version);
   await access.addRoutes(app);

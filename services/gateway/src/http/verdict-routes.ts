@@ -7,13 +7,20 @@ import { languageOf } from './problems.ts';
 /** Returns what `etcd-ops status` says about a cluster on this machine, or undefined if it says nothing about that cluster. */
 export type ReadVerdict = (cluster: string, language: Language) => Promise<ClusterVerdict | undefined>;
 
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Whether the route answers without waiting for the cluster's settings, because their daemon may have stopped. */
+    isWithoutDaemon?: boolean;
+  }
+}
+
 /** The route of a cluster's verdict. Unlike `/state`, it needs no daemon on this machine. */
 export function verdictRoutes(readVerdict: ReadVerdict | undefined): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(
       '/verdict',
       {
-        config: { needs: 'see' },
+        config: { needs: 'see', isWithoutDaemon: true },
         schema: clusterAnswer(
           'Returns the verdict and the problems that `etcd-ops status` reports on the machine of `etcd-ops ui`',
           clusterVerdictSchema,
