@@ -2,10 +2,10 @@
 // their caches when the registry is unreachable.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { tempDir } from '../../packages/local-servers/src/temp-dir.ts';
 
 export interface Releases {
   /** The newest release that needs no change of code or of a release line. */
@@ -14,11 +14,6 @@ export interface Releases {
 }
 
 export const compareVersions = new Intl.Collator('en', { numeric: true }).compare;
-
-function scratchFolder(): Disposable & { path: string } {
-  const path = mkdtempSync(join(tmpdir(), 'etcd-ops-outdated-'));
-  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
-}
 
 /** Returns the output of a command. @throws Error with the command's own error, unless it exits with one of `codes`. */
 async function run(cwd: string, [program, ...words]: string[], codes = [0]): Promise<string> {
@@ -31,7 +26,7 @@ async function run(cwd: string, [program, ...words]: string[], codes = [0]): Pro
 
 /** Returns the releases of npm packages, given their pinned versions. A package that the registry does not have is left out. */
 export async function askNpm(pinned: ReadonlyMap<string, string>): Promise<Map<string, Releases>> {
-  using folder = scratchFolder();
+  await using folder = tempDir('etcd-ops-outdated-');
   const dependencies = Object.fromEntries([...pinned].map(([name, version]) => [name, `^${version}`]));
   writeFileSync(join(folder.path, 'package.json'), JSON.stringify({ dependencies }));
   // npm lists every package that is not installed, and exits with code 1 both then and after an error.
@@ -48,7 +43,7 @@ export async function askNpm(pinned: ReadonlyMap<string, string>): Promise<Map<s
 
 /** Returns the releases of a Go module. Only the releases of the pinned minor version count as compatible. */
 export async function askGo(module: string, pinned: string): Promise<Releases> {
-  using folder = scratchFolder();
+  await using folder = tempDir('etcd-ops-outdated-');
   const output = await run(folder.path, ['go', 'list', '-m', '-versions', module]);
   const releases = output.match(/(?<= v)\d+\.\d+\.\d+(?=\s)/g)?.toSorted(compareVersions) ?? [];
   if (!releases.includes(pinned)) throw new Error(`Go does not list the release ${pinned} of ${module}`);
@@ -58,7 +53,7 @@ export async function askGo(module: string, pinned: string): Promise<Releases> {
 
 /** Returns the Go toolchain that a release of a module names in its go.mod. */
 export async function askToolchain(module: string, version: string): Promise<Releases> {
-  using folder = scratchFolder();
+  await using folder = tempDir('etcd-ops-outdated-');
   const path = await run(folder.path, ['go', 'list', '-m', '-f', '{{.GoMod}}', `${module}@v${version}`]);
   const named = readFileSync(path.trim(), 'utf8').match(/(?<=^go |^toolchain go)[\d.]+/gm);
   if (named === null) throw new Error(`${module} names no version of Go`);
@@ -68,7 +63,7 @@ export async function askToolchain(module: string, version: string): Promise<Rel
 
 /** Returns the indirect libraries that `pnpm update` would add to the lockfile, each as `name@version`. */
 export async function askPnpm(root: string): Promise<string[]> {
-  using folder = scratchFolder();
+  await using folder = tempDir('etcd-ops-outdated-');
   const manifests = ['pnpm-*.yaml', '.pnpmfile.cjs', 'patches', '{.,*,*/*}/package.json'];
   for (const path of globSync(manifests, { cwd: root, exclude: ['node_modules', 'dist'] })) {
     cpSync(join(root, path), join(folder.path, path), { recursive: true });

@@ -58,7 +58,7 @@ export interface RealFleet extends AsyncDisposable {
   signal: AbortSignal;
 }
 
-/** Starts real etcds, NATS and separate services, which by default write zstd backups to a folder. Resolves when each has a full snapshot. */
+/** Starts real etcds, NATS and services, which by default write zstd backups to a folder. Resolves when each has a full snapshot. */
 export async function startRealFleet(options: RealFleetOptions): Promise<RealFleet> {
   const { counts, checkout, signal, fsync = false, etcdOf = (cluster) => cluster % options.etcds } = options;
   await using stack = new AsyncDisposableStack();

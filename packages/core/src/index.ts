@@ -135,6 +135,7 @@ export { backoffMs, nextBackoffMs } from './base/backoff.ts';
 export { containerMemoryLimit } from './base/container-memory.ts';
 export { isInSecretFolder, secretFolderPrefix } from './disk/secret-folder.ts';
 export { isExecutable } from './base/is-executable.ts';
+export { isForbidden } from './base/is-forbidden.ts';
 export { isMissing } from './base/is-missing.ts';
 export { isRetriable, retry, retryDelayMs, type RetryFailure, type RetryOptions } from './base/retry.ts';
 export {

@@ -12,12 +12,12 @@ import {
 import { readable } from './readable.ts';
 
 /** How long a cluster may be between two watchers. A watcher that already has its share of the clusters waits 8 s before it takes more. */
-const HANDOVER_MS = 15_000;
+const UNOWNED_MS_MAX = 15_000;
 
 /**
  * Returns a function that tells since when the capture of a cluster without an owner has been starting. That is the case only while a
- * watcher is running, and only shortly after the cluster was added or released, or the first watcher started. The function returns undefined for any
- * other cluster without an owner, because nothing is about to capture it.
+ * watcher is running, and only shortly after the cluster was added or released, or the first watcher started. The function returns
+ * undefined for any other cluster without an owner, because nothing is about to capture it.
  */
 export function handoverReader(bus: Bus): (spec: ClusterSpec) => Promise<string | undefined> {
   let watchers: Promise<number | undefined> | undefined;
@@ -29,7 +29,7 @@ export function handoverReader(bus: Bus): (spec: ClusterSpec) => Promise<string 
       [owners(bus), clusterSpecs(bus)].map((bucket) => readable(bucket.changedMs(clusterKey(cluster)))),
     );
     const sinceMs = Math.max(runningSinceMs, releasedMs, addedMs);
-    if (Math.abs(Date.now() - sinceMs) > HANDOVER_MS) return undefined;
+    if (Math.abs(Date.now() - sinceMs) > UNOWNED_MS_MAX) return undefined;
     const saved = await readable(captureStarts(bus).get(captureStartKey(cluster)));
     return saved?.value.at ?? new Date(sinceMs).toISOString();
   };

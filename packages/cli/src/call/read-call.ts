@@ -33,10 +33,10 @@ export async function readCall(
   followRecordOfHost(call, host);
   followNetworkOfService(call, host);
 
-  const ignoredKeys = (await ignoresSavedHosts(call, host)) ? ['ssh'] : [];
+  const isSshIgnored = await ignoresSavedHosts(call, host);
   const offsite = await loadOffsiteCopy(call);
   const likeDaemon = await encryptsLikeDaemon(call);
-  const isKept = ([key]: [string, unknown]): boolean => !ignoredKeys.includes(key);
+  const isKept = ([key]: [string, unknown]): boolean => !(isSshIgnored && key === 'ssh');
   const settings = new Map([...call.settings].filter(isKept));
   const options = {
     ...Object.fromEntries(Object.entries(call.options).filter(isKept)),

@@ -1,9 +1,10 @@
 import { join } from 'node:path';
+import { isForbidden } from '@etcd-ops/core';
 import { registeredDaemons } from '@etcd-ops/daemon';
 import { UsageError } from '@etcd-ops/texts';
 import { usesOfCall, type Call } from '../options/call.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
-import { defaultConfigPaths, isForbidden, isReadable } from '../settings/service-folders.ts';
+import { defaultConfigPaths, isReadable } from '../settings/service-folders.ts';
 import { holdsRepository } from '../store/places.ts';
 import { storedClusters } from '../store/stored-clusters.ts';
 import { etcdctlEndpoints } from './known-cluster.ts';

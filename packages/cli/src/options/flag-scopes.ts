@@ -1,4 +1,5 @@
 import type { IdleFlags } from './command-uses.ts';
+import { isOn } from './common-uses.ts';
 import { type Command, flagName } from './define-command.ts';
 
 /**
@@ -21,6 +22,6 @@ export function flagsOutOfScope(
     }
     const flags = scope.needs.map((key) => `--${flagName(key)}`);
     const because = { en: `only for use with ${flags.join(' or ')}`, zh: `需要同时指定 ${flags.join(' 或 ')}` };
-    return scope.needs.some((key) => (options[key] ?? false) !== false) ? [] : { ...scope, because };
+    return isOn(options, ...scope.needs) ? [] : { ...scope, because };
   });
 }

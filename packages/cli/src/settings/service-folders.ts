@@ -1,4 +1,4 @@
-import { accessSync, closeSync, constants, openSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -49,15 +49,5 @@ export function isReadable(path: string | undefined): boolean {
     return true;
   } catch {
     return false;
-  }
-}
-
-/** Returns whether permissions keep this user from reading a path. A path that does not exist is not forbidden. */
-export function isForbidden(path: string): boolean {
-  try {
-    closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
-    return false;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EACCES';
   }
 }

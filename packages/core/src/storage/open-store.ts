@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
+import { loadFailure } from './common/load-sdk.ts';
 import { closedOnDispose, type OpenedStore } from './common/opened-store.ts';
 import { STORE_PROVIDERS, type RemoteProviderName } from './providers/providers.ts';
-import { describeError, EtcdOpsError } from '../base/errors.ts';
+import { EtcdOpsError } from '../base/errors.ts';
 import { meteredStore } from './metered-store.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import type { OpenStoreOptions } from './common/store-meter.ts';
@@ -51,27 +52,10 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
   requireProvider(spec);
   const open = async () => await (await loadAdapter(spec)).open(spec);
   const [bucket, { remoteStoreOf }] = await Promise.all([
-    namingStore(spec, () => open().catch((error: unknown) => Promise.reject(asStoreFailure(error, spec)))),
+    namingStore(spec, () => open().catch((error: unknown) => Promise.reject(loadFailure(spec.provider, error)))),
     import('./remote/open-remote.ts'),
   ]);
   return remoteStoreOf(bucket, spec, options);
-}
-
-/** Gives the failure of an SDK an error code, because only errors with a code are reported as problems of the store. */
-function asStoreFailure(error: unknown, { provider }: RemoteStoreSpec): EtcdOpsError {
-  if (error instanceof EtcdOpsError) return error;
-  const reason = describeError(error);
-  return new EtcdOpsError('STORE_FAILED', {
-    message: {
-      en: `The client for ${provider} cannot be loaded: ${reason}`,
-      zh: `无法加载 ${provider} 的客户端：${reason}`,
-    },
-    remedy: {
-      en: 'Check that etcd-ops is installed completely, and that its service unit or container permits what failed. Then restart etcd-ops.',
-      zh: '请确认 etcd-ops 安装完整，且其服务单元或容器允许失败的操作，然后重启 etcd-ops。',
-    },
-    cause: error,
-  });
 }
 
 async function loadAdapter(spec: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {

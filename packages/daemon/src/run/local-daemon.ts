@@ -1,8 +1,6 @@
-import { constants } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readConnectionFile } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isForbidden } from '@etcd-ops/core';
 
 /**
  * Returns the address and token of a running daemon's private NATS.
@@ -11,7 +9,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 export async function localDaemon(stateDir: string): Promise<{ url: string; token: string }> {
   const connection = await readConnectionFile(stateDir);
   if (connection !== undefined) return { url: connection.url, token: connection.token };
-  if (await isForbidden(join(stateDir, 'nats.json'))) {
+  if (isForbidden(join(stateDir, 'nats.json'))) {
     throw new EtcdOpsError('BUS_UNREACHABLE', {
       message: {
         en: `The state directory ${stateDir} belongs to another user, so this command cannot connect to the daemon that uses the directory`,
@@ -33,13 +31,4 @@ export async function localDaemon(stateDir: string): Promise<{ url: string; toke
       zh: '请启动 `etcd-ops snapshot`，或用 --state-dir 指定其状态目录。',
     },
   });
-}
-
-async function isForbidden(path: string): Promise<boolean> {
-  try {
-    await access(path, constants.R_OK);
-    return false;
-  } catch (error) {
-    return error instanceof Error && 'code' in error && error.code === 'EACCES';
-  }
 }

@@ -84,7 +84,7 @@ export async function followMajority(
 ): Promise<void> {
   const stored = await tryReadRecordedCluster(await context.openStore(spec.store), spec.name);
   const hasFallback = context.etcd.fallbackEndpoints(spec) !== undefined;
-  const recorded = hasFallback ? stored : fallbackRecord(stored);
+  const recorded = fallbackRecord(stored, hasFallback);
   // With `allowStale`, the user wants the state of the configured member, even without a quorum.
   if (spec.snapshots.allowStale === true || recorded === undefined) return;
   const areAllVotersConfigured = recordedVoters(recorded).every(({ clientUrls }) =>

@@ -104,7 +104,7 @@ export class MemberTracker implements Disposable {
     }
     const stored = await recorder.recorded();
     const hasFallback = context.etcd.fallbackEndpoints(spec) !== undefined;
-    const recorded = hasFallback ? stored : fallbackRecord(stored);
+    const recorded = fallbackRecord(stored, hasFallback);
     if (recorded === undefined && !hasFallback) return;
     const { facts } = await this.#inspectAndRoute(recorded, hash, signal);
     if (facts.elsewhere !== undefined) await this.#notePartitioned();

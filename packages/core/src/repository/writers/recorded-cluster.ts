@@ -82,9 +82,13 @@ export function recordedVoters({ members }: Pick<RecordedCluster, 'members'>): R
  * The last member of a cluster that has shrunk may not be the configured one, so it is a fallback. The former members are not: they may be
  * running again with the data from before a recovery. A cluster that was always alone has no fallback, because every etcd with default
  * flags has the same cluster id and client URL.
+ * @param hasFallback Whether fallback endpoints are in use already. They are then checked against the whole record.
  */
-export function fallbackRecord(recorded: RecordedCluster | undefined): RecordedCluster | undefined {
-  if (recorded === undefined || recordedVoters(recorded).length > 1) return recorded;
+export function fallbackRecord(
+  recorded: RecordedCluster | undefined,
+  hasFallback = false,
+): RecordedCluster | undefined {
+  if (recorded === undefined || hasFallback || recordedVoters(recorded).length > 1) return recorded;
   return recorded.former.length === 0 ? undefined : { ...recorded, former: [] };
 }
 

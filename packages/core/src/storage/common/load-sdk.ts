@@ -18,7 +18,9 @@ export async function loadSdk<Sdk>(name: string, load: () => Sdk | Promise<Sdk>)
   }
 }
 
-function loadFailure(name: string, cause: unknown): EtcdOpsError {
+/** Gives the failure of an SDK an error code, because only errors with a code are reported as problems of the store. */
+export function loadFailure(name: string, cause: unknown): EtcdOpsError {
+  if (cause instanceof EtcdOpsError) return cause;
   const detail = describeError(cause);
   const needsNetlink = cause instanceof Error && 'syscall' in cause && cause.syscall === 'uv_interface_addresses';
   return new EtcdOpsError('STORE_FAILED', {
