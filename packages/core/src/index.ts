@@ -539,7 +539,7 @@ export {
 export { type ForeignLayout } from './operations/layouts/snapshot-name.ts';
 export { packingOfFile, unpackSnapshot } from './operations/layouts/packed-snapshot.ts';
 export { plainDatabase, type PlainDatabase } from './operations/inspect/plain-database.ts';
-export { asBase64, asHex, asText, keyBytes, keyText, latin1 } from './base/key-text.ts';
+export { asBase64, asHex, asText, keyBytes, keyText, latin1, latin1KeyText } from './base/key-text.ts';
 export { type KeyChange } from './operations/moments/changes.ts';
 export { keyMatcher } from './operations/moments/key-matcher.ts';
 export {

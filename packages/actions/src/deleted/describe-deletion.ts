@@ -1,5 +1,5 @@
 import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
-import { keyText, type PinRecord } from '@etcd-ops/core';
+import { latin1KeyText, type PinRecord } from '@etcd-ops/core';
 import {
   accidentId,
   joinParts,
@@ -62,7 +62,7 @@ export async function describeDeletions(
       ...countsOf(deletion),
       examples: lastingOf(deletion)
         .slice(0, EXAMPLES_MAX)
-        .map(({ removal }) => keyText(Buffer.from(removal.key, 'latin1'))),
+        .map(({ removal }) => latin1KeyText(removal.key)),
       revision,
       lastRevision,
       ...(deletion.timeline === timeline ? {} : { timeline: deletion.timeline }),

@@ -1,4 +1,4 @@
-import { keyText } from '@etcd-ops/core';
+import { latin1KeyText } from '@etcd-ops/core';
 import {
   accidentId,
   findDeletionAt,
@@ -108,7 +108,7 @@ export function describeAccidents(
     const own = new Set(one.deletion.removals);
     const other = left.find((removal) => !own.has(removal));
     if (other === undefined) return [];
-    return [{ ...facts, left: { keys: left.length, firstKey: keyText(Buffer.from(other.root.key, 'latin1')) } }];
+    return [{ ...facts, left: { keys: left.length, firstKey: latin1KeyText(other.root.key) } }];
   });
   return [...new Map(described.map((one) => [one.id, one])).values()];
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { EtcdOpsError, isEtcdOpsError, keyText, type Moment } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, keyText, latin1KeyText, type Moment } from '@etcd-ops/core';
 import { hasDeletionTimestamp, locateIn } from '@etcd-ops/kubernetes/objects';
 import { contentOf } from '@etcd-ops/undo/rollback';
 import { openValue } from '@etcd-ops/undo/undelete';
@@ -99,7 +99,7 @@ function versionReader(
 }
 
 function notOneKey(names: readonly string[] | undefined): SelectionError {
-  const found = names?.slice(0, 2).map((name) => keyText(Buffer.from(name, 'latin1')));
+  const found = names?.slice(0, 2).map(latin1KeyText);
   return new SelectionError(
     {
       en: `--last-change takes one key or object${found === undefined ? '' : `, but the selection matches ${found.join(' and ')}`}`,

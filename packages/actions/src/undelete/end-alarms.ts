@@ -3,7 +3,7 @@
  * alarm does not need that record. A daemon that became active later does, because the alarm's pin contains no key names.
  */
 import { ALARM_DEFAULTS } from '@etcd-ops/bus';
-import { keyText, recordUndone, responseTimeout, type PinRecord } from '@etcd-ops/core';
+import { latin1KeyText, recordUndone, responseTimeout, type PinRecord } from '@etcd-ops/core';
 import { alarmPins, DELETION_ALARM_MS } from '@etcd-ops/health';
 import { hasDeletionTimestamp } from '@etcd-ops/kubernetes/objects';
 import {
@@ -102,12 +102,12 @@ async function judgeAlarm(pin: PinRecord, context: AlarmContext): ReturnType<typ
   const skipped = new Set(repair.leftOut.flatMap(({ key, reason }) => (NOT_NEEDED.has(reason) ? key : [])));
   const isBack = ({ key, began, object }: Removal, live: LiveKey | undefined): boolean => {
     if (live === undefined || (object !== undefined && hasDeletionTimestamp(live.value))) return false;
-    if (written.has(textOf(key))) return true;
+    if (written.has(latin1KeyText(key))) return true;
     // An older key is in a copy of the cluster from before the deletion, or is still waiting for its finalizers.
     if ((live.createRevision ?? 0) <= began && !isRestored) return false;
     return isWhole || !NEEDS_REPAIR.has(object?.location.kind);
   };
-  const awaited = awaitedRemovals(found, pin).filter(({ key }) => !skipped.has(textOf(key)));
+  const awaited = awaitedRemovals(found, pin).filter(({ key }) => !skipped.has(latin1KeyText(key)));
   for (let start = 0; start < awaited.length; start += KEYS_PER_READ) {
     const batch = awaited.slice(start, start + KEYS_PER_READ);
     const live = await cluster.store.read(batch.map(({ key }) => Buffer.from(key, 'latin1')));
@@ -152,8 +152,4 @@ function coveredDeletions({ deletion, accident, neighbours }: LocatedDeletion): 
     endMs = next.endMs ?? atMs;
   }
   return [...covered];
-}
-
-function textOf(key: string): string {
-  return keyText(Buffer.from(key, 'latin1'));
 }

@@ -1,4 +1,4 @@
-import { keyText } from '@etcd-ops/core';
+import { latin1KeyText } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { normalPrefix, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import {
@@ -39,7 +39,7 @@ export async function heldNamespaces(
       const namespace = await live.namespace(`${root}/namespaces/${name}`, name);
       if (namespace === undefined) continue;
       const found = await findHolders(name, namespace, { root, likelyKinds, list: (kind) => live.list(kind, name) });
-      const holders = found.holders.map((one) => ({ ...one, key: keyText(Buffer.from(one.key, 'latin1')) }));
+      const holders = found.holders.map((one) => ({ ...one, key: latin1KeyText(one.key) }));
       held.push({ ...found, holders });
       break;
     }

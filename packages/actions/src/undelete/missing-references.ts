@@ -1,4 +1,4 @@
-import { keyText } from '@etcd-ops/core';
+import { keyText, latin1KeyText } from '@etcd-ops/core';
 import { mayHaveReferences, referencesOf, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import { openValue, type TargetStore, type UndeleteOptions } from '@etcd-ops/undo/undelete';
 import type { UndeleteResult } from './undelete-result.ts';
@@ -42,7 +42,7 @@ export async function missingReferences(
   if (missing.length === 0) return {};
   return {
     missingReferences: missing.map(([key, by]) => ({
-      key: keyText(Buffer.from(key, 'latin1')),
+      key: latin1KeyText(key),
       neededBy: keyText(by),
     })),
   };

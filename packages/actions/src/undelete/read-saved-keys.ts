@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, keyAfter, keyText, type Moment, type MomentFacts } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, keyAfter, latin1KeyText, type Moment, type MomentFacts } from '@etcd-ops/core';
 import {
   BackupHistory as History,
   beforeHiddenUninstalls,
@@ -535,16 +535,15 @@ function reportOf(
   { newest, earlier, expiredSince }: TargetDeletions,
   { hasTimes, backedUp }: { hasTimes: boolean; backedUp: number },
 ): ReportedDeletion {
-  const textOf = (name: string): string => keyText(Buffer.from(name, 'latin1'));
   const describe = ({ kind, revision, time, firstKey, members }: Deletion) => ({
     kind,
     revision,
     ...(hasTimes ? timeFields(time) : {}),
-    firstKey: textOf(firstKey),
+    firstKey: latin1KeyText(firstKey),
     keys: members.length,
   });
   return {
-    target: textOf(target),
+    target: latin1KeyText(target),
     ...describe(newest),
     ...(newest.isGuessed ? { isGuessed: true } : {}),
     ...(newest.lastRevision > backedUp ? { isAfterBackups: true } : {}),

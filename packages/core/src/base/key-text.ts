@@ -55,6 +55,11 @@ export function keyText(key: Uint8Array): string {
   return text === undefined || /[\n\t]/.test(text) || HEX.test(text) ? asHex(key) : text;
 }
 
+/** Formats a key that `latin1` has converted, as `keyText` does. */
+export function latin1KeyText(key: string): string {
+  return keyText(Buffer.from(key, 'latin1'));
+}
+
 /**
  * Parses an etcd key that is written either as plain text, or with hex escapes such as `\x2f` for all bytes. `etcdctl get --hex` prints
  * keys with such escapes.

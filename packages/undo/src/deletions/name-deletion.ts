@@ -1,4 +1,4 @@
-import { keyText } from '@etcd-ops/core';
+import { latin1KeyText } from '@etcd-ops/core';
 import { describeLocation } from '@etcd-ops/kubernetes/objects';
 import { commonFolder, type ListedDeletion } from './list-deletions.ts';
 
@@ -20,15 +20,15 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
   if (first === undefined || objects.length < roots.length) {
     const keys = roots.map(({ key }) => key);
     return keys.length === 1
-      ? { what: 'key', name: textOf(keys[0]!) }
-      : { what: 'keys', name: textOf(commonFolder(keys)) };
+      ? { what: 'key', name: latin1KeyText(keys[0]!) }
+      : { what: 'keys', name: latin1KeyText(commonFolder(keys)) };
   }
   const { namespace } = first;
   const place = {
     ...(namespace !== undefined && objects.every((one) => one.namespace === namespace)
-      ? { namespace: textOf(namespace) }
+      ? { namespace: latin1KeyText(namespace) }
       : {}),
-    registryPrefix: textOf(removals[0]!.registry!),
+    registryPrefix: latin1KeyText(removals[0]!.registry!),
   };
   const releases = new Set(
     roots.map(({ object }) => (object!.location.name.startsWith('sh.helm.release.') ? object!.release : undefined)),
@@ -37,24 +37,22 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
   // Name this a Helm uninstall only if other objects were deleted along with the release records. Helm also deletes old release records at
   // each upgrade.
   if (release !== undefined && releases.size === 1 && removals.length > roots.length) {
-    return { what: 'release', name: textOf(release.slice(release.indexOf('/') + 1)), ...place };
+    return { what: 'release', name: latin1KeyText(release.slice(release.indexOf('/') + 1)), ...place };
   }
   if (objects.length > 1) {
     const kinds = Map.groupBy(objects, (object) => describeLocation({ ...object, name: '' }).slice(0, -1));
     const names = [...kinds]
       .toSorted(([, left], [, right]) => right.length - left.length)
-      .map(([name]) => textOf(name));
+      .map(([name]) => latin1KeyText(name));
     return {
       what: 'objects',
       name: [...names.slice(0, KINDS_MAX), ...(names.length > KINDS_MAX ? ['...'] : [])].join(', '),
       ...place,
     };
   }
-  if (first.kind === 'Namespace') return { what: 'namespace', name: textOf(first.name), ...place };
-  if (first.kind === 'CustomResourceDefinition') return { what: 'definition', name: textOf(first.name), ...place };
-  return { what: 'object', name: textOf(describeLocation(first)), ...place };
-}
-
-function textOf(latin1: string): string {
-  return keyText(Buffer.from(latin1, 'latin1'));
+  if (first.kind === 'Namespace') return { what: 'namespace', name: latin1KeyText(first.name), ...place };
+  if (first.kind === 'CustomResourceDefinition') {
+    return { what: 'definition', name: latin1KeyText(first.name), ...place };
+  }
+  return { what: 'object', name: latin1KeyText(describeLocation(first)), ...place };
 }

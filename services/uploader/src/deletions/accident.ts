@@ -1,5 +1,5 @@
 import type { DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
-import { keyText } from '@etcd-ops/core';
+import { latin1KeyText } from '@etcd-ops/core';
 import { describeLocation, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
 /** A deletion alarm, together with the state that is needed to extend or resolve it when later deltas are reviewed. */
@@ -69,7 +69,7 @@ export function namesOfObjects(objects: readonly ObjectLocation[]): string[] {
   const names = objects
     .slice(0, NAMED_MAX)
     .map((one) => describeLocation(one) + (one.namespace === undefined ? '' : ` -n ${one.namespace}`));
-  return [...names.map((name) => keyText(Buffer.from(name, 'latin1'))), ...(objects.length > NAMED_MAX ? ['...'] : [])];
+  return [...names.map(latin1KeyText), ...(objects.length > NAMED_MAX ? ['...'] : [])];
 }
 
 /** Returns the fields of an alarm that describe what was deleted. */
@@ -85,7 +85,7 @@ export function subjectOf({
 }: Accident) {
   return {
     what,
-    name: keyText(Buffer.from(name.slice(0, NAME_LENGTH_MAX), 'latin1')),
+    name: latin1KeyText(name.slice(0, NAME_LENGTH_MAX)),
     keys,
     ...(keysBefore !== undefined && { keysBefore }),
     ...(release && { release }),

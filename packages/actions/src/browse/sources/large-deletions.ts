@@ -1,5 +1,5 @@
 import {
-  keyText,
+  latin1KeyText,
   openStoredDelta,
   type Identities,
   type Inventory,
@@ -93,11 +93,10 @@ function upTo(timeline: Timeline, timeMs: number): Timeline {
  * removed key is the object whose deletion caused the key's removal, such as the Deployment of a Pod.
  */
 function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
-  const asText = (key: string): string => keyText(Buffer.from(key, 'latin1'));
   const { root } = removals[0]!;
   const { kind, name, namespace: own } = root.object?.location ?? {};
   const all = [...new Set(removals.map(({ removal }) => removal.key))];
-  const under = asText(commonFolder(all));
+  const under = latin1KeyText(commonFolder(all));
   const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : own;
   // Controllers recreate an object's dependents, so restoring the root objects is enough. The exception is a namespace or CRD, whose
   // contents must be restored too.
@@ -106,7 +105,7 @@ function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'nam
   const isWide =
     kind === 'Namespace' || keys.length > (namespace !== undefined || isFolder ? NAMED_KEYS_MAX : SELECTED_KEYS_MAX);
   const wide: Selection = namespace === undefined ? { prefix: under } : { namespace };
-  const named: Selection = keys.length === 1 ? { key: asText(keys[0]!) } : { keys: keys.map(asText) };
+  const named: Selection = keys.length === 1 ? { key: latin1KeyText(keys[0]!) } : { keys: keys.map(latin1KeyText) };
   return { under, ...(namespace === undefined ? {} : { namespace }), select: isWide ? wide : named };
 }
 

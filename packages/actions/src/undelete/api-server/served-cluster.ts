@@ -1,4 +1,12 @@
-import { collect, EtcdOpsError, keyText, prefixRange, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
+import {
+  collect,
+  EtcdOpsError,
+  latin1KeyText,
+  prefixRange,
+  type KeyRange,
+  type KeyValue,
+  type Moment,
+} from '@etcd-ops/core';
 import { isKubernetesError, type ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   isCustom,
@@ -286,7 +294,7 @@ export class ServedCluster {
     } catch (error) {
       if (isKubernetesError(error, 410)) {
         throw new EtcdOpsError('ETCD_COMPACTED', {
-          message: `${keyText(Buffer.from(hidden, 'latin1'))}: ${error.message}`,
+          message: `${latin1KeyText(hidden)}: ${error.message}`,
         });
       }
       if (this.#reach.isStrict === true) readRefused(error);

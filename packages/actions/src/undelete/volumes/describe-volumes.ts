@@ -1,4 +1,4 @@
-import { keyText } from '@etcd-ops/core';
+import { latin1KeyText } from '@etcd-ops/core';
 import { locateIn, type GitOpsOwner } from '@etcd-ops/kubernetes/objects';
 import { rootOf, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from '../read-saved-keys.ts';
@@ -11,8 +11,6 @@ const [OWNERS_MAX, REPLACED_MAX] = [50, 200];
 interface Planned extends Pick<UndeletePlan, 'volumes' | 'pendingDeletions' | 'replacedClaims'> {
   steps: readonly { key: Buffer }[];
 }
-
-const textOf = (name: string): string => keyText(Buffer.from(name, 'latin1'));
 
 /**
  * Builds the storage part of an undelete or rollback result:
@@ -39,17 +37,27 @@ export async function describeVolumes(
     const place = locateIn(claim, saved.registryPrefixes)!;
     const namespace = `${rootOf(place, saved.registryPrefixes)}/namespaces/${place.namespace}`;
     const owner = noteOwner(claim, ...(await relations.usersOf(claim)), namespace, key);
-    kept.push({ key: textOf(key), claim: textOf(claim), ...rest, ...(owner && { keptFrom: owner.controller }) });
+    kept.push({
+      key: latin1KeyText(key),
+      claim: latin1KeyText(claim),
+      ...rest,
+      ...(owner && { keptFrom: owner.controller }),
+    });
   }
   const replaced: VolumeReport['replacedClaims'] = [];
   for (const { key, ...rest } of replacedClaims.slice(0, REPLACED_MAX)) {
     const users = await relations.usersOf(key);
     noteOwner(key, ...users);
-    replaced.push({ key: textOf(key), ...rest, users: users.map(textOf), revision: revisionWith(key, saved) });
+    replaced.push({
+      key: latin1KeyText(key),
+      ...rest,
+      users: users.map(latin1KeyText),
+      revision: revisionWith(key, saved),
+    });
   }
   for (const { key } of pendingDeletions) noteOwner(key);
   for (const { key } of steps) noteOwner(key.toString('latin1'));
-  const pending = pendingDeletions.map(({ key, object: _object, ...rest }) => ({ key: textOf(key), ...rest }));
+  const pending = pendingDeletions.map(({ key, object: _object, ...rest }) => ({ key: latin1KeyText(key), ...rest }));
   return {
     ...(kept.length > 0 && { volumes: kept }),
     ...(pending.length > 0 && { pendingDeletions: pending }),
