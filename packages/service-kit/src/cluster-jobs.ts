@@ -69,14 +69,14 @@ async function keepRunning(
       const error = firstFailure(thrown);
       if (signal.aborted) {
         if (!isEtcdOpsError(error, 'CANCELLED')) {
-          logger.warn({ cluster: spec.name, error }, 'The job of a cluster failed while it was stopping');
+          logger.warn('cluster-job-stop-failed', { cluster: spec.name, error });
         }
         return;
       }
       // Reset the backoff after a long successful run.
       if (monotonicMs(clock) - startedMs > RESTART_DELAY_MS_MAX) attempt = 1;
       const delayMs = retryDelayMs(attempt, { delayMs: RESTART_DELAY_MS, delayMsMax: RESTART_DELAY_MS_MAX });
-      logger.error({ cluster: spec.name, error, delayMs }, 'The job of a cluster failed and is restarted');
+      logger.error('cluster-job-failed', { cluster: spec.name, error, delayMs });
       await clock.sleep(delayMs, signal).catch(() => undefined);
     }
   }

@@ -121,7 +121,7 @@ export class ClusterRegistry {
         signal,
         clock,
         shouldRetry: () => true,
-        onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Reopening the watch on the cluster specs'),
+        onRetry: ({ error, delayMs }) => logger.warn('clusters-watch-reopened', { error, delayMs }),
       },
     ).catch(() => undefined);
     let turn = 0;
@@ -146,7 +146,7 @@ export class ClusterRegistry {
         },
         (error: unknown) => {
           this.#hasFailed = true;
-          this.#options.logger.warn({ error }, 'Could not read the cluster specs; the last known ones stay in force');
+          this.#options.logger.warn('clusters-unreachable', { error });
         },
       )
       .finally(() => {
@@ -179,14 +179,14 @@ export class ClusterRegistry {
     if (previous !== undefined && isDeepStrictEqual(previous, spec)) return;
     this.#specs.set(spec.name, spec);
     this.#options.metrics?.addCluster(spec.name);
-    this.#options.logger.info({ cluster: spec.name }, previous === undefined ? 'Cluster added' : 'Cluster changed');
+    this.#options.logger.info(previous === undefined ? 'cluster-added' : 'cluster-changed', { cluster: spec.name });
     this.#notifyAll(previous === undefined ? { kind: 'added', spec } : { kind: 'changed', spec, previous });
   }
 
   #remove(spec: ClusterSpec): void {
     this.#specs.delete(spec.name);
     this.#unreadable.delete(spec.name);
-    this.#options.logger.info({ cluster: spec.name }, 'Cluster removed');
+    this.#options.logger.info('cluster-removed', { cluster: spec.name });
     this.#notifyAll({ kind: 'removed', spec });
     this.#options.metrics?.removeCluster(spec.name);
   }
@@ -194,10 +194,7 @@ export class ClusterRegistry {
   #noteUnreadable(name: string, error: EtcdOpsError): void {
     if (this.#unreadable.has(name)) return;
     this.#unreadable.add(name);
-    this.#options.logger.error(
-      { cluster: name, kept: this.#specs.has(name), error },
-      'Could not read the spec of a cluster; it was not applied',
-    );
+    this.#options.logger.error('cluster-unreadable', { cluster: name, kept: this.#specs.has(name), error });
   }
 
   #notifyAll(change: ClusterChange): void {
@@ -208,10 +205,7 @@ export class ClusterRegistry {
     try {
       listener(change);
     } catch (error) {
-      this.#options.logger.error(
-        { error, cluster: change.spec.name, change: change.kind },
-        'A listener for cluster changes failed',
-      );
+      this.#options.logger.error('cluster-listener-failed', { error, cluster: change.spec.name, change: change.kind });
     }
   }
 }

@@ -95,7 +95,7 @@ export async function connect(who: NatsUser, settings: BaseSettings, options: Co
   };
   const connecting = retry(() => connectBus(access), {
     signal: options.signal,
-    onRetry: ({ error, delayMs }) => options.logger.warn({ error, delayMs, user: name }, 'Waiting for NATS'),
+    onRetry: ({ error, delayMs }) => options.logger.warn('nats-awaited', { error, delayMs, user: name }),
   });
   return await orCancelled(connecting, options.signal);
 }

@@ -192,13 +192,13 @@ export class EtcdConnections implements AsyncDisposable {
       const cluster = await connecting;
       await this.#rightsPace.turn(this.#closing.signal);
       for (const { credential, calls, error } of await cluster.checkRights()) {
-        logger.warn({ credential, calls, error }, 'A permission is missing in etcd');
+        logger.warn('etcd-right-missing', { credential, calls, error });
       }
     } catch (error) {
       // The connection failed or broke. The callers that use the connection get the error themselves. Check the permissions again on the
       // next connection.
       this.#rightsChecked.delete(name);
-      logger.debug({ error }, 'Could not check the permissions in etcd');
+      logger.debug('etcd-rights-untried', { error });
     }
   }
 
@@ -229,7 +229,7 @@ export class EtcdConnections implements AsyncDisposable {
       const cluster = await entry.connecting;
       await cluster[Symbol.asyncDispose]();
     } catch (error) {
-      this.#logger.debug({ error }, 'A connection to etcd did not close cleanly');
+      this.#logger.debug('etcd-close-failed', { error });
     }
   }
 }
@@ -241,7 +241,7 @@ export class EtcdConnections implements AsyncDisposable {
 function warnOnce(logger: Logger): (error: EtcdOpsError) => void {
   let lastMessage = '';
   return (error) => {
-    logger[error.message === lastMessage ? 'debug' : 'warn']({ error }, 'etcd is reachable but has problems');
+    logger[error.message === lastMessage ? 'debug' : 'warn']('etcd-trouble', { error });
     lastMessage = error.message;
   };
 }

@@ -43,7 +43,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
     { requestTimeout: stretched(REQUEST_TIMEOUT_MS), headersTimeout: stretched(REQUEST_TIMEOUT_MS) },
     (request, response) => {
       answer(request, response, options).catch((error: unknown) => {
-        logger.error({ error }, 'Could not answer a health request');
+        logger.error('health-request-failed', { error });
         if (!response.headersSent) response.writeHead(500);
         response.end();
       });
@@ -65,7 +65,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
     server.listen(options.port, host, resolve);
   });
   const { port } = server.address() as AddressInfo;
-  logger.info({ host, port }, 'Health and metrics are served');
+  logger.info('health-served', { host, port });
   await recordAddress(host, port, logger);
   const close = (): Promise<void> =>
     new Promise((resolve) => {
@@ -85,7 +85,7 @@ async function recordAddress(host: string, port: number, logger: HealthServerOpt
     return;
   }
   await writeFile(path, `${host} ${port}\n`).catch((error: unknown) => {
-    logger.warn({ error }, 'Could not record the address for the health check');
+    logger.warn('health-address-not-recorded', { error });
   });
 }
 

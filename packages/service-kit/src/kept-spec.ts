@@ -94,7 +94,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
   } catch (error) {
     // The repository has no `cluster.json` yet. The first full snapshot or delta creates that file.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
-    logger.warn({ cluster: spec.name, error }, 'Could not store the configuration of the cluster beside its backups');
+    logger.warn('configuration-not-kept', { cluster: spec.name, error });
     // After a permanent error, report the configuration as stored, so that the write is not retried with every delta. For example, a
     // write-once (WORM) store never lets `cluster.json` be overwritten.
     return isEtcdOpsError(error) && !error.retriable ? kept : {};
@@ -194,7 +194,7 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   // Log the settings that now protect the backups less, before writing `cluster.json`. That write may fail, because a store with an object
   // lock rejects it.
   for (const { what } of weakened.filter(({ at }) => at === specAt)) {
-    logger?.warn({ cluster: spec.name, what }, 'These settings protect the backups less than the recorded ones');
+    logger?.warn('settings-weakened', { cluster: spec.name, what });
   }
   delete next.weakened;
   return { ...next, spec, specAt, ...(weakened.length > 0 && { weakened }) };

@@ -17,8 +17,8 @@ function capture(options: { pretty?: boolean; redaction?: Redaction } = {}) {
 describe('createLogger', () => {
   it('writes one JSON object per line, with the level as a word and the time in ISO format', () => {
     const { logger, lines } = capture();
-    logger.info({ cluster: 'prod' }, 'Cluster added');
-    logger.debug('not this');
+    logger.info('cluster-added', { cluster: 'prod' });
+    logger.debug('delta-requested');
     expect(lines).toHaveLength(1);
     expect(JSON.parse(lines[0]!)).toMatchObject({
       level: 'info',
@@ -32,7 +32,7 @@ describe('createLogger', () => {
   it('logs the failure of the work with that of its clean-up', () => {
     const { logger, lines } = capture();
     const error = new SuppressedError(new Error('EROFS'), new EtcdOpsError('STORE_FAILED', { message: 'no' }));
-    logger.warn({ error }, 'Task failed');
+    logger.warn('task-failed', { error });
     expect(JSON.parse(lines[0]!)).toMatchObject({
       error: { code: 'STORE_FAILED', message: 'no', cleanUp: [{ message: 'EROFS' }] },
     });
@@ -40,19 +40,18 @@ describe('createLogger', () => {
 
   it('names the event of a line, with and without facts, also in a child logger', () => {
     const { logger, lines } = capture();
-    logger.info({ cluster: 'prod' }, 'Cluster added');
-    logger.child({ service: 'uploader' }).warn({ error: new Error('x') }, 'Task failed');
-    logger.info('Ended');
-    logger.info('What no table knows');
+    logger.info('cluster-added', { cluster: 'prod' });
+    logger.child({ service: 'uploader' }).warn('task-failed', { error: new Error('x') });
+    logger.info('ended');
     const events = lines.map((line) => (JSON.parse(line) as { event?: string }).event);
-    expect(events).toEqual(['cluster-added', 'task-failed', 'ended', undefined]);
+    expect(events).toEqual(['cluster-added', 'task-failed', 'ended']);
     expect(JSON.parse(lines[1]!)).toMatchObject({ service: 'uploader', msg: 'Task failed', error: { message: 'x' } });
   });
 
   it('writes a recorded failure like an error', () => {
     const { logger, lines } = capture();
     const error = { code: 'STORE_UNREACHABLE', message: 'It is away' };
-    logger.warn({ error }, 'Task failed');
+    logger.warn('task-failed', { error });
     expect(JSON.parse(lines[0]!)).toMatchObject({ error });
   });
 
@@ -60,12 +59,13 @@ describe('createLogger', () => {
     const redaction = new Redaction();
     redaction.add('s3cr3t-"token"');
     const { logger, lines } = capture({ redaction });
-    logger.info(
-      { password: 'p1', auth: { password: 'p2', username: 'root' }, a: { b: { c: { token: 'p3' } } } },
-      'connecting',
-    );
-    logger.info({ url: 'nats://user:pa55@host:4222' }, 'to nats://tok3n@host');
-    logger.error({ error: new Error('refused: s3cr3t-"token"') }, 'failed with s3cr3t-"token"');
+    logger.info('nats-awaited', {
+      password: 'p1',
+      auth: { password: 'p2', username: 'root' },
+      a: { b: { c: { token: 'p3' } } },
+    });
+    logger.info('nats-awaited', { url: 'nats://user:pa55@host:4222', reason: 'no route to nats://tok3n@host' });
+    logger.error('failed', { error: new Error('refused: s3cr3t-"token"'), reason: 'failed with s3cr3t-"token"' });
     const all = lines.join('');
     for (const secret of ['p1', 'p2', 'p3', 'pa55', 'tok3n@', 's3cr3t']) expect(all).not.toContain(secret);
     expect(all).toContain('root');
@@ -74,11 +74,10 @@ describe('createLogger', () => {
 
   it('describes an operational error by code, message, remedy and causes, a bug by its stack', () => {
     const { logger, lines } = capture();
-    logger.error(
-      { error: new EtcdOpsError('STORE_FAILED', { message: 'put failed', cause: new Error('disk full') }) },
-      'failed',
-    );
-    logger.error({ error: new TypeError('a bug') }, 'failed');
+    logger.error('failed', {
+      error: new EtcdOpsError('STORE_FAILED', { message: 'put failed', cause: new Error('disk full') }),
+    });
+    logger.error('failed', { error: new TypeError('a bug') });
     expect(JSON.parse(lines[0]!).error).toMatchObject({
       code: 'STORE_FAILED',
       message: 'put failed',
@@ -92,7 +91,9 @@ describe('createLogger', () => {
     const { logger, lines } = capture({ pretty: true });
     logger
       .child({ service: 'uploader' })
-      .warn({ cluster: 'a b', error: new EtcdOpsError('BUS_FAILED', { message: 'no' }) }, 'Trouble');
-    expect(lines[0]).toMatch(/^\d\d:\d\d:\d\d\.\d{3} WARN {2}uploader Trouble cluster="a b" error="BUS_FAILED: no"\n$/);
+      .warn('task-failed', { cluster: 'a b', error: new EtcdOpsError('BUS_FAILED', { message: 'no' }) });
+    expect(lines[0]).toMatch(
+      /^\d\d:\d\d:\d\d\.\d{3} WARN {2}uploader Task failed event=task-failed cluster="a b" error="BUS_FAILED: no"\n$/,
+    );
   });
 });

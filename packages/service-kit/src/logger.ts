@@ -1,28 +1,30 @@
 import { cleanUpFailures, firstFailure, isEtcdOpsError, tryParseJson } from '@etcd-ops/core';
 import type { Language } from '@etcd-ops/texts';
 import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
-import {
-  destination,
-  pino,
-  stdTimeFunctions,
-  type DestinationStream,
-  type LogFn,
-  type Logger as PinoLogger,
-} from 'pino';
+import { destination, pino, stdTimeFunctions, type DestinationStream, type Logger as PinoLogger } from 'pino';
 import type { LogLevel } from './config/base-settings.ts';
-import { eventOf } from './log-events/index-of-events.ts';
+import { LOG_MESSAGES, type LogEventName } from './log-events/index-of-events.ts';
 import { REDACTED, Redaction, SECRET_PATHS } from './redaction.ts';
 import { RepeatedWarnings } from './repeated-warnings.ts';
 import { formatForTerminal } from './terminal-log.ts';
 
 const NOT_IN_PRETTY_LINE = new Set(['level', 'time', 'name', 'service', 'msg', 'pid', 'hostname']);
 
-/**
- * The logger. Each event is one line, with a fixed message that is listed in `log-events`, and all variable data as fields. The field
- * `error` contains what was thrown.
- * The level `error` means that an operator must act, `warn` is for rare problems that resolve themselves, and `info` reports a change.
- */
-export type Logger = PinoLogger;
+/** Writes one line, whose fixed `msg` comes from `log-events`. All variable data are fields, and `error` contains what was thrown. */
+type Log = (event: LogEventName, fields?: object) => void;
+
+export interface Logger {
+  fatal: Log;
+  /** An operator must act. */
+  error: Log;
+  /** A rare problem that resolves itself. Repeated warnings are suppressed. */
+  warn: Log;
+  /** Something has changed. */
+  info: Log;
+  debug: Log;
+  /** Returns a logger that adds these fields to each line. */
+  child: (fields: Readonly<Record<string, unknown>>) => Logger;
+}
 
 export interface LoggerOptions {
   level: LogLevel;
@@ -49,7 +51,7 @@ export function createLogger(options: LoggerOptions): Logger {
     options.pretty === true && language !== undefined
       ? (error: unknown) => errorForPeople(error, language)
       : serializeError;
-  return pino(
+  const output = pino(
     {
       name: options.name,
       level: options.level,
@@ -59,29 +61,31 @@ export function createLogger(options: LoggerOptions): Logger {
       redact: { paths: [...SECRET_PATHS], censor: REDACTED },
       serializers: { error: serialize, err: serialize },
       hooks: {
-        logMethod: withEvents(new RepeatedWarnings()),
         streamWrite: (line) => redaction.apply(options.pretty === true ? prettyLine(line, language) : line),
       },
     },
     stream,
   );
+  return eventLogger(output, new RepeatedWarnings());
 }
 
-/**
- * Adds the event's name to each log line. The name is looked up by the message in `LOG_EVENTS`, so that log calls need not pass it. This
- * function also suppresses repeated warnings.
- */
-function withEvents(warnings: RepeatedWarnings) {
-  return function (this: PinoLogger, args: Parameters<LogFn>, method: LogFn, level: number): void {
-    const [first, second] = args as unknown[];
-    const message = typeof first === 'string' ? first : second;
-    const event = eventOf(message);
-    if (event === undefined) return method.apply(this, args);
-    const facts = typeof first === 'object' ? first : {};
-    const isWarning = level === this.levels.values['warn'];
-    const repeated = isWarning ? warnings.admit(event, { ...this.bindings(), ...facts }, performance.now()) : 0;
-    if (repeated === undefined) return;
-    method.apply(this, [{ event, ...facts, ...(repeated > 0 && { repeated }) }, message] as Parameters<LogFn>);
+function eventLogger(output: PinoLogger, warnings: RepeatedWarnings): Logger {
+  const atLevel =
+    (level: Exclude<keyof Logger, 'child'>): Log =>
+    (event, fields) => {
+      if (!output.isLevelEnabled(level)) return;
+      const repeated =
+        level === 'warn' ? warnings.admit(event, { ...output.bindings(), ...fields }, performance.now()) : 0;
+      if (repeated === undefined) return;
+      output[level]({ event, ...fields, ...(repeated > 0 && { repeated }) }, LOG_MESSAGES.get(event));
+    };
+  return {
+    fatal: atLevel('fatal'),
+    error: atLevel('error'),
+    warn: atLevel('warn'),
+    info: atLevel('info'),
+    debug: atLevel('debug'),
+    child: (fields) => eventLogger(output.child(fields), warnings),
   };
 }
 

@@ -13,12 +13,12 @@ export class RepeatedWarnings {
    * Returns undefined if a warning is suppressed. Otherwise returns how many identical warnings were suppressed before it. Warnings count
    * as identical if they differ only in numbers, such as a delay. A warning without an `error` or a `reason` is never suppressed.
    */
-  admit(message: string, facts: Readonly<Record<string, unknown>>, nowMs: number): number | undefined {
+  admit(event: string, facts: Readonly<Record<string, unknown>>, nowMs: number): number | undefined {
     if (facts['error'] === undefined && facts['reason'] === undefined) return 0;
     const texts = Object.values(facts)
       .map(firstFailure)
       .map((value) => (value instanceof Error ? value.message : value));
-    const key = [message, ...texts.filter((value) => typeof value === 'string')].join('\n');
+    const key = [event, ...texts.filter((value) => typeof value === 'string')].join('\n');
     const window = this.#windows.get(key);
     if (window !== undefined && nowMs - window.sinceMs < WINDOW_MS) return ++window.count > LINES_MAX ? undefined : 0;
     if (this.#windows.size >= KINDS_MAX) this.#windows.clear();

@@ -42,16 +42,16 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
   const stop = new AbortController();
   listenForSignals({
     onDrain: (signalName) => {
-      logger.info({ signal: signalName }, 'Draining');
+      logger.info('draining', { signal: signalName });
       stop.abort();
     },
     onForce: (signalName, exitCode) => {
-      logger.warn({ signal: signalName, exitCode }, 'Forced to exit');
+      logger.warn('exit-forced', { signal: signalName, exitCode });
       exitProcess(exitCode);
     },
   });
   process.on('uncaughtException', (error) => {
-    logger.fatal({ error }, 'Uncaught exception');
+    logger.fatal('uncaught-exception', { error });
     exitProcess(1);
   });
   try {
@@ -69,7 +69,7 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
       redaction,
     });
     for (const warning of unknownVariables(environment, schema, options.name)) {
-      logger.warn({ warning }, 'Unknown setting');
+      logger.warn('setting-unknown', { warning });
     }
     await runProcess({
       name: options.name,
@@ -80,12 +80,12 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
       create: (context, connectAs) => options.create(context, own, connectAs),
       readsClusters: options.readsClusters ?? true,
     });
-    logger.info('Ended');
+    logger.info('ended');
     exitProcess(0);
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) exitProcess(0);
-    logger.fatal({ error }, 'Failed');
+    logger.fatal('failed', { error });
     exitProcess(isEtcdOpsError(error) ? error.exitCode : 1);
   }
 }
@@ -130,7 +130,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   await using context = await orCancelled(
     retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...places }), {
       signal,
-      onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Waiting for the cluster specs'),
+      onRetry: ({ error, delayMs }) => logger.warn('clusters-awaited', { error, delayMs }),
     }),
     signal,
   );

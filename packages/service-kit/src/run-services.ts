@@ -39,7 +39,7 @@ export async function runServices(services: readonly Service[], options: RunServ
   for (const service of services) {
     if (signal.aborted || failures.length > 0) break;
     running.push(start(service, { logger, onFailure: (error) => failures.push(error), onEnd: onFirstEnd }));
-    logger.info({ service: service.name }, 'Service started');
+    logger.info('service-started', { service: service.name });
     // Yield to the event loop, so that a service that fails immediately prevents the following services from starting.
     await new Promise((resolve) => setImmediate(resolve));
   }
@@ -71,7 +71,7 @@ function start(
       const error = firstFailure(thrown);
       // A cancellation during shutdown is not a failure.
       if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) return;
-      hooks.logger.error({ service: service.name, error }, 'Service failed');
+      hooks.logger.error('service-failed', { service: service.name, error });
       hooks.onFailure(error);
     } finally {
       running.hasEnded = true;
@@ -93,11 +93,11 @@ async function drain(running: readonly Running[], { logger, drainTimeoutMs }: Ru
     stop.abort();
     const leftMs = deadline - performance.now();
     if (leftMs > 0 && (await endsWithin(ended, leftMs))) {
-      logger.info({ service: service.name }, 'Service stopped');
+      logger.info('service-stopped', { service: service.name });
     }
   }
   await endsWithin(Promise.all(running.map(({ ended }) => ended)), LAST_CALL_MS);
   const late = running.filter((item) => !item.hasEnded).map((item) => item.service.name);
-  if (late.length > 0) logger.error({ services: late, drainTimeoutMs }, 'Services did not drain in time');
+  if (late.length > 0) logger.error('drain-timed-out', { services: late, drainTimeoutMs });
   return late;
 }

@@ -66,8 +66,8 @@ export class StoreBreakers implements Disposable {
         });
       },
       onChange(error) {
-        if (error === undefined) logger.info({ store }, 'The store answers again; its tasks continue');
-        else logger.warn({ store, error }, 'The store is unreachable; its tasks wait');
+        if (error === undefined) logger.info('store-breaker-closed', { store });
+        else logger.warn('store-breaker-opened', { store, error });
       },
       clock,
       signal: this.#stop.signal,

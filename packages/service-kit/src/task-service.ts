@@ -160,7 +160,7 @@ class TaskTelemetry {
       case 'waiting':
         this.#waiting.set(event.task, event.reason);
         this.#countWaiting();
-        this.#logger.info({ ...logFields(event.task), reason: event.reason, detail: event.message }, 'Task waiting');
+        this.#logger.info('task-waiting', { ...logFields(event.task), reason: event.reason, detail: event.message });
         return;
       case 'waited':
         if (this.#waiting.delete(event.task)) this.#countWaiting();
@@ -168,20 +168,21 @@ class TaskTelemetry {
       case 'cancelled':
         this.#running.delete(taskSubject(event.task));
         this.#count(event.task.cluster, 'cancelled');
-        this.#logger.info(logFields(event.task), 'Task cancelled');
+        this.#logger.info('task-cancelled', logFields(event.task));
         return;
       case 'started':
         this.#running.add(taskSubject(event.task));
-        this.#logger.info({ ...logFields(event.task), attempt: event.attempt }, 'Task started');
+        this.#logger.info('task-started', { ...logFields(event.task), attempt: event.attempt });
         return;
       case 'done':
         this.#running.delete(taskSubject(event.task));
         this.#count(event.task.cluster, event.changed ? 'done' : 'unchanged');
         this.#metrics.seconds.observe({ kind: this.#kind }, event.durationMs / 1000);
-        this.#logger.info(
-          { ...logFields(event.task), durationMs: event.durationMs, changed: event.changed },
-          'Task done',
-        );
+        this.#logger.info('task-done', {
+          ...logFields(event.task),
+          durationMs: event.durationMs,
+          changed: event.changed,
+        });
         return;
       case 'already-done':
         this.#count(event.task.cluster, 'already-done');
@@ -190,47 +191,43 @@ class TaskTelemetry {
         this.#running.delete(taskSubject(event.task));
         this.#count(event.task.cluster, 'failed');
         this.#metrics.failures.add({ code: event.failure.code });
-        this.#logger.warn(
-          { ...logFields(event.task), attempt: event.attempt, error: event.error, retryInMs: event.retryInMs },
-          'Task failed',
-        );
+        this.#logger.warn('task-failed', {
+          ...logFields(event.task),
+          attempt: event.attempt,
+          error: event.error,
+          retryInMs: event.retryInMs,
+        });
         return;
       case 'dead':
         this.#countOf(event.subject, 'dead');
-        this.#logger.error(
-          { subject: event.subject, attempts: event.attempts, failure: event.failure },
-          'Task given up',
-        );
+        this.#logger.error('task-dead', { subject: event.subject, attempts: event.attempts, failure: event.failure });
         return;
       case 'left':
-        this.#logger.info(logFields(event.task), 'Task left to the worker that is running it');
+        this.#logger.info('task-left', logFields(event.task));
         return;
       case 'released':
         this.#running.delete(event.subject);
         this.#countOf(event.subject, 'released');
-        this.#logger.info({ subject: event.subject }, 'Task returned to the queue');
+        this.#logger.info('task-released', { subject: event.subject });
         return;
       case 'bus-failed':
         // Stop counting the task as running. If NATS delivers the task again, it may go to another worker, even if this worker has finished
         // it.
         if (event.subject !== undefined) this.#running.delete(event.subject);
-        this.#logger.warn(
-          { error: event.error, ...(event.subject === undefined ? {} : { subject: event.subject }) },
-          'NATS failed while a task was processed',
-        );
+        this.#logger.warn('task-bus-failed', {
+          error: event.error,
+          ...(event.subject === undefined ? {} : { subject: event.subject }),
+        });
         return;
       case 'newer':
         this.#metrics.failures.add({ code: event.error.code });
-        this.#logger.error(
-          { subject: event.subject, error: event.error },
-          'Task of a newer version left to a newer worker',
-        );
+        this.#logger.error('task-newer', { subject: event.subject, error: event.error });
         return;
       case 'consumer-gone':
-        this.#logger.warn('Recreating the task consumer');
+        this.#logger.warn('task-consumer-made');
         return;
       case 'tasks-unreadable':
-        this.#logger.error({ error: event.error }, 'The task queue holds unreadable messages');
+        this.#logger.error('tasks-unreadable', { error: event.error });
         return;
     }
   }

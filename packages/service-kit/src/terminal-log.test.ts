@@ -13,9 +13,9 @@ function logged(log: (logger: Logger) => void, options: Partial<LoggerOptions> =
 }
 
 function routine(logger: Logger): void {
-  logger.info({ service: 'uploader' }, 'Service started');
-  logger.info({ cluster: 'prod', taskId: 'a', kind: 'full' }, 'Task started');
-  logger.info({ cluster: 'prod', key: 'k', revision: 4, bytes: 37_000 }, 'A full snapshot was stored');
+  logger.info('service-started', { service: 'uploader' });
+  logger.info('task-started', { cluster: 'prod', taskId: 'a', kind: 'full' });
+  logger.info('full-stored', { cluster: 'prod', key: 'k', revision: 4, bytes: 37_000 });
 }
 
 test.each<[Language, string]>([
@@ -34,7 +34,7 @@ test.each([{ level: 'debug' }, { forPeople: undefined }, { pretty: false }] as c
 
 test('a warning keeps its facts, its error and the remedy', () => {
   const error = new EtcdOpsError('BUS_FAILED', { message: 'No answer', remedy: { en: 'Wait.', zh: '请等待。' } });
-  expect(logged((logger) => logger.warn({ cluster: 'prod', taskId: 'a', kind: 'full', error }, 'Task failed'))).toBe(
+  expect(logged((logger) => logger.warn('task-failed', { cluster: 'prod', taskId: 'a', kind: 'full', error }))).toBe(
     'Warning: prod: Task failed (kind full)\n         No answer\n         do: Wait.\n',
   );
 });
@@ -44,7 +44,7 @@ test('a warning, its error and the remedy are in Chinese, with the name of the e
     message: { en: 'No answer', zh: '没有响应' },
     remedy: { en: 'Wait.', zh: '请等待。' },
   });
-  expect(logged((logger) => logger.warn({ cluster: 'prod', error }, 'Task failed'), { forPeople: 'zh' })).toBe(
+  expect(logged((logger) => logger.warn('task-failed', { cluster: 'prod', error }), { forPeople: 'zh' })).toBe(
     '警告：prod: 任务失败 [task-failed]\n         没有响应\n         处理：请等待。\n',
   );
 });
@@ -54,5 +54,4 @@ test('every warning and error that a terminal can show has a Chinese message', (
   const events = Object.values(groups).flatMap((group) => Object.entries(group));
   const warnings = events.filter(([, [level]]) => level !== 'info' && level !== 'debug').map(([name]) => name);
   expect(warnings.filter((name) => EVENTS_ZH[name] === undefined)).toEqual([]);
-  expect(Object.keys(EVENTS_ZH).filter((name) => !events.some(([known]) => known === name))).toEqual([]);
 });

@@ -1,10 +1,12 @@
 import { formatBytes, type Language, type LocalizedText } from '@etcd-ops/texts';
 import { EVENTS_ZH } from './log-events/events-zh.ts';
+import type { LogEventName } from './log-events/index-of-events.ts';
 
 type LogRecord = Readonly<Record<string, unknown>>;
+type Sentence = (record: LogRecord) => LocalizedText | undefined;
 
 /** The routine events that terminals do not show. If a routine step fails, the failure is a separate event, which is always shown. */
-const ROUTINE = new Set([
+const ROUTINE: ReadonlySet<string> = new Set<LogEventName>([
   'service-started',
   'service-stopped',
   'health-served',
@@ -27,7 +29,7 @@ const REMEDY = { en: 'do: ', zh: '处理：' };
 const NAMES_MAX = 5;
 
 /** Sentences for the events that occur in every run. Any other event is shown with its message and its fields. */
-const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | undefined>> = {
+const SENTENCES: Readonly<Record<string, Sentence>> = {
   'backing-up': ({ clusters, endpoints, httpPort }) => {
     const [what, port] = [shortList(endpoints ?? clusters), String(httpPort)];
     return {
@@ -56,7 +58,7 @@ const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | 
     zh: '保存最后的变更后停止。再按一次 Ctrl-C 可立即停止。',
   }),
   'last-delta-stored': () => ({ en: 'The last changes are stored.', zh: '最后的变更已保存。' }),
-};
+} satisfies Partial<Record<LogEventName, Sentence>>;
 
 /** Formats a log record for a terminal, in the time zone of this host. Returns an empty string for a routine event. */
 export function formatForTerminal(record: LogRecord, language: Language): string {

@@ -42,7 +42,7 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
     onProgress: ({ bytes, bytesTotal }) => context.progress({ phase: 'copy', bytesDone: bytes, bytesTotal }),
   });
   if (damaged.length > 0) {
-    logger.error({ cluster, destination: name, damaged }, 'COPY: damaged objects of the source were not copied');
+    logger.error('copy-incomplete', { cluster, destination: name, damaged });
   }
   const { kept, changed: _, ...collected } = await collect();
   // Fail the task if the destination has a different object under the same key, so that `status` and the notifications report that object.

@@ -170,7 +170,7 @@ class Collector {
     const report = await this.#collect(spec, store, signal);
     if (locks.status === 'rejected') throw locks.reason;
     const count = locks.value;
-    if (count > 0) this.#logger.info({ cluster, store: store.description, count }, 'Extended the locks of backups');
+    if (count > 0) this.#logger.info('locks-extended', { cluster, store: store.description, count });
     return { ...report, locksExtended: count, changed: report.changed || count > 0 };
   }
 
@@ -191,7 +191,7 @@ class Collector {
         const [other] = await otherWriters(store, { cluster, writer, nowMs: now(), listed, signal });
         if (other === undefined) return false;
         const of = describeWriter(other.record);
-        this.#logger.warn({ ...at, of }, 'Retention is left to the other writer of this repository');
+        this.#logger.warn('retention-left', { ...at, of });
         return true;
       },
       sweep: async () => await this.#sweep.run({ store, cluster, olderThanMs: orphanGraceMs, nowMs: now(), signal }),
@@ -199,15 +199,15 @@ class Collector {
         const cause = CAUSES.find((known) => known === code) ?? 'unneeded';
         this.#metrics.removed.add({ cluster, kind, cause });
         this.#metrics.removedBytes.add({ cluster, kind, cause }, bytes);
-        this.#logger.info({ ...at, kind, keys, reason }, 'Removed by retention');
+        this.#logger.info('removed', { ...at, kind, keys, reason });
       },
     });
     const { refused, marked, removed } = report;
     if (refused.problems.length > 0) {
-      this.#logger.warn({ ...at, ...refused }, 'The store refused to delete expired backups; retrying later');
+      this.#logger.warn('removal-refused', { ...at, ...refused });
     }
     if (report.dryRun && removed.count + marked.count > 0) {
-      this.#logger.info({ ...at, marked, removed }, 'Would be removed by retention');
+      this.#logger.info('removable', { ...at, marked, removed });
     }
     return report;
   }

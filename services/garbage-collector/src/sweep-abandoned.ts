@@ -35,16 +35,13 @@ export class AbandonedSweep {
     try {
       const swept = await store.sweepAbandoned(clusterPrefix(cluster), { olderThanMs, nowMs, signal });
       this.#sweptAtMs.set(cluster, nowMs);
-      if (swept > 0) this.#logger.info({ cluster, swept }, 'Removed leftovers of crashed writers');
+      if (swept > 0) this.#logger.info('leftovers-removed', { cluster, swept });
       return swept;
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       this.#sweptAtMs.set(cluster, nowMs);
       const remedy = isEtcdOpsError(error) ? error.remedy : undefined;
-      this.#logger.warn(
-        { cluster, error: describeError(error), remedy },
-        'Could not remove leftovers of crashed writers',
-      );
+      this.#logger.warn('leftovers-kept', { cluster, error: describeError(error), remedy });
       return 0;
     }
   }

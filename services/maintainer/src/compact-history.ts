@@ -82,7 +82,7 @@ export async function compactHistory(
     if (isEtcdOpsError(error, 'ETCD_COMPACTED')) return undefined;
     throw error;
   }
-  logger.info({ cluster: name, revision: target }, 'History compacted');
+  logger.info('history-compacted', { cluster: name, revision: target });
   return target;
 }
 

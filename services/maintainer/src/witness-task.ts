@@ -118,10 +118,10 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const distinct = distinctOf(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
     options.metrics.disagreements.add({ cluster });
-    logger.error(
-      { cluster, hashes: distinct.map(({ memberId, revision, hash }) => ({ memberId, revision, hash })) },
-      'MEMBERS DISAGREE: their hashes of the same revision differ, so one of them is corrupt',
-    );
+    logger.error('members-disagree', {
+      cluster,
+      hashes: distinct.map(({ memberId, revision, hash }) => ({ memberId, revision, hash })),
+    });
   }
   for (const record of distinct) await writeWitness(store, record, { signal });
   options.metrics.taken.add({ cluster }, distinct.length);
@@ -151,10 +151,11 @@ async function requestWitness(
     // the hash.
     const history = await checkHistory(member, options);
     if (history !== 'same') {
-      logger.warn(
-        { cluster: spec.name, endpoint: view.endpoint, reason: HISTORY_MISMATCH[history] },
-        'The hash of a member was not stored',
-      );
+      logger.warn('witness-not-stored', {
+        cluster: spec.name,
+        endpoint: view.endpoint,
+        reason: HISTORY_MISMATCH[history],
+      });
       return undefined;
     }
     return {
@@ -176,10 +177,7 @@ async function requestWitness(
   } catch (error) {
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
     // The member has restarted, or was compacted again. Skip it, because the next compaction provides a new hash.
-    logger.debug(
-      { cluster: spec.name, endpoint: view.endpoint, reason: describeError(error) },
-      'Could not get the hash of a member',
-    );
+    logger.debug('witness-none', { cluster: spec.name, endpoint: view.endpoint, reason: describeError(error) });
     return undefined;
   }
 }

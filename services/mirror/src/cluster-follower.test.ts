@@ -21,7 +21,7 @@ function world(compactions: number) {
     target: { orders: {} },
     copier: { copy },
     need: { isDue: true, judge: () => Promise.resolve() },
-    logger: { info: () => {}, warn: (_: unknown, sentence: string) => said.push(sentence) } as unknown as Logger,
+    logger: { info: () => {}, warn: (event: string) => said.push(event) } as unknown as Logger,
     metrics: { state: () => {}, reached: () => {} },
   } as unknown as CopyWholeOptions;
   return { copied, said, follower: new ClusterFollower(live as unknown as LiveSource, options) };
@@ -31,7 +31,7 @@ test('a copy whose revision is compacted begins again at a newer one, and says w
   const { copied, said, follower } = world(2);
   expect(await follower.catchUp()).toBe(true);
   expect(copied).toEqual([10, 11, 12]);
-  expect(said).toEqual(Array(2).fill(expect.stringContaining('compacted the revision')));
+  expect(said).toEqual(Array(2).fill('mirror-copy-compacted'));
 });
 
 test('a source that compacts faster than it can be read ends the copy with the reason', async () => {

@@ -30,7 +30,7 @@ export class ClusterFollower {
       } catch (error) {
         if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;
         if (copy === COPIES_MAX) throw compactedTooSoon(revision, error);
-        logger.warn({ revision }, 'The source compacted the revision that the mirror copies; it copies a newer one');
+        logger.warn('mirror-copy-compacted', { revision });
       }
     }
   }

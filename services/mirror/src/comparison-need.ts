@@ -53,7 +53,7 @@ export class ComparisonNeed {
 
   noteLostLeases(): void {
     if (!this.#leases.takeLost()) return;
-    this.#logger.warn('Leases ran out while no mirror renewed them; their keys are written again');
+    this.#logger.warn('mirror-leases-lost');
     this.isDue = true;
   }
 

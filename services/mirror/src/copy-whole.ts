@@ -35,7 +35,7 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   const { timeline, revision } = state;
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
-  logger.info({ timeline, revision, reason }, 'The mirror compares its target with a state of the source');
+  logger.info('mirror-compared', { timeline, revision, reason });
   // Restoring the source begins a new history of revisions (a timeline). The new timeline may contain changes that the user asked to skip
   // on the old timeline, so use the skip requests of both.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
@@ -44,12 +44,9 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   const written = await copier.copy(state, base);
   need.isDue = false;
   noteReached(target, metrics);
-  logger.info({ timeline, revision, written }, 'The target of the mirror is equal to a state of the source');
+  logger.info('mirror-equal', { timeline, revision, written });
   if (mayHaveSkipped(skips, revision)) {
-    logger.warn(
-      { timeline, revision },
-      'The mirror wrote the difference of two states, which includes skipped changes',
-    );
+    logger.warn('mirror-skips-undone', { timeline, revision });
   }
   await need.judge();
 }

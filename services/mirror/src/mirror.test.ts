@@ -185,8 +185,8 @@ function mirrorOf(options: Pick<MirrorOptions, 'keys' | 'repository' | 'foreignW
     pollMs: 1_000,
     clock: systemClock,
     logger: {
-      info: ({ reason }: { reason?: string }) => reason !== undefined && said.push(reason),
-      warn: (_: unknown, sentence: string) => said.push(sentence),
+      info: (_event: string, { reason }: { reason?: string }) => reason !== undefined && said.push(reason),
+      warn: (event: string) => said.push(event),
     } as unknown as Logger,
     metrics: { state: () => {}, reached: () => {} } as unknown as MirrorMetrics,
     signal: new AbortController().signal,
@@ -235,5 +235,5 @@ test.each<[string, Skip, boolean]>([
   using mirror = mirrorOf({ keys, repository, foreignWrites: 'refuse' }, said);
   expect(await mirror.bringTo({ kind: 'latest' })).toBe(true);
   expect(String((await keys.read([Buffer.from('copy/a')]))[0]!.value)).toBe('of a skipped change');
-  expect(said).toEqual(['deltas-missing', ...(isSaid ? [expect.stringContaining('includes skipped changes')] : [])]);
+  expect(said).toEqual(['deltas-missing', ...(isSaid ? ['mirror-skips-undone'] : [])]);
 });

@@ -62,12 +62,12 @@ export class Mirror implements Disposable {
       onWritten: (revision, repeated) => this.#guard.claim(revision, repeated),
       onRetry: ({ error, delayMs }) => {
         heartbeat?.failed(error);
-        if (delayMs >= RETRY_MS) logger.warn({ error, delayMs }, 'The target of the mirror does not answer; retrying');
+        if (delayMs >= RETRY_MS) logger.warn('mirror-target-failed', { error, delayMs });
       },
     });
     this.#guard = new RangeGuard(this.#target, { ...options, hasLostLeases: () => this.#leases.checkLost() });
     const onError = (error: unknown): void => {
-      if (!signal.aborted) logger.warn({ error }, 'Could not renew the leases of the mirror; retrying');
+      if (!signal.aborted) logger.warn('mirror-leases-failed', { error });
     };
     const onRenewed = (source: bigint): void => void this.#ttls.check(source);
     this.#leases = new MirrorLeases(keys, { name, mode: leases, clock, signal, onError, onRenewed });
@@ -170,7 +170,7 @@ export class Mirror implements Disposable {
           }
           if (!isOutage(error)) throw error;
           heartbeat?.failed(error);
-          logger.warn({ error }, 'The source of the mirror does not answer; retrying');
+          logger.warn('mirror-source-failed', { error });
           await clock.sleep(RETRY_MS, signal).catch(() => undefined);
         }
       }
@@ -328,7 +328,7 @@ export class Mirror implements Disposable {
     }
     metrics.state('promoted');
     const facts = { revision: this.#target.checkpoint?.revision, isComplete: !this.#resync.isDue };
-    logger.info(facts, 'The mirror is promoted: its target now belongs to its clients');
+    logger.info('mirror-promoted', facts);
     return 'promoted';
   }
 

@@ -138,10 +138,7 @@ export class RangeGuard implements Disposable {
     if (await this.#target.isTakenOver()) throw new OrdersChanged();
     const key = keyText(first.key);
     metrics.foreign(more.length + 1);
-    logger.warn(
-      { key, revision: first.revision, more: more.length },
-      'Another client wrote to the range of the mirror',
-    );
+    logger.warn('mirror-foreign-write', { key, revision: first.revision, more: more.length });
     if (foreignWrites === 'report') return 'equal';
     if (foreignWrites === 'overwrite') return 'changed';
     const { version: _, writer: __, ...checkpoint } = this.#target.checkpoint!;

@@ -72,7 +72,7 @@ export class RepositoryFollower {
       ) {
         throw error;
       }
-      logger.info({ error }, 'The mirror waits for backups of its source');
+      logger.info('mirror-waits', { error });
       return false;
     }
     const { checkpoint } = this.#target;
@@ -207,7 +207,7 @@ export class RepositoryFollower {
       if (writer.isFull) await drain();
     }
     await drain();
-    logger.info({ timeline, revision: to }, 'The mirror replayed changes from backups');
+    logger.info('mirror-replayed', { timeline, revision: to });
   }
 
   /**

@@ -6,7 +6,7 @@ import { SourceSurvey } from './source-survey.ts';
 /** Returns the warnings before a first copy of these values, and how many of them were read. */
 async function survey(values: readonly string[], toPrefix = '/copy/'): Promise<{ warnings: object[]; read: number }> {
   const result = { warnings: [] as object[], read: 0 };
-  const logger = { warn: (facts: object) => result.warnings.push(facts) } as unknown as Logger;
+  const logger = { warn: (_event: string, facts: object) => result.warnings.push(facts) } as unknown as Logger;
   await new SourceSurvey(new KeyMapping('/registry/', toPrefix), logger).beforeFirstCopy({
     async *range() {
       for (const value of values) {

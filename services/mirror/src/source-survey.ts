@@ -44,7 +44,7 @@ export class SourceSurvey {
     }
     if (count > 0 || prefix.length === 0) return;
     refusePattern(keyText(prefix), '--prefix');
-    this.#logger.warn({ prefix: keyText(prefix) }, 'The source has no key with the prefix of the mirror');
+    this.#logger.warn('mirror-prefix-empty', { prefix: keyText(prefix) });
   }
 
   /** Checks one value before it is written to the target, because encryption may be turned on after the first copy. */
@@ -53,10 +53,7 @@ export class SourceSurvey {
     const provider = BOUND_TO_KEY.exec(head(value))?.[1];
     if (provider === undefined) return;
     this.#searchesForBound = false;
-    this.#logger.warn(
-      { key: keyText(this.#mapping.toSource(key)), provider },
-      'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',
-    );
+    this.#logger.warn('mirror-values-bound', { key: keyText(this.#mapping.toSource(key)), provider });
   }
 }
 

@@ -75,7 +75,7 @@ export class SourceTtls {
     await pollUntil(() => this.#ttls.has(lease), { everyMs: TTL_POLL_MS, timeoutMs, signal, clock });
     const known = this.#ttls.get(lease) ?? (await live?.leaseTtlSeconds(lease));
     if (known !== undefined) return known || leaseUnknownTtlSeconds;
-    logger.warn({ lease: lease.toString(16) }, 'The TTL of a lease is unknown; the mirror uses --lease-unknown-ttl');
+    logger.warn('mirror-ttl-unknown', { lease: lease.toString(16) });
     return leaseUnknownTtlSeconds;
   }
 }

@@ -40,7 +40,7 @@ export async function lead(
     await retry(() => clusters.refresh(), {
       signal,
       shouldRetry: () => true,
-      onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Waiting for the cluster specs'),
+      onRetry: ({ error, delayMs }) => logger.warn('clusters-awaited', { error, delayMs }),
     });
     const grants = new SecretGrants(operator);
     const registrar = new BackupRegistrar(operator, grants);

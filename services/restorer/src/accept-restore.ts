@@ -99,7 +99,7 @@ export async function acceptRestore(
 
   const { task, warnings, mayFail } = checked;
   const { id, cluster, to, dataDirs, refusal } = task;
-  logger.info({ cluster, taskId: id, to, dataDirs }, 'A restore was requested');
+  logger.info('restore-requested', { cluster, taskId: id, to, dataDirs });
   const accepted = { ...task, time: request.time };
   if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
   if (request.wait === true) return await answer(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);

@@ -46,7 +46,7 @@ async function cancelJob(
   const requests = cancellations(job.kind === 'restore' ? context.ops : context.bus);
   const key = cancellationKey(job);
   await requests.create(key, { version: 1, requestedAt: new Date(clock.now()).toISOString() });
-  logger.info({ cluster: job.cluster, kind: job.kind, taskId: id }, 'The cancellation of a job was requested');
+  logger.info('task-cancel-requested', { cluster: job.cluster, kind: job.kind, taskId: id });
   await clock.sleep(POLL_MS, signal);
   const read = () => readJob(id, context, memory, signal);
   const timeoutMs = untilMs - monotonicMs(clock);

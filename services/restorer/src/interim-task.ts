@@ -39,7 +39,7 @@ export async function runInterimTask(options: InterimTaskOptions): Promise<TaskO
     const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
     const reason = describeError(error);
-    options.logger.warn({ cluster: options.spec.name, reason }, 'Could not merge a long chain into an interim full');
+    options.logger.warn('interim-failed', { cluster: options.spec.name, reason });
     return { summary: { reason } };
   }
 }
@@ -70,7 +70,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
     onProgress: (phase, bytesDone, bytesTotal) => progress({ phase, bytesDone, bytesTotal }),
   });
   const base = describeBase(stored);
-  logger.info({ cluster, ...base, deltas: plan.deltas.length }, 'A long chain was merged into an interim full');
+  logger.info('interim-stored', { cluster, ...base, deltas: plan.deltas.length });
   return { base };
 }
 

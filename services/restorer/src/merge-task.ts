@@ -143,7 +143,7 @@ async function mergeOne(
     failed.forget(job);
     if (merged.outcome === 'created') metrics.noteMerged(cluster, merged.bytes);
     const { key, inputs, inputBytes, bytes, rows, outcome } = merged;
-    logger.info({ cluster, key, inputs, inputBytes, bytes, rows, outcome }, 'Deltas were merged');
+    logger.info('merged', { cluster, key, inputs, inputBytes, bytes, rows, outcome });
     return merged;
   } catch (thrown) {
     const error = firstFailure(thrown);
@@ -153,7 +153,7 @@ async function mergeOne(
     if (error instanceof DamagedObjectError && error.code !== 'STORE_NOT_FOUND') {
       await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], context.signal);
     }
-    logger.warn({ cluster, first, last, reason: describeError(error) }, 'Could not merge the deltas of a window');
+    logger.warn('merge-failed', { cluster, first, last, reason: describeError(error) });
     return undefined;
   }
 }

@@ -64,9 +64,9 @@ export async function removeExpired(
     if (found.expiresAt === undefined || found.expiresAt > now) continue;
     try {
       await remove(found, roots);
-      logger.info({ path: found.path }, 'Removed an expired restore');
+      logger.info('expired-restore-removed', { path: found.path });
     } catch (error) {
-      logger.warn({ path: found.path, error }, 'Could not remove an expired restore');
+      logger.warn('expired-restore-left', { path: found.path, error });
     }
   }
 }

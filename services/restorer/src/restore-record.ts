@@ -93,7 +93,7 @@ export class RestoreRecord {
     // The task is queued, and determines the job's state from now on. A failure to update the record must not be reported as a refusal.
     await jobs(ops)
       .put(jobKey(id), { ...this.#job, ...(startBefore && { startBefore }) })
-      .catch((error: unknown) => logger.warn({ endpoint: 'restore', error }, 'A request failed'));
+      .catch((error: unknown) => logger.warn('request-failed', { endpoint: 'restore', error }));
   }
 
   /** Records why no task was queued. If NATS is unreachable, the job fails when its planning deadline passes. */

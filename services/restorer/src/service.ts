@@ -172,7 +172,7 @@ function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'
       ...api,
       word: (reply, asked) => wordReply(reply, asked, host),
       version: etcdOpsVersion(),
-      onError: (endpoint, error) => logger.warn({ endpoint, error }, 'A request failed'),
+      onError: (endpoint, error) => logger.warn('request-failed', { endpoint, error }),
     });
   // Keep serving the endpoints that write to etcd even while this instance is missing a file. This may be the only instance that has the
   // etcd credentials.

@@ -62,11 +62,11 @@ export async function sweepOnce(
     try {
       if (!(await hasEnded(killed.request, context, signal))) continue;
       await remove(killed, roots);
-      context.logger.info(facts, 'Removed the partial restore of a job that has ended');
+      context.logger.info('partial-restore-removed', facts);
     } catch (error) {
       signal.throwIfAborted();
       isComplete = false;
-      context.logger.warn({ ...facts, error }, 'Could not remove a partial restore');
+      context.logger.warn('partial-restore-left', { ...facts, error });
     }
   }
   return isComplete;

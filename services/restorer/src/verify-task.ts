@@ -66,9 +66,9 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
       // too long as a result, the health check reports the problem `nothing-proven`.
       const isNote = kind === 'note' || (id === 'unreadable' && identities === undefined);
       if (id === 'not-rehearsed') {
-        logger.warn({ cluster, why, remedy }, 'The proof skipped its test etcd for lack of memory');
-      } else if (isNote) logger.debug({ cluster, what, why }, 'Note about the backups');
-      else logger.error({ cluster, kind, what, why, remedy }, 'VERIFY: the backups have a problem');
+        logger.warn('proof-not-rehearsed', { cluster, why, remedy });
+      } else if (isNote) logger.debug('verify-noted', { cluster, what, why });
+      else logger.error('verify-failed', { cluster, kind, what, why, remedy });
     },
     onProof: async (record) => {
       const full = parseObjectKey(record.full);
@@ -77,17 +77,14 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
       }
       metrics?.noteProof(record);
       if (record.isUnreadable === true) return;
-      logger[record.verdict === 'failed' ? 'error' : 'info'](
-        {
-          cluster,
-          full: record.full,
-          to: record.to,
-          verdict: record.verdict,
-          problem: record.problem,
-          outcome: record.outcome,
-        },
-        "Rebuilt a chain and compared it with the cluster's hashes",
-      );
+      logger[record.verdict === 'failed' ? 'error' : 'info']('chain-proved', {
+        cluster,
+        full: record.full,
+        to: record.to,
+        verdict: record.verdict,
+        problem: record.problem,
+        outcome: record.outcome,
+      });
     },
   });
   metrics?.noteReport(report, clock.now());

@@ -39,7 +39,7 @@ export async function runClusterSchedule(options: ClusterScheduleOptions): Promi
       if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) return;
       // Only log an invalid schedule, so that the cluster's other schedules keep running. A later spec may correct it.
       if (isEtcdOpsError(error, 'CONFIG_INVALID')) {
-        return options.logger.error({ error }, 'A schedule is invalid');
+        return options.logger.error('schedule-wrong', { error });
       }
       stop.abort(error);
       throw error;
@@ -126,7 +126,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       // it necessary to read how far the uploader has got.
       const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
-      if (failing) logger.info('The state of the event stream is readable again');
+      if (failing) logger.info('stream-seen');
       failing = false;
       if (tickMs !== undefined) afterMs = tickMs;
       if (isIdle) continue;
@@ -148,7 +148,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       // Log an outage once, and not every second. The delta stays due until the stream can be read again.
       if (!failing) {
-        logger.warn({ error }, 'Could not read the state of the event stream; no deltas are scheduled meanwhile');
+        logger.warn('stream-unseen', { error });
       }
       failing = true;
       isStill = false;

@@ -48,7 +48,7 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
     schedule: parseSchedule(spec.snapshots.schedule, spec.timezone),
     coveredUntilMs: async (last) => doneUntilMs(last) ?? ((await isRecordLost()) ? 0 : undefined),
     isOutdated: (last) => options.recipients.isOutdated(spec, last),
-    onReadError: (error) => logger.warn({ error }, 'Waiting for the record of the last full snapshot'),
+    onReadError: (error) => logger.warn('last-full-awaited', { error }),
   };
   return [job];
 }
@@ -85,7 +85,7 @@ function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
       return gcIsDue({ lastFullMs, lastGcMs, leftWork }, { nowMs: clock.now(), ...periods });
     },
     coveredUntilMs: sinceLastOrFull(options),
-    onReadError: (error) => logger.warn({ error }, 'Could not determine whether garbage collection is due'),
+    onReadError: (error) => logger.warn('gc-due-unknown', { error }),
   };
   return [job];
 }
@@ -112,7 +112,7 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
         ? Date.parse(unprovenSince)
         : Math.min(startMs, Date.parse(full.finishedAt));
     },
-    onReadError: (error) => logger.warn({ error }, 'Waiting for the record of the last proof'),
+    onReadError: (error) => logger.warn('last-proof-awaited', { error }),
   };
   return [job];
 }
@@ -133,7 +133,7 @@ function merges(options: ClusterScheduleOptions): RecurringJob[] {
       const windows = { windowsMs, settleMs, sweepEveryMs: settings.schedulerGcRestsEveryMs };
       return mergeIsDue({ lastStoredMs, lastMerge }, { nowMs: clock.now(), ...windows });
     },
-    onReadError: (error) => logger.warn({ error }, 'Could not determine whether a merge is due'),
+    onReadError: (error) => logger.warn('merge-due-unknown', { error }),
   };
   return [job];
 }
@@ -182,7 +182,7 @@ function copyJob(
       // The first off-site copy starts without waiting for its schedule.
       return replica && last === undefined && untilMs !== undefined ? 0 : untilMs;
     },
-    onReadError: (error) => logger.warn({ error, destination }, 'Could not determine whether a copy is due'),
+    onReadError: (error) => logger.warn('copy-due-unknown', { error, destination }),
   };
 }
 

@@ -138,7 +138,7 @@ class SchedulerService implements Service {
     };
     void dispatcher.dispatch(order, signal).catch((error: unknown) => {
       if (isEtcdOpsError(error, 'CANCELLED')) return;
-      this.#context.logger.error({ error, cluster }, 'Could not request a full snapshot after a failed edge proof');
+      this.#context.logger.error('proof-full-failed', { error, cluster });
     });
   }
 
@@ -168,7 +168,7 @@ class SchedulerService implements Service {
       const order = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
       void dispatcher.dispatch(order, signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) return;
-        logger.error({ error, cluster }, 'Could not request a full snapshot for a long chain of deltas');
+        logger.error('chain-full-failed', { error, cluster });
       });
     };
     const stopShowing = metrics.onScrape(() => {
@@ -218,7 +218,7 @@ class SchedulerService implements Service {
       signal,
       clock,
       shouldRetry: () => true,
-      onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Reopening the task history'),
+      onRetry: ({ error, delayMs }) => logger.warn('history-reopened', { error, delayMs }),
     })
       .catch((error: unknown) => {
         if (!signal.aborted) throw error;

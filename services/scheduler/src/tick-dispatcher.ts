@@ -92,15 +92,15 @@ export class TickDispatcher {
         shouldRetry: isRetriable,
       });
       this.#taskCounter.add({ cluster, kind, outcome });
-      this.#logger[outcome === 'accepted' && kind !== 'delta' ? 'info' : 'debug'](
-        { ...facts, outcome },
-        'Task dispatched',
-      );
+      this.#logger[outcome === 'accepted' && kind !== 'delta' ? 'info' : 'debug']('task-dispatched', {
+        ...facts,
+        outcome,
+      });
       return outcome;
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       this.#taskCounter.add({ cluster, kind, outcome: 'failed' });
-      this.#logger.error({ ...facts, error }, 'Could not dispatch a task');
+      this.#logger.error('task-dispatch-failed', { ...facts, error });
       return 'failed';
     }
   }

@@ -102,11 +102,8 @@ describe('delta tasks', skipFor(missingServers()), () => {
     using info = vi.spyOn(options.logger, 'info');
     const outcome = await runDeltaTask(deltaTask((await streamFacts(fixture.bus, CLUSTER)).lastSequence), options);
     expect(outcome.summary?.['starts']).toHaveLength(3);
-    const switches = info.mock.calls.filter(([, message]) => message === 'The repository switched to a new history');
-    expect(switches).toMatchObject([
-      [{ cause: 'first' }, expect.anything()],
-      [{ timeline: 2 }, expect.anything()],
-    ]);
+    const switches = info.mock.calls.filter(([event]) => event === 'timeline-followed').map(([, fields]) => fields);
+    expect(switches).toMatchObject([{ cause: 'first' }, { timeline: 2 }]);
   });
 
   it('of two uploaders create one set of objects', async () => {

@@ -132,7 +132,7 @@ async function cutOnce(
     onSkipped: (skipped) => {
       if (isAlarming(skipped)) isAllKnown = false;
       if (skipped.reason === 'missing' && !alone) trimmed = true;
-      else if (isAlarming(skipped)) logger.error({ cluster, skipped }, 'Ignored messages of the event stream');
+      else if (isAlarming(skipped)) logger.error('events-skipped', { cluster, skipped });
     },
     signal,
   });
@@ -154,7 +154,7 @@ async function cutOnce(
     onRows: (rows, from, event) => review?.addRows(rows, { from, to: rows.rowCount }, event),
     onUnanchored: ({ sequence }) => {
       isAllKnown = false;
-      logger.error({ cluster, sequence }, 'Ignored events that do not follow any recorded position');
+      logger.error('events-unanchored', { cluster, sequence });
     },
   });
   try {
@@ -201,10 +201,7 @@ async function recoverPosition(
   const proven = await readPositionFromDeltas(store, cluster, position, signal);
   const { timeline, revision } = proven;
   if (timeline !== position.timeline || revision !== position.revision) {
-    logger.warn(
-      { cluster, recorded: position.revision, timeline, revision },
-      'The repository is ahead of its recorded position',
-    );
+    logger.warn('position-behind', { cluster, recorded: position.revision, timeline, revision });
   }
   return proven;
 }
@@ -293,7 +290,7 @@ function noteStep(
       ...(compacted === undefined ? {} : { compacted }),
     });
     if (beginsTimeline(step.start) || timeline !== (step.previous?.timeline ?? timeline)) {
-      logger.info({ cluster, timeline, revision, cause }, 'The repository switched to a new history');
+      logger.info('timeline-followed', { cluster, timeline, revision, cause });
     }
     return;
   }

@@ -58,10 +58,7 @@ async function storeDelta(
   // once.
   step.delta.bytes = RELEASED_BYTES;
   if (key !== step.key) {
-    logger.error(
-      { cluster, unreadable: step.key, key },
-      "An unreadable object occupies this delta's key; storing the delta beside it",
-    );
+    logger.error('delta-displaced', { cluster, unreadable: step.key, key });
     return { step: { ...step, key }, storedBytes };
   }
   // `same-rows` means that the store already had an object with the same key changes, which may be missing later lease records. The upload
@@ -93,5 +90,5 @@ async function recordStart(
 
 /** Logs that a history of the cluster (a timeline) has ended, and that its final state was pinned to protect it from deletion. */
 export function reportPin(logger: Logger, { cluster, id, timeline, revision }: PinRecord): void {
-  logger.warn({ cluster, pin: id, timeline, revision }, 'Pinned the last state before the fork; unpin releases it');
+  logger.warn('last-state-pinned', { cluster, pin: id, timeline, revision });
 }

@@ -16,7 +16,7 @@ test('a proof that cannot run gives no verdict, and does not fail the full that 
     {
       store: { list: fail, get: fail },
       spool: { directory: spool.path },
-      logger: { warn: ({ reason }: { reason: string }) => reasons.push(reason) },
+      logger: { warn: (_event: string, { reason }: { reason: string }) => reasons.push(reason) },
       clock: systemClock,
       context: { signal: new AbortController().signal, progress: () => {} },
     } as unknown as EdgeProofOptions,

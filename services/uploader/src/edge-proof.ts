@@ -71,30 +71,21 @@ export async function proveEdgeOfFull(
     metrics.edges.add({ cluster, verdict });
     const facts = { cluster, full: full.key, from, to, rows, rowBytes, durationMs };
     if (verdict === 'failed') {
-      logger.error(
-        { ...facts, problem, difference: record.difference },
-        'EDGE PROOF FAILED: this full snapshot and the deltas before it hold different rows; see "A proof failed" in the operations guide',
-      );
+      logger.error('edge-failed', { ...facts, problem, difference: record.difference });
     } else if (record.isUnreadable === true) {
       // An uploader may deliberately have no private key, so this is not a failure. The encrypted deltas are checked by test restores
       // instead.
-      logger.debug(facts, 'Encrypted deltas get no edge proof');
+      logger.debug('edge-encrypted', facts);
     } else if (verdict === 'open') {
-      logger.warn({ ...facts, problem }, 'The edge proof of this full snapshot is undecided');
-    } else logger.info(facts, 'The edge proof of this full snapshot passed');
+      logger.warn('edge-broken-off', { ...facts, problem });
+    } else logger.info('edge-proved', facts);
     if (record.leasesDiffering !== undefined) {
-      logger.warn(
-        { cluster, leases: record.leasesDiffering },
-        'Lease TTLs differ between this full snapshot and the deltas',
-      );
+      logger.warn('leases-differ', { cluster, leases: record.leasesDiffering });
     }
     return { verdict, from, to, rows, ...(problem === undefined ? {} : { problem }) };
   } catch (error) {
     // The snapshot is already uploaded, and taking it again would not help, so the task does not fail.
-    logger.warn(
-      { cluster, full: full.key, reason: describeError(error) },
-      'Could not run the edge proof of this full snapshot',
-    );
+    logger.warn('edge-open', { cluster, full: full.key, reason: describeError(error) });
     return undefined;
   }
 }

@@ -70,10 +70,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   const anchor = await orCancelled(findAnchor(bus, store, spec.name, { isWatched }), signal);
   const found = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
   if (found !== undefined) {
-    logger.info(
-      { cluster: spec.name, key: found.key, task: task.id },
-      'The full snapshot of this task is already stored',
-    );
+    logger.info('full-repeated', { cluster: spec.name, key: found.key, task: task.id });
     await options.kept.take(spec.name)?.[Symbol.asyncDispose]();
     return { summary: summaryOf(found) };
   }
@@ -85,10 +82,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
     const refusal = await refusalOfForeignCluster({ ...options, clusterId: options.etcd.clusterId, signal });
     if (refusal !== undefined) throw refusal;
     if (isWatched || anchor === undefined) throw error;
-    logger.warn(
-      { cluster: spec.name, error },
-      'The cluster forked, and no watcher captures it: this full snapshot begins a new timeline',
-    );
+    logger.warn('full-forked', { cluster: spec.name, error });
     return await takeFull(task, options, { isWatched, forkedFrom: anchor });
   }
 }
@@ -214,10 +208,10 @@ function noteStored(
   metrics.fullBytes.add({ cluster }, bytes);
   metrics.fullRevision.set({ cluster }, revision);
   metrics.fullSeconds.observe({}, tookMs / 1_000);
-  logger.info({ cluster, key, revision, compactRevision, bytes, compared }, 'A full snapshot was stored');
+  logger.info('full-stored', { cluster, key, revision, compactRevision, bytes, compared });
   if (loss.lostKeys === undefined) return;
   const { before, now: keys } = loss.lostKeys;
-  logger.error({ cluster, before, keys }, 'KEYS LOST: most keys of the cluster are gone');
+  logger.error('keys-lost', { cluster, before, keys });
 }
 
 /**
@@ -301,9 +295,12 @@ async function catchUp(
   });
   metrics.deltas.add({ cluster }, stored.keys.length);
   metrics.deltaBytes.add({ cluster }, stored.bytes);
-  logger.info(
-    { cluster, after, revision: stored.revision, deltas: stored.keys.length, bytes: stored.bytes },
-    'Stored revisions that were not captured, using the full snapshot',
-  );
+  logger.info('full-filled', {
+    cluster,
+    after,
+    revision: stored.revision,
+    deltas: stored.keys.length,
+    bytes: stored.bytes,
+  });
   return stored;
 }

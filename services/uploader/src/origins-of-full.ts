@@ -89,9 +89,6 @@ export async function findOrigins(
       failures.push(error);
     }
   }
-  logger.debug(
-    { cluster, reason: describeError(failures[0]) },
-    'Could not find the state from which the cluster was restored',
-  );
+  logger.debug('origin-unseen', { cluster, reason: describeError(failures[0]) });
   return isContinued ? found(untracedBump({ file, timeline }, raised!)) : { origins: undefined };
 }

@@ -32,7 +32,7 @@ export async function drainRemovedClusters(
       await clock.sleep(WATCHER_STOP_MS, signal);
       await retry(() => (turn = turn.then(attempt, attempt)), { ...RETRIES, clock, signal });
     } catch (error) {
-      if (!signal.aborted) logger.warn({ cluster: spec.name, error }, 'The event stream of a removed cluster stays');
+      if (!signal.aborted) logger.warn('stream-kept', { cluster: spec.name, error });
     }
   };
   const unsubscribe = clusters.subscribe(({ kind, spec }) => {

@@ -51,10 +51,7 @@ export async function takeSnapshot(
   const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({ signal, allowStale, among });
   const { clusterId, memberId, version, dbBytes } = status;
   if (stale) {
-    logger.warn(
-      { cluster: spec.name, endpoint: member.endpoint, revision: headRevision },
-      'STALE: this full snapshot comes from a member without quorum; writes acknowledged later may be missing',
-    );
+    logger.warn('full-stale', { cluster: spec.name, endpoint: member.endpoint, revision: headRevision });
   } else if (anchor !== undefined && headRevision < anchor.revision) {
     throw forked(spec.name, anchor, `The cluster is only at revision ${headRevision}`);
   }
@@ -111,6 +108,6 @@ async function findMajorityEndpoints(
     });
   }
   if (endpoints.length === etcd.members().length) return undefined;
-  logger.warn({ cluster, reason, endpoints }, 'The members hold different data; the backup is taken from the majority');
+  logger.warn('backup-from-majority', { cluster, reason, endpoints });
   return endpoints;
 }

@@ -282,7 +282,7 @@ async function requestFirstFull(spec: ClusterSpec, context: ServiceContext, sign
       // NATS would drop the request as a duplicate if an earlier cluster with this name had just sent the same message id.
       const revision = (await clusterSpecs(bus).get(clusterKey(spec.name)))?.revision ?? 0;
       const outcome = await dispatchTask(bus, task, { messageId: `${id}/${revision}` });
-      logger.info({ cluster: spec.name, outcome }, 'Deltas are turned off; requested only the first full snapshot');
+      logger.info('full-first-only', { cluster: spec.name, outcome });
     },
     { signal, clock },
   );

@@ -19,16 +19,16 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
     // The defragmentation was refused. Disarm the alarm only if every member is known to be below its quota. If the alarm were disarmed too
     // early, the next run would treat a cluster that is out of space as healthy.
     if (!(await disarmIfBelowQuota(cluster, { ...options, isProofNeeded: true }))) throw error;
-    logger.info('Space was freed, and the NOSPACE alarm disarmed');
+    logger.info('alarm-disarmed');
     if (!error.retriable) throw error;
     return await defragCluster(cluster, options);
   }
   if (!report.noSpaceAlarmStays) return report;
   if (await disarmIfBelowQuota(cluster, options)) {
-    logger.info('Space was freed, and the NOSPACE alarm disarmed');
+    logger.info('alarm-disarmed');
     return { ...report, noSpaceAlarmStays: false };
   }
-  logger.warn('Space was freed, but the NOSPACE alarm stays until it is disarmed');
+  logger.warn('alarm-stays');
   return report;
 }
 

@@ -175,10 +175,7 @@ class DefragRun {
     const neededBytes = member.status?.dbInUseBytes ?? 0;
     const isMeasured = member.disk?.kind === 'measured';
     if (member.disk !== undefined && !isMeasured) {
-      logger.warn(
-        { member: member.name, reason: member.disk.kind },
-        'The disk of a member on this host cannot be measured',
-      );
+      logger.warn('member-disk-unknown', { member: member.name, reason: member.disk.kind });
     }
     onProgress?.({
       en: `defragmenting ${shown(member)}, which needs ${formatBytes(neededBytes)} of free disk${isMeasured ? '' : ' (not measured)'}`,
@@ -203,7 +200,7 @@ class DefragRun {
       durationMs,
     };
     this.#results.push(result);
-    logger.info({ ...result }, 'Member defragmented');
+    logger.info('defragmented', { ...result });
   }
 
   async #moveLeader(from: MemberView, to: MemberView): Promise<void> {
@@ -223,7 +220,7 @@ class DefragRun {
     await this.#awaitHealthy('after the leadership was moved', (view) =>
       view.members.some(({ id, status }) => status?.isLeader === true && id !== from.id),
     );
-    this.#options.logger.info({ from: shown(from), to: shown(to) }, 'Leadership moved');
+    this.#options.logger.info('leader-moved', { from: shown(from), to: shown(to) });
   }
 
   /** Waits until every member is healthy and `holds` returns true. This wait follows each step of a defragmentation. */

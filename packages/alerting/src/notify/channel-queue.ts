@@ -171,18 +171,18 @@ export class ChannelQueue {
     this.#failure = undefined;
     this.#failedOffers = 0;
     this.#pausedUntilMs = -Infinity;
-    logger.info(this.#logFields(events), 'Notification delivered');
+    logger.info('notified', this.#logFields(events));
   }
 
   #logRetry(events: readonly NotifiedEvent[], facts: object): void {
     const { logger } = this.#options;
-    logger.warn({ ...this.#logFields(events), ...facts }, 'Notification failed; it is retried later');
+    logger.warn('notify-retried', { ...this.#logFields(events), ...facts });
   }
 
   #logLoss(events: readonly NotifiedEvent[], facts: object): void {
     const { logger } = this.#options;
     const lost = events.map(({ id }) => id);
-    logger.error({ ...this.#logFields(events), ...facts, lost }, 'Notification could not be delivered');
+    logger.error('notify-dropped', { ...this.#logFields(events), ...facts, lost });
   }
 
   #logFields(events: readonly NotifiedEvent[]): object {

@@ -55,14 +55,14 @@ export class Heartbeat {
     try {
       const { isPage } = await callHeartbeat(this.#address, timeoutMs, signal);
       if (isPage && !this.#wasPage) {
-        logger.warn({ channel: HEARTBEAT_CHANNEL }, 'A receiver answers with a web page');
+        logger.warn('notify-web-page', { channel: HEARTBEAT_CHANNEL });
       }
       this.#wasPage = isPage;
       this.#hasSucceeded = true;
       this.#isFailing = false;
       this.#refusals = [];
     } catch (error) {
-      if (!this.#isFailing && !signal.aborted) logger.warn({ reason: describeError(error) }, 'The heartbeat failed');
+      if (!this.#isFailing && !signal.aborted) logger.warn('heartbeat-failed', { reason: describeError(error) });
       // Report repeated failures if no call has ever reached the external monitor. The monitor may not expect calls yet, and would then
       // raise no alarm itself.
       const isUnusable = this.#isFailing && !this.#hasSucceeded;

@@ -104,7 +104,7 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
     signal,
     clock,
     shouldRetry: () => true,
-    onRetry: ({ error, delayMs }) => logger.warn({ error, delayMs }, 'Reopening the queue of notifications'),
+    onRetry: ({ error, delayMs }) => logger.warn('notify-reopened', { error, delayMs }),
   }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });

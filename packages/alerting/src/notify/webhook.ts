@@ -124,7 +124,7 @@ export class Webhook {
     // For the formats `json` and `slack`, only log a warning about the web page. Users write their own receivers for these formats, and
     // such a receiver may answer with a web page although it works. A retry would then send a duplicate.
     if (this.#logger !== undefined && (format === 'json' || format === 'slack')) {
-      this.#logger.warn({ channel: 'webhook' }, 'A receiver answers with a web page');
+      this.#logger.warn('notify-web-page', { channel: 'webhook' });
       return;
     }
     // Retry the call, because the response may be the maintenance page of a gateway.

@@ -273,7 +273,7 @@ export class ProblemMonitor {
 
   #noteFailure(error: unknown): void {
     if (!this.#cannotObserve) {
-      this.#options.logger.warn({ reason: describeError(error) }, 'Problems cannot be judged, so none is sent');
+      this.#options.logger.warn('problems-unjudged', { reason: describeError(error) });
     }
     this.#cannotObserve = true;
   }

@@ -29,7 +29,7 @@ export async function openIdleNotes(options: Options, { logs }: Uses, host: Note
   // A logger suppresses repeated warnings, so each note gets a separate logger.
   const log = ({ en: reason }: LocalizedText): void => {
     const logger = createLogger({ level, name: 'etcd-ops', stream });
-    logger.warn({ reason }, 'A flag has no effect');
+    logger.warn('flag-ignored', { reason });
   };
   return { tell: log, isDeferred };
 }

@@ -13,7 +13,7 @@ export async function identitiesAtStart(options: IdentityOptions, logger: Logger
     return await identitiesOf(options);
   } catch (error) {
     if (!isEtcdOpsError(error, 'IDENTITY_COMMAND_FAILED')) throw error;
-    logger.warn({ error }, 'The identity command failed; backups begin without the private key');
+    logger.warn('identity-command-failed', { error });
     return await identitiesOf({ identityFile: options.identityFile ?? [] });
   }
 }

@@ -18,7 +18,7 @@ export function limitStop(logger: Logger): void {
       setInterval(() => {
         if (process.exitCode !== undefined) exitProcess(Number(process.exitCode));
         if (monotonicMs() < endMs) return;
-        logger.error({ services: [], drainTimeoutMs: STOP_MS_MAX }, 'Services did not drain in time');
+        logger.error('drain-timed-out', { services: [], drainTimeoutMs: STOP_MS_MAX });
         exitProcess(1);
       }, POLL_MS).unref();
     });

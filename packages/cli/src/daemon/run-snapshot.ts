@@ -82,14 +82,14 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     return await v2Check;
   }
   const notifications = await notificationsFromOptions(options, ({ message }) =>
-    logger.warn({ reason: message }, 'A receiver cannot be called until its file is corrected'),
+    logger.warn('notify-url-ambiguous', { reason: message }),
   );
   for (const { en: reason } of notifications === undefined ? [] : await readUrlWarnings(notifications)) {
-    logger.warn({ reason }, 'Several lines of a file are read as one URL');
+    logger.warn('notify-url-joined', { reason });
   }
   const etcdError = await checkEtcd(cluster);
   if (etcdError !== undefined) {
-    logger.warn({ error: etcdError }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');
+    logger.warn('etcd-unready', { error: etcdError });
   }
   using _announcement = announceDefaultStorage([cluster], logger);
   const alert = new HostFilesAlert(cluster.name, stateDir);

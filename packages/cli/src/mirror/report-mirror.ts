@@ -49,7 +49,7 @@ export class MirrorReporter {
         this.#hasLoggedFailure = false;
       } catch (error) {
         if (!this.#hasLoggedFailure && !signal.aborted) {
-          logger.info({ error }, 'Could not report the lag of the mirror');
+          logger.info('mirror-not-reported', { error });
         }
         this.#hasLoggedFailure = true;
       }

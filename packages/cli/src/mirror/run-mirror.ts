@@ -140,7 +140,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   };
   const health = { ...parseAddress(options.http), services: [service], metrics, logger };
   const { port: httpPort } = opened.use(await startHealthServer(health));
-  logger.info({ name: mirrorName, endpoints: target.endpoints, httpPort }, 'Mirroring');
+  logger.info('mirroring', { name: mirrorName, endpoints: target.endpoints, httpPort });
   const helpers = {
     name: mirrorName,
     cluster: clusterName,

@@ -66,7 +66,7 @@ export class Backlog {
       await this.#mark.clear();
     } catch (error) {
       if (signal.aborted) return;
-      logger.warn({ cluster: cluster.name, error }, 'Could not store the changes that wait here');
+      logger.warn('backlog-failed', { cluster: cluster.name, error });
       this.#postpone(PAUSE_MS.afterFailure);
     }
   }

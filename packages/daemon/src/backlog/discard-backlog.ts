@@ -34,10 +34,10 @@ export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise
   if (match !== 'same-rows') {
     const path = await setAsideEvents(stateDir, cluster, match);
     if (match === 'same-digest') {
-      logger.info({ cluster, path }, 'Set aside captured changes that are already in the backups');
+      logger.info('backlog-matches', { cluster, path });
     } else {
       const facts = { cluster, path, comparison: match, ...failure };
-      logger.warn(facts, 'Set aside captured changes that were not found in the backups');
+      logger.warn('backlog-contradicts', facts);
     }
   }
   await removeEventStream(bus, cluster);

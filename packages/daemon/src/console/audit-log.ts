@@ -37,11 +37,11 @@ export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
   };
   return (line) => {
     if (isRepeated(line)) return;
-    if (hasUsers || !READS.test(line.action)) log.info(line, 'Console: an action was done or refused');
+    if (hasUsers || !READS.test(line.action)) log.info('console-action', line);
     if (!hasUsers || bus === undefined || !isStored(line)) return;
     const time = new Date().toISOString();
     recordAction(bus, { version: 1, time, ...line }).catch((error: unknown) =>
-      log.error({ error }, 'Console: an action could not be stored in NATS'),
+      log.error('console-action-not-stored', { error }),
     );
   };
 }

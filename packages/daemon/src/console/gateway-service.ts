@@ -69,17 +69,15 @@ function createGatewayService(
           reads: new RemoteReads({ bus, lines, place, flags }),
           fleet,
           describeFailure: (language, error) => describeFailure(error, language),
-          onFault: (error) => logger.warn({ error }, 'A request of the console failed'),
-          onCertificateFailure: (error) =>
-            logger.warn({ error }, 'Could not use the renewed certificate of the console; the old one stays in use'),
+          onFault: (error) => logger.warn('console-fault', { error }),
+          onCertificateFailure: (error) => logger.warn('console-certificate-refused', { error }),
         });
       // Wait for the restorer service. Some console roles are limited to clusters with certain labels, and only that service can supply the
       // labels.
-      const onRetry = ({ error }: { error: unknown }): void =>
-        logger.warn({ error }, 'The console waits for a restorer');
+      const onRetry = ({ error }: { error: unknown }): void => logger.warn('console-waits', { error });
       const gateway = opened.use(await retry(create, { signal, onRetry }));
       address = await listenFor(gateway, signIn!.config);
-      logger.info({ address }, 'The console is served');
+      logger.info('console-served', { address });
       await Promise.race([whenAborted(signal), failure]);
     },
     health: () => ({

@@ -16,10 +16,7 @@ export async function runOnceFromMajority(options: OnceOptions): Promise<LastDon
   // the endpoints that the uploader was given.
   const majority = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
   if (majority === undefined) return await runOnce(options);
-  logger.warn(
-    { cluster: cluster.name, ...majority },
-    'The members hold different data; the backup is taken from the majority',
-  );
+  logger.warn('backup-from-majority', { cluster: cluster.name, ...majority });
   return await runOnceFrom(majority.endpoints, options);
 }
 

@@ -135,7 +135,7 @@ function backupRunning(stateDir: string, { daemonPid }: ConnectionFile): EtcdOps
 
 async function askDaemon(running: ConnectionFile, head: number | undefined, options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, stateDir } = options;
-  logger.info({ cluster: cluster.name, stateDir }, 'A daemon already runs here; requesting the full snapshot from it');
+  logger.info('daemon-asked', { cluster: cluster.name, stateDir });
   const bus = await connectBus({ url: running.url, token: running.token, name: 'etcd-ops snapshot --once' });
   const startedMs = performance.now();
   try {
@@ -173,7 +173,7 @@ async function runAlone(
     if (services === 'capture' && !isFirst && (await caughtUp(bus, cluster.name, head!, options))) {
       const reason = (await flushEvents(bus, cluster.name))?.reason;
       if (reason !== undefined) {
-        logger.warn({ cluster: cluster.name, reason }, 'Could not create a delta before the full snapshot');
+        logger.warn('delta-before-full-failed', { cluster: cluster.name, reason });
       }
     }
     const done = await fullDone(bus, head, options, askUnlessFirst(bus, cluster.name, isFirst));
@@ -269,10 +269,7 @@ function fullDone(
 async function caughtUp(bus: Bus, cluster: string, revision: number, options: OnceOptions): Promise<boolean> {
   const signal = AbortSignal.any([options.signal, responseTimeout(CATCH_UP_TIMEOUT_MS)]);
   if (await isCaptured(bus, { cluster, revision }, signal)) return true;
-  options.logger.warn(
-    { cluster, revision },
-    'The newest changes were not captured in time; the next run captures them',
-  );
+  options.logger.warn('once-incomplete', { cluster, revision });
   return false;
 }
 
@@ -286,7 +283,7 @@ async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, 
   try {
     await endWriter(await openStore(store), { cluster, writer: await fleetId(bus), signal });
   } catch (error) {
-    logger.debug({ cluster, reason: describeError(error) }, 'Could not renew the writer record');
+    logger.debug('writer-record-late', { cluster, reason: describeError(error) });
   }
 }
 

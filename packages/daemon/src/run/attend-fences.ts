@@ -40,11 +40,7 @@ export async function attendFences(
     if (timeline === undefined || unneeded.delete(stateDir) || !isDue) return;
     await startApart(spec, timeline, { ...options, stateDir }).then(
       (daemon) => apart.set(stateDir, daemon),
-      (error: unknown) =>
-        options.logger.error(
-          { cluster: spec.name, error },
-          'The cluster is not backed up: another daemon uses its repository',
-        ),
+      (error: unknown) => options.logger.error('repository-in-use', { cluster: spec.name, error }),
     );
   };
   const attend = async (): Promise<void> => {

@@ -49,7 +49,7 @@ async function flushOne(cluster: string, options: FinalDeltaOptions): Promise<vo
   );
   if (unstored === undefined) {
     await mark?.clear();
-    return logger.info({ cluster }, 'The last delta is stored');
+    return logger.info('last-delta-stored', { cluster });
   }
-  logger.warn({ cluster, reason: unstored.reason }, 'Could not create the last delta; its events stay in the stream');
+  logger.warn('last-delta-failed', { cluster, reason: unstored.reason });
 }

@@ -41,12 +41,12 @@ async function reload(path: string, cause: string, { daemon, logger, preset, nee
   try {
     const { clusters, settings, unsized } = await readFleetFile(path, { preset });
     const changed = needRestart(settings);
-    if (changed.length > 0) logger.warn({ cause, settings: changed }, 'Changed settings need a restart to take effect');
+    if (changed.length > 0) logger.warn('restart-needed', { cause, settings: changed });
     const changes = await daemon.apply(clusters, unsized);
-    logger.info({ cause, ...changes }, 'Configuration of the clusters reloaded');
+    logger.info('file-applied', { cause, ...changes });
   } catch (error) {
     const problems =
       error instanceof UsageError ? error.problems.map(({ message }) => message) : [describeError(error)];
-    logger.error({ cause, path, problems }, 'The clusters were not changed: the file is invalid');
+    logger.error('file-wrong', { cause, path, problems });
   }
 }

@@ -163,7 +163,7 @@ export class HostFilesBackup {
         pauseMs = full === undefined ? Math.min(FIRST_POLLS_MS, pollPeriodMs) : pollPeriodMs;
         if (full !== undefined && !this.#isStoredBeside(full) && (await this.#isOurs(full.key))) {
           const { key, count, bytes } = await this.storeBeside(full.key);
-          logger.info({ cluster: cluster.name, key, count, bytes }, 'Stored the files of this host');
+          logger.info('host-files-stored', { cluster: cluster.name, key, count, bytes });
         }
         if (alert.isRaised) await alert.clear();
         reported = '';
@@ -172,7 +172,7 @@ export class HostFilesBackup {
         await alert.raise(error);
         const reason = describeError(error);
         if (reason !== reported) {
-          logger.error({ cluster: cluster.name, error }, 'Could not back up the files of this host; retrying');
+          logger.error('host-files-failed', { cluster: cluster.name, error });
         }
         reported = reason;
       }

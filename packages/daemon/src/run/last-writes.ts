@@ -32,10 +32,7 @@ async function awaitHead(spec: ClusterSpec, { bus, etcd, logger }: ServiceContex
     const { head } = await loan.cluster.chooseForWatch({ signal });
     await isCaptured(bus, { cluster: spec.name, revision: head.revision }, signal);
   } catch (error) {
-    logger.debug(
-      { cluster: spec.name, reason: describeError(error) },
-      'Could not confirm that the newest writes were captured',
-    );
+    logger.debug('last-writes-unknown', { cluster: spec.name, reason: describeError(error) });
   }
 }
 

@@ -34,10 +34,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
       try {
         await daemon.ended;
         if (daemon.isOutdated !== true || isStopping) return;
-        options.logger.warn(
-          {},
-          'The state directory is older than the repository; the daemon restarts from the backups',
-        );
+        options.logger.warn('state-outdated', {});
       } catch (error) {
         if (!daemon.hasLostServer) throw error;
         // Do not restart the daemon if it was already shutting down when it lost its NATS server or state directory.
@@ -47,7 +44,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
         // Move the NATS data directory aside only once, so that the server can start with an empty one. If the server still fails after
         // that, its data is not the cause.
         if (failures === UNUSABLE.failures) keepsFailing = error;
-        options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting');
+        options.logger.warn('daemon-restarted', { error });
       }
       await daemon.stop();
       if (isStopping) return;
@@ -56,7 +53,7 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
       daemon = await retry(restart, {
         ...RESTARTS,
         shouldRetry: (error) => isRetriable(error) || isEtcdOpsError(error, 'DISK_FAILED'),
-        onRetry: ({ error }) => options.logger.warn({ error }, 'The daemon lost its NATS server and is restarting'),
+        onRetry: ({ error }) => options.logger.warn('daemon-restarted', { error }),
       });
       // The stop signal may have arrived in the meantime.
       if (isStopping) await daemon.stop();

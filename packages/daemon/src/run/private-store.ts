@@ -76,7 +76,7 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
   await move(stateDir, store, path);
   try {
     const opened = await open();
-    logger.error({ path, error }, 'The store of the private NATS server was unusable, and is set aside');
+    logger.error('nats-set-aside', { path, error });
     return opened;
   } catch {
     // NATS fails with an empty data directory too, so the original directory is not the cause. Put it back.

@@ -28,13 +28,13 @@ export async function runUntilSignal(
   const stopListening = listenForSignals({
     onDrain: (signal) => {
       isSignalled = true;
-      logger.info({ signal }, 'Draining; storing the last delta');
+      logger.info('draining-last-delta', { signal });
       void daemon.stop();
     },
     onForce: (_, exitCode) => exitProcess(exitCode),
   });
   // Log this line only after the signal handlers are installed, because a script may wait for the line and then send a signal immediately.
-  logger.info({ ...announce, httpPort: daemon.httpPort }, 'Backing up');
+  logger.info('backing-up', { ...announce, httpPort: daemon.httpPort });
   try {
     await daemon.ended;
   } finally {

@@ -25,10 +25,7 @@ export async function chooseSpoolFolder(
     await access(named, constants.W_OK);
     return resolve(named);
   } catch (error) {
-    logger.warn(
-      { reason: describeError(error), spoolDir: usual },
-      'ETCD_OPS_SPOOL_DIR cannot be written, and is not used',
-    );
+    logger.warn('spool-dir-unusable', { reason: describeError(error), spoolDir: usual });
     return usual;
   }
 }

@@ -141,10 +141,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   const isSingleBackup = (options.services ?? 'all') !== 'all';
   for (const { name: cluster, encryption, store } of options.clusters) {
     if (encryption !== undefined && isInStore(stateDir, store)) {
-      logger.warn(
-        { cluster, stateDir },
-        'The state directory holds plain text beside the encrypted backups: run init again, or give --state-dir',
-      );
+      logger.warn('state-in-store', { cluster, stateDir });
     }
   }
   const { server, bus } =

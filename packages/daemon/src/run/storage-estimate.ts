@@ -20,10 +20,7 @@ export function announceDefaultStorage(clusters: readonly ClusterSpec[], logger:
     const measured = affected.length <= MEASURED_CLUSTERS_MAX ? affected : [];
     const sizes = await Promise.all(measured.map((cluster) => readDatabaseBytes(cluster, cancel.signal)));
     if (cancel.signal.aborted) return;
-    logger.info(
-      { clusters: affected.length, ...estimateStorage(sizes) },
-      'The defaults keep 240 uncompressed fulls and all changes between them; --preset recommended stores far less',
-    );
+    logger.info('default-storage', { clusters: affected.length, ...estimateStorage(sizes) });
   };
   if (affected.length > 0) void announce();
   return { [Symbol.dispose]: () => cancel.abort() };

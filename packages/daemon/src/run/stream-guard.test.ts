@@ -84,7 +84,7 @@ test.for(['the disk', 'NATS'])('a failure of %s is logged once a minute, and the
   const warnings: unknown[] = [];
   const context = {
     clock: { now: () => nowMs, sleep },
-    logger: { warn: (facts: unknown) => warnings.push(facts) },
+    logger: { warn: (_event: string, facts: unknown) => warnings.push(facts) },
     bus: { jsm: () => Promise.reject(error) },
     clusters: { all: () => [{ name: 'prod' }] },
   };

@@ -126,7 +126,7 @@ export class StreamGuard {
     const nowMs = monotonicMs(clock);
     if (signal.aborted || nowMs - this.#warnedMs < WARN_EVERY_MS) return;
     this.#warnedMs = nowMs;
-    logger.warn({ error }, 'Could not check or drop the changes that wait on this disk');
+    logger.warn('disk-guard-failed', { error });
   }
 
   /** Drops the changes that are not uploaded yet, one cluster after another, for as long as etcd needs the disk space. */
@@ -144,7 +144,7 @@ export class StreamGuard {
       if (signal.aborted || !dropSavesEtcd(await readFreeBytes(), waitingBytes)) return;
       await trimEvents(bus, cluster, sequence);
       waitingBytes -= bytes;
-      logger.error({ cluster, bytes }, 'The disk is almost full; dropped the changes that waited for the store');
+      logger.error('waiting-changes-dropped', { cluster, bytes });
       await noteDrop(stateDir, { bytes, atMs: clock.now() });
     }
   }

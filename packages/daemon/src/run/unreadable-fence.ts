@@ -4,7 +4,7 @@ import type { Logger } from '@etcd-ops/service-kit';
 const PAUSES = { delayMs: 1_000, delayMsMax: 10_000 };
 
 export function logUnreadableFence(logger: Logger, error: unknown): void {
-  logger.error({ error }, 'Could not read the fence file; retrying');
+  logger.error('fence-unreadable', { error });
 }
 
 /**

@@ -12,5 +12,5 @@ export async function warnOfV2Keys(cluster: ClusterSpec, logger: Logger): Promis
   const answers = await Promise.all(cluster.endpoints.map((endpoint) => fetchV2Names(endpoint, tls)));
   const endpoint = cluster.endpoints[answers.findIndex((names = []) => names.length > 0)];
   if (endpoint === undefined) return;
-  logger.warn({ cluster: cluster.name, endpoint }, 'The member holds keys of the old v2 API, which no backup includes');
+  logger.warn('old-api-keys', { cluster: cluster.name, endpoint });
 }

@@ -9,6 +9,6 @@ import { describeMistakenFolder } from '@etcd-ops/texts/parse';
 export function warnOfLocalStores(cluster: ClusterSpec, logger: Logger): void {
   for (const { folder, mistakenFor } of mistakenFolders(cluster)) {
     const reason = describeMistakenFolder(folder, mistakenFor).whole.en;
-    logger.warn({ cluster: cluster.name, reason }, 'A store that looks remote is a folder of this host');
+    logger.warn('store-is-local', { cluster: cluster.name, reason });
   }
 }

@@ -7,8 +7,5 @@ import type { Logger } from '@etcd-ops/service-kit';
 export function warnOfPlainText(cluster: ClusterSpec, logger: Logger): void {
   const plain = cluster.endpoints.filter((endpoint) => !parseEndpoint(endpoint, cluster.tls).secure);
   if (plain.every(isLoopback)) return;
-  logger.warn(
-    { cluster: cluster.name, endpoints: plain },
-    'The connection to etcd is not encrypted: write https:// or give --cacert, --cert and --key',
-  );
+  logger.warn('etcd-plain-text', { cluster: cluster.name, endpoints: plain });
 }

@@ -84,7 +84,7 @@ export class Candidate {
     const { cluster, logger, signal } = this.#options;
     const health = failingHealth(error);
     if (health.detail !== this.health.detail && !signal.aborted) {
-      logger.warn({ cluster: cluster.name, error }, 'Standing by, but could not take over now');
+      logger.warn('standby-blind', { cluster: cluster.name, error });
     }
     this.#vacantPolls = 0;
     this.health = health;
@@ -94,7 +94,7 @@ export class Candidate {
     const { cluster, logger } = this.#options;
     const detail = host === undefined ? 'taking over' : `${host} backs up the cluster`;
     if (host !== undefined && detail !== this.health.detail) {
-      logger.info({ cluster: cluster.name, host }, 'Standing by: another daemon backs up this cluster');
+      logger.info('standing-by', { cluster: cluster.name, host });
     }
     this.health = { live: true, ready: true, detail };
   }

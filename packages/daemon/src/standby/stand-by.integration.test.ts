@@ -28,8 +28,8 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
   // A daemon that gets a signal just as it announces its takeover must not start.
   const stop = new AbortController();
   const signalled = createLogger({ level: 'silent', name: 'signalled' });
-  vi.spyOn(signalled, 'info').mockImplementation((...line) => {
-    if (JSON.stringify(line).includes('taking over')) stop.abort();
+  vi.spyOn(signalled, 'info').mockImplementation((event) => {
+    if (event === 'taking-over') stop.abort();
   });
   await runWhenElected({
     cluster,

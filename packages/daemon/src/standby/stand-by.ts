@@ -112,10 +112,7 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
     if (role === 'draining') backlog?.startDraining({ wroteLast });
     else await backlog?.stopDraining();
     if (role === 'capturing') {
-      logger.warn(
-        { cluster: cluster.name, error: candidate.doubt },
-        'This host wrote last; it captures, and holds its uploads',
-      );
+      logger.warn('uploads-held', { cluster: cluster.name, error: candidate.doubt });
       return role;
     }
     if (role === 'active') {
@@ -171,15 +168,9 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
     const { rival, successor } = situation;
     now.hasYielded = !now.isHeld && successor !== undefined;
     if (now.hasYielded) {
-      logger.warn(
-        { cluster: cluster.name, host: successor, lacks: handover.lack },
-        'This host cannot capture; it yields to a standby that can',
-      );
+      logger.warn('yielding', { cluster: cluster.name, host: successor, lacks: handover.lack });
     } else if (rival !== undefined) {
-      logger.warn(
-        { cluster: cluster.name, host: rival },
-        'Another daemon backs up this cluster, too; this one stops and stands by',
-      );
+      logger.warn('stepping-down', { cluster: cluster.name, host: rival });
     }
     await daemon.stop();
   };
@@ -203,5 +194,5 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
 }
 
 function logTakeover({ cluster, logger }: Term): void {
-  logger.info({ cluster: cluster.name }, 'No other daemon backs up this cluster; taking over');
+  logger.info('taking-over', { cluster: cluster.name });
 }

@@ -1,3 +1,5 @@
+import type { LogEventName } from './index-of-events.ts';
+
 /** The Chinese messages of log events, for terminals. A test requires one for each warning and error, except those of the operator. */
 export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'console-action-not-stored': '控制台的一条操作记录未能存入 NATS',
@@ -165,4 +167,4 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   removed: '已按保留策略清理',
   undeleted: '已找回被删除的 key',
   'rolled-back': '已回滚 key',
-};
+} satisfies Partial<Record<LogEventName, string>>;

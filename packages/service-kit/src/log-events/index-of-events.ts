@@ -7,8 +7,7 @@ import { PROCESS_EVENTS } from './process-events.ts';
 import { STORE_EVENTS } from './store-events.ts';
 import { TASK_EVENTS } from './task-events.ts';
 
-/** All log events, grouped by service. docs/LOGS.md is generated from this table. */
-export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = {
+const GROUPS = {
   'Every process': PROCESS_EVENTS,
   'Tasks, schedules and notifications': TASK_EVENTS,
   Watcher: CAPTURE_EVENTS,
@@ -18,11 +17,13 @@ export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = {
   Operator: OPERATOR_EVENTS,
 };
 
-const NAMES = new Map(
-  Object.values(LOG_EVENTS).flatMap((events) => Object.entries(events).map(([name, [, sentence]]) => [sentence, name])),
-);
+/** All log events, grouped by service. docs/LOGS.md is generated from this table. */
+export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = GROUPS;
 
-/** Returns the stable event name of a log message. */
-export function eventOf(sentence: unknown): string | undefined {
-  return typeof sentence === 'string' ? NAMES.get(sentence) : undefined;
-}
+type Group = keyof typeof GROUPS;
+export type LogEventName = { [G in Group]: keyof (typeof GROUPS)[G] }[Group];
+
+/** The `msg` of each event, by its name. */
+export const LOG_MESSAGES: ReadonlyMap<string, string> = new Map(
+  Object.values(LOG_EVENTS).flatMap((events) => Object.entries(events).map(([name, [, message]]) => [name, message])),
+);

@@ -4,7 +4,7 @@
  */
 export type LogEvent = readonly [
   level: 'fatal' | 'error' | 'warn' | 'info' | 'debug',
-  sentence: string,
+  message: string,
   meaning?: string,
   runbook?: string,
 ];

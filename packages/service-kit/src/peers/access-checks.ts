@@ -114,8 +114,8 @@ export class AccessChecks {
     let unable = hasPassed ? undefined : before;
     if (error !== undefined) {
       unable = { cluster, since: before?.since ?? new Date(clock.now()).toISOString(), failure: failureOf(error) };
-      if (before === undefined) logger.warn({ cluster, error }, 'This machine cannot serve a cluster');
-    } else if (hasPassed && before !== undefined) logger.info({ cluster }, 'This machine can serve the cluster again');
+      if (before === undefined) logger.warn('machine-unable', { cluster, error });
+    } else if (hasPassed && before !== undefined) logger.info('machine-able', { cluster });
     this.#checked.set(cluster, { spec, atMs: monotonicMs(clock), wasWanted, hasPassed, isLimited, unable });
   }
 }

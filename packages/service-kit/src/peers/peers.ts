@@ -131,10 +131,7 @@ export class Peers {
     this.#checks.suspect(task.cluster);
     this.#failedTasks.set(digestOf(task), monotonicMs(clock));
     if (!(await this.#exchange()) || this.#untried(task).length === 0) return false;
-    logger.warn(
-      { cluster: task.cluster, kind: task.kind, error },
-      'Task left to another instance after a local failure',
-    );
+    logger.warn('task-handed-over', { cluster: task.cluster, kind: task.kind, error });
     return true;
   }
 

@@ -139,7 +139,7 @@ export class SecretFiles implements AsyncDisposable {
             : this.#drop(relativePath));
         } catch (error) {
           const isKept = cached.written !== undefined;
-          if (hadFiles && used.has(relativePath)) logger.warn({ error, isKept }, 'Could not read a Secret again');
+          if (hadFiles && used.has(relativePath)) logger.warn('secret-unreadable', { error, isKept });
         }
         await clock.sleep(READ_PAUSE_MS, signal).catch(() => undefined);
       }
@@ -192,7 +192,7 @@ export class SecretFiles implements AsyncDisposable {
     cached.written = { version: secret.version, folder };
     if (before === undefined) return;
     await rm(before.folder, { recursive: true, force: true });
-    this.#options.logger.info({ reference: secretPath({ namespace, name }) }, 'A Secret has changed');
+    this.#options.logger.info('secret-changed', { reference: secretPath({ namespace, name }) });
   }
 
   async #read(reference: SecretReference): Promise<Secret | undefined> {

@@ -34,9 +34,8 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
         process: ownProcess(),
         files: new FenceFiles(stateDir, spec),
         compare: () => compareStoredEnd(store, clusters.get(cluster) ?? spec, options),
-        onWaiting: (host) => logger.info({ cluster, host }, 'Waiting to see whether the previous writer has ended'),
-        onFenced: (error) =>
-          logger.error({ cluster, error }, 'The cluster is not backed up: another daemon uses its repository'),
+        onWaiting: (host) => logger.info('awaiting-previous-writer', { cluster, host }),
+        onFenced: (error) => logger.error('repository-in-use', { cluster, error }),
       });
       fences.set(cluster, fence);
       return fence;

@@ -39,7 +39,7 @@ export async function followFence(options: FollowFenceOptions): Promise<void> {
     await reviewer.review({ store, writer: await fleetId(bus), etcd, signal });
   };
   const report = (error: unknown): void =>
-    logger.debug({ cluster: spec.name, reason: describeError(error) }, 'Could not review the fence');
+    logger.debug('fence-not-reviewed', { cluster: spec.name, reason: describeError(error) });
   await repeatEvery(() => review().catch(report), {
     everyMs: () => repositoryLease.renewMs / REVIEWS_PER_RENEWAL,
     clock,

@@ -82,7 +82,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
       writerFacts(spec, { writer, isAlone: false, seenAtMs: clock.now(), cluster: { ...cluster, ...members } }),
     ttlMs: () => UNWATCHED_TTL_MS,
     clock,
-    onProblem: (reason) => logger.warn({ cluster: spec.name, reason }, 'Could not store the writer record'),
+    onProblem: (reason) => logger.warn('writer-record-refused', { cluster: spec.name, reason }),
   });
   await lease.take('same-cluster', signal);
 }
@@ -93,10 +93,7 @@ export async function refusalOfForeignCluster(options: GuardedFull): Promise<Err
     const rivals = await findRivals(options, { returning: true });
     return rivals.length === 0 ? undefined : refused(rivals, options);
   } catch (error) {
-    options.logger.debug(
-      { reason: describeError(error) },
-      'Could not check whether another writer uses the repository',
-    );
+    options.logger.debug('writers-unseen', { reason: describeError(error) });
     return undefined;
   }
 }

@@ -220,7 +220,7 @@ export class RepositoryLeaseKeeper {
         if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) this.#lost.abort(error);
         else {
           this.#failedRenewals++;
-          logger.debug({ reason: describeError(error) }, 'Could not renew the writer record');
+          logger.debug('writer-record-late', { reason: describeError(error) });
         }
       }
       // Retry a failed renewal early. After an outage of the store, a clone or a standby waits for only one renewal interval before it
@@ -329,7 +329,7 @@ export class RepositoryLeaseKeeper {
         // Remove the request id from the reason. The id differs for each request, so every repetition of a failure would be logged as a new
         // failure.
         const problem = reason.replace(/, request \S+/, '');
-        if (problem !== this.#lastLoggedProblem) logger.warn({ reason }, 'Could not store the writer record');
+        if (problem !== this.#lastLoggedProblem) logger.warn('writer-record-refused', { reason });
         this.#lastLoggedProblem = problem;
       },
     });

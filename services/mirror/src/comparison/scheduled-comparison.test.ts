@@ -98,8 +98,8 @@ async function compare(
     clock: { now: () => 1_000_000, sleep: () => Promise.resolve() },
     logger: {
       info: () => {},
-      warn: (facts: { error?: unknown }, sentence: string) => {
-        said.push(sentence);
+      warn: (event: string, facts: { error?: unknown }) => {
+        said.push(event);
         if (facts.error === undefined) return;
         failures.push(facts.error);
         stop.abort();
@@ -188,7 +188,7 @@ test('says once that the source compacted the revision of the target, and compar
   const said: string[] = [];
   const rows: Rows = new Map();
   await compare(rows, targetOf(rows), { find: () => Promise.resolve(++asked < 4 ? undefined : {}) }, said);
-  expect([asked, said]).toEqual([4, [expect.stringContaining('compacted the revision that the target has')]]);
+  expect([asked, said]).toEqual([4, ['mirror-comparison-waits']]);
 });
 
 test('where the source does not show deletions, only a skip that can have left one out hides an extra key', async () => {

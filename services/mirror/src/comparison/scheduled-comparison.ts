@@ -91,7 +91,7 @@ export class ScheduledComparison {
       try {
         waitMs = (await this.#compareIfDue()) ?? pauseMs;
       } catch (error) {
-        if (!signal.aborted) logger.warn({ error }, 'Could not compare the contents of both sides; retrying');
+        if (!signal.aborted) logger.warn('mirror-comparison-failed', { error });
         waitMs = pauseMs;
       }
     };
@@ -115,8 +115,8 @@ export class ScheduledComparison {
     metrics.compared(compared);
     this.#hasWarnedOfWait = false;
     const { revision, keys: count, differences, named } = compared;
-    if (differences === 0) logger.info({ revision, keys: count }, 'The contents of both sides are equal');
-    else logger.warn({ revision, differences, first: named[0] }, 'Keys of the target differ from the source');
+    if (differences === 0) logger.info('mirror-contents-equal', { revision, keys: count });
+    else logger.warn('mirror-contents-differ', { revision, differences, first: named[0] });
     return periodMs;
   }
 
@@ -169,10 +169,7 @@ export class ScheduledComparison {
   #warnOfWait(revision: number): undefined {
     if (this.#hasWarnedOfWait) return;
     this.#hasWarnedOfWait = true;
-    this.#options.logger.warn(
-      { revision },
-      'The source compacted the revision that the target has; both sides are compared after the next change',
-    );
+    this.#options.logger.warn('mirror-comparison-waits', { revision });
   }
 
   /**

@@ -132,7 +132,7 @@ export class BackupObserver {
       } while (after !== undefined);
     } catch (error) {
       if (this.#problem !== undefined || monotonicMs(clock) - this.#answeredAtMs < stretched(SILENCE_MS_MAX)) return;
-      logger.warn({ error }, 'The restorers do not report the state of the fleet');
+      logger.warn('operator-fleet-silent', { error });
       [this.#problem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
       return;
     }

@@ -68,8 +68,7 @@ export class SecretGrants {
 
   async run(): Promise<void> {
     const { signal, context } = this.#operator;
-    const warn = (error: unknown): void =>
-      context.logger.warn({ error }, 'Could not compare the permissions to read Secrets');
+    const warn = (error: unknown): void => context.logger.warn('operator-grants-failed', { error });
     const compare = async (): Promise<void> => {
       await this.#refreshFromApiServer().catch(warn);
       this.#compared.resolve();

@@ -61,7 +61,7 @@ export class EventRecorder {
       const { namespace, event } = this.#waiting.shift() ?? {};
       if (event === undefined) return;
       await api.create(`/api/v1/namespaces/${namespace}/events`, event).catch((error: unknown) => {
-        logger.debug({ namespace, error }, 'Could not write an event');
+        logger.debug('operator-event-failed', { namespace, error });
       });
     };
     await repeatEvery(writeNext, { everyMs: PAUSE_MS, atOnce: true, signal, clock });

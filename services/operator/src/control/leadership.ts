@@ -46,12 +46,12 @@ export class Leadership {
         await clock.sleep((seconds * 1000) / ATTEMPTS, signal).catch(() => undefined);
         continue;
       }
-      logger.info('This replica of the operator leads');
+      logger.info('operator-leads');
       const term = new AbortController();
       const renewing = this.#renew(term, sinceMs);
       try {
         await lead(AbortSignal.any([signal, term.signal]));
-        if (!signal.aborted) logger.warn('This replica of the operator lost its Lease');
+        if (!signal.aborted) logger.warn('operator-lease-lost');
       } finally {
         term.abort();
         await renewing;
@@ -98,7 +98,7 @@ export class Leadership {
       return 'held';
     } catch (error) {
       if (!isKubernetesError(error)) throw error;
-      if (error.status !== 409) logger.warn({ error }, 'Could not read or renew the Lease of the operator');
+      if (error.status !== 409) logger.warn('operator-lease-failed', { error });
       return 'unknown';
     }
   }

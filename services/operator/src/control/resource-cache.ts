@@ -43,7 +43,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
       if (signal.aborted) return;
       // The operator loses its permissions in a namespace when the namespace is deleted. That must not block the other namespaces.
       if (namespace !== undefined && isKubernetesError(error, 403)) listed.resolve();
-      logger.warn({ kind: this.#kind.kind, namespace, error }, 'Reopening the watch on a kind of resources');
+      logger.warn('operator-watch-reopened', { kind: this.#kind.kind, namespace, error });
       void clock.sleep(RESTART_MS, signal).then(begin, () => undefined);
     };
     informer.on('error', restart);

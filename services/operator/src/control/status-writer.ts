@@ -61,10 +61,7 @@ export class StatusWriter {
         onWritten(status);
       } catch (error) {
         if (isKubernetesError(error, 404, 409)) return;
-        this.#tools.logger.warn(
-          { kind: kind.kind, namespace, name, error },
-          'Could not write the status of a resource',
-        );
+        this.#tools.logger.warn('operator-status-failed', { kind: kind.kind, namespace, name, error });
       }
     };
     if (this.#waiting.condition.has(uid)) urgency = 'condition';

@@ -69,7 +69,7 @@ export class WorkQueue {
       const attempt = (this.#failures.get(key) ?? 0) + 1;
       this.#failures.set(key, attempt);
       delayMs = retryDelayMs(attempt, RETRY);
-      logger.warn({ of, name: key, error, delayMs }, 'Could not bring a resource to its state; retrying');
+      logger.warn('operator-reconcile-failed', { of, name: key, error, delayMs });
     }
     if (delayMs !== undefined) {
       this.#timers.set(

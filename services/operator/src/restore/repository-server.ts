@@ -41,7 +41,7 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
   const { certificate, key } = await retry(() => sharedCertificate(options), {
     signal,
     shouldRetry: (error) => isKubernetesError(error),
-    onRetry: ({ error, delayMs }) => context.logger.warn({ error, delayMs }, 'Waiting for the API server'),
+    onRetry: ({ error, delayMs }) => context.logger.warn('operator-api-awaited', { error, delayMs }),
   });
   const admit = createTokenCheck(options);
   const server = createServer({ cert: certificate, key }, (request, response) => {

@@ -210,10 +210,7 @@ export class TaskRun {
     const { phase = 'Pending', step, message = '', plan } = status;
     if (phase === before.phase && step === before.step && plan?.id === before.plan?.id) return;
     const { namespace, name } = this.#task.metadata;
-    this.operator.context.logger.info(
-      { namespace, name, type: status.type, phase, step },
-      'A task of the operator has advanced',
-    );
+    this.operator.context.logger.info('operator-task-advanced', { namespace, name, type: status.type, phase, step });
     const reason = phase === 'Running' ? (step ?? phase) : phase;
     this.operator.events.record(this.#task, { reason, message, isWarning: phase === 'Failed' || step === 'Undo' });
   }

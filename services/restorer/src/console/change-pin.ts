@@ -34,7 +34,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
   const store = await context.openStore(specOf(context, cluster).store);
   if (release !== undefined) {
     const { id, record } = await removePin(store, { cluster, id: release, signal });
-    context.logger.info({ cluster, pin: id }, 'A pin was released');
+    context.logger.info('pin-released', { cluster, pin: id });
     return { id, ...pinnedPosition(record), warnings: [] };
   }
   if (tag !== undefined) {
@@ -66,7 +66,7 @@ export async function changePin(request: PinRequest, { context, identities, sign
     inventory: backups.inventory,
     untilMs: until === undefined ? undefined : Date.parse(until),
   });
-  context.logger.info({ cluster, pin: record.id, revision: record.revision }, 'A restore point was pinned');
+  context.logger.info('pin-created', { cluster, pin: record.id, revision: record.revision });
   return { id: record.id, ...pinnedPosition(record), ...sendWarnings(warnings) };
 }
 

@@ -56,7 +56,7 @@ export class LiveClusters implements AsyncDisposable {
       throw error;
     }
     // The query is not logged, because it has values and passwords. The console's audit log records the user and the keys.
-    if (isChange(call)) service.logger.info({ cluster, call }, 'A change of a running cluster was requested');
+    if (isChange(call)) service.logger.info('change-requested', { cluster, call });
     const key = JSON.stringify([name, access]);
     const connected = this.#connected.get(key) ?? this.#connect(key, access);
     connected.running++;

@@ -82,7 +82,7 @@ export class RepositoryReader implements RepositorySource {
         .reconcile({ ...contents, spec, store, line: report, reading, signal })
         .catch((error: unknown) => {
           if (!this.#stop.aborted) {
-            this.#context.logger.warn({ cluster: spec.name, error }, 'Could not repair the repository');
+            this.#context.logger.warn('repair-failed', { cluster: spec.name, error });
           }
         });
       const identities = (): Promise<Identities | undefined> => this.#loadIdentities(spec.name);
@@ -181,7 +181,7 @@ export class RepositoryReader implements RepositorySource {
   }
 
   #logFailure(cluster: string, error: unknown): undefined {
-    if (!this.#stop.aborted) this.#context.logger.warn({ endpoint: 'fleet', cluster, error }, 'A request failed');
+    if (!this.#stop.aborted) this.#context.logger.warn('request-failed', { endpoint: 'fleet', cluster, error });
   }
 }
 

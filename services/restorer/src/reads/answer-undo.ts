@@ -49,7 +49,7 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
     const change = { kind: 'undelete' as const, message, planned, keys: planned.returns.length, write };
     const { id, report } = await audited(context.ops, { ...change, missing: missingKeys });
     const { revision, written } = report;
-    context.logger.info({ cluster, taskId: id, revision, keys: written }, 'Deleted keys were written back');
+    context.logger.info('undeleted', { cluster, taskId: id, revision, keys: written });
     return report;
   };
   const acting = { ...actionContext(message, context, opened), target, audit };
@@ -75,7 +75,7 @@ export async function answerRollback(message: RollbackRequest, context: Context)
     const change = { kind: 'rollback' as const, message, planned, keys: planned.changes.length, write };
     const { id, report } = await audited(context.ops, { ...change, missing: keysNotRolledBack });
     const { revision, written } = report;
-    context.logger.info({ cluster, taskId: id, revision, keys: written }, 'Keys were rolled back');
+    context.logger.info('rolled-back', { cluster, taskId: id, revision, keys: written });
     return report;
   };
   const acting = { ...actionContext(message, context, opened), cluster: target, audit };

@@ -84,10 +84,7 @@ export class RepositoryRepair {
     if (spec.store.provider === 'Local' && !(await isMounted(observed))) return false;
     const recipientsDiffer = observed.reading.problems.some(({ id }) => id === 'recipients-differ');
     if (recipientsDiffer && !this.#recipientsDiffer) {
-      this.#context.logger.warn(
-        { cluster: spec.name },
-        'The record in the store names other recipients than these settings',
-      );
+      this.#context.logger.warn('recipients-differ', { cluster: spec.name });
     }
     this.#recipientsDiffer = recipientsDiffer;
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
@@ -139,7 +136,7 @@ export class RepositoryRepair {
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
     this.#fullBackoff = { count: count + 1, nextMs: monotonicMs(clock) + pauseMs };
-    logger.info({ cluster, invariant, task: id }, 'Requested a full snapshot to repair the backups');
+    logger.info('repair-requested', { cluster, invariant, task: id });
     // A failed verification is reported as a separate problem, and not as a loss.
     const isDueToFailedProof =
       inventory.doubts !== undefined && !reading.problems.some((one) => one.id === 'newest-not-restorable');
@@ -231,7 +228,7 @@ export class RepositoryRepair {
     const { spec, store, signal } = observed;
     const { clock, logger } = this.#context;
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
-    logger.warn({ cluster, what }, 'Objects of the repository were deleted or damaged');
+    logger.warn('objects-lost', { cluster, what });
     const found = await findClusterRecord(store, cluster, signal);
     if (found === 'later-format') return;
     const fresh = await this.#newRecord(observed);

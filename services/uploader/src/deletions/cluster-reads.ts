@@ -48,10 +48,7 @@ export function openClusterReads(
       return member && (await question(member, { signal }));
     } catch (error) {
       if (!isEtcdOpsError(error)) throw error;
-      logger.debug(
-        { cluster: spec.name, reason: describeError(error) },
-        'Could not ask the cluster about deleted keys',
-      );
+      logger.debug('deletions-unasked', { cluster: spec.name, reason: describeError(error) });
       return undefined;
     }
   };

@@ -110,10 +110,7 @@ export class DeletionReview {
     } catch (thrown) {
       const error = firstFailure(thrown);
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-      context.logger.warn(
-        { cluster: spec.name, reason: describeError(error) },
-        'Could not look for deletions in a delta',
-      );
+      context.logger.warn('deletions-unseen', { cluster: spec.name, reason: describeError(error) });
     } finally {
       this.restart();
     }
@@ -150,10 +147,7 @@ export class DeletionReview {
     const fresh = raised.alarms.filter((one) => !before.alarms.some(({ alarm }) => alarm.id === one.alarm.id));
     for (const { alarm } of fresh) {
       const { id: deletion, accident, what, name, keys, pin } = alarm;
-      logger.warn(
-        { cluster: spec.name, deletion, accident, what, name, keys, pin },
-        'DELETED: this may be an accident',
-      );
+      logger.warn('deletion-alarm', { cluster: spec.name, deletion, accident, what, name, keys, pin });
     }
     if (!isCatchUp || fresh.length > 0 || raised.unreported !== before.unreported) {
       await this.#save(this.#watch, stored);
@@ -184,10 +178,7 @@ export class DeletionReview {
       await putSummary(store, summary, { cluster: spec.name, timeline, recipients: packing.recipients, signal });
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
-      context.logger.warn(
-        { cluster: spec.name, reason: describeError(error) },
-        'Could not store a summary of deletions',
-      );
+      context.logger.warn('summary-unstored', { cluster: spec.name, reason: describeError(error) });
     }
   }
 

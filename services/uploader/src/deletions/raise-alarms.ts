@@ -215,7 +215,7 @@ async function pinBefore(
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-    logger.warn({ cluster, deletion: id, reason: describeError(error) }, 'Could not pin the state before a deletion');
+    logger.warn('deletion-unpinned', { cluster, deletion: id, reason: describeError(error) });
     return {};
   }
 }

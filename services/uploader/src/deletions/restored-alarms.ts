@@ -60,10 +60,7 @@ export async function endRestoredAlarms(
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-    logger.warn(
-      { cluster, reason: describeError(error) },
-      'Could not look for the keys of alarms in a restored cluster',
-    );
+    logger.warn('alarms-unchecked', { cluster, reason: describeError(error) });
   }
 }
 

@@ -32,7 +32,7 @@ export class DeltaTrigger {
     this.#bytes = 0;
     void this.#requestDelta(sequence)
       .catch((error: unknown) =>
-        this.#options.telemetry.logger.debug({ reason: describeError(error) }, 'Could not request a delta'),
+        this.#options.telemetry.logger.debug('delta-request-failed', { reason: describeError(error) }),
       )
       .finally(() => {
         this.#isRequesting = false;
@@ -60,6 +60,6 @@ export class DeltaTrigger {
       createdAt: new Date(clock.now()).toISOString(),
     };
     const outcome = await dispatchTask(bus, task, { messageId: `delta/${cluster}/${id}` });
-    telemetry.logger.debug({ outcome, sequence, bytes }, 'Requested a delta');
+    telemetry.logger.debug('delta-requested', { outcome, sequence, bytes });
   }
 }

@@ -143,7 +143,7 @@ export class FactsRecorder {
       this.#keep(sample);
     } catch (error) {
       // Log at debug level only, because the code that watches the cluster already reports outages of etcd.
-      logger.debug({ reason: describeError(error) }, 'Could not read the compact revision and size of the member');
+      logger.debug('facts-unseen', { reason: describeError(error) });
     }
   }
 
@@ -166,7 +166,7 @@ export class FactsRecorder {
       this.#pending = [];
     } catch (error) {
       // Log at debug level only, because the uploader service already reports outages of the store.
-      logger.debug({ reason: describeError(error) }, 'Could not store the compact revision and size of the member');
+      logger.debug('facts-not-stored', { reason: describeError(error) });
     }
   }
 }

@@ -237,10 +237,7 @@ export class FramePublisher {
   }
 
   #logBlocked({ reason, blockedMs }: Blocked): void {
-    this.#options.telemetry.logger.warn(
-      { reason, blockedMs },
-      'The event stream is full: capture waits until deltas are stored',
-    );
+    this.#options.telemetry.logger.warn('stream-full', { reason, blockedMs });
   }
 
   /** Returns the contents of a NATS message that has no revisions, and carries only lease records. */

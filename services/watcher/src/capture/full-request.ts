@@ -54,11 +54,10 @@ export async function requestFull(options: FullRequestOptions): Promise<string |
       delayMs,
       delayMsMax: delayMs,
       shouldRetry: () => true,
-      onRetry: ({ error }) =>
-        logger.debug({ cause, reason: describeError(error) }, 'Requesting the full snapshot again'),
+      onRetry: ({ error }) => logger.debug('full-requested-again', { cause, reason: describeError(error) }),
     },
   );
   if (!accepted) return undefined;
-  logger.info({ cause, task: id, after }, 'Requested a full snapshot');
+  logger.info('full-requested', { cause, task: id, after });
   return id;
 }

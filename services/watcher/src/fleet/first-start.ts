@@ -72,9 +72,6 @@ export class FirstStart {
 
   #giveUp(error: unknown): void {
     this.#atMs = undefined;
-    this.#context.logger.debug(
-      { cluster: this.#cluster, reason: describeError(error) },
-      'Could not record when capture began to start',
-    );
+    this.#context.logger.debug('start-not-recorded', { cluster: this.#cluster, reason: describeError(error) });
   }
 }

@@ -168,7 +168,7 @@ export class Fleet {
       const revision = await owners(bus)
         .put(watcherKey(watcher), value)
         .catch((error: unknown) => {
-          logger.debug({ reason: describeError(error) }, 'Could not send the heartbeat to the other watchers');
+          logger.debug('watchers-untold', { reason: describeError(error) });
           return undefined;
         });
       if (revision !== undefined && revision > this.#echoedRevision) {
@@ -201,8 +201,7 @@ export class Fleet {
       delayMs: REOPEN_MS,
       delayMsMax: REOPEN_MS_MAX,
       shouldRetry: () => true,
-      onRetry: ({ error }) =>
-        logger.debug({ reason: describeError(error) }, 'Reopening the watch on the other watchers'),
+      onRetry: ({ error }) => logger.debug('watchers-reopened', { reason: describeError(error) }),
     }).catch((error: unknown) => {
       if (!signal.aborted) throw error;
     });

@@ -92,7 +92,7 @@ export async function contendForOwnership(options: OwnershipOptions): Promise<vo
 
 async function tryCreate({ logger }: OwnershipOptions, key: OwnerKey): Promise<number | undefined> {
   return await key.create().catch((error: unknown) => {
-    logger.debug({ reason: describeError(error) }, 'Could not create the owner key');
+    logger.debug('owners-unseen', { reason: describeError(error) });
     return undefined;
   });
 }
@@ -119,23 +119,23 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
     // Replace the AbortController before the renewal, so that calling `renewNow` during a renewal triggers a further renewal.
     if (pause.signal.aborted) pause = new AbortController();
     if (options.spread?.mustGiveUp?.() === true) {
-      options.logger.info({}, 'Released the cluster to a watcher that has its files');
+      options.logger.info('owner-unable', {});
       lost.abort();
       break;
     }
     if (options.spread?.mustYield() === true) {
-      options.logger.info({}, 'Released the cluster to a watcher with fewer clusters');
+      options.logger.info('owner-given-back', {});
       lost.abort();
       break;
     }
     try {
       revision = (revision === undefined ? undefined : await key.renew(revision)) ?? (await key.create());
       if (revision === undefined) {
-        options.logger.info({}, 'Another watcher owns the cluster now');
+        options.logger.info('owner-other', {});
         lost.abort();
       }
     } catch (error) {
-      options.logger.warn({ reason: describeError(error) }, 'Could not renew the ownership; capture continues');
+      options.logger.warn('owner-not-renewed', { reason: describeError(error) });
     }
   }
   try {

@@ -39,7 +39,7 @@ export async function beginHistory(
     });
     telemetry.metrics.starts.add({ cluster: telemetry.cluster, cause });
     const level = cause === 'first' ? 'info' : 'warn';
-    telemetry.logger[level]({ cause, timeline, revision, after, compacted }, 'A new history begins');
+    telemetry.logger[level]('history-begun', { cause, timeline, revision, after, compacted });
     tools.scheduleFull(cause);
     return { watch, point: { timeline, clusterId, revision, digest, digestRows: watch.overlap.seen?.rowCount ?? 0 } };
   }

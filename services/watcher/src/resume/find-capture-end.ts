@@ -112,10 +112,7 @@ async function findByContent(last: LastEvent | undefined, tools: Tools): Promise
     const after = await readDurablePoint(context.bus, cluster);
     if (after?.revision !== state?.revision && poll < POLLS_MAX) continue;
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);
-    logger.error(
-      { captured: stream.revision, durable: durable?.revision, reached: reached?.revision },
-      'The event stream lost messages; capturing again from before the loss',
-    );
+    logger.error('stream-hole', { captured: stream.revision, durable: durable?.revision, reached: reached?.revision });
     writer.writeFor(connection.expected);
     return { ...found, resume: findResumePoint({ stream: undefined, state: reached, repository }) };
   }

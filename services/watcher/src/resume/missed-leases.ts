@@ -30,7 +30,7 @@ export async function askMissedLeases(
   } catch (error) {
     reason = describeError(error);
   }
-  telemetry.logger.info({ asked, captured: resumeRevision, named: named?.size, reason }, 'Requesting lease TTLs again');
+  telemetry.logger.info('leases-asked-again', { asked, captured: resumeRevision, named: named?.size, reason });
   if (named === undefined) leases.askAll();
   else leases.missed([...kept, ...named]);
 }
@@ -51,7 +51,7 @@ export function leaveLeases({
   memory.keepLeases(left);
   if (!signal.aborted || asked >= captured) return;
   const facts = { captured, asked, leases: left.length };
-  telemetry.logger.warn(facts, 'Capture ended before the TTLs of all leases were known');
+  telemetry.logger.warn('leases-left', facts);
 }
 
 /**

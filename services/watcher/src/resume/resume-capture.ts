@@ -90,10 +90,7 @@ async function watchFrom(
   const inSegments = segments !== undefined;
   const next = { timeline, clusterId, revision, digest: known, digestRows };
   const logResumed = (): void => {
-    telemetry.logger.info(
-      facts,
-      settled.proven ? 'Capture resumed' : 'Capture resumed; its last revision could not be compared',
-    );
+    telemetry.logger.info(settled.proven ? 'capture-resumed' : 'capture-resumed-unproven', facts);
   };
   return { watch, point: next, inSegments, isCompared: settled.proven, version, logResumed };
 }
@@ -136,10 +133,7 @@ async function catchUpBySnapshot(
   const { telemetry, member } = tools;
   const { timeline, revision } = point;
   const behind = headRevision - revision;
-  telemetry.logger.warn(
-    { timeline, revision, behind, reason },
-    'Capture is far behind; catching up with a full snapshot',
-  );
+  telemetry.logger.warn('capture-behind', { timeline, revision, behind, reason });
   const lag = (head: Revision): void => {
     telemetry.metrics.headRevision.set({ cluster: telemetry.cluster }, head);
     telemetry.metrics.lagRevisions.set({ cluster: telemetry.cluster }, Math.max(0, head - revision));
@@ -152,12 +146,12 @@ async function catchUpBySnapshot(
   const next: ResumePoint = { ...point, revision: caughtUp.revision, digest, clusterId, source: 'stream' };
   const start = kind === 'gap' ? { cause: kind, compacted: compactRevision } : { cause: 'caught-up' as const };
   await publishStart(next, { ...start, after: revision, clusterId }, tools);
-  telemetry.logger[kind === 'gap' ? 'warn' : 'info'](
-    { timeline, after: revision, revision: next.revision, compactRevision },
-    kind === 'gap'
-      ? 'Revisions were compacted before they were captured: a gap'
-      : 'Capture caught up with a full snapshot',
-  );
+  telemetry.logger[kind === 'gap' ? 'warn' : 'info'](kind === 'gap' ? 'capture-gap' : 'capture-caught-up', {
+    timeline,
+    after: revision,
+    revision: next.revision,
+    compactRevision,
+  });
   return next;
 }
 
@@ -208,7 +202,7 @@ function fork(resume: ResumePoint, evidence: ForkEvidence, { telemetry }: Tools<
   const logForked = (): void => {
     const level = REPORTED_FORKS.get(telemetry) === found ? 'debug' : 'warn';
     REPORTED_FORKS.set(telemetry, found);
-    telemetry.logger[level]({ error, timeline, revision, evidence }, 'The cluster forked');
+    telemetry.logger[level]('capture-forked', { error, timeline, revision, evidence });
   };
   return { cause: 'fork', timeline: newestTimeline + 1, after: revision, logForked };
 }

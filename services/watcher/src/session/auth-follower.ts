@@ -128,10 +128,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       await recorder.noteAuth(answer, { isUrgent: isDue, signal });
       if (!isDue || !pauses.admits(answer, monotonicMs(clock))) continue;
       const { authRevision, authEnabled } = answer;
-      telemetry.logger.info(
-        { authRevision, authEnabled, recorded: recorded!.authRevision },
-        'Users or roles changed; requesting a full snapshot',
-      );
+      telemetry.logger.info('auth-changed', { authRevision, authEnabled, recorded: recorded!.authRevision });
       const [wanted, delayMs] = [answer, settings.fullRequestDelayMs];
       // A snapshot that is already running may have started after the users changed, and so may already contain the new users.
       const isStored = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
@@ -144,7 +141,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');
       const level = missesRight && !hasWarned ? 'warn' : 'debug';
       hasWarned ||= missesRight;
-      telemetry.logger[level]({ reason: describeError(error) }, 'Could not check for changes to users and roles');
+      telemetry.logger[level]('auth-unseen', { reason: describeError(error) });
       if (!missesRight) continue;
       polls = POLLS_PER_REFUSAL;
       // Record that authentication is enabled, because etcd denies this request only if authentication is enabled.

@@ -38,7 +38,7 @@ export class BackgroundWork {
         () => undefined,
         (error: unknown) => {
           if (isEtcdOpsError(error, 'CANCELLED')) return;
-          telemetry.logger.error({ error, cause }, 'Could not request a full snapshot');
+          telemetry.logger.error('full-request-failed', { error, cause });
         },
       ),
     );
@@ -59,10 +59,7 @@ export class BackgroundWork {
         await work();
       } catch (error) {
         if (signal.aborted) return;
-        telemetry.logger.debug(
-          { reason: describeError(error) },
-          'Could not check whether the captured rows have a full snapshot as their base',
-        );
+        telemetry.logger.debug('base-unseen', { reason: describeError(error) });
       }
     };
     this.#running.push(run());

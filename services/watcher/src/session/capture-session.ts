@@ -173,7 +173,7 @@ function withoutStore(
   side: BackgroundWork,
 ): OpenWatch {
   if (!('watch' in next)) throw error;
-  tools.telemetry.logger.warn({ error }, 'The store does not answer; capture continues into NATS');
+  tools.telemetry.logger.warn('capture-without-store', { error });
   side.run(async (signal) => {
     if (await awaitStore({ ...tools, signal })) next.watch.cancel();
   });
@@ -302,7 +302,7 @@ function createLeaseTracker(
     source: member,
     now: () => monotonicMs(context.clock),
     onRecord,
-    onError: (error) => telemetry.logger.warn({ reason: describeError(error) }, 'A request for lease TTLs failed'),
+    onError: (error) => telemetry.logger.warn('leases-unseen', { reason: describeError(error) }),
   });
 }
 

@@ -353,8 +353,8 @@ export class ClusterCapture {
       // Log one warning per outage. Later attempts that fail in the same way are logged at a lower level.
       const description = describeError(error);
       if (description !== this.#lastError && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
-        logger.error({ error }, 'The cluster is not backed up: another daemon uses its repository');
-      } else logger[description === this.#lastError ? 'debug' : 'warn']({ error }, 'Restarting capture');
+        logger.error('repository-in-use', { error });
+      } else logger[description === this.#lastError ? 'debug' : 'warn']('capture-reopened', { error });
       if (description !== this.#lastError) this.#options.onFailure();
       this.#lastError = description;
     }
@@ -410,16 +410,16 @@ export class ClusterCapture {
   #logEnd(end: PublishEnd): void {
     const { logger } = this.#telemetry;
     if (end.kind === 'hole') {
-      logger.error({ hole: end.hole }, 'The watch skipped a revision; restarting capture from the last complete one');
+      logger.error('watch-hole', { hole: end.hole });
     } else if (end.kind === 'overtaken') {
-      logger.warn({ first: end.first }, 'A compaction overtook the backlog; restarting capture');
+      logger.warn('watch-compacted', { first: end.first });
     } else if (end.kind === 'given-up' && end.reason === 'hole') {
-      logger.error('Captured rows cannot become durable because the event stream lost messages; restarting capture');
+      logger.error('stream-not-durable');
     } else if (end.kind === 'given-up') {
-      logger.warn({ reason: end.reason }, 'Watch cancelled to reduce load on etcd; capture restarts and catches up');
+      logger.warn('watch-spared', { reason: end.reason });
     } else if (end.end.kind === 'error') {
-      logger.warn({ error: end.end.error }, 'The watch broke; restarting capture');
-    } else logger.warn({ end: end.end }, 'The watch ended; restarting capture');
+      logger.warn('watch-broken', { error: end.end.error });
+    } else logger.warn('watch-ended', { end: end.end });
   }
 
   #setWatching(watching: boolean, detail: string): void {

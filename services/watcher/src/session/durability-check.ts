@@ -54,10 +54,7 @@ export class DurabilityCheck {
         before = now;
       } catch (error) {
         if (!this.#stop.signal.aborted) {
-          telemetry.logger.debug(
-            { reason: describeError(error) },
-            'Could not check whether captured rows become durable',
-          );
+          telemetry.logger.debug('durability-unseen', { reason: describeError(error) });
         }
       }
     }

@@ -91,7 +91,7 @@ export class HealthFollower implements Disposable {
       if (!signal.aborted) {
         metrics.assessed(spec.name, undefined);
         // Log at debug level only, because the code that watches the cluster already logs outages.
-        logger.debug({ reason: describeError(error) }, 'Could not read the state of the members');
+        logger.debug('members-unseen', { reason: describeError(error) });
         this.#noteFailure(error, startedAt);
       }
       return { statuses: [], pauseMs: pauseFor(clusters.size, false) };

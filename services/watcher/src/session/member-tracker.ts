@@ -160,7 +160,7 @@ export class MemberTracker implements Disposable {
     const cluster = await surveyCluster(access, signal, hash);
     const endpoints = chooseFallback(cluster, access);
     if (endpoints !== undefined && context.etcd.fallbackEndpoints(spec) === undefined) {
-      logger.info({ endpoints }, 'The configured endpoints do not lead to the majority; using other members');
+      logger.info('other-members-used', { endpoints });
     }
     // Keep the fallback endpoints while the majority is running but slow to respond, because the configured member is not a better choice.
     if (endpoints !== undefined || cluster.facts.elsewhere === undefined) context.etcd.setFallback(spec, endpoints);
@@ -172,8 +172,7 @@ export class MemberTracker implements Disposable {
     const { context, repositoryLease, logger } = this.#options;
     this.#partitionedSinceMs ??= monotonicMs(context.clock);
     if (monotonicMs(context.clock) - this.#partitionedSinceMs < STEP_DOWN_MS) return;
-    if (repositoryLease.isHeld)
-      logger.warn('The majority cannot be reached from here; leaving the backups to another daemon');
+    if (repositoryLease.isHeld) logger.warn('stepped-down');
     await repositoryLease.stepDown();
   }
 }

@@ -23,14 +23,14 @@ export async function followRepository(options: RepositoryFollowerOptions): Prom
     try {
       await presence.require(spec, await context.openStore(spec.store));
       if (wasGone) {
-        logger.info({}, 'The repository is back');
+        logger.info('repository-back', {});
         onChange(undefined);
       }
       wasGone = false;
     } catch (error) {
       // Other failures of the store are reported by the tasks that use it.
       if (!wasGone && isEtcdOpsError(error, 'REPOSITORY_GONE')) {
-        logger.error({ error }, 'The repository is gone');
+        logger.error('repository-gone', { error });
         onChange(new Date(context.clock.now()).toISOString());
         wasGone = true;
       }
