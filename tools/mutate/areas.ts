@@ -143,7 +143,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'packages/core/src/disk',
         'disk-reserve space-guard cache-folders pod-limits pod-jobs require-memory',
       ),
-      'packages/core/src/storage/local/local-room.ts',
+      'packages/core/src/storage/local/local-space.ts',
       ...inFolder(
         'packages',
         'health/src/host-disk cli/src/share-disk daemon/src/run/stream-guard daemon/src/run/disk-observer',
@@ -193,7 +193,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   defragmenting: {
     files: [
-      ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-room defragment-member defrag-and-disarm'),
+      ...inFolder('packages/actions/src/defrag', 'defrag-plan disk-space defragment-member defrag-and-disarm'),
       ...inFolder('packages/etcd-client/src', 'member-disk member-folders local-member'),
       ...inFolder('packages/core/src/disk', 'etcd-disk etcd-locks mounts'),
       ...inFolder('services/maintainer/src', 'defrag-window running-full'),
@@ -211,10 +211,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'services/operator/src/restore',
         'advance-restore member-pods plan-members restore-target',
-        'plan-restore repository-server volume-jobs volume-room discard-fills',
+        'plan-restore repository-server volume-jobs volume-space discard-fills',
       ),
       ...inFolder('services/operator/src/restore/source', 'source-access source-target'),
-      ...inFolder('services/operator/src/volume-job', 'fill-volume measure-volume needed-room old-data'),
+      ...inFolder('services/operator/src/volume-job', 'fill-volume measure-volume needed-space old-data'),
       ...inFolder('services/operator/src/old-data', 'advance-removal plan-removal'),
       ...inFolder('packages/actions/src/restore/in-place', 'fill-member swap-member'),
     ],

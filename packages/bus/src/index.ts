@@ -88,7 +88,13 @@ export {
 export { observeStreams, type ObservedStream } from './observe-streams.ts';
 export { BUS_READS, retryRead } from './retry-read.ts';
 export { adviseHigherLimit } from './storage-limit.ts';
-export { checkOverReserved, checkStandalone, isLackOfRoom, measureRoom, REPLICAS_MAX } from './stream-room.ts';
+export {
+  checkOverReserved,
+  checkStandalone,
+  isOverCapacity,
+  measureUnreservedBytes,
+  REPLICAS_MAX,
+} from './stream-capacity.ts';
 
 export { type Expectation } from './events/accept-event.ts';
 export { EventAssembler, type EventRead } from './events/event-assembler.ts';

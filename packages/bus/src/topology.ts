@@ -33,7 +33,7 @@ import {
   TASKS_STREAM,
   USERS_BUCKET,
 } from './names.ts';
-import { isLackOfRoom } from './stream-room.ts';
+import { isOverCapacity } from './stream-capacity.ts';
 import { isOfLaterTopology, topologyMarker } from './topology-version.ts';
 
 /** Selects the streams and buckets of one NATS account, CORE or OPS. `all` is for a NATS server with a single account. */
@@ -84,7 +84,7 @@ const PEERS_WAIT_MS = 30_000;
  * How long to retry while NATS reports too little storage. Nodes report freed storage to their leader up to a second late
  * (`statszRateLimit` in server/events.go).
  */
-const ROOM_WAIT_MS = 3_000;
+const CAPACITY_WAIT_MS = 3_000;
 const PEERS_PAUSE_MS = 500;
 
 type Config = Partial<StreamConfig> & { name: string };
@@ -271,7 +271,7 @@ async function ensureStream(bus: Bus, config: Config): Promise<void> {
       // While a NATS node is down, the request to create a stream may time out although the stream is created. So read the stream again
       // before treating the error as a failure.
       const raced = isApiError(error, API_ERROR.streamNameInUse);
-      const waitMs = isLackOfRoom(error) ? ROOM_WAIT_MS : PEERS_WAIT_MS;
+      const waitMs = isOverCapacity(error) ? CAPACITY_WAIT_MS : PEERS_WAIT_MS;
       if (isApiError(error, API_ERROR.noPeers) && performance.now() < startMs + waitMs) {
         attempt = 0;
         await delay(PEERS_PAUSE_MS);

@@ -98,7 +98,7 @@ test('neither a relative path nor the usual place of another etcd is a guess', a
   expect(await readMemberDisk(member.endpoint, { name: 'm1' })).toEqual({ kind: 'not-found' });
 });
 
-test('the room is unknown behind a tunnel, and on a disk that reports no size', async () => {
+test('the space is unknown behind a tunnel, and on a disk that reports no size', async () => {
   await using member = await serveMemberPages();
   member.flags = ['--data-dir=/', '--wal-dir=/'];
   {

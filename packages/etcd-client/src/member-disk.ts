@@ -19,21 +19,21 @@ import { DEFAULT_CLIENT_PORT, findLocalMember } from './local-member.ts';
 import { processesNamed, readFolders } from './member-folders.ts';
 import { readMemberFlags } from './member-settings.ts';
 
-interface FolderRoom {
+interface FolderSpace {
   path: string;
   freeBytes: number;
 }
 
 export type MemberDisk =
   /** The disk was measured. `wal` is set if the WAL is on a separate file system. */
-  | { kind: 'measured'; data: FolderRoom; wal?: { path: string; freeBytes: number | undefined } }
+  | { kind: 'measured'; data: FolderSpace; wal?: { path: string; freeBytes: number | undefined } }
   /**
    * The disk of the data directory, or a disk that seems to hold the WAL, could not be measured. Either the directory is inaccessible, or
    * the disk reports no size.
    */
-  | { kind: 'unmeasurable'; path: string; guess?: FolderRoom | undefined }
+  | { kind: 'unmeasurable'; path: string; guess?: FolderSpace | undefined }
   /** The data directory was not found. `guess` is the fullest disk that may hold the data. */
-  | { kind: 'not-found'; guess: FolderRoom | undefined };
+  | { kind: 'not-found'; guess: FolderSpace | undefined };
 
 /**
  * Reads the free disk space of a member that runs on this host. etcd does not report disk space, so the result is undefined for members on
@@ -76,8 +76,8 @@ export async function readMemberDisk(
   const locked = (locks?.likelyWals ?? [])
     .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));
-  const ofLocked = await readRooms(locked, mounts);
-  const guesses = [...(await readRooms(likely, mounts)).slice(0, 1), ...ofLocked];
+  const ofLocked = await readFolderSpaces(locked, mounts);
+  const guesses = [...(await readFolderSpaces(likely, mounts)).slice(0, 1), ...ofLocked];
   const [guess] = guesses.toSorted((left, right) => left.freeBytes - right.freeBytes);
   const closed = locked.find((point) => !ofLocked.some(({ path }) => path === point));
   return closed === undefined ? { kind: 'not-found', guess } : { kind: 'unmeasurable', path: closed, guess };
@@ -89,15 +89,15 @@ function foldersOfFlags(flags: ReadonlyMap<string, string>): EtcdFolders[] {
 }
 
 async function measure({ dataDir, walDir }: EtcdFolders, mounts: Mount[]): Promise<MemberDisk> {
-  const [data] = await readRooms([dataDir], mounts);
+  const [data] = await readFolderSpaces([dataDir], mounts);
   if (data === undefined) return { kind: 'unmeasurable', path: dataDir };
   if (isSameFileSystem(walDir, dataDir, mounts)) return { kind: 'measured', data };
   return { kind: 'measured', data, wal: { path: walDir, freeBytes: await readFreeBytes(walDir, mounts) } };
 }
 
-async function readRooms(paths: readonly string[], mounts: Mount[]): Promise<FolderRoom[]> {
-  const rooms = await Promise.all(paths.map(async (path) => ({ path, freeBytes: await readFreeBytes(path, mounts) })));
-  return rooms.filter((room): room is FolderRoom => room.freeBytes !== undefined);
+async function readFolderSpaces(paths: readonly string[], mounts: Mount[]): Promise<FolderSpace[]> {
+  const spaces = await Promise.all(paths.map(async (path) => ({ path, freeBytes: await readFreeBytes(path, mounts) })));
+  return spaces.filter((space): space is FolderSpace => space.freeBytes !== undefined);
 }
 
 /**

@@ -7,7 +7,7 @@ const GB = 1e9;
 const DISK = { path: '/state', totalBytes: 50 * GB, reserveBytes: 2 * GB, spooledBytes: 0, evictionPercent: 10 };
 
 test.for<[string, Partial<HostDisk> & Pick<HostDisk, 'freeBytes'>, object[]]>([
-  ['has room', { freeBytes: 7.2 * GB }, []],
+  ['has space', { freeBytes: 7.2 * GB }, []],
   ['would cross the eviction threshold', { freeBytes: 7 * GB }, [{ id: 'disk-low', facts: { evictionPercent: 10 } }]],
   ['holds a running proof', { freeBytes: 5.2 * GB, spooledBytes: 2 * GB }, []],
   ['is 92 % full', { freeBytes: 4 * GB }, [{ id: 'disk-low' }]],

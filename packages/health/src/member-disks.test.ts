@@ -8,8 +8,8 @@ import { sampleCluster } from './testing/sample-members.ts';
 const MB = 1e6;
 
 test.for<[string, { ssd: number; wal?: number; state?: string; data?: string }, string[]]>([
-  ['has room', { ssd: 164 }, []],
-  ['lacks room for a copy and the log', { ssd: 163 }, ['ssd needs 164']],
+  ['has space', { ssd: 164 }, []],
+  ['lacks space for a copy and the log', { ssd: 163 }, ['ssd needs 164']],
   ['has a roomy disk for its log', { ssd: 100, wal: 64 }, []],
   ['has two full disks', { ssd: 99, wal: 63 }, ['ssd needs 100', 'wal needs 64']],
   ["shares the daemon's disk, which is judged elsewhere", { ssd: 1, state: 'ssd/state' }, []],

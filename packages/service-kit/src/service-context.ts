@@ -30,7 +30,7 @@ export interface ServiceContext extends AsyncDisposable {
   readonly successesOf: (store: ObjectStore) => number;
   readonly breakers: StoreBreakers;
   /** Throws if the event stream may not grow by `bytes`. This function is set only if NATS keeps its files on this host's disk. */
-  readonly requireStreamRoom?: (cluster: string, bytes: number) => Promise<void>;
+  readonly requireStreamSpace?: (cluster: string, bytes: number) => Promise<void>;
   /**
    * Returns the reason why this daemon may not write to its store yet, if there is one. Capture continues in the meantime, and tasks wait.
    */

@@ -52,7 +52,7 @@ test.for([1, 10])('a small delta passes backlogs of %i MiB, which keep their ord
   try {
     await eventually(() => started.includes('quiet'));
     expect(started).toHaveLength(5);
-    // Each upload that ends makes room for the oldest backlog that waits.
+    // Each upload that ends frees capacity for the oldest backlog that waits.
     const waiting = busy.filter((cluster) => !started.includes(cluster));
     for (const [index, next] of waiting.slice(0, 8).entries()) {
       [...endOf.values()][index]!();

@@ -3,7 +3,7 @@ import { capacityOf } from './task-capacity.ts';
 
 const MIB = 2 ** 20;
 
-test('the restores of small databases leave room for their read caches', () => {
+test('the restores of small databases leave space for their read caches', () => {
   const { bytesMax, needOf } = capacityOf('restore', undefined, 400 * MIB).memory!;
   const running = Math.floor(bytesMax / needOf(20_000));
   expect(running).toBeGreaterThan(1);

@@ -4,15 +4,15 @@ import { bytesBelowLimit, readFreeSpace } from '@etcd-ops/core';
 
 /**
  * Estimates the size of a task from the size of the cluster's last full snapshot. NATS has recorded that size, so neither etcd nor the
- * store is queried. `roomBytes` in the result is the usable disk space in `directory`.
+ * store is queried. `freeBytes` in the result is the usable disk space in `directory`.
  */
 export async function estimateByLastFull(bus: Bus, cluster: string, directory: string): Promise<TaskSize> {
-  const [last, roomBytes] = await Promise.all([
+  const [last, freeBytes] = await Promise.all([
     lastDone(bus).get(lastDoneKey('full', cluster)),
     readUsableBytes(directory),
   ]);
   const bytes = last?.value.summary['plainBytes'];
-  return { bytes: typeof bytes === 'number' ? bytes : undefined, roomBytes };
+  return { bytes: typeof bytes === 'number' ? bytes : undefined, freeBytes };
 }
 
 /**

@@ -5,7 +5,7 @@ const GAP = '  ';
 /** Maximum length of the line below a heading. */
 const RULE_MAX = 80;
 /** Minimum width in which texts are wrapped. */
-const ROOM_MIN = 24;
+const WRAP_WIDTH_MIN = 24;
 const CELL_INDENT = ' '.repeat(4);
 
 /**
@@ -26,11 +26,11 @@ export function renderTable(
   );
   const last = headings.length - 1;
   const before = widths.slice(0, last).reduce((sum, width) => sum + width + GAP.length, 0);
-  const room = (terminalWidth ?? Infinity) - before;
+  const space = (terminalWidth ?? Infinity) - before;
   const line = (cells: readonly string[]): string => {
     const aligned = cells.slice(0, last).map((cell, column) => align(cell, widths[column]!, numeric[column] === true));
     const [first, ...more] = lastCell(cells[last] ?? '', {
-      room,
+      space,
       width: widths[last]!,
       numeric: numeric[last] === true,
     });
@@ -42,7 +42,7 @@ export function renderTable(
       .join('\n');
   };
   const rules = widths.map((width) => '-'.repeat(Math.max(1, Math.min(width, RULE_MAX))));
-  rules[last] = rules[last]!.slice(0, Math.max(ROOM_MIN, Math.min(room, RULE_MAX)));
+  rules[last] = rules[last]!.slice(0, Math.max(WRAP_WIDTH_MIN, Math.min(space, RULE_MAX)));
   return [line(headings), rules.join(GAP), ...rows.map(line)].join('\n');
 }
 
@@ -52,12 +52,12 @@ function align(cell: string, width: number, numeric: boolean): string {
 
 function lastCell(
   cell: string,
-  { room, width, numeric }: { room: number; width: number; numeric: boolean },
+  { space, width, numeric }: { space: number; width: number; numeric: boolean },
 ): [first: string, ...more: { text: string; own: boolean }[]] {
-  if (displayWidth(cell) <= room) return [align(cell, numeric ? width : 0, numeric)];
+  if (displayWidth(cell) <= space) return [align(cell, numeric ? width : 0, numeric)];
   const words = Math.max(...cell.split(/\s+/).map(displayWidth));
-  if (room < ROOM_MIN || (words > room && !cell.includes(' '))) return ['', { text: cell, own: true }];
-  const [first = '', ...more] = wrap(cell, room);
+  if (space < WRAP_WIDTH_MIN || (words > space && !cell.includes(' '))) return ['', { text: cell, own: true }];
+  const [first = '', ...more] = wrap(cell, space);
   return [first, ...more.map((text) => ({ text, own: false }))];
 }
 

@@ -8,7 +8,7 @@ import { createMaintainerService } from './service.ts';
 import { isFullRunning } from './running-full.ts';
 
 test(
-  'a full runs in each of its attempts, but not while it waits or lacks room',
+  'a full runs in each of its attempts, but not while it waits or lacks space',
   skipFor(missingServers()),
   async () => {
     await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });

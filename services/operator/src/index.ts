@@ -8,7 +8,7 @@
 // - restore/source/ lets a restore read another repository, without writing to it. source-access.ts decides which namespace may read which
 //   repository.
 // - member/ replaces one member, in the steps Save, Stop, Add, Swap and Check.
-// - old-data/ removes the old data that restores and replacements leave on the volumes. restore/volume-room.ts checks the free disk space.
+// - old-data/ removes the old data that restores and replacements leave on the volumes. restore/volume-space.ts checks the free disk space.
 // - control/ has the caches and queues. At most four statuses are written per second, and the numbers in a status are updated at most every
 //   15 seconds.
 //

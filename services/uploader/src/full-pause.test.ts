@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { endWithoutRoom, fullBackoffMs } from './full-pause.ts';
+import { endWithoutSpace, fullBackoffMs } from './full-pause.ts';
 import { uploaderSettings } from './settings.ts';
 
 test.for([
@@ -11,6 +11,6 @@ test.for([
 ] as const)('after %s in attempt %i with %j, a full stays in the queue: %s', ([code, attempt, given, retriable]) => {
   const settings = uploaderSettings.parse(given);
   const error = new EtcdOpsError(code, { message: 'It failed', remedy: { en: 'Act.', zh: '请处理。' } });
-  expect(endWithoutRoom(error, attempt, settings)).toMatchObject({ code, retriable, remedy: 'Act.' });
+  expect(endWithoutSpace(error, attempt, settings)).toMatchObject({ code, retriable, remedy: 'Act.' });
   expect(fullBackoffMs(1, code, settings)).toBeLessThan(2_000);
 });

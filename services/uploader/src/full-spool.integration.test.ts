@@ -8,7 +8,7 @@ import { uploaderSettings } from './settings.ts';
 import { fullTask } from './testing/run-full.ts';
 import { need, UploaderFixture } from './testing/uploader-fixture.ts';
 
-it('a full without room in the spool is reported, and taken once there is room', async (ctx) => {
+it('a full without space in the spool is reported, and taken once there is space', async (ctx) => {
   need(ctx, 'etcd');
   need(ctx, 'nats-server');
   await using source = await startEtcd();

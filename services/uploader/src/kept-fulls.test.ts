@@ -18,7 +18,7 @@ test('three fulls are kept for half an hour, and one that is in use again is lef
   expect(removed.toSorted()).toEqual(['a', 'b', 'd']);
 });
 
-test.for([true, false])('a kept full gives way only if room is short: %s', async (isShort) => {
+test.for([true, false])('a kept full gives way only if space is short: %s', async (isShort) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const kept = new KeptFulls(async () => isShort);

@@ -12,17 +12,17 @@ const POLL_MS = 500;
 /** Caches full snapshots whose upload has failed, so that the next attempt can reuse them. It keeps at most one snapshot per cluster. */
 export class KeptFulls<Full extends AsyncDisposable & { spooledAtMs: number }> {
   readonly #kept = new Map<string, { full: Full; expiry: NodeJS.Timeout }>();
-  readonly #isRoomShort: (() => Promise<boolean>) | undefined;
+  readonly #isSpaceLow: (() => Promise<boolean>) | undefined;
 
-  /** The snapshots are only a cache, so they are deleted when `isRoomShort` reports low disk space. */
-  constructor(isRoomShort?: () => Promise<boolean>) {
-    this.#isRoomShort = isRoomShort;
+  /** The snapshots are only a cache, so they are deleted when `isSpaceLow` reports low disk space. */
+  constructor(isSpaceLow?: () => Promise<boolean>) {
+    this.#isSpaceLow = isSpaceLow;
   }
 
   async keep(cluster: string, full: Full): Promise<void> {
     const replaced = this.take(cluster);
     const review = async (): Promise<void> => {
-      if (monotonicMs() - full.spooledAtMs >= KEPT_MS_MAX || (await this.#isRoomShort?.())) await this.drop(cluster);
+      if (monotonicMs() - full.spooledAtMs >= KEPT_MS_MAX || (await this.#isSpaceLow?.())) await this.drop(cluster);
     };
     const expiry = setInterval(() => void review().catch(() => undefined), POLL_MS).unref();
     this.#kept.set(cluster, { full, expiry });

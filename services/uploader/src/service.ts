@@ -16,7 +16,7 @@ import { awaitDefragmentation } from './await-defragmentation.ts';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, flushTask, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
-import { endWithoutRoom, fullBackoffMs } from './full-pause.ts';
+import { endWithoutSpace, fullBackoffMs } from './full-pause.ts';
 import { KeptFulls } from './kept-fulls.ts';
 import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
@@ -66,7 +66,7 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
         metrics.spoolFreeBytes.set({}, freeBytes);
       });
       const presence = new RepositoryPresence(context.bus);
-      const kept = new KeptFulls<SpooledFull>(() => spool.isRoomShort());
+      const kept = new KeptFulls<SpooledFull>(() => spool.isSpaceLow());
       // This waits until a name is added again, because the last changes of a removed cluster must not go to an unmounted disk.
       const stopForgetting = context.clusters.subscribe(({ kind, spec }) => {
         if (kind !== 'added') return;
@@ -226,7 +226,7 @@ function createFullService(
         };
         const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext }).catch(
           (error: unknown) => {
-            throw endWithoutRoom(error, taskContext.attempt, settings);
+            throw endWithoutSpace(error, taskContext.attempt, settings);
           },
         );
         const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];

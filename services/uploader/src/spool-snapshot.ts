@@ -55,7 +55,7 @@ async function copyAndHash(
   { path, bytesMax, now, onProgress, signal }: SpoolOptions,
 ): Promise<SpooledSnapshot> {
   const content = createHash('sha256');
-  const room = SpaceGuard.around(path);
+  const spaceGuard = SpaceGuard.around(path);
   const runs = new RunSummer();
   await using syncing = new SyncBehind(file);
   let beganMs = 0;
@@ -67,7 +67,7 @@ async function copyAndHash(
     }
     if (bytes === 0) beganMs = now();
     if (bytes + blob.length > bytesMax) throw tooLarge(path, bytes + blob.length, bytesMax);
-    room?.take(blob.length);
+    spaceGuard?.take(blob.length);
     // Do not await the write yet, so that the block is hashed while it is being written.
     const written = writeFully(file, blob, bytes).catch((cause: unknown) => {
       throw spoolFailure(path, cause);

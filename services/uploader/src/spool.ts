@@ -61,9 +61,9 @@ export class Spool implements AsyncDisposable {
     return new SpoolFile(join(this.directory, `${randomUUID()}-${name}`), kind);
   }
 
-  async isRoomShort(): Promise<boolean> {
+  async isSpaceLow(): Promise<boolean> {
     await using probe = this.file('probe');
-    return isOutOfSpace(await orError(async () => probe.room.require(SPARE_BYTES)));
+    return isOutOfSpace(await orError(async () => probe.spaceGuard.require(SPARE_BYTES)));
   }
 
   /** Returns the bytes now in the directory, and the free space of its file system or volume. */
@@ -89,16 +89,16 @@ export class Spool implements AsyncDisposable {
 
 export class SpoolFile implements AsyncDisposable {
   readonly path: string;
-  readonly room: SpaceGuard;
+  readonly spaceGuard: SpaceGuard;
 
   constructor(path: string, kind?: 'snapshot') {
     this.path = path;
     const root = dirname(dirname(path));
-    this.room = new SpaceGuard(path, (shortage) => spoolRefusal(root, shortage), kind);
+    this.spaceGuard = new SpaceGuard(path, (shortage) => spoolRefusal(root, shortage), kind);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    using _room = this.room;
+    using _spaceGuard = this.spaceGuard;
     await rm(this.path, { force: true });
   }
 }

@@ -148,7 +148,7 @@ test('an upload is repeated unless the store has all of it from this snapshot', 
   expect(await uploadsAfter(store.delete(['full']))).toBe(3);
 });
 
-test('on a small disk, a snapshot leaves etcd the room for one file of its log', async () => {
+test('on a small disk, a snapshot leaves etcd the space for one file of its log', async () => {
   const options = await openUploader();
   let freeBytes = WAL_FILE_BYTES + 1;
   using _disk = fakeDisk(() => freeBytes, { sizeBytes: 600 * MIB });
@@ -165,14 +165,14 @@ test.for([
 ] as const)('with %i MiB free and 1,000 reserved, kept snapshots give way: %s', async ([freeMib, expected]) => {
   const { spool } = await openUploader();
   using _disk = fakeDisk(() => freeMib * MIB, { reserveBytes: 1_000 * MIB });
-  expect(await spool.isRoomShort()).toBe(expected);
+  expect(await spool.isSpaceLow()).toBe(expected);
 });
 
 test('inside the default reserve, a small snapshot is taken and kept', async () => {
   const options = await openUploader();
   using _disk = fakeDisk(() => 900 * MIB);
   await keepFirst(options);
-  expect(await options.spool.isRoomShort()).toBe(false);
+  expect(await options.spool.isSpaceLow()).toBe(false);
 });
 
 test('a snapshot without a packed copy is packed during its upload', async () => {

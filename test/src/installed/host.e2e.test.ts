@@ -155,7 +155,7 @@ describe(
     });
 
     test('refuses more than a tenth of the free space, with advice that works', async () => {
-      await using roomy = tempDir();
+      await using largeDisk = tempDir();
       {
         using _tight = fillDisk(6 * MIB);
         const refusalOf = async (...args: string[]): Promise<string> => {
@@ -167,7 +167,7 @@ describe(
           /needs at least [\d.]+ MB.*Free up space on that disk.*ETCD_OPS_SPOOL_DIR/,
         );
         expect(await refusalOf('get', '/shop/7/new')).toContain('--temp-dir and --cache-dir');
-        const folders = ['--temp-dir', roomy.path, '--cache-dir', roomy.path];
+        const folders = ['--temp-dir', largeDisk.path, '--cache-dir', largeDisk.path];
         expect(await run('get', '/shop/7/new', ...folders)).toContain('only in a delta');
       }
       await run('backup');

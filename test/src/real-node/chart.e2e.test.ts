@@ -245,7 +245,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
     expect(await platform.statusOf('rival/etcdtasks/ignored')).toEqual({});
   });
 
-  test('restores the etcd without a quorum, with room for one Job beside it', async () => {
+  test('restores the etcd without a quorum, with space for one Job beside it', async () => {
     await platform.apply('shop', task('again', { restore: { statefulSetName: 'etcd', jobs: JOBS } }));
     expect((await platform.approve('shop/etcdtasks/again')).plan).toMatchObject({ target: 'SameCluster' });
     await platform.untilPhase('shop/etcdtasks/again', 'Succeeded');

@@ -60,7 +60,7 @@ function fullCluster(endpoint: string): { cluster: EtcdCluster; alarms: EtcdAlar
   return { cluster, alarms };
 }
 
-test('where nothing can be freed, the alarm is disarmed only if the quota is known to leave room', async () => {
+test('where nothing can be freed, the alarm is disarmed only if the quota is known to leave space', async () => {
   let quota: string | undefined;
   await using server = createServer((_, answer) => {
     answer.statusCode = quota === undefined ? 404 : 200;
@@ -85,7 +85,7 @@ test.for([
   [2, []],
   [100, [{ memberId: 1n, kind: 'NOSPACE' }]],
 ] as const)(
-  'after a defragmentation beside a member with %i MiB in use, the alarm ends only if all have room',
+  'after a defragmentation beside a member with %i MiB in use, the alarm ends only if all have space',
   async ([size, alarms]) => {
     using etcd = new ModelEtcd([{ dbBytes: 100 * MIB }, { dbBytes: size * MIB, dbInUseBytes: size * MIB }]);
     etcd.alarms.push({ memberId: 1n, kind: 'NOSPACE' });

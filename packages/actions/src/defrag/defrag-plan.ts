@@ -1,5 +1,5 @@
 import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
-import { lackOfRoom, type LackOfRoom } from './disk-room.ts';
+import { findDiskShortage, type DiskShortage } from './disk-space.ts';
 
 export interface DefragLimits {
   /** The minimum number of bytes in free pages for a member to be defragmented. */
@@ -22,7 +22,7 @@ export const NOSPACE_RECLAIM_BYTES_MIN = 1024 * 1024;
 
 export type DefragStep =
   | { kind: 'finished'; left: LeftAlone[] }
-  | { kind: 'no-room'; skipped: LackOfRoom[] }
+  | { kind: 'no-room'; skipped: DiskShortage[] }
   | { kind: 'unmeasurable'; name: string; path: string }
   | { kind: 'refuse'; reasons: string[]; isFull?: boolean }
   | { kind: 'defragment'; member: MemberView; reclaimBytes: number }
@@ -46,9 +46,11 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
   const fragmented = open.filter((member) => skipReason(member, isFull, limits) === undefined);
   const unmeasurablePath = ({ disk }: MemberView): string | undefined =>
     limits.skipsUnmeasurableDisks === true && disk?.kind === 'unmeasurable' ? disk.path : undefined;
-  const wanted = fragmented.filter((member) => (lackOfRoom(member, view) ?? unmeasurablePath(member)) === undefined);
+  const wanted = fragmented.filter(
+    (member) => (findDiskShortage(member, view) ?? unmeasurablePath(member)) === undefined,
+  );
   if (wanted.length === 0) {
-    const skipped = fragmented.flatMap((member) => lackOfRoom(member, view) ?? []);
+    const skipped = fragmented.flatMap((member) => findDiskShortage(member, view) ?? []);
     if (skipped.length > 0) return { kind: 'no-room', skipped };
     const [local] = fragmented;
     if (local !== undefined) return { kind: 'unmeasurable', name: local.name, path: unmeasurablePath(local)! };

@@ -126,7 +126,7 @@ test('no step begins while any member sends a snapshot, also to another program'
   expect(etcd.calls).toEqual(['snapshots end', 'lead m2', 'defragment m1']);
 });
 
-test('the disk of a member is measured before each step, and a lack of room fails the run for good', async () => {
+test('the disk of a member is measured before each step, and a lack of space fails the run for good', async () => {
   using etcd = new ModelEtcd(THREE);
   await using _member = await withLocalMember();
   using _disk = fakeDisk((path) => (path === '/data' && etcd.calls.length > 0 ? 2 : 3) * MIB);

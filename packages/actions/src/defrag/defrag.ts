@@ -6,7 +6,7 @@ import { MemberReader } from '@etcd-ops/health/members';
 import { hasNoSpace, observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember, memberHarmed } from './defragment-member.ts';
-import { skippedAsUnmeasurable, skippedForRoom } from './disk-room.ts';
+import { skippedAsUnmeasurable, skippedForDiskSpace } from './disk-space.ts';
 
 export interface DefragOptions {
   limits: DefragLimits;
@@ -110,7 +110,7 @@ class DefragRun {
       this.#waitingSinceMs = undefined;
       switch (step.kind) {
         case 'no-room':
-          throw skippedForRoom(step.skipped, this.#soFar());
+          throw skippedForDiskSpace(step.skipped, this.#soFar());
         case 'unmeasurable':
           throw skippedAsUnmeasurable(step, this.#soFar());
         case 'refuse':

@@ -8,7 +8,7 @@ async function failureAfter(answer: string): Promise<unknown> {
   return await defragmentMember(client, member, { timeoutMs: 1 }).catch((error: unknown) => error);
 }
 
-test('a full disk is named with its member and the room that is needed', async () => {
+test('a full disk is named with its member and the space that is needed', async () => {
   expect(await failureAfter('Defragment: write /data/member/snap/db.tmp.1: no space left on device')).toMatchObject({
     code: 'ETCD_FAILED',
     message: expect.stringMatching(/^The disk of m2 does not have enough free space .* \(6\.4 MB/),

@@ -18,16 +18,16 @@ export async function defragmentMember(
     await client.defragment(options);
   } catch (cause) {
     if (!isEtcdOpsError(cause) || !DISK_FULL.test(describeError(cause))) throw cause;
-    const room = formatBytes(neededBytes);
+    const neededSize = formatBytes(neededBytes);
     throw new EtcdOpsError('ETCD_FAILED', {
       message: {
-        en: `The disk of ${name} does not have enough free space for the second copy of the database (${room}) that a defragmentation writes`,
-        zh: `${name} 的磁盘放不下碎片整理要写入的第二份数据库（${room}）`,
+        en: `The disk of ${name} does not have enough free space for the second copy of the database (${neededSize}) that a defragmentation writes`,
+        zh: `${name} 的磁盘放不下碎片整理要写入的第二份数据库（${neededSize}）`,
       },
       // The changelogs of etcd 3.4.35 and 3.5.17 list the fix for the crash that this remedy mentions.
       remedy: {
-        en: `Free up ${room} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because etcd versions before 3.4.35 and 3.5.17 crash after this failure. After the restart, run this command again. Alternatively, increase --quota-backend-bytes instead of defragmenting. That needs no disk space for a second copy of the database.`,
-        zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
+        en: `Free up ${neededSize} on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because etcd versions before 3.4.35 and 3.5.17 crash after this failure. After the restart, run this command again. Alternatively, increase --quota-backend-bytes instead of defragmenting. That needs no disk space for a second copy of the database.`,
+        zh: `请在其数据目录所在的磁盘上腾出 ${neededSize}，或扩容该卷。然后重启 ${name} 上的 etcd（3.4.35 与 3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
       },
       cause,
       isFinal: true,

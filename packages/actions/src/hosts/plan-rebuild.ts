@@ -295,7 +295,9 @@ function idOfDisks(
  * @throws EtcdOpsError HOST_FAILED
  */
 export function refuseFullHost({ shell, dataDir, disk }: MemberHost, bytes: number): void {
-  if (disk.freeBytes + disk.stagedBytes < bytes) throw failedOn(shell, noRoom(dataDir, bytes, disk.freeBytes));
+  if (disk.freeBytes + disk.stagedBytes < bytes) {
+    throw failedOn(shell, describeDiskShortage(dataDir, bytes, disk.freeBytes));
+  }
 }
 
 async function refuseFullDisks(
@@ -311,12 +313,12 @@ async function refuseFullDisks(
   const needed = copies.reduce((sum, one) => sum + one, bytes);
   if (freeBytes >= needed) return;
   throw new EtcdOpsError('DISK_FAILED', {
-    message: noRoom(dirname(scratch.path), needed, freeBytes),
+    message: describeDiskShortage(dirname(scratch.path), needed, freeBytes),
     remedy: { en: 'Use --temp-dir to choose a directory on a larger disk.', zh: '请用 --temp-dir 指定更大的磁盘。' },
   });
 }
 
-function noRoom(folder: string, neededBytes: number, freeBytes: number): LocalizedText {
+function describeDiskShortage(folder: string, neededBytes: number, freeBytes: number): LocalizedText {
   const [needed, free] = [formatBytes(neededBytes), formatBytes(freeBytes)];
   return {
     en: `${folder} needs ${needed} of disk space, but only ${free} is free`,

@@ -67,7 +67,7 @@ class ModelHost {
       return '';
     };
     const others = this.programs.map((program) => ({ words: [program] }));
-    const room = { usedBytes: this.usedBytes, stagedBytes: 0, freeBytes: this.freeBytes };
+    const space = { usedBytes: this.usedBytes, stagedBytes: 0, freeBytes: this.freeBytes };
     return {
       ...this.member,
       shell: { ...EMPTY_HOST, label: this.member.name },
@@ -75,7 +75,7 @@ class ModelHost {
       facts: { way: 'unit', services: [{ words: ['etcd'], isDisabled: this.state === 'disabled' }, ...others] },
       etcd: { flags: this.flags, service: { id: 'etcd.service', isDisabled: this.state === 'disabled' } },
       disk: {
-        ...room,
+        ...space,
         identity: clusterId && { clusterId, memberId: 7n },
         entries: [...this.folders.keys()],
         record,
@@ -327,7 +327,7 @@ test(
   },
 );
 
-test('nothing stops while a host or this machine lacks the room', async () => {
+test('nothing stops while a host or this machine lacks the disk space', async () => {
   startHosts()[2].freeBytes = 1e8;
   expect(await outcomeOf({ action: 'cluster', targetFlags: [] })).toBe('HOST_FAILED');
   await expect(planReplacement({ ...REQUEST, members: ['m3'], hash: 'auto' }, context)).rejects.toThrow(

@@ -14,6 +14,6 @@ test.each([
   expect(warnings).toMatchObject([{ id: 'diskTooSmall', facts: { path, neededBytes } }]);
 });
 
-test('says nothing about a disk with room', async () => {
+test('says nothing about a disk with space', async () => {
   expect(await diskWarnings({ bytes: 1, unpackedBytes: 1 }, membersOf(3))).toEqual([]);
 });

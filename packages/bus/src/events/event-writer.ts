@@ -171,7 +171,7 @@ export class EventWriter {
    * any more space.
    * @throws EtcdOpsError BUS_*, CANCELLED
    */
-  async awaitRoom(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
+  async awaitSpace(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
     const begun = performance.now();
     for (;;) {
       const { bytes, bytesMax, messages } = await streamFacts(this.#bus, this.#cluster);

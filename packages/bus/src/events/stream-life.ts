@@ -18,7 +18,7 @@ import {
   stateSubject,
 } from '../names.ts';
 import { clusterSpecs, positions } from '../state.ts';
-import { isLackOfRoom } from '../stream-room.ts';
+import { isOverCapacity } from '../stream-capacity.ts';
 import { ensureEventStream, removeEventStream, type EventStreamOptions } from '../topology.ts';
 import { streamFactsIfAny, type StreamFacts } from './stream-facts.ts';
 
@@ -104,7 +104,7 @@ export async function releaseRemovedStreams(bus: Bus): Promise<void> {
         .update(eventsStream(cluster), { max_bytes: kept.bytes + SPARE_BYTES })
         .catch((error: unknown) => {
           // NATS refuses every update while it is above its storage limit, which must not prevent the removal of a cluster.
-          if (!isApiError(error, API_ERROR.streamNotFound) && !isLackOfRoom(error)) throw error;
+          if (!isApiError(error, API_ERROR.streamNotFound) && !isOverCapacity(error)) throw error;
         });
     }
   } catch (error) {

@@ -17,7 +17,7 @@ function setUp(options: SlotOptions, { isStarved = false } = {}) {
       isRequested: false,
       createdMs: count,
       obstacle: () => undefined,
-      measure: async () => ({ bytes, roomBytes: 1_000 }),
+      measure: async () => ({ bytes, freeBytes: 1_000 }),
       ...demand,
     });
   const many = (length: number, demand: Parameters<typeof claim>[0]) => Array.from({ length }, () => claim(demand));

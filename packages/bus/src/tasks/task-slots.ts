@@ -60,7 +60,7 @@ export interface TaskSize {
   /** The size of the task in bytes. A task of unknown size is treated as just above the lowest threshold in `sizeLimits`. */
   bytes?: number | undefined;
   /** Free space of the disk that the task writes to. */
-  roomBytes?: number | undefined;
+  freeBytes?: number | undefined;
   /** The cluster did not answer in time. */
   isSlow?: boolean;
 }
@@ -95,7 +95,7 @@ export interface SlotClaim extends Disposable {
 interface Entry extends SlotDemand {
   /** The size of the task, which is Infinity until it has been measured. */
   bytes: number;
-  roomBytes: number;
+  freeBytes: number;
   isSilent?: boolean;
   measuring?: Promise<void>;
   startedMs?: number;
@@ -168,7 +168,7 @@ export class TaskSlots {
     const entry: Entry = {
       ...demand,
       bytes: this.#smallBytesMax === undefined ? 0 : Infinity,
-      roomBytes: 0,
+      freeBytes: 0,
       waitsFor: undefined,
       grant: granted.resolve,
       decide: decided.resolve,
@@ -327,7 +327,7 @@ export class TaskSlots {
     if (this.#options.usesDisk !== true || smallMax === undefined) return undefined;
     const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);
     const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
-    if (peers.length === 0 || neededBytes <= entry.roomBytes) return undefined;
+    if (peers.length === 0 || neededBytes <= entry.freeBytes) return undefined;
     if (neededBytes === Infinity) {
       return {
         reason: 'slot',
@@ -343,7 +343,7 @@ export class TaskSlots {
   async #measure(entry: Entry): Promise<void> {
     const size = await entry.measure().catch((): TaskSize => ({}));
     entry.bytes = size.bytes ?? this.#smallBytesMax! + 1;
-    entry.roomBytes = size.roomBytes ?? Infinity;
+    entry.freeBytes = size.freeBytes ?? Infinity;
     entry.isSilent = size.isSlow === true;
     if (entry.isSilent) this.#markSlow(entry);
     this.#review();

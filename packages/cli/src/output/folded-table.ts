@@ -22,12 +22,12 @@ export function renderFoldedTable(
   const width = (column: number): number =>
     Math.max(displayWidth(headings[column]!), ...rows.map((row) => displayWidth(row[column] ?? ''))) + GAP_WIDTH;
   const widthOf = (some: readonly number[]): number => some.reduce((sum, column) => sum + width(column), 0);
-  const room = (terminalWidth ?? Infinity) + GAP_WIDTH - widthOf(keyColumns);
+  const availableWidth = (terminalWidth ?? Infinity) + GAP_WIDTH - widthOf(keyColumns);
   const blocks: number[][] = [[]];
   for (const column of used.slice(keys)) {
     const block = blocks.at(-1)!;
     const needed = column === headings.length - 1 ? Math.min(width(column), LAST_WIDTH_MIN) : width(column);
-    if (block.length > 0 && widthOf(block) + needed > room) blocks.push([column]);
+    if (block.length > 0 && widthOf(block) + needed > availableWidth) blocks.push([column]);
     else block.push(column);
   }
   const pick = (cells: readonly string[], block: readonly number[]): string[] =>

@@ -86,7 +86,7 @@ test('a cluster whose members nobody has seen is not called well', () => {
   expect(render([shown({}, unseen)])).toMatch(/^prod: the backups are healthy, but the state of etcd is unknown\n/);
 });
 
-test('what was not checked is named, and an unknown quota is not taken for room', () => {
+test('what was not checked is named, and an unknown quota is not taken for free space', () => {
   const { undelivered: _, ...elsewhere } = REPORT;
   expect(render([shown({}, elsewhere)])).toMatch(/^prod: all is well\n[^]*\nnot checked +whether configured alerts/);
   const { quotaBytes: _quota, ...etcd } = ETCD;

@@ -10,7 +10,7 @@ const { allocatedBytes, evictCaches, registerCache } = (await import(
   `${import.meta.resolve('./cache-folders.ts')}?own`
 )) as typeof CacheFolders;
 
-test('the oldest entries go until there is room, and only those on the same disk', async () => {
+test('the oldest entries go until there is space, and only those on the same disk', async () => {
   await using dir = tempDir();
   const cache = registerCache(dir.path);
   const entry = (letter: string): string => join(cache, `m-${letter.repeat(32)}`);

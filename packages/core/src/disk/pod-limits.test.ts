@@ -73,7 +73,7 @@ test('jobs that fit only one at a time all succeed', async () => {
   expect(Math.max(...works.map(({ mock }) => mock.calls.length))).toBe(2);
 });
 
-test('a job waits for room that was promised to another, until it is cancelled', async () => {
+test('a job waits for space that was promised to another, until it is cancelled', async () => {
   await using other = await makeScratch(spool);
   SpaceGuard.around(other.path)!.expect(6 * MIB);
   const [work, stop] = [writing(6), new AbortController()];

@@ -123,14 +123,14 @@ export async function* readFileAhead(
  * `syncBehind`, the file is also synced in the background, so the final sync is short.
  */
 export class WriteBehind implements AsyncDisposable {
-  readonly #room: SpaceGuard | undefined;
+  readonly #spaceGuard: SpaceGuard | undefined;
   readonly #file: FileHandle;
   readonly #syncing: SyncBehind | undefined;
   #pending: Promise<unknown> = Promise.resolve();
   #position = 0;
 
   private constructor(path: string, file: FileHandle, syncBehind: boolean) {
-    this.#room = SpaceGuard.around(path);
+    this.#spaceGuard = SpaceGuard.around(path);
     this.#file = file;
     this.#syncing = syncBehind ? new SyncBehind(file) : undefined;
   }
@@ -150,7 +150,7 @@ export class WriteBehind implements AsyncDisposable {
   async write(...chunks: Buffer[]): Promise<void> {
     await this.#pending;
     await this.#syncing?.reached(this.#position);
-    for (const chunk of chunks) this.#room?.take(chunk.length);
+    for (const chunk of chunks) this.#spaceGuard?.take(chunk.length);
     this.#pending = writePartsFully(this.#file, chunks, this.#position);
     this.#pending.catch(() => undefined);
     for (const chunk of chunks) this.#position += chunk.length;

@@ -120,7 +120,7 @@ test('a packed copy that would take from the reserve is given up, unless it is n
   const path = join(directory, 'without-room');
   const target = `${path}.packed`;
   writeFileSync(path, plain);
-  using _room = new SpaceGuard(target, () => new EtcdOpsError('SPOOL_FULL', { message: 'full' }));
+  using _spaceGuard = new SpaceGuard(target, () => new EtcdOpsError('SPOOL_FULL', { message: 'full' }));
   const options = { target, packing: { codec: 'zstd' }, signal: new AbortController().signal } as const;
   await using optional = new PackBehind(path, { ...options, shareMax: 0.25 });
   expect([await optional.finish(runsOf(plain)), existsSync(target)]).toEqual([undefined, false]);

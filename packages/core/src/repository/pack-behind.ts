@@ -87,8 +87,8 @@ export class PackBehind implements AsyncDisposable {
     try {
       return await packChunks(this.#chunks(), { ...this.#options, signal, hasRuns: true, onPacked });
     } catch (error) {
-      const lacksRoom = shareMax !== undefined && isEtcdOpsError(error, 'SPOOL_FULL');
-      if (!tooLarge.signal.aborted && !lacksRoom) throw error;
+      const isOutOfSpace = shareMax !== undefined && isEtcdOpsError(error, 'SPOOL_FULL');
+      if (!tooLarge.signal.aborted && !isOutOfSpace) throw error;
       await rm(target, { force: true });
       return undefined;
     }

@@ -117,7 +117,7 @@ export async function packChunks(
   options: PackOptions & { hasRuns: boolean; onPacked?: (bytes: number) => void },
 ): Promise<PackedFile> {
   const { target, onPacked } = options;
-  const room = SpaceGuard.around(target);
+  const spaceGuard = SpaceGuard.around(target);
   const file = await open(target, 'wx', 0o600);
   // The file is synced in steps, because one sync of the whole file would delay the syncs of an etcd on the same disk.
   await using syncing = new SyncBehind(file);
@@ -125,7 +125,7 @@ export async function packChunks(
     let bytes = 0;
     for await (const chunk of chunks) {
       await syncing.reached(bytes);
-      room?.take(chunk.length);
+      spaceGuard?.take(chunk.length);
       bytes += chunk.length;
       onPacked?.(bytes);
       yield chunk;

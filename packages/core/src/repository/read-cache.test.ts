@@ -70,7 +70,7 @@ test('a cancelled reader does not fail another one of the same object', async ()
   expect((await Promise.allSettled(reads)).map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
 });
 
-test('a second pass over a long chain fetches only what had no room, until the cache is renewed', async () => {
+test('a second pass over a long chain fetches only what had no space, until the cache is renewed', async () => {
   const { store, fetched } = cachedStoreOf(Buffer.alloc(10 * MEBIBYTE));
   const fetchesOf = async (...firsts: number[]): Promise<number> => {
     for (const first of firsts) await store.get(keyOf(first), { objectBytes: 10 * MEBIBYTE });

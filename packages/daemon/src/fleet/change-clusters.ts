@@ -13,8 +13,8 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { explainEdit } from './apply/field-consequences.ts';
 import { StoreInspector } from './apply/inspect-stores.ts';
 import { reserveFleet } from './apply/reconcile-fleet.ts';
-import { requireNatsRoom, requireNoLoss } from './apply/refusals.ts';
-import { planWithinRoom } from './apply/reserve-streams.ts';
+import { requireNatsCapacity, requireNoLoss } from './apply/refusals.ts';
+import { planWithinCapacity } from './apply/reserve-streams.ts';
 import { editSpec } from './edit-spec.ts';
 import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
 import { explainDeletion } from './explain-deletion.ts';
@@ -69,7 +69,7 @@ export async function addClusters(
   const warned = await Promise.all(
     wanted.map(async (spec) => [...sharedEndpoints(spec, others), ...(await etcdWarnings(spec, options))]),
   );
-  if (options.dryRun) await checkRoom(bus, wanted);
+  if (options.dryRun) await checkNatsCapacity(bus, wanted);
   const revisions = options.dryRun ? undefined : await registerClusters(bus, wanted);
   return wanted.map((spec, index) => ({
     cluster: spec.name,
@@ -103,11 +103,11 @@ export async function registerClusters(
 }
 
 /** @throws NatsCapacityError */
-async function checkRoom(bus: Bus, clusters: readonly ClusterSpec[]): Promise<void> {
+async function checkNatsCapacity(bus: Bus, clusters: readonly ClusterSpec[]): Promise<void> {
   try {
-    const plan = await planWithinRoom({ core: bus }, { clusters, isPruned: () => false });
+    const plan = await planWithinCapacity({ core: bus }, { clusters, isPruned: () => false });
     requireNoLoss(plan);
-    requireNatsRoom(plan);
+    requireNatsCapacity(plan);
   } catch (error) {
     // Skip the storage check if it is not permitted, so that a NATS user with read-only permissions can still do a dry run.
     if (!isNotPermitted(error)) throw error;
@@ -152,7 +152,7 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
   const change = { cluster: name, action: 'edited' as const, backups: describeRepository(spec), warnings };
   if (isDeepStrictEqual(spec, stored.spec)) return { ...change, action: 'unchanged', revision: stored.revision };
   const isResized = spec.eventBytesMax !== stored.spec.eventBytesMax;
-  if (isResized) await checkRoom(bus, [spec]);
+  if (isResized) await checkNatsCapacity(bus, [spec]);
   if (options.dryRun) return change;
   if (isResized) await reserveFleet({ core: bus }, { clusters: [spec], isPruned: () => false });
   const before = { value: stored.spec, unknown: stored.unknown ?? [] };

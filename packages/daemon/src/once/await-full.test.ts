@@ -68,7 +68,7 @@ test.for([
   ['routine', { code: 'SPOOL_FULL', remedy: 'Make room.' }],
   ['repair', { ok: true }],
 ] as const)(
-  'a wait for %s shows the attempts of a routine full without room, and ends with %j',
+  'a wait for %s shows the attempts of a routine full without space, and ends with %j',
   async ([purpose, end]) => {
     const failure = { code: 'SPOOL_FULL', message: 'full', remedy: 'Make room.', facts: { purpose: 'routine' } };
     const ends = [undefined, undefined, { taskId: '1', summary: { failure } }, { taskId: '2', ok: true, summary: {} }];

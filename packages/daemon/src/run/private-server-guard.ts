@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { followDiskErrors, type PrivateServer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Clock, Service } from '@etcd-ops/service-kit';
-import { hasRoomForNats } from './private-store.ts';
+import { hasSpaceForNats } from './private-store.ts';
 
 const POLL_PERIOD_MS = 5_000;
 /**
@@ -91,7 +91,7 @@ class WriteCheck {
   readonly #takesWrites: () => Promise<boolean>;
   readonly #hasDiskErrors: () => Promise<boolean>;
   #probes: boolean[] = [];
-  #hadRoom = true;
+  #hadSpace = true;
 
   constructor(stateDir: string, takesWrites: () => Promise<boolean>) {
     this.#stateDir = stateDir;
@@ -104,10 +104,10 @@ class WriteCheck {
     this.#probes = [...this.#probes, isTaken].slice(-PROBES.kept);
     const failed = this.#probes.filter((wasTaken) => !wasTaken).length;
     this.isFailing = (await this.#hasDiskErrors()) || (!isTaken && failed >= PROBES.failedMax);
-    const hadRoom = this.#hadRoom;
+    const hadSpace = this.#hadSpace;
     // While the disk is still full, a restart would not help.
-    this.#hadRoom = await hasRoomForNats(this.#stateDir);
-    return this.isFailing && hadRoom && this.#hadRoom;
+    this.#hadSpace = await hasSpaceForNats(this.#stateDir);
+    return this.isFailing && hadSpace && this.#hadSpace;
   }
 }
 

@@ -38,13 +38,13 @@ interface Options {
  * The minimum free disk space for NATS. nats-server frees a stream's files in blocks of up to 8 MB, and keeps the last block even after all
  * messages have been uploaded and purged.
  */
-const ROOM_BYTES_MIN = 16 * 1024 * 1024;
+const FREE_BYTES_MIN = 16 * 1024 * 1024;
 const PROBE_BYTES = 1024 * 1024;
 const STARTS = { attemptsMax: 3, delayMs: 200 };
 
 /** Returns whether the disk has enough free space for NATS. If the free space cannot be measured, it is assumed to be enough. */
-export async function hasRoomForNats(stateDir: string): Promise<boolean> {
-  return ((await readDiskSpace(stateDir).catch(() => undefined))?.freeBytes ?? Infinity) >= ROOM_BYTES_MIN;
+export async function hasSpaceForNats(stateDir: string): Promise<boolean> {
+  return ((await readDiskSpace(stateDir).catch(() => undefined))?.freeBytes ?? Infinity) >= FREE_BYTES_MIN;
 }
 
 /**
@@ -106,7 +106,7 @@ function isOfNats(error: unknown): boolean {
  * again once the disk is fixed. The check writes a test file, because that is the only way to detect an exceeded disk quota.
  */
 async function isDiskSound(stateDir: string): Promise<boolean> {
-  if (!(await hasRoomForNats(stateDir))) return false;
+  if (!(await hasSpaceForNats(stateDir))) return false;
   const path = join(stateDir, 'disk-probe');
   try {
     await writeFileAtomic(path, Buffer.alloc(PROBE_BYTES, 1));

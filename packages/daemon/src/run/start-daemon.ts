@@ -213,7 +213,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     signal: leavingStores.signal,
   });
   const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
-  const guarded = guard === undefined ? fenced : { ...fenced, requireStreamRoom: guard.requireRoom.bind(guard) };
+  const guarded = guard === undefined ? fenced : { ...fenced, requireStreamSpace: guard.requireSpace.bind(guard) };
   const services = await createServices(guarded, finalDelta, options);
   let hasLostServer = false;
   if (server !== undefined && !isSingleBackup) {

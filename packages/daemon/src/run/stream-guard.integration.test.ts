@@ -24,8 +24,8 @@ test(
       freeBytes: FREE_MIB[disk] * MIB,
       reserveBytes: 1_000 * MIB,
     }));
-    const requireStreamRoom = guard.requireRoom.bind(guard);
-    const watcher = createWatcherService({ ...context, requireStreamRoom }, watcherSettings.parse({}), 'record');
+    const requireStreamSpace = guard.requireSpace.bind(guard);
+    const watcher = createWatcherService({ ...context, requireStreamSpace }, watcherSettings.parse({}), 'record');
     const waitingMib = async (): Promise<number> => (await streamFacts(fixture.bus, 'prod')).bytes / MIB;
     const stop = new AbortController();
     const running = watcher.run(stop.signal);

@@ -85,12 +85,12 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     mkdirSync(stateDir);
     const context = { bus, stateDir, clock, logger, etcd: { borrow }, clusters: { all: () => specs } };
     // One drop frees enough space.
-    const readRoom = async () => ({
+    const readFreeSpace = async () => ({
       freeBytes: (await count()).includes(1) && !isDrained ? 900 * MIB : WAL_FILE_BYTES - lacksBytes,
       reserveBytes: 1_000 * MIB,
     });
     const poll = () =>
-      new StreamGuard(context as never, readRoom, () => holdsEtcd).relieveDisk(new AbortController().signal);
+      new StreamGuard(context as never, readFreeSpace, () => holdsEtcd).relieveDisk(new AbortController().signal);
     await poll();
     // If a stalled NATS fails the read of a stream, the guard decides nothing until its next poll.
     if (unread.size > 0) await poll();
@@ -107,7 +107,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
   test.for<[string, Scene]>([
     ['etcd has exactly these', {}],
     ['etcd is known to use this disk', { holdsEtcd: 'yes' }],
-    ['etcd has only just room', { lacksBytes: -1_000 }],
+    ['etcd has only just space', { lacksBytes: -1_000 }],
     ['etcd has gone on', { head: { revision: 6 } }],
     ['two delta periods have passed', { ageMs: 2_000 }],
     ['20 s of a long period have passed', { ageMs: 20_000, deltaPeriodMs: 60_000 }],
@@ -119,8 +119,8 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     ['etcd lacks the last of them', { head: { revision: 4 } }],
     ['etcd is another cluster', { head: { clusterId: 8n, revision: 99 } }],
     ['etcd is lost', { head: 'lost' }],
-    ['etcd has room for a WAL file', { lacksBytes: -MIB }],
-    ['their room would not make a WAL file', { lacksBytes: 30_000 }],
+    ['etcd has space for a WAL file', { lacksBytes: -MIB }],
+    ['their space would not make a WAL file', { lacksBytes: 30_000 }],
     ['etcd has another disk', { holdsEtcd: 'no' }],
     ['their second delta period has not ended', { ageMs: 1_999 }],
     ['they have not waited for 20 s of a long period', { ageMs: 19_999, deltaPeriodMs: 60_000 }],
@@ -145,12 +145,12 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     expect(await relieve({ lacksBytes: 30_000 }, { head: 'lost' })).toEqual([3, 3]);
   });
 
-  test('a daemon runs the guard, and captures no frame until the guard has room for it', async () => {
+  test('a daemon runs the guard, and captures no frame until the guard has space for it', async () => {
     await using etcd = await startEtcd();
     let isFull = true;
     let refusals = 0;
     using relieveDisk = vi.spyOn(StreamGuard.prototype, 'relieveDisk').mockResolvedValue();
-    using requireRoom = vi.spyOn(StreamGuard.prototype, 'requireRoom').mockImplementation(async (_, bytes) => {
+    using requireSpace = vi.spyOn(StreamGuard.prototype, 'requireSpace').mockImplementation(async (_, bytes) => {
       if (!isFull || bytes < 1_000) return;
       refusals++;
       throw new EtcdOpsError('DISK_FAILED', { message: 'It is full' });
@@ -166,7 +166,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     });
     const captured = async () => (await lastEvent(daemon.bus, 'prod'))?.last;
     await eventually(async () => (await captured()) === 1);
-    expect(requireRoom, 'no watch is opened without room').toHaveBeenCalledWith('prod', 0);
+    expect(requireSpace, 'no watch is opened without space').toHaveBeenCalledWith('prod', 0);
     await etcd.etcdctl('put', 'key', 'x'.repeat(1_000));
     await eventually(async () => refusals > 0 || (await captured()) === 2);
     expect(await captured()).toBe(1);

@@ -16,7 +16,7 @@ function guardOf({ waitingMib = 8, messages = 2, clusters = 1, holdsEtcd = 'unkn
   );
   return async (freeMib: number | 'gone', frameMib: number, cluster = 'prod'): Promise<boolean> => {
     using _disk = freeMib === 'gone' ? undefined : fakeDisk(() => freeMib * MIB);
-    const failure: unknown = await orError(() => guard.requireRoom(cluster, frameMib * MIB));
+    const failure: unknown = await orError(() => guard.requireSpace(cluster, frameMib * MIB));
     if (failure instanceof Error && !isEtcdOpsError(failure, 'DISK_FAILED')) throw failure;
     return failure === undefined;
   };
@@ -47,12 +47,12 @@ test.for([
   },
 );
 
-test('a frame that would take the last room of etcd is refused, also at the end of a short stream', async () => {
+test('a frame that would take the last free space of etcd is refused, also at the end of a short stream', async () => {
   expect(await guardOf({ waitingMib: 1 })(600, 590)).toBe(false);
   expect(await guardOf({ waitingMib: 1 })(600, 530)).toBe(true);
 });
 
-test('a paused capture resumes with room for its frame and 16 MiB, and pauses no other', async () => {
+test('a paused capture resumes with space for its frame and 16 MiB, and pauses no other', async () => {
   const admits = guardOf({});
   expect([await admits(1_001, 2), await admits(1_001, 1, 'other')]).toEqual([false, true]);
   expect([await admits(1_017, 0), await admits(1_017, 0), await admits(1_018, 0)]).toEqual([false, false, true]);
@@ -88,7 +88,7 @@ test.for(['the disk', 'NATS'])('a failure of %s is logged once a minute, and the
     bus: { jsm: () => Promise.reject(error) },
     clusters: { all: () => [{ name: 'prod' }] },
   };
-  const readRoom = () => (failing === 'NATS' ? Promise.resolve({ freeBytes: 0 }) : Promise.reject(error));
-  await new StreamGuard(context as never, readRoom as never, () => 'unknown').run(stop.signal);
+  const readFreeSpace = () => (failing === 'NATS' ? Promise.resolve({ freeBytes: 0 }) : Promise.reject(error));
+  await new StreamGuard(context as never, readFreeSpace as never, () => 'unknown').run(stop.signal);
   expect(warnings).toEqual([{ error }, { error }]);
 });

@@ -37,7 +37,7 @@ const RESUME_BYTES = 16 * 1024 * 1024;
 const WITHOUT_ETCD_BYTES = 64 * 1024 * 1024;
 /**
  * Below this much free disk space, capture pauses even if the event stream is small. The value is more than one WAL file of etcd. With less
- * space, newly captured changes would have to be dropped to make room for that file.
+ * space, newly captured changes would have to be dropped to free space for that file.
  */
 const FLOOR_BYTES = WAL_FILE_BYTES + SHORT_BYTES;
 /**
@@ -73,32 +73,32 @@ export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean 
 
 export class StreamGuard {
   readonly #context: ServiceContext;
-  readonly #readRoom: (directory: string, bytes: number) => Promise<FreeSpace>;
+  readonly #readFreeSpace: (directory: string, bytes: number) => Promise<FreeSpace>;
   readonly #holdsEtcd: typeof holdsEtcd;
   /** For each cluster whose capture is paused, the size of the batch of changes (frame) that could not be written. */
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
-  constructor(context: ServiceContext, readRoom = freeUpSpace, isOfEtcd = holdsEtcd) {
+  constructor(context: ServiceContext, readFreeSpace = freeUpSpace, isOfEtcd = holdsEtcd) {
     this.#context = context;
-    this.#readRoom = readRoom;
+    this.#readFreeSpace = readFreeSpace;
     this.#holdsEtcd = isOfEtcd;
   }
 
   /** @throws EtcdOpsError DISK_FAILED */
-  async requireRoom(cluster: string, bytes: number): Promise<void> {
+  async requireSpace(cluster: string, bytes: number): Promise<void> {
     const { bus, stateDir } = this.#context;
     const refusedBytes = this.#refusedBytes.get(cluster);
     const frameBytes = refusedBytes ?? bytes;
     const neededBytes = frameBytes + (refusedBytes === undefined ? 0 : RESUME_BYTES);
     // Ignore errors here, because `private-server-guard.ts` reports a missing state directory.
-    const room = await this.#readRoom(stateDir, neededBytes).catch(() => undefined);
+    const space = await this.#readFreeSpace(stateDir, neededBytes).catch(() => undefined);
     const hasNoEtcd = (): boolean => this.#holdsEtcd(stateDir) === 'no';
     const fits =
-      room === undefined ||
-      room.freeBytes - neededBytes >= room.reserveBytes ||
-      (room.freeBytes - neededBytes >= WITHOUT_ETCD_BYTES && configuredReserve() === undefined && hasNoEtcd()) ||
-      (room.freeBytes - frameBytes >= (hasNoEtcd() ? FLOOR_WITHOUT_ETCD_BYTES : FLOOR_BYTES) &&
+      space === undefined ||
+      space.freeBytes - neededBytes >= space.reserveBytes ||
+      (space.freeBytes - neededBytes >= WITHOUT_ETCD_BYTES && configuredReserve() === undefined && hasNoEtcd()) ||
+      (space.freeBytes - frameBytes >= (hasNoEtcd() ? FLOOR_WITHOUT_ETCD_BYTES : FLOOR_BYTES) &&
         this.#isShort(await streamFacts(bus, cluster)));
     if (fits) return void this.#refusedBytes.delete(cluster);
     this.#refusedBytes.set(cluster, frameBytes);
@@ -132,7 +132,7 @@ export class StreamGuard {
   /** Drops the changes that are not uploaded yet, one cluster after another, for as long as etcd needs the disk space. */
   async relieveDisk(signal: AbortSignal): Promise<void> {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
-    const readFreeBytes = async (): Promise<number> => (await this.#readRoom(stateDir, 0)).freeBytes;
+    const readFreeBytes = async (): Promise<number> => (await this.#readFreeSpace(stateDir, 0)).freeBytes;
     if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#holdsEtcd(stateDir) === 'no') return;
     const skip = (error: unknown): Backlog[] => {
       this.#warn(error, signal);

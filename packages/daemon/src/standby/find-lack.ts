@@ -2,12 +2,12 @@ import { readFreeSpace } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { HandoverHost, Lack } from '@etcd-ops/writer';
-import { hasRoomForNats } from '../run/private-store.ts';
+import { hasSpaceForNats } from '../run/private-store.ts';
 
 const TIMEOUT_MS = 5_000;
 
 export async function findDiskLack(stateDir: string): Promise<Lack | undefined> {
-  if (!(await hasRoomForNats(stateDir))) return 'disk';
+  if (!(await hasSpaceForNats(stateDir))) return 'disk';
   const space = await readFreeSpace(stateDir).catch(() => undefined);
   return space !== undefined && space.freeBytes < space.reserveBytes ? 'reserve' : undefined;
 }

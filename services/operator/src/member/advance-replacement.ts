@@ -6,7 +6,7 @@ import type { PlannedMember, TaskStatus } from '../resources/etcd-task.ts';
 import { MemberPods } from '../restore/member-pods.ts';
 import { findStatefulSet, sameStatefulSet } from '../restore/plan-restore.ts';
 import { VolumeJobs } from '../restore/volume-jobs.ts';
-import { describeFailedJob, measureBesideMembers, refuseBeforeStop } from '../restore/volume-room.ts';
+import { describeFailedJob, measureBesideMembers, refuseBeforeStop } from '../restore/volume-space.ts';
 import { takeFull } from '../tasks/queued-tasks.ts';
 import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';

@@ -7,7 +7,7 @@ import { MemberPods } from '../restore/member-pods.ts';
 import { etcdContainer, runningMembers } from '../restore/plan-members.ts';
 import { findStatefulSet } from '../restore/plan-restore.ts';
 import { corePath, type StatefulSet } from '../restore/stateful-set.ts';
-import { planRoom } from '../restore/volume-room.ts';
+import { planSpace } from '../restore/volume-space.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { findPod } from './held-pod.ts';
 import { observeMember, planRecovery } from './member-recovery.ts';
@@ -64,15 +64,15 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const sizes = others.flatMap(({ status }) => status?.dbBytes ?? []);
   const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
   const database = databaseBytes === undefined ? undefined : { bytes: databaseBytes };
-  const room = await planRoom(run, recovery.rejoins[0]!.steps.includes('start') ? [member] : [], database);
-  const warnings = [...(trouble === undefined ? [] : [trouble]), ...room.warnings];
+  const space = await planSpace(run, recovery.rejoins[0]!.steps.includes('start') ? [member] : [], database);
+  const warnings = [...(trouble === undefined ? [] : [trouble]), ...space.warnings];
   return {
     summary:
-      `Replaces the member of ${podName}: ${recovery.why.en}. The new member copies its data from the other members, which keep serving requests. ${room.sentence}`.trim(),
+      `Replaces the member of ${podName}: ${recovery.why.en}. The new member copies its data from the other members, which keep serving requests. ${space.sentence}`.trim(),
     changes: describeChanges(recovery, member),
     warnings: warnings.length === 0 ? undefined : warnings,
     databaseBytes,
-    volumes: room.volumes,
+    volumes: space.volumes,
     target: 'SameCluster',
     statefulSetUid: set.metadata.uid,
     members: [member],

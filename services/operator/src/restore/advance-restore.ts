@@ -26,11 +26,11 @@ import { accessToOther } from './target-access.ts';
 import { idleMs, restoreId, VolumeJobs, type JobsState } from './volume-jobs.ts';
 import {
   describeFailedJob,
-  describeTightRoom,
+  describeLowSpace,
+  freeBytesAfterStart,
   measureBesideMembers,
   refuseBeforeStop,
-  roomAfterStart,
-} from './volume-room.ts';
+} from './volume-space.ts';
 
 type Step = (typeof RESTORE_STEPS)[number];
 
@@ -258,7 +258,7 @@ async function fill(run: TaskRun): Promise<number> {
   }
   const jobs = await new VolumeJobs(run).ensure('fill', set);
   if (!(await areDone(run, jobs, FILLING))) return POLL_MS;
-  const result = { ...run.status.result, freeBytes: await roomAfterStart(run, jobs.reports) };
+  const result = { ...run.status.result, freeBytes: await freeBytesAfterStart(run, jobs.reports) };
   return await goTo(run, 'Swap', { result, message: 'Moving the old data into a separate folder on each volume.' });
 }
 
@@ -331,7 +331,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
     const message = [
       `etcd serves the state of revision ${plan?.revision}${plan?.source ? ` of ${plan.source.repository}` : ''}. Its revision was bumped to ${raisedRevision}. ${why} ${describeOldData(run)}`,
       ...(plan?.findings ?? []).flatMap((one) => (REPEATED_WARNINGS.test(one.id) ? one.message : [])),
-      ...describeTightRoom(run),
+      ...describeLowSpace(run),
       ...describeV2Keys(plan ?? {}, asideName(restoreId(run))),
     ].join(' ');
     return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });

@@ -4,7 +4,7 @@ import type { TaskRun } from '../tasks/task-run.ts';
 import { MemberPods } from './member-pods.ts';
 import { findStatefulSet } from './plan-restore.ts';
 import { isSettled, restoreId, VolumeJobs } from './volume-jobs.ts';
-import { removalCommand } from './volume-room.ts';
+import { removalCommand } from './volume-space.ts';
 
 /**
  * How long to wait for the pods that write the restored data (the step Fill) to end. A deleted pod ends within 30 seconds, unless its node

@@ -16,7 +16,7 @@ import { planSourceTarget, planSourceUsers } from './source/source-target.ts';
 import { corePath, statefulSetPath, type Service, type StatefulSet } from './stateful-set.ts';
 import { lacksCertificates } from './target-access.ts';
 import { claimsOf } from './volume-claims.ts';
-import { planRoom } from './volume-room.ts';
+import { planSpace } from './volume-space.ts';
 
 const NOT_PINNED =
   'Another cluster writes to the repository of the EtcdBackup, so this task cannot pin (keep) the current state in the backups. After the restore, the current data will remain only on the volumes.';
@@ -83,11 +83,11 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   }
   const { kept, lockout, locksOut = false, warnings: passwordWarnings } = await checkPasswords(run, chosen.answer.full);
   const v2Keys = servesV2 ? await findV2Keys(run, target) : undefined;
-  const room = await planRoom(run, members, database);
+  const space = await planSpace(run, members, database);
   const warnings = [
     ...passwordWarnings,
     ...(await planSourceUsers(run, chosen)),
-    ...room.warnings,
+    ...space.warnings,
     ...targetWarnings,
     ...(run.isRefusedWriter() ? [NOT_PINNED] : []),
     ...chosen.warnings,
@@ -104,7 +104,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       ? `${sentence} All later changes are undone`
       : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
   return {
-    summary: `Replaces the data of ${name} with revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down during the restore.${ofBackups} ${room.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
+    summary: `Replaces the data of ${name} with revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down during the restore.${ofBackups} ${space.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
     source: chosen.source?.facts,
@@ -132,7 +132,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     findings: warningFacts?.map(({ id }, index) => ({ id, message: backupWarnings[index]! })),
     v2Keys,
     databaseBytes: database?.bytes,
-    volumes: room.volumes,
+    volumes: space.volumes,
   };
 }
 

@@ -39,12 +39,12 @@ const ROWS: Record<string, Row> = {
     phases: SUCCEEDS,
     message: /OLDER\./,
   },
-  'a volume has no room for five files of the log': {
+  'a volume has no space for five files of the log': {
     freeBytes: 255_000_000,
     phases: SUCCEEDS,
     message: /only about 255 MB left.*removeOldData/,
   },
-  'each volume has that room': {
+  'each volume has that space': {
     freeBytes: 256_000_000,
     phases: SUCCEEDS,
     message: /in each data directory\.$/,

@@ -9,7 +9,7 @@ import { GROUP, ownerReference, type Metadata } from '../resources/fields.ts';
 import { stepMs } from '../tasks/steps.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 import type { JobSettings } from '../volume-job/job-settings.ts';
-import { NO_ROOM, parseReport, type VolumeReport } from '../volume-job/volume-report.ts';
+import { parseReport, VOLUME_FULL, type VolumeReport } from '../volume-job/volume-report.ts';
 import { hashKeptPasswords } from './check-passwords.ts';
 import { etcdContainer, initialClusterOf } from './plan-members.ts';
 import { jobResources } from './job-resources.ts';
@@ -73,7 +73,7 @@ export interface JobsState {
   /** Whether the container of a Job runs. */
   isRunning: boolean;
   /** The first Job that has failed permanently. */
-  failed?: { name: string; why: string; member: PlannedMember; lacksRoom: boolean };
+  failed?: { name: string; why: string; member: PlannedMember; isOutOfSpace: boolean };
   /** Why the first blocked Job has no running pod. `isRefused` is true if waiting will not help. */
   heldUp?: { why: string; isRefused: boolean };
 }
@@ -157,11 +157,16 @@ export class VolumeJobs {
         if (report !== undefined) state.reports.push({ ...report, member, node: succeeded[0]?.spec?.nodeName });
         continue;
       }
-      const lacksRoom = lastLine(pods)?.includes(NO_ROOM) === true;
+      const isOutOfSpace = lastLine(pods)?.includes(VOLUME_FULL) === true;
       const failure = reached('Failed');
       const pending = pods.find(({ status }) => status?.phase === 'Pending');
-      if (failure !== undefined || lacksRoom) {
-        state.failed ??= { name, why: asSentence(lastLine(pods) ?? failure?.message ?? 'unknown'), member, lacksRoom };
+      if (failure !== undefined || isOutOfSpace) {
+        state.failed ??= {
+          name,
+          why: asSentence(lastLine(pods) ?? failure?.message ?? 'unknown'),
+          member,
+          isOutOfSpace,
+        };
         continue;
       }
       state.open++;

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { fillVolume } from './fill-volume.ts';
 import { type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { runJob } from './run-volume-job.ts';
-import { NO_ROOM, parseReport } from './volume-report.ts';
+import { parseReport, VOLUME_FULL } from './volume-report.ts';
 
 const scratch = tempDir();
 const backups = new TestRepository(scratch.file('backups'));
@@ -140,7 +140,7 @@ test.for<[Partial<JobSettings>, leastBytes: number]>([
   let freeBytes = leastBytes - 1;
   using _ = fakeDisk(() => freeBytes);
   const { exitCode, lastLine } = await job(changes);
-  expect([exitCode > 0, lastLine]).toEqual([true, expect.stringContaining(NO_ROOM)]);
+  expect([exitCode > 0, lastLine]).toEqual([true, expect.stringContaining(VOLUME_FULL)]);
   expectKept();
   expect(namesOnVolume().join()).not.toContain(SETTINGS.jobId);
   freeBytes++;
@@ -167,7 +167,7 @@ test('a Job reports the free space, what a stop will free, and the old data', as
   });
 });
 
-test('a new volume on a file system without a size has unknown room, and is filled', async () => {
+test('a new volume on a file system without a size has unknown space, and is filled', async () => {
   using _ = fakeDisk(() => 0, { sizeBytes: 0 });
   rmSync(onVolume(''), { recursive: true });
   for (const jobStep of ['measure', 'fill'] as const) {

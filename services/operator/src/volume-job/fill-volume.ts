@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { applyClusterRestore, fillMember, isFilled, planClusterRestore } from '@etcd-ops/actions/restore';
 import { Identities, parseInitialCluster, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { type JobSettings, inPlaceTarget } from './job-settings.ts';
-import { requireVolumeRoom } from './measure-volume.ts';
-import { WRITTEN } from './needed-room.ts';
+import { requireVolumeSpace } from './measure-volume.ts';
+import { WRITTEN } from './needed-space.ts';
 
 /**
  * Restores one member's data next to its old data, which stays untouched. The function can safely be run again, until the restore's later
@@ -26,7 +26,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     // Skip the check of encryption keys. etcd is down during this step, and the plan that the user approved already included that check's
     // warnings.
     await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, place, { signal });
-    await requireVolumeRoom(inPlaceTarget(settings), WRITTEN);
+    await requireVolumeSpace(inPlaceTarget(settings), WRITTEN);
   });
 }
 

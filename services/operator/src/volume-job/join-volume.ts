@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { asideName, fillMember, isFilled, swapMember } from '@etcd-ops/actions/restore';
 import { writeJoiningMember } from '@etcd-ops/core';
 import { inPlaceTarget, type JobSettings } from './job-settings.ts';
-import { requireVolumeRoom } from './measure-volume.ts';
+import { requireVolumeSpace } from './measure-volume.ts';
 
 /**
  * Moves the data of a replaced member aside, and writes the identity of the new member to the volume. It is safe to run again at any time.
@@ -13,7 +13,7 @@ export async function joinVolume(settings: JobSettings): Promise<void> {
   const { jobMemberId, jobClusterId } = settings;
   if (!isFilled(place) && !existsSync(join(place.dataDir, asideName(place.id)))) {
     await fillMember(place, async (staged) => {
-      await requireVolumeRoom(place, { bytes: settings.jobDatabaseBytes });
+      await requireVolumeSpace(place, { bytes: settings.jobDatabaseBytes });
       await writeJoiningMember(
         { memberId: BigInt(`0x${jobMemberId}`), clusterId: BigInt(`0x${jobClusterId}`) },
         staged,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { nearestExisting, STAGED, type InPlace } from '@etcd-ops/actions/restore';
 import { allocatedBytes, readDiskSpace } from '@etcd-ops/core';
 import { formatBytes } from '@etcd-ops/texts';
-import { directoriesOf, neededRoom, type NewDatabase } from './needed-room.ts';
+import { directoriesOf, neededSpace, type NewDatabase } from './needed-space.ts';
 import { entriesOf, findOldData } from './old-data.ts';
 import type { VolumeReport } from './volume-report.ts';
 
@@ -42,9 +42,9 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
 }
 
 /** @throws LackOfRoom unless each disk of the member has enough free space for the new database and for etcd to start. */
-export async function requireVolumeRoom(member: InPlace, database: NewDatabase): Promise<void> {
+export async function requireVolumeSpace(member: InPlace, database: NewDatabase): Promise<void> {
   for (const onDisk of Map.groupBy(await readDisks(member), ({ disk }) => disk).values()) {
-    const [needed, { freeBytes }] = [neededRoom(onDisk, database), onDisk[0]!];
+    const [needed, { freeBytes }] = [neededSpace(onDisk, database), onDisk[0]!];
     if (freeBytes < needed) {
       throw new LackOfRoom(
         `etcd would need ${formatBytes(needed)} more, but only ${formatBytes(freeBytes)} would be free`,

@@ -8,7 +8,7 @@ import { joinVolume } from './join-volume.ts';
 import { LackOfRoom, measureVolume } from './measure-volume.ts';
 import { removeOldData } from './old-data.ts';
 import { openServedStore } from './served-store.ts';
-import { NO_ROOM } from './volume-report.ts';
+import { VOLUME_FULL } from './volume-report.ts';
 
 /**
  * Runs the command `etcd-ops service volume-job`, which performs one step of a restore on the volume of one member. The last line of its
@@ -35,21 +35,21 @@ export async function runJob(
     if (settings.jobReportFile !== undefined) await writeFile(settings.jobReportFile, lastLine).catch(() => undefined);
     return { exitCode: 0, lastLine };
   } catch (thrown) {
-    const error = asLackOfRoom(firstFailure(thrown)) ?? firstFailure(thrown);
+    const error = asVolumeFullError(firstFailure(thrown)) ?? firstFailure(thrown);
     const known = isEtcdOpsError(error) ? error : undefined;
     const lastLine = `${known?.code ?? 'INTERNAL'}: ${describeError(error).replaceAll('\n', ' ')}`;
     return { exitCode: known?.exitCode ?? 1, lastLine };
   }
 }
 
-/** Converts every out-of-space failure into an error with the text `NO_ROOM`, by which the operator recognises it. */
-function asLackOfRoom(error: unknown): EtcdOpsError | undefined {
+/** Converts every out-of-space failure into an error with the text `VOLUME_FULL`, by which the operator recognises it. */
+function asVolumeFullError(error: unknown): EtcdOpsError | undefined {
   if (!(error instanceof Error)) return undefined;
   const why =
     error instanceof LackOfRoom ? error.message : isDiskFull(error) ? 'the new data has filled the volume' : undefined;
   return why === undefined
-    ? asLackOfRoom(error.cause)
-    : new EtcdOpsError('DISK_FAILED', { message: `${NO_ROOM}: ${why}` });
+    ? asVolumeFullError(error.cause)
+    : new EtcdOpsError('DISK_FAILED', { message: `${VOLUME_FULL}: ${why}` });
 }
 
 /** Runs the step, and returns the text for the last line of the Job's log. */

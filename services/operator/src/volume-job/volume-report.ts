@@ -28,7 +28,7 @@ export type VolumeReport = z.infer<typeof reportSchema>;
  * The text by which a Job's final log line reports a full volume. The operator does not retry a Job that logs this text. Jobs created by
  * earlier versions of etcd-ops are recognized by the same text.
  */
-export const NO_ROOM = 'There is not enough room on the volume';
+export const VOLUME_FULL = 'There is not enough room on the volume';
 
 /** Reads the report at the end of a Job's last log line. The Jobs of version 0.8 wrote no report. */
 export function parseReport(line = ''): VolumeReport | undefined {

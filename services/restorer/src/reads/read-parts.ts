@@ -26,13 +26,13 @@ function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generat
     value === undefined ? [] : [[name, value] as const],
   );
   const fixed = Buffer.byteLength(JSON.stringify(entry));
-  const room = sizeMax - fixed - 64;
+  const capacity = sizeMax - fixed - 64;
   const size = fields.reduce((sum, [, value]) => sum + Math.ceil(value.length / BASE64_GROUP) * 4, 0);
-  if (size <= room) {
+  if (size <= capacity) {
     yield { ...entry, ...Object.fromEntries(fields.map(([name, value]) => [name, asBase64(value)])) };
     return;
   }
-  const step = Math.floor(room / 4) * BASE64_GROUP;
+  const step = Math.floor(capacity / 4) * BASE64_GROUP;
   if (step <= 0) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `A key is too long for a NATS message of ${sizeMax} bytes`,

@@ -57,8 +57,8 @@ export async function raiseAlarms(
     if (alarms.some(({ alarm }) => alarm.id === accident.id)) continue;
     const series = await findVisibleSeries(alarms, accident, context);
     if (addToExisting(alarms, accident, { series, timeline: watch.timeline, taskId })) continue;
-    const { room, pinsMax } = limitsFor(accident, alarms, context);
-    if (room <= 0) {
+    const { alarmsLeft, pinsMax } = limitsFor(accident, alarms, context);
+    if (alarmsLeft <= 0) {
       unreported = { count: (unreported?.count ?? 0) + 1, lastMs: nowMs };
       continue;
     }
@@ -67,7 +67,7 @@ export async function raiseAlarms(
       ...(await pinBefore(accident, watch.timeline, { ...context, settings: { ...settings, pinsMax } })),
       ...(accident.registry !== undefined &&
         watch.registries.join() !== REGISTRY_PREFIX && { registryPrefix: accident.registry }),
-      ...(room === 1 ? { isLastOfHour: true } : {}),
+      ...(alarmsLeft === 1 ? { isLastOfHour: true } : {}),
     };
     const { disks, nodes, pattern } = accident;
     alarms.push({
@@ -124,7 +124,7 @@ function addToExisting(
 }
 
 /**
- * Returns two limits for a new alarm: how many more alarms may be raised in this hour (`room`), and how many revisions all alarms may
+ * Returns two limits for a new alarm: how many more alarms may be raised in this hour (`alarmsLeft`), and how many revisions all alarms may
  * protect from retention with pins. Earlier alarms do not count towards the hourly limit if they are less severe than the new alarm. Alarms
  * with the severity `heavy` have no hourly limit.
  */
@@ -132,16 +132,16 @@ function limitsFor(
   accident: Accident,
   alarms: readonly TrackedAlarm[],
   { settings, nowMs }: RaiseContext,
-): { room: number; pinsMax: number } {
+): { alarmsLeft: number; pinsMax: number } {
   const weight = weightOf(accident);
   const { lighter = [], others = [] } = Object.groupBy(alarms, ({ alarm }) =>
     weightOf(alarm) < weight ? 'lighter' : 'others',
   );
   const lightPins = lighter.filter(({ alarm }) => weightOf(alarm) === WEIGHT.light && alarm.pin !== undefined).length;
   const pinsMax = settings.pinsMax + Math.min(lightPins, settings.pinsMax);
-  if (weight === WEIGHT.heavy) return { room: Infinity, pinsMax: pinsMax + settings.pinsMax };
+  if (weight === WEIGHT.heavy) return { alarmsLeft: Infinity, pinsMax: pinsMax + settings.pinsMax };
   return {
-    room: settings.alarmsPerHourMax - others.filter(({ raisedMs }) => nowMs - raisedMs < HOUR_MS).length,
+    alarmsLeft: settings.alarmsPerHourMax - others.filter(({ raisedMs }) => nowMs - raisedMs < HOUR_MS).length,
     pinsMax,
   };
 }

@@ -65,7 +65,7 @@ export interface PublisherOptions {
    */
   admit?: () => Promise<void>;
   /** Called before each message is published. It throws if there is not enough disk space for the message, which ends the watch. */
-  requireRoom?: (bytes: number) => Promise<void> | undefined;
+  requireSpace?: (bytes: number) => Promise<void> | undefined;
   /** Called with the number of published lease records and their stream sequence. */
   onLeases?: (records: number, sequence: number) => void;
   /** Interrupts the wait for space in a full stream, and the wait for responses. */
@@ -166,7 +166,7 @@ export class FramePublisher {
   async #yieldMemory(watch: CaptureWatch): Promise<PublishEnd> {
     const { writer, stopping: signal = this.#options.signal } = this.#options;
     watch[Symbol.dispose]();
-    await writer.awaitRoom(this.#frameBytes, { signal, onBlocked: (blocked) => this.#logBlocked(blocked) });
+    await writer.awaitSpace(this.#frameBytes, { signal, onBlocked: (blocked) => this.#logBlocked(blocked) });
     return { kind: 'given-up', reason: 'memory' };
   }
 
@@ -199,7 +199,7 @@ export class FramePublisher {
   }
 
   async #publish(frame: Frame, leases: LeaseRecord[], watch: CaptureWatch): Promise<void> {
-    const { writer, telemetry, trigger, admit, requireRoom } = this.#options;
+    const { writer, telemetry, trigger, admit, requireSpace } = this.#options;
     if (!this.#isAdmitted) await admit?.();
     this.#isAdmitted = true;
     const { timeline, clusterId } = this.#point;
@@ -207,7 +207,7 @@ export class FramePublisher {
     const rowBytes = rowBlock.length;
     this.#frameBytes = rowBytes;
     const leasesAskedTo = this.#options.leases.askedTo(last);
-    if (requireRoom !== undefined) await requireRoom(rowBytes);
+    if (requireSpace !== undefined) await requireSpace(rowBytes);
     const learned = { leases, leasesAskedTo, observedMs, digest, digestRows };
     const stored = writer.publish(
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },

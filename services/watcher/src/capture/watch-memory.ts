@@ -57,7 +57,7 @@ export class WatchMemory implements Disposable {
   /** Returns undefined if a response of this size may be read now. Otherwise it returns a promise that resolves when reading is allowed. */
   admit(responseBytes: number): Promise<void> | undefined {
     this.#responseBytes = responseBytes;
-    return this.#tryAdmit() ? undefined : this.#awaitRoom();
+    return this.#tryAdmit() ? undefined : this.#awaitMemory();
   }
 
   responseEnded(): void {
@@ -96,7 +96,7 @@ export class WatchMemory implements Disposable {
     return this.#reservation.tryResize(this.#neededBytes()) || this.#options.gatherer.hasPartialRevision;
   }
 
-  async #awaitRoom(): Promise<void> {
+  async #awaitMemory(): Promise<void> {
     const { gatherer, onPressure } = this.#options;
     if (gatherer.unpublishedBytes > 0) {
       onPressure(true);

@@ -214,7 +214,7 @@ async function capture(
         if (open.isWithoutStore !== true) await tools.repositoryLease.admit(tools.signal);
         memory.awaitsAdmission = false;
       },
-      requireRoom: (bytes) => context.requireStreamRoom?.(spec.name, bytes),
+      requireSpace: (bytes) => context.requireStreamSpace?.(spec.name, bytes),
       onLeases: (records, sequence) => memory.ttls.published(records, sequence),
       onRows: (bytes) => facts.published(bytes),
       signal: flush,

@@ -306,7 +306,7 @@ export class ClusterCapture {
       await member.requireWholeKeySpace({ signal });
       // The writer record in the store must show that etcd responds, even while capture is waiting for free disk space.
       recorder.noteSeen(head.revision);
-      await context.requireStreamRoom?.(spec.name, 0);
+      await context.requireStreamSpace?.(spec.name, 0);
       using _head = this.#followHead(member);
       const end = await runCaptureSession({
         spec,

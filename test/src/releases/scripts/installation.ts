@@ -86,13 +86,13 @@ export async function install(main: string) {
     async run(
       { line, hasDaemon }: CommandLine,
       program: string,
-      room: Disk,
+      diskState: Disk,
     ): Promise<{ outcome: Outcome; printed: string }> {
       await reset();
       const options = { ...host, main: program };
       await using daemon = hasDaemon ? startCli(['snapshot'], options) : undefined;
       await daemon?.printed('Backing up');
-      fillDisk(home, FREE_BYTES[room]);
+      fillDisk(home, FREE_BYTES[diskState]);
       const inode = databaseInode();
       const { exitCode, stdout, stderr } = await runCli(line.split(' '), { ...options, timeoutMs: WAIT_MS_MAX });
       // Wait for the off-site copy, because a daemon copies a new full snapshot in the background.

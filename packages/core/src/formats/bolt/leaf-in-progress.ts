@@ -28,7 +28,7 @@ export class LeafInProgress {
   }
 
   /** Whether another entry still fits into the page. An empty leaf accepts an entry of any size. */
-  hasRoomFor(entryBytes: number): boolean {
+  hasSpaceFor(entryBytes: number): boolean {
     return (
       this.count === 0 ||
       (this.byteLength + ELEMENT_BYTES + entryBytes <= this.#pageSize && this.count < PAGE_COUNT_MAX)

@@ -31,7 +31,7 @@ export interface NewPage {
 export class PageWriter implements PageSource {
   readonly path: string;
   readonly pageSize: number;
-  readonly #room: SpaceGuard | undefined;
+  readonly #spaceGuard: SpaceGuard | undefined;
   readonly #descriptor: number;
   readonly #cache: BlockCache;
   readonly #flights: WindowFlights | undefined;
@@ -46,7 +46,7 @@ export class PageWriter implements PageSource {
     { writeBehind, lower }: { writeBehind?: boolean | undefined; lower?: LowerReader | undefined } = {},
   ) {
     this.path = path;
-    this.#room = SpaceGuard.around(path);
+    this.#spaceGuard = SpaceGuard.around(path);
     this.pageSize = meta.pageSize;
     this.#descriptor = descriptor;
     this.#windowPage = meta.highWaterMark;
@@ -102,7 +102,7 @@ export class PageWriter implements PageSource {
     const id = this.#windowPage;
     const bytes = PAGE_HEADER_BYTES + elements.length + data.length;
     const pageCount = Math.ceil(bytes / this.pageSize);
-    this.#room?.take(bytes);
+    this.#spaceGuard?.take(bytes);
     const header = Buffer.alloc(PAGE_HEADER_BYTES);
     writeHeader(new DataView(header.buffer, header.byteOffset, header.length), 0, {
       id,
@@ -122,7 +122,7 @@ export class PageWriter implements PageSource {
   /** Hands all buffered data to the operating system. With `writeBehind`, it starts background writes instead. */
   flush(): void {
     if (this.#used === 0) return;
-    this.#room?.take(this.#used);
+    this.#spaceGuard?.take(this.#used);
     const offset = this.#windowPage * this.pageSize;
     if (this.#flights === undefined) {
       this.#write(this.#window.buffer.subarray(0, this.#used), offset);

@@ -68,7 +68,7 @@ export class TreeBuilder {
 
   /** Adds one entry after all others. The caller must add entries in key order. */
   append(key: Uint8Array, value: Uint8Array, flags = 0): void {
-    if (!this.#leaf.hasRoomFor(key.length + value.length)) this.#writeLeaf();
+    if (!this.#leaf.hasSpaceFor(key.length + value.length)) this.#writeLeaf();
     this.#leaf.pushSizes(flags, key.length, value.length);
     this.#leaf.copyData(key, 0, key.length);
     this.#leaf.copyData(value, 0, value.length);

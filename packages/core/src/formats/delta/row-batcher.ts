@@ -75,13 +75,13 @@ export class RowBatcher {
    * Returns the index of the first row, from `row` on, that does not fit into the current block. An empty block accepts at least one row.
    */
   #fittingRows(block: RowBlock, row: number, toRow: number): number {
-    const room = ROWS_BLOCK_BYTES_TARGET - this.#plainBytes;
+    const remainingBytes = ROWS_BLOCK_BYTES_TARGET - this.#plainBytes;
     const start = block.offsets[row]!;
     let fitting = row;
     let above = toRow + 1;
     while (above - fitting > 1) {
       const middle = (fitting + above) >>> 1;
-      if (block.offsets[middle]! - start + (middle - row) * ROW_ENTRY_BYTES <= room) fitting = middle;
+      if (block.offsets[middle]! - start + (middle - row) * ROW_ENTRY_BYTES <= remainingBytes) fitting = middle;
       else above = middle;
     }
     return fitting === row && this.#rowCount === 0 ? row + 1 : fitting;

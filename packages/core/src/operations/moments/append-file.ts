@@ -13,14 +13,14 @@ export class AppendFile implements Disposable {
   offset = 0;
   view: DataView;
   buffer: Buffer;
-  readonly #room: SpaceGuard | undefined;
+  readonly #spaceGuard: SpaceGuard | undefined;
   #used = 0;
   #descriptor: number | undefined;
 
   /** Creates the file, which must not exist yet. */
   constructor(path: string) {
     this.path = path;
-    this.#room = SpaceGuard.around(path);
+    this.#spaceGuard = SpaceGuard.around(path);
     this.buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
     this.view = new DataView(this.buffer.buffer);
     try {
@@ -55,7 +55,7 @@ export class AppendFile implements Disposable {
   }
 
   flush(): void {
-    this.#room?.take(this.#used);
+    this.#spaceGuard?.take(this.#used);
     this.#write(this.buffer.subarray(0, this.#used), null);
     this.#used = 0;
   }

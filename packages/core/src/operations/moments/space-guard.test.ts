@@ -16,7 +16,7 @@ import { AppendFile } from './append-file.ts';
 import { newFileSink } from '../../file-io/new-file-sink.ts';
 import { workingFor } from '../../disk/work-purpose.ts';
 import { registerSpool, SpaceGuard } from '../../disk/space-guard.ts';
-import { requireObjectRoom, withinRoom } from '../../storage/local/local-room.ts';
+import { requireObjectSpace, withinFreeSpace } from '../../storage/local/local-space.ts';
 
 const MIB = 2 ** 20;
 const reserveWholeDisk = () => vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', '9'.repeat(15));
@@ -70,7 +70,7 @@ test.for(Object.entries(WRITERS))(
   },
 );
 
-test('cached moments give way only when room is short, and other files never', async () => {
+test('cached moments give way only when space is short, and other files never', async () => {
   await using dir = tempDir();
   const cache = registerCache(dir.path);
   await using scratch = await makeScratch(cache);
@@ -113,7 +113,7 @@ const GUARDS: Record<string, (chunks: AsyncIterable<Buffer>, path: string) => As
       yield chunk;
     }
   },
-  'a stream': (chunks, folder) => withinRoom(chunks, { key: 'full', folder }),
+  'a stream': (chunks, folder) => withinFreeSpace(chunks, { key: 'full', folder }),
 };
 
 test.for(Object.entries(GUARDS))(
@@ -138,7 +138,7 @@ test.for(Object.entries(GUARDS))(
 
 test.for<[string, (path: string, bytes: number) => unknown]>([
   ['a temporary file', (path, bytes) => SpaceGuard.around(path)!.require(bytes)],
-  ['a backup', (folder, bytes) => requireObjectRoom({ key: 'full', folder }, bytes)],
+  ['a backup', (folder, bytes) => requireObjectSpace({ key: 'full', folder }, bytes)],
 ])('%s gets the room of the cache, but only if it needs that', async ([, require]) => {
   await using dir = tempDir();
   await using scratch = await makeScratch(dir.path);
@@ -168,14 +168,14 @@ test('jobs share the tenth from the moment at which one announces its file', asy
   using _disk = fakeDisk(() => 900e6);
   {
     await using first = await makeScratch(dir.file('first'));
-    const room = SpaceGuard.around(first.file('db'))!;
-    room.expect(60e6);
-    room.require(60e6);
+    const spaceGuard = SpaceGuard.around(first.file('db'))!;
+    spaceGuard.expect(60e6);
+    spaceGuard.require(60e6);
     second.require(29e6);
     expect(() => second.require(31e6)).toThrow('needs at least 91 MB but may use only 90 MB');
     // The fake disk does not see these bytes, so only the rest of the promise counts.
-    room.take(10e6);
-    room.wrote(10e6);
+    spaceGuard.take(10e6);
+    spaceGuard.wrote(10e6);
     second.require(49e6);
     expect(() => second.require(51e6)).toThrow('needs at least 91 MB');
   }

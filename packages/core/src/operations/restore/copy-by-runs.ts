@@ -33,7 +33,7 @@ export async function copyByRuns(
   { path, bytes, writtenBytes, busyUntil, signal, isDurable = true, onBytes }: CopyByRunsOptions,
 ): Promise<number> {
   await using syncing = isDurable ? new SyncBehind(target) : undefined;
-  const room = path === undefined ? undefined : SpaceGuard.around(path);
+  const spaceGuard = path === undefined ? undefined : SpaceGuard.around(path);
   let done = 0;
   await copyBeside(source, target, {
     bytes,
@@ -44,7 +44,7 @@ export async function copyByRuns(
     onPiece: (piece) => {
       runs.addSum(piece.crc32, piece.bytes);
       done += piece.bytes;
-      room?.wrote(piece.bytes);
+      spaceGuard?.wrote(piece.bytes);
       void syncing?.reached(done);
       onBytes?.(done);
     },

@@ -20,7 +20,7 @@ test('names the required space for a full disk, and not for other disk errors', 
   });
 });
 
-test('counts the unpacked full when the pages of a new file find no room', async () => {
+test('counts the unpacked full when the pages of a new file find no space', async () => {
   const error = new EtcdOpsError('DISK_FAILED', { message: 'Cannot write db at 8192', cause: failure('ENOSPC') });
   expect(
     await restoreError(error, { ...restore, forecast: async () => ({ bytes: 3e8, unpackedBytes: 4e8 }) }),

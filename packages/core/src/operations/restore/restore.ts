@@ -12,7 +12,7 @@ import { blaming } from '../../base/damaged-object.ts';
 import { appendToFull } from './append-to-full.ts';
 import { describeDatabase, outcomeWarnings } from './history/database-outcome.ts';
 import { forecastDatabase } from './history/forecast-database.ts';
-import { roomOf } from './history/history-limits.ts';
+import { usableQuota } from './history/history-limits.ts';
 import type { DatabaseOutcome, Quota } from './history/keep-history.ts';
 import { planHistory } from './history/plan-history.ts';
 import type { LeasePlan } from './lease-plan.ts';
@@ -204,7 +204,7 @@ async function hashOf(path: string, signal: AbortSignal | undefined): Promise<No
 function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
   const { alarms } = facts.info;
   const canBeOutdated = quota.quotaSource !== 'default' || compaction !== undefined;
-  if (!canBeOutdated || writer.fileBytes > roomOf(quota) || !alarms.some(isNoSpace)) return alarms;
+  if (!canBeOutdated || writer.fileBytes > usableQuota(quota) || !alarms.some(isNoSpace)) return alarms;
   const kept = [];
   const cursor = writer.bucket('alarm')!.cursor();
   for (let found = cursor.first(); found; found = cursor.next()) {

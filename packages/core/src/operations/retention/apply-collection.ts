@@ -26,7 +26,7 @@ const STAYING_RECORDS_MAX = 5;
  * Matches the errors of a store that is out of space. There is no common error code: MinIO and Ceph mention a quota, and file systems
  * return ENOSPC or EDQUOT.
  */
-const NO_ROOM = /quota|storage ?full|insufficient ?(storage|capacity)|ENOSPC|EDQUOT/i;
+const OUT_OF_SPACE = /quota|storage ?full|insufficient ?(storage|capacity)|ENOSPC|EDQUOT/i;
 
 export interface CollectionReport {
   marked: RetentionDecision[];
@@ -125,7 +125,7 @@ async function recordPromise({ inventory, losses, promise }: Collection, options
 async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | undefined> {
   const outcome = await orError(write);
   if (!isEtcdOpsError(outcome)) return undefined;
-  if (NO_ROOM.test(describeError(outcome))) return outcome;
+  if (OUT_OF_SPACE.test(describeError(outcome))) return outcome;
   throw outcome;
 }
 

@@ -22,7 +22,7 @@ afterEach(async () => {
 const reserve = (text: string) => vi.stubEnv('ETCD_OPS_DISK_RESERVE_BYTES', text);
 const WHOLE_DISK = '9'.repeat(15);
 
-test('a local store refuses data in the reserve, but takes the records by which retention makes room', async () => {
+test('a local store refuses data in the reserve, but takes the records by which retention frees space', async () => {
   const store = await openStore({ provider: 'Local', bucket: join(directory, 'store') });
   await writeFile(join(directory, 'file'), BODY);
   const writes = [
@@ -40,7 +40,7 @@ test('a local store refuses data in the reserve, but takes the records by which 
   for (const write of writes) await write();
 });
 
-test('inside the default reserve, a local store takes deltas, but no stream beyond a tenth of the room', async () => {
+test('inside the default reserve, a local store takes deltas, but no stream beyond a tenth of the space', async () => {
   const store = await openStore({ provider: 'Local', bucket: directory });
   const chunks = (count: number) => Readable.from(Array(count).fill(Buffer.alloc(1e6)));
   using _disk = fakeDisk(() => 150e6);
@@ -50,7 +50,7 @@ test('inside the default reserve, a local store takes deltas, but no stream beyo
   expect(await readdir(join(directory, 'c'))).toEqual(['a.delta', 'b.db']);
 });
 
-test('a full that is moved into a local store leaves the room for two WAL files', async () => {
+test('a full that is moved into a local store leaves the space for two WAL files', async () => {
   const store = await openStore({ provider: 'Local', bucket: directory });
   const spooled = join(directory, 'spooled');
   await writeFile(spooled, Buffer.alloc(2e6));

@@ -37,7 +37,7 @@ import type {
   WriteOptions,
 } from '../common/object-store.ts';
 import type { Limit } from './mount-limit.ts';
-import { requireObjectRoom, withinRoom } from './local-room.ts';
+import { requireObjectSpace, withinFreeSpace } from './local-space.ts';
 
 const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 const STREAM_CHUNK_BYTES = 1024 * 1024;
@@ -80,7 +80,7 @@ export class LocalStore implements ObjectStore {
   ): Promise<'created' | 'exists'> {
     return await this.#run('Writing', key, options.signal, async () => {
       return await this.#withTemporary(key, async (temporary, target) => {
-        await this.#requireRoom(key, temporary, body.length);
+        await this.#requireSpace(key, temporary, body.length);
         const file = await open(temporary, 'wx', FILE_MODE);
         try {
           await append(file, body);
@@ -102,7 +102,7 @@ export class LocalStore implements ObjectStore {
       const bytes = await syncFile(path, options.move === true ? FILE_MODE : undefined);
       if (options.move === true && (await this.#move(path, key, bytes))) return options.onProgress?.(bytes);
       await this.#withTemporary(key, async (temporary, target) => {
-        await this.#requireRoom(key, temporary, bytes);
+        await this.#requireSpace(key, temporary, bytes);
         await copyIntoFile(path, temporary, FILE_MODE, options);
         throwIfAborted(options.signal, 'Writing', key);
         return await replaceFile(temporary, target);
@@ -115,7 +115,7 @@ export class LocalStore implements ObjectStore {
     return await this.#transfer(key, options.signal, async () => {
       let bytes = 0;
       await this.#withTemporary(key, async (temporary, target) => {
-        const chunks = this.#keepsReserve ? withinRoom(source, { key, folder: dirname(temporary) }) : source;
+        const chunks = this.#keepsReserve ? withinFreeSpace(source, { key, folder: dirname(temporary) }) : source;
         bytes = await writeStream(chunks, temporary, FILE_MODE, options);
         throwIfAborted(options.signal, 'Writing', key);
         return await replaceFile(temporary, target);
@@ -211,8 +211,8 @@ export class LocalStore implements ObjectStore {
   }
 
   /** Checks the free disk space. JSON records are exempt: they are small, and retention and restores need them on a full disk too. */
-  async #requireRoom(key: string, path: string, bytes: number): Promise<void> {
-    if (this.#keepsReserve && !key.endsWith('.json')) await requireObjectRoom({ key, folder: dirname(path) }, bytes);
+  async #requireSpace(key: string, path: string, bytes: number): Promise<void> {
+    if (this.#keepsReserve && !key.endsWith('.json')) await requireObjectSpace({ key, folder: dirname(path) }, bytes);
   }
 
   /** Moves a file into the store. Returns false if the file is on another device, and must be copied instead. */
@@ -221,7 +221,7 @@ export class LocalStore implements ObjectStore {
     const target = join(directory, basename(key));
     // A move needs no disk space, but check the free space anyway. The move turns a temporary file into a permanent file, and the limit for
     // permanent files is stricter.
-    if (this.#keepsReserve) await requireObjectRoom({ key, folder: directory }, 0, bytes);
+    if (this.#keepsReserve) await requireObjectSpace({ key, folder: directory }, 0, bytes);
     const isMoved = await renameOnDevice(path, target);
     if (isMoved) await inheritOwner(target);
     return isMoved;

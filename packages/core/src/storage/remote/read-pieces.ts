@@ -36,12 +36,12 @@ export async function* readPieces(
   const signal = AbortSignal.any(given === undefined ? [stop.signal] : [given, stop.signal]);
   setMaxListeners(0, signal);
   const pieces: Piece[] = [];
-  const hasRoom = (): boolean =>
+  const hasCapacity = (): boolean =>
     pieces.length < connectionsMax && (pieces.length < BUFFERS.own || buffersInUse < BUFFERS.shared);
   let spare: Buffer | undefined;
   try {
     for (let offset = from; offset < to || pieces.length > 0;) {
-      for (; offset < to && hasRoom(); offset += PIECE_BYTES) {
+      for (; offset < to && hasCapacity(); offset += PIECE_BYTES) {
         const body = read({ offset, length: Math.min(PIECE_BYTES, to - offset), signal });
         pieces.push(new Piece(spare ?? Buffer.allocUnsafeSlow(PIECE_BYTES), body));
         spare = undefined;

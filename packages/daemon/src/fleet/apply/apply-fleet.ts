@@ -24,8 +24,8 @@ import { StoreInspector } from './inspect-stores.ts';
 import { isWrite, type FleetPlan } from './plan-fleet.ts';
 import { findUnregistered, ignoredSettings, natsWarnings, type Unregistered } from './plan-warnings.ts';
 import { changesOf, reconcileFleet, type ClusterChanges } from './reconcile-fleet.ts';
-import { requireNatsRoom, requireNoLoss } from './refusals.ts';
-import { planWithinRoom } from './reserve-streams.ts';
+import { requireNatsCapacity, requireNoLoss } from './refusals.ts';
+import { planWithinCapacity } from './reserve-streams.ts';
 
 export interface ApplyFleetOptions extends NatsOptions, OpsOptions {
   /** The number of replicas of each stream. If it is unset, streams keep their current number. */
@@ -43,7 +43,7 @@ export interface ExplainedPlan {
   warnings: LocalizedText[];
 }
 
-const ROOM_UNKNOWN = {
+const CAPACITY_UNKNOWN = {
   en: 'This NATS server does not report its free storage. `apply` reserves storage for all streams before it changes any cluster.',
   zh: '无法得知该 NATS 的剩余空间。`apply` 会先为所有流预留空间，再更改集群。',
 };
@@ -51,7 +51,7 @@ const ROOM_UNKNOWN = {
 /**
  * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file, the configuration of a multi-cluster deployment.
  * `onPlan` is called with the planned changes before anything is changed. If the state in NATS later turns out to differ from what was
- * assumed, `onPlan` is called again with a new plan. In identifiers, "room" is the JetStream storage that can still be reserved.
+ * assumed, `onPlan` is called again with a new plan.
  * @throws NatsCapacityError, even with the option `plan`; EtcdOpsError of the bus.
  */
 export async function applyFleet(
@@ -90,9 +90,9 @@ export async function applyFleet(
     requireNoLoss(plan);
   };
   if (options.plan) {
-    const plan = await planWithinRoom({ core, ops }, desired);
-    await review(plan, plan.isRoomUnknown === true ? [ROOM_UNKNOWN] : []);
-    requireNatsRoom(plan);
+    const plan = await planWithinCapacity({ core, ops }, desired);
+    await review(plan, plan.isCapacityUnknown === true ? [CAPACITY_UNKNOWN] : []);
+    requireNatsCapacity(plan);
     return changesOf(plan.clusters);
   }
   // Update all settings of the streams, not just their sizes. A stream that an earlier etcd-ops version created may have other outdated

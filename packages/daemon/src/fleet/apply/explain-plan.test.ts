@@ -4,7 +4,7 @@ import { explainPlan } from './explain-plan.ts';
 import type { SpecChange } from './field-consequences.ts';
 import type { ObservedFleet } from './observe-fleet.ts';
 import { planFleet } from './plan-fleet.ts';
-import { requireNatsRoom, requireNoLoss } from './refusals.ts';
+import { requireNatsCapacity, requireNoLoss } from './refusals.ts';
 
 const MIB = 2 ** 20;
 const folder = (bucket: string) => ({ provider: 'Local', bucket });
@@ -81,15 +81,18 @@ test('a pruned cluster names each store that it leaves', async () => {
 });
 
 test.for([
-  { had: 1024, room: Infinity, sizes: [1024, 1024] },
-  { had: 1024, room: 200, sizes: [1024, 120] },
-  { had: 240, room: Infinity, sizes: [240, 1024] },
-  { had: 256, room: Infinity, sizes: [1024, 1024] },
-])('without a named size, $had MiB and a new cluster become $sizes in a room of $room', ({ had, room, sizes }) => {
-  const desired = { clusters: [specOf(), specOf({ name: 'new' })], unsized: ['shop', 'new'], isPruned: () => false };
-  const { clusters } = planFleet(running(specOf({ eventBytesMax: had * MIB })), desired, room * MIB);
-  expect(clusters.map(({ after }) => after!.eventBytesMax / MIB)).toEqual(sizes);
-});
+  { had: 1024, unreserved: Infinity, sizes: [1024, 1024] },
+  { had: 1024, unreserved: 200, sizes: [1024, 120] },
+  { had: 240, unreserved: Infinity, sizes: [240, 1024] },
+  { had: 256, unreserved: Infinity, sizes: [1024, 1024] },
+])(
+  'without a named size, $had MiB and a new cluster become $sizes in a capacity of $unreserved',
+  ({ had, unreserved, sizes }) => {
+    const desired = { clusters: [specOf(), specOf({ name: 'new' })], unsized: ['shop', 'new'], isPruned: () => false };
+    const { clusters } = planFleet(running(specOf({ eventBytesMax: had * MIB })), desired, unreserved * MIB);
+    expect(clusters.map(({ after }) => after!.eventBytesMax / MIB)).toEqual(sizes);
+  },
+);
 
 const shrinking = (bytes: number) =>
   planFleet(running(specOf(), bytes), { clusters: [specOf({ eventBytesMax: MIB })], isPruned: () => false });
@@ -104,7 +107,7 @@ test.for([MIB + 1, 500 * MIB])('a stream that holds %i bytes does not shrink to 
   expect(() => requireNoLoss(shrinking(bytes))).toThrow('would drop changes');
 });
 
-test('a lack of room shrinks no stream below what it holds', () => {
+test('a lack of space shrinks no stream below what it holds', () => {
   const desired = { clusters: [specOf()], unsized: ['shop'], isPruned: () => false };
   const planWith = (bytes: number) => planFleet(running(specOf({ eventBytesMax: 512 * MIB }), bytes), desired, 0);
   expect(planWith(240 * MIB).streams).toMatchObject([{ after: { bytesMax: 240 * MIB } }]);
@@ -112,11 +115,14 @@ test('a lack of room shrinks no stream below what it holds', () => {
 });
 
 test.for([
-  { room: 0, advice: /^To raise the storage limit of NATS, set `max_file_store: 3GiB`/ },
-  { room: 2, advice: /^Set `eventBytesMax: 513MiB` or less for all 2 clusters/ },
-])('with $room MiB of free storage, only a remedy that is certain to work is advised', ({ room, advice }) => {
-  const desired = { clusters: [specOf(), specOf({ name: 'new' })], isPruned: () => false };
-  expect(() => requireNatsRoom(planFleet(running(specOf()), desired, room * MIB))).toThrow(
-    expect.objectContaining({ remedy: expect.stringMatching(advice) }),
-  );
-});
+  { unreserved: 0, advice: /^To raise the storage limit of NATS, set `max_file_store: 3GiB`/ },
+  { unreserved: 2, advice: /^Set `eventBytesMax: 513MiB` or less for all 2 clusters/ },
+])(
+  'with $unreserved MiB of free storage, only a remedy that is certain to work is advised',
+  ({ unreserved, advice }) => {
+    const desired = { clusters: [specOf(), specOf({ name: 'new' })], isPruned: () => false };
+    expect(() => requireNatsCapacity(planFleet(running(specOf()), desired, unreserved * MIB))).toThrow(
+      expect.objectContaining({ remedy: expect.stringMatching(advice) }),
+    );
+  },
+);

@@ -51,28 +51,28 @@ export interface FleetPlan {
   /** The streams that keep their size, because they contain more data than the desired size allows. */
   overfull: { cluster: string; bytes: number }[];
   /**
-   * Set if the plan needs more JetStream storage than the available `roomBytes`. The plan would fit if NATS had the storage limit
+   * Set if the plan needs more JetStream storage than the available `unreservedBytes`. The plan would fit if NATS had the storage limit
    * `limitBytes`, or if each cluster had an `eventBytesMax` of `fittingBytes`. That size is 0 if no size is certain to fit.
    */
-  shortage?: { roomBytes: number; limitBytes: number; fittingBytes: number };
+  shortage?: { unreservedBytes: number; limitBytes: number; fittingBytes: number };
 }
 
 /**
  * Plans `apply`: which cluster specs to write or remove, and which NATS streams to create or resize. Each cluster has an event stream that
- * reserves `eventBytesMax` of JetStream storage. `roomBytes` is the storage that can still be reserved.
+ * reserves `eventBytesMax` of JetStream storage. `unreservedBytes` is the storage that can still be reserved.
  */
-export function planFleet(observed: ObservedFleet, desired: DesiredFleet, roomBytes = Infinity): FleetPlan {
+export function planFleet(observed: ObservedFleet, desired: DesiredFleet, unreservedBytes = Infinity): FleetPlan {
   const plan = planWithDefault(observed, desired);
-  if (plan.neededBytes <= roomBytes) return plan;
+  if (plan.neededBytes <= unreservedBytes) return plan;
   for (const bytesMax of REDUCED_BYTES) {
     const reduced = planWithDefault(observed, desired, bytesMax);
-    if (reduced.neededBytes <= roomBytes && reduced.overfull.length === plan.overfull.length) return reduced;
+    if (reduced.neededBytes <= unreservedBytes && reduced.overfull.length === plan.overfull.length) return reduced;
   }
   const ofClusters = plan.clusters.reduce((sum, { after }) => sum + (after?.eventBytesMax ?? 0), 0);
-  const share = (ofClusters - (plan.neededBytes - roomBytes)) / Math.max(1, desired.clusters.length);
+  const share = (ofClusters - (plan.neededBytes - unreservedBytes)) / Math.max(1, desired.clusters.length);
   // Without any free storage, NATS may be above its limit by an unknown amount.
-  const fittingBytes = roomBytes > 0 ? Math.max(0, Math.floor(share / MIB) * MIB) : 0;
-  return { ...plan, shortage: { roomBytes, limitBytes: peakReservation(plan), fittingBytes } };
+  const fittingBytes = unreservedBytes > 0 ? Math.max(0, Math.floor(share / MIB) * MIB) : 0;
+  return { ...plan, shortage: { unreservedBytes, limitBytes: peakReservation(plan), fittingBytes } };
 }
 
 /** Returns an upper bound of the storage that the fleet reserves while a plan is applied, including streams that were not observed. */

@@ -20,8 +20,8 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import { observeFleet, type Accounts, type DesiredFleet } from './observe-fleet.ts';
 import { isWrite, planFleet, type ClusterStep, type FleetPlan } from './plan-fleet.ts';
-import { requireNatsRoom } from './refusals.ts';
-import { planWithinRoom, reserveStreams } from './reserve-streams.ts';
+import { requireNatsCapacity } from './refusals.ts';
+import { planWithinCapacity, reserveStreams } from './reserve-streams.ts';
 
 const ROUNDS_MAX = 6;
 /**
@@ -91,14 +91,14 @@ export async function reserveFleet(
   desired: DesiredFleet,
   { review }: ReconcileHooks = {},
 ): Promise<FleetPlan> {
-  let plan: FleetPlan = await planWithinRoom(accounts, desired);
+  let plan: FleetPlan = await planWithinCapacity(accounts, desired);
   for (let round = 1; ; round++) {
     await review?.(plan);
-    requireNatsRoom(plan);
+    requireNatsCapacity(plan);
     const refused = await reserveStreams(accounts, plan);
     if (refused === undefined) return plan;
     if (round === ROUNDS_MAX) throw keepsChanging('NATS');
-    plan = planFleet(plan.observed, desired, refused.roomBytes);
+    plan = planFleet(plan.observed, desired, refused.unreservedBytes);
   }
 }
 

@@ -16,11 +16,11 @@ export class NatsCapacityError extends EtcdOpsError {
  * Rejects a plan whose streams need more storage than JetStream can reserve.
  * @throws NatsCapacityError, whose remedy suggests only sizes that fit.
  */
-export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
+export function requireNatsCapacity({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
-  const { roomBytes, limitBytes, fittingBytes } = shortage;
+  const { unreservedBytes, limitBytes, fittingBytes } = shortage;
   const raise = adviseHigherLimit(limitBytes);
-  if (roomBytes === OVER_RESERVED) {
+  if (unreservedBytes === OVER_RESERVED) {
     throw new NatsCapacityError(
       {
         en: 'The streams in NATS have reserved more than its storage limit, so NATS refuses to create or resize any stream',
@@ -29,13 +29,13 @@ export function requireNatsRoom({ shortage, neededBytes, clusters }: FleetPlan):
       raise,
     );
   }
-  const [needed, room] = [formatBytes(neededBytes), formatBytes(roomBytes)];
+  const [needed, unreserved] = [formatBytes(neededBytes), formatBytes(unreservedBytes)];
   const count = clusters.filter(({ after }) => after !== undefined).length;
   const value = `\`eventBytesMax: ${fittingBytes / MIB}MiB\``;
   throw new NatsCapacityError(
     {
-      en: `NATS needs to reserve ${needed} more storage, but only ${room} is available`,
-      zh: `NATS 还需预留 ${needed}，但只剩 ${room}`,
+      en: `NATS needs to reserve ${needed} more storage, but only ${unreserved} is available`,
+      zh: `NATS 还需预留 ${needed}，但只剩 ${unreserved}`,
     },
     fittingBytes === 0
       ? raise

@@ -6,8 +6,8 @@ import {
   clusterOfStream,
   clusterSpecs,
   ensureStreamSize,
-  isLackOfRoom,
-  measureRoom,
+  isOverCapacity,
+  measureUnreservedBytes,
   releaseRemovedStreams,
   removeEventStream,
   REPLICAS_MAX,
@@ -24,10 +24,10 @@ const MEASUREMENTS_MAX = 10;
  * Plans the changes to a fleet so that its streams fit into the storage that JetStream can still reserve. Nothing is changed yet.
  * @throws NatsCapacityError if NATS cannot keep the requested number of replicas.
  */
-export async function planWithinRoom(
+export async function planWithinCapacity(
   accounts: Accounts,
   desired: DesiredFleet,
-): Promise<FleetPlan & { isRoomUnknown?: boolean }> {
+): Promise<FleetPlan & { isCapacityUnknown?: boolean }> {
   let plan = planFleet(await observeFleet(accounts, desired), desired);
   const { replicas = 1 } = desired;
   const replicasMax = replicas > 1 && (await checkStandalone(accounts.core)) ? 1 : REPLICAS_MAX;
@@ -37,13 +37,13 @@ export async function planWithinRoom(
     return planFleet(plan.observed, desired, OVER_RESERVED);
   }
   for (let count = 1; plan.neededBytes > 0; count++) {
-    const roomBytes = await measureRoom(accounts.core, plan.neededBytes, plan.replicas);
-    if (roomBytes === undefined) return { ...plan, isRoomUnknown: true };
-    if (roomBytes >= plan.neededBytes) break;
+    const unreservedBytes = await measureUnreservedBytes(accounts.core, plan.neededBytes, plan.replicas);
+    if (unreservedBytes === undefined) return { ...plan, isCapacityUnknown: true };
+    if (unreservedBytes >= plan.neededBytes) break;
     // The storage may be short because a concurrent `apply` has just created the same streams. So read the state and plan again.
     const again = planFleet(await observeFleet(accounts, desired), desired);
     if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX) {
-      return planFleet(again.observed, desired, roomBytes);
+      return planFleet(again.observed, desired, unreservedBytes);
     }
     plan = again;
   }
@@ -53,12 +53,12 @@ export async function planWithinRoom(
 /**
  * Sets the size and replica count of every stream in the plan, and rolls these changes back after a failure. A newly created stream that
  * all clusters share is not deleted by the rollback, because services may already be using it.
- * @returns undefined on success. If JetStream ran out of storage, `roomBytes` is the storage that was available for this plan.
+ * @returns undefined on success. If JetStream ran out of storage, `unreservedBytes` is the storage that was available for this plan.
  */
 export async function reserveStreams(
   accounts: Accounts,
   { streams, observed, replicas }: FleetPlan,
-): Promise<{ roomBytes: number } | undefined> {
+): Promise<{ unreservedBytes: number } | undefined> {
   if (observed.orphaned.length > 0) await releaseRemovedStreams(accounts.core);
   const done: StreamStep[] = [];
   for (const step of streams.toSorted((left, right) => rankOf(left) - rankOf(right))) {
@@ -68,8 +68,8 @@ export async function reserveStreams(
     } catch (error) {
       // Roll back the failed step too, because its request may have taken effect on some nodes.
       await rollBackStep(accounts[step.account]!, step).catch(() => undefined);
-      const isFull = isLackOfRoom(error) && growthOf(step) > 0;
-      const left = isFull ? await measureRoom(accounts.core, growthOf(step), replicas).catch(() => 0) : 0;
+      const isFull = isOverCapacity(error) && growthOf(step) > 0;
+      const left = isFull ? await measureUnreservedBytes(accounts.core, growthOf(step), replicas).catch(() => 0) : 0;
       try {
         for (const one of done.toReversed()) await rollBackStep(accounts[one.account]!, one);
       } catch {
@@ -77,10 +77,13 @@ export async function reserveStreams(
         // streams that were not rolled back.
         throw error;
       }
-      if (isLackOfRoom(error) && growthOf(step) < 0) return { roomBytes: OVER_RESERVED };
+      if (isOverCapacity(error) && growthOf(step) < 0) return { unreservedBytes: OVER_RESERVED };
       if (!isFull) throw error;
       return {
-        roomBytes: Math.max(0, done.reduce((sum, one) => sum + growthOf(one), left ?? 0) - orphanedBytes(observed)),
+        unreservedBytes: Math.max(
+          0,
+          done.reduce((sum, one) => sum + growthOf(one), left ?? 0) - orphanedBytes(observed),
+        ),
       };
     }
   }

@@ -5,7 +5,7 @@ import { advanceRemoval } from '../../old-data/advance-removal.ts';
 import type { Operator } from '../../operator.ts';
 import { APPROVAL, type EtcdTask } from '../../resources/etcd-task.ts';
 import { TaskFailure, TaskRun, TaskWaits, type TaskSurroundings } from '../../tasks/task-run.ts';
-import type { NewDatabase } from '../../volume-job/needed-room.ts';
+import type { NewDatabase } from '../../volume-job/needed-space.ts';
 import { advanceRestore } from '../advance-restore.ts';
 import type { Pod, StatefulSet } from '../stateful-set.ts';
 

@@ -157,7 +157,7 @@ export class CompactionChooser {
     if (this.#exceededBy(atLowest.revision, atLowest.entryBytes) === undefined) {
       return { kind: 'at-lowest', compaction: atLowest };
     }
-    if (fileBytesMax(atLowest.entryBytes) > this.#limits.roomBytes) this.#atLowest = undefined;
+    if (fileBytesMax(atLowest.entryBytes) > this.#limits.usableQuotaBytes) this.#atLowest = undefined;
     this.#exceeded = this.#exceededBy(this.#revision, this.#entryBytes(this.#keepsTombstones));
     if (this.#exceeded !== undefined) return { kind: 'in-deltas' };
     return { kind: 'in-full', sizes: { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes } };
@@ -173,7 +173,7 @@ export class CompactionChooser {
     // size of the original cluster's database. That database was at least as large as its live keys, even if the backups recorded a smaller
     // size at an earlier time.
     const atLowest = this.#atLowest;
-    const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.roomBytes);
+    const bytesMax = Math.min(toleratedForLiveKeys(liveEntryBytes, this.#limits), this.#limits.usableQuotaBytes);
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };
     const { lowest, lowestBy } = this.#limits;
     return {
@@ -183,7 +183,7 @@ export class CompactionChooser {
   }
 
   #tryCompactAt(revision: Revision): Compaction | undefined {
-    const { lowest, lowestBy, highest, roomBytes } = this.#limits;
+    const { lowest, lowestBy, highest, usableQuotaBytes } = this.#limits;
     const keepsTombstones = this.#keepsTombstonesAt(revision);
     const entryBytes = this.#entryBytes(keepsTombstones);
     const exceeded = this.#exceededBy(revision, entryBytes);
@@ -191,7 +191,7 @@ export class CompactionChooser {
       const keptBy = revision === lowest ? lowestBy : revision === highest ? 'cluster' : this.#exceeded!;
       return this.#compaction(revision, keptBy, keepsTombstones);
     }
-    if (revision === lowest && fileBytesMax(entryBytes) <= roomBytes) {
+    if (revision === lowest && fileBytesMax(entryBytes) <= usableQuotaBytes) {
       this.#atLowest = this.#compaction(revision, lowestBy, keepsTombstones);
     }
     this.#exceeded = exceeded;
@@ -200,10 +200,10 @@ export class CompactionChooser {
 
   /** Returns the limit that a database with this compact revision and size exceeds, if any. */
   #exceededBy(revision: Revision, entryBytes: number): KeptBy | undefined {
-    const { lowest, highest, clusterBytes, roomBytes } = this.#limits;
+    const { lowest, highest, clusterBytes, usableQuotaBytes } = this.#limits;
     const bytes = fileBytesMax(entryBytes);
     const bytesMax = Math.max(targetBytes(clusterBytes), revision === lowest ? this.#limits.toleratedBytes : 0);
-    return revision < highest && bytes > bytesMax ? 'size' : bytes > roomBytes ? 'quota' : undefined;
+    return revision < highest && bytes > bytesMax ? 'size' : bytes > usableQuotaBytes ? 'quota' : undefined;
   }
 
   #keepsTombstonesAt(revision: Revision): boolean {

@@ -44,10 +44,10 @@ export async function forecastDatabase(given: ForecastOptions): Promise<Database
 }
 
 async function estimate(history: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
-  const { quotaBytes, quotaSource, lowest, lowestBy, clusterBytes, roomBytes } = history.limits;
+  const { quotaBytes, quotaSource, lowest, lowestBy, clusterBytes, usableQuotaBytes } = history.limits;
   const { plainBytes } = options.plan.full.manifest;
   const likely = clusterBytes === 0 ? plainBytes : clusterBytes;
-  const bytes = Math.floor(Math.min(await appendedBytesOf(history, options), likely, roomBytes));
+  const bytes = Math.floor(Math.min(await appendedBytesOf(history, options), likely, usableQuotaBytes));
   return { bytes, quotaBytes, quotaSource, compactRevision: lowest, keptBy: lowestBy === 'all' ? 'size' : lowestBy };
 }
 

@@ -35,7 +35,7 @@ const SMALL_FILE_BYTES = DEFAULT_QUOTA_BYTES / 8;
  */
 const SMALL_GROWTH_SHARE = 0.01;
 /** Maximum headroom for new writes when a small full snapshot is compacted. etcd's largest request has 1.5 MiB by default. */
-const SMALL_ROOM_BYTES = 2_000_000;
+const SMALL_HEADROOM_BYTES = 2_000_000;
 /**
  * A restored file can hold this fraction more history than etcd's own file of the same size. etcd fills bbolt leaves to at most 90%, but a
  * restore packs them densely.
@@ -78,7 +78,7 @@ export interface HistoryLimits extends Quota {
   /** The largest acceptable size of the restored file when it is compacted at `lowest`. */
   toleratedBytes: number;
   /** The number of bytes of the quota that the file may use. */
-  roomBytes: number;
+  usableQuotaBytes: number;
   /** True if the backups record neither the cluster's quota nor the size of its database at the restored revision. */
   isGuessed?: boolean;
 }
@@ -100,7 +100,7 @@ export function targetBytes(clusterBytes: number): number {
 }
 
 /** Returns how many bytes of the quota a restored database may take. */
-export function roomOf({ quotaBytes = Infinity }: Quota): number {
+export function usableQuota({ quotaBytes = Infinity }: Quota): number {
   return quotaBytes * QUOTA_SHARE;
 }
 
@@ -132,7 +132,7 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
     highest: lowest,
     clusterBytes: Infinity,
     toleratedBytes: Infinity,
-    roomBytes: Infinity,
+    usableQuotaBytes: Infinity,
   };
 }
 
@@ -157,20 +157,20 @@ function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: Cl
   // about the size at that revision, so 0 is used instead. The exception is an overlay (a file of changed pages on top of the snapshot),
   // for which the snapshot takes no extra disk space.
   const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
-  const roomBytes = roomOf(quota);
+  const usableQuotaBytes = usableQuota(quota);
   const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';
   if (isGuessed && bytes < SMALL_FILE_BYTES) {
     return {
       isGuessed,
-      roomBytes,
-      clusterBytes: Math.max(bytes * QUOTA_SHARE, bytes - SMALL_ROOM_BYTES),
+      usableQuotaBytes,
+      clusterBytes: Math.max(bytes * QUOTA_SHARE, bytes - SMALL_HEADROOM_BYTES),
       toleratedBytes: bytes,
       appendedBytesMax: Math.max(bytes + fileBytesMax(bytes * SMALL_GROWTH_SHARE), SLACK_BYTES),
     };
   }
   const tolerated = toleratedBytes(bytes) - (dbSizeBytes === undefined ? 0 : SAMPLE_ERROR_BYTES);
-  const appendedBytesMax = Math.min(tolerated, roomBytes);
-  return { isGuessed, roomBytes, clusterBytes: bytes, toleratedBytes: tolerated, appendedBytesMax };
+  const appendedBytesMax = Math.min(tolerated, usableQuotaBytes);
+  return { isGuessed, usableQuotaBytes, clusterBytes: bytes, toleratedBytes: tolerated, appendedBytesMax };
 }
 
 function quotaOf({ quotaBackendBytes: given }: HistoryOptions, facts: ClusterFacts): Quota {

@@ -72,7 +72,7 @@ describe('with what was recorded of the cluster', () => {
     await expectCompacted(report, busy);
   });
 
-  test('drops more to leave room below the quota, and with it the alarm', async () => {
+  test('drops more to leave space below the quota, and with it the alarm', async () => {
     const repository = new TestRepository(scratch.file());
     const path = scratch.file();
     writeModelStore(path, busy.slice(0, 300), { pageSize: 4_096 });

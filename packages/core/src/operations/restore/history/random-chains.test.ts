@@ -57,12 +57,12 @@ test.each(Array.from({ length: 24 }, (_, seed) => seed))('random chain %i equals
   const report = await restoreInto(scratch.file(), repository, { restoreTo, ...limit });
   const { compactRevision, keptBy } = report.database;
   const isAppended = 'keepHistory' in limit && compactRevision === fullCompactRevision;
-  const hasNoRoom = 'quotaBackendBytes' in limit && compactRevision === revision;
+  const exceedsQuota = 'quotaBackendBytes' in limit && compactRevision === revision;
   if ('keepHistory' in limit) expect(compactRevision).toBe(revision - count);
-  else if (!hasNoRoom) expect(report.databaseBytes, keptBy).toBeLessThanOrEqual(quotaBackendBytes * 0.9);
+  else if (!exceedsQuota) expect(report.databaseBytes, keptBy).toBeLessThanOrEqual(quotaBackendBytes * 0.9);
   using file = BoltFile.open(report.path);
   // Where even the live keys are too many, the deletions of the last revision go as well.
-  const isStripped = hasNoRoom && !scannedEntries(file.bucket('key')!).some(({ key }) => key.length === 18);
+  const isStripped = exceedsQuota && !scannedEntries(file.bucket('key')!).some(({ key }) => key.length === 18);
   await expectCompacted(report, rows, isAppended || (etcdVersion !== '3.4.23' && !isStripped));
   const leases = readLeases(file);
   const live = compacted(rows, { revision, compactRevision: revision }).filter(({ main }) => main > fullRevision);

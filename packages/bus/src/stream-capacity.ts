@@ -23,7 +23,7 @@ export const REPLICAS_MAX = 5;
 const INVALID: Partial<StreamConfig> = { storage: StorageType.File, max_age: 1e9, duplicate_window: 2e9 };
 
 /** Returns whether NATS refused a stream because it has too little storage to reserve the stream's size limit. */
-export function isLackOfRoom(error: unknown): boolean {
+export function isOverCapacity(error: unknown): boolean {
   const cause = isEtcdOpsError(error) ? error.cause : error;
   if (isApiError(cause, API_ERROR.noPeers)) return apiErrorText(cause).includes('insufficient storage');
   return isApiError(cause, API_ERROR.insufficientStorage);
@@ -42,7 +42,7 @@ export async function checkStandalone(bus: Bus): Promise<boolean> {
  * it refuses an update. Older servers such as 2.10 never reach it, because they load only the streams that fit.
  */
 export async function checkOverReserved(bus: Bus): Promise<boolean> {
-  return isLackOfRoom(await requestRefusal(bus, { ...INVALID, max_bytes: 0 }));
+  return isOverCapacity(await requestRefusal(bus, { ...INVALID, max_bytes: 0 }));
 }
 
 /**
@@ -50,14 +50,18 @@ export async function checkOverReserved(bus: Bus): Promise<boolean> {
  * nothing is reserved. Returns undefined if the amount is unknown. For example, it is unknown in a NATS cluster with more nodes than
  * replicas, because NATS then chooses the nodes for each stream.
  */
-export async function measureRoom(bus: Bus, wantedBytes: number, replicas: number): Promise<number | undefined> {
+export async function measureUnreservedBytes(
+  bus: Bus,
+  wantedBytes: number,
+  replicas: number,
+): Promise<number | undefined> {
   const isStandalone = await checkStandalone(bus);
   if (!isStandalone && (replicas >= REPLICAS_MAX || bus.nc.info?.connect_urls?.length !== replicas)) return undefined;
   const fits = async (bytes: number): Promise<boolean | undefined> => {
     const impossible = isStandalone ? INVALID : { num_replicas: REPLICAS_MAX };
     const refusal = await requestRefusal(bus, { ...impossible, max_bytes: bytes });
     const expected = isStandalone ? [API_ERROR.invalidStream, API_ERROR.insufficientStorage] : [API_ERROR.noPeers];
-    return expected.some((code) => isApiError(refusal, code)) ? !isLackOfRoom(refusal) : undefined;
+    return expected.some((code) => isApiError(refusal, code)) ? !isOverCapacity(refusal) : undefined;
   };
   let [low, high] = [0, wantedBytes];
   let bytes = wantedBytes;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { TASKS } from '../resources/etcd-task.ts';
-import { NO_ROOM } from '../volume-job/volume-report.ts';
+import { VOLUME_FULL } from '../volume-job/volume-report.ts';
 import { ModelCluster } from './testing/model-cluster.ts';
 import { MB, reportLine, runTo } from './testing/volume-lines.ts';
 
@@ -120,7 +120,7 @@ async function afterFullVolume() {
   await cluster.reconcile();
   const [, full, slow] = cluster.jobs.values();
   cluster.endJob(0, 'Complete');
-  cluster.setJobPod(full!, 'Failed', `DISK_FAILED: ${NO_ROOM}: the new data has filled the volume`);
+  cluster.setJobPod(full!, 'Failed', `DISK_FAILED: ${VOLUME_FULL}: the new data has filled the volume`);
   cluster.setJobPod(slow!, 'Running');
   await cluster.reconcile();
   await cluster.reconcile();

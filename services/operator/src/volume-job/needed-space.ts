@@ -20,7 +20,7 @@ export type Content = 'data' | 'wal' | 'both';
  * Returns the free space that these directories need on one disk. This is the minimum with which etcd starts and accepts writes. It does
  * not include the safety margin of disk-reserve.ts, which restores do not apply.
  */
-export function neededRoom(
+export function neededSpace(
   directories: readonly { content: Content }[],
   { bytes, unpackedBytes = 0 }: NewDatabase,
 ): number {

@@ -3,7 +3,7 @@ import { formatBytes } from '@etcd-ops/texts';
 import { defragBytes, HOW_TO_MEASURE } from '@etcd-ops/health';
 import { hasNoSpace, type ClusterView, type MemberView } from './cluster-view.ts';
 
-export interface LackOfRoom {
+export interface DiskShortage {
   name: string;
   neededBytes: number;
   freeBytes: number;
@@ -18,19 +18,21 @@ export interface LackOfRoom {
  * Checks whether the temporary database copy that a defragmentation writes would fill the member's disk. If the member's disk cannot be
  * measured, the fullest disk of the other members is used as an estimate, because the hosts of a cluster are usually alike.
  */
-export function lackOfRoom(member: MemberView, view: ClusterView): LackOfRoom | undefined {
+export function findDiskShortage(member: MemberView, view: ClusterView): DiskShortage | undefined {
   const known =
-    roomOf(member) ??
-    view.members.flatMap((other) => roomOf(other) ?? []).toSorted((left, right) => left.freeBytes - right.freeBytes)[0];
+    knownDiskSpace(member) ??
+    view.members
+      .flatMap((other) => knownDiskSpace(other) ?? [])
+      .toSorted((left, right) => left.freeBytes - right.freeBytes)[0];
   if (known === undefined) return undefined;
-  const { hasWal, ...room } = known;
+  const { hasWal, ...space } = known;
   // No space is needed for WAL growth if the cluster is at its quota. The cluster then refuses puts, and etcd has already allocated its
   // next WAL file (file_pipeline.go).
   const neededBytes = defragBytes(member.status?.dbInUseBytes ?? 0, { hasGrowingWal: hasWal && !hasNoSpace(view) });
-  return room.freeBytes < neededBytes ? { name: member.name, neededBytes, ...room } : undefined;
+  return space.freeBytes < neededBytes ? { name: member.name, neededBytes, ...space } : undefined;
 }
 
-function roomOf({ name: measured, disk }: MemberView) {
+function knownDiskSpace({ name: measured, disk }: MemberView) {
   if (disk?.kind === 'measured') return { ...disk.data, measured, isGuess: false, hasWal: disk.wal === undefined };
   return disk?.guess && { ...disk.guess, measured, isGuess: true, hasWal: true };
 }
@@ -39,7 +41,7 @@ function roomOf({ name: measured, disk }: MemberView) {
  * Returns the error for a run that skipped members because of too little disk space. The error is not retriable, because a retry would find
  * the same disk space.
  */
-export function skippedForRoom(skipped: readonly LackOfRoom[], soFar: string): EtcdOpsError {
+export function skippedForDiskSpace(skipped: readonly DiskShortage[], soFar: string): EtcdOpsError {
   const names = skipped.map(({ name }) => name);
   const { measured, neededBytes, freeBytes, path, isGuess } = skipped[0]!;
   const needed = formatBytes(neededBytes);

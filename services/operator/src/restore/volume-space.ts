@@ -10,7 +10,7 @@ import { formatBytes } from '@etcd-ops/texts';
 import { taskCommand } from '../control/task-command.ts';
 import { statefulSetNameOf, volumeOptionsOf, type PlannedMember } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from '../tasks/task-run.ts';
-import { directoriesOf, neededRoom, WRITTEN, type NewDatabase } from '../volume-job/needed-room.ts';
+import { directoriesOf, neededSpace, WRITTEN, type NewDatabase } from '../volume-job/needed-space.ts';
 import { MemberPods } from './member-pods.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { admitsSecondPod, capacityOf, claimsOf } from './volume-claims.ts';
@@ -23,12 +23,12 @@ const LOG_GROWTH_BYTES = 4 * WAL_FILE_BYTES;
  * Returns the required disk space and the capacity of each volume, as fields for the task's plan. `database` is undefined if the size of
  * the new database is unknown.
  */
-export async function planRoom(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
+export async function planSpace(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
   const directories = members.flatMap(({ data, wal }) => directoriesOf(data, wal));
   const volumes = await Promise.all(
     [...Map.groupBy(directories, ({ place }) => place.claim)].map(async ([claim, onClaim]) => ({
       claim,
-      neededBytes: database && neededRoom(onClaim, database),
+      neededBytes: database && neededSpace(onClaim, database),
       capacityBytes: await capacityOf(run, claim),
     })),
   );
@@ -82,7 +82,7 @@ export async function refuseBeforeStop(
         ? ''
         : ' The required space is an estimate. To try anyway, scale the StatefulSet to 0 first.';
     throw new TaskFailure(
-      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims, reports)}${doubt}`,
+      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseOnSpace(run, claims, reports)}${doubt}`,
     );
   }
 }
@@ -92,19 +92,19 @@ export async function refuseBeforeStop(
  * @throws TaskFailure if several members share a disk that is too small for all their WALs. The Jobs cannot detect this, because each Job
  * checks only one member.
  */
-export async function roomAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
+export async function freeBytesAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
   const left = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
     if (freeBytes >= neededBytes) return freeBytes - neededBytes;
     const sizes = `etcd would need ${formatBytes(neededBytes)} more, but only ${formatBytes(freeBytes)} would be free`;
     throw new TaskFailure(
-      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseRoom(run, claims)}`,
+      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseOnSpace(run, claims)}`,
     );
   });
   return left.length === 0 ? undefined : Math.min(...left);
 }
 
 /** Warns after a restore that has left too little disk space for etcd's WAL to reach its usual size. */
-export function describeTightRoom(run: TaskRun): string[] {
+export function describeLowSpace(run: TaskRun): string[] {
   const { freeBytes = Infinity } = run.status.result ?? {};
   if (freeBytes >= LOG_GROWTH_BYTES) return [];
   return [
@@ -115,9 +115,9 @@ export function describeTightRoom(run: TaskRun): string[] {
 /** Describes a Job that has failed, with advice if its volume is too full. */
 export function describeFailedJob(
   run: TaskRun,
-  { name, why, member, lacksRoom }: NonNullable<JobsState['failed']>,
+  { name, why, member, isOutOfSpace }: NonNullable<JobsState['failed']>,
 ): string {
-  return `The Job ${name} failed: ${why}${lacksRoom ? ` ${adviseRoom(run, claimsOf(member))}` : ''}`;
+  return `The Job ${name} failed: ${why}${isOutOfSpace ? ` ${adviseOnSpace(run, claimsOf(member))}` : ''}`;
 }
 
 /** Returns the command that creates a `removeOldData` task for the volumes of this task. */
@@ -137,7 +137,7 @@ export function removalCommand({ task: { metadata, spec }, status: { plan } }: T
 }
 
 /** Returns advice on freeing disk space. Without `reports`, it is unknown whether the volumes contain old data. */
-function adviseRoom(run: TaskRun, claims: readonly string[], reports?: readonly MemberReport[]): string {
+function adviseOnSpace(run: TaskRun, claims: readonly string[], reports?: readonly MemberReport[]): string {
   const { metadata, spec } = run.task;
   const kubectl = `kubectl -n ${metadata.namespace}`;
   const oldBytes = reports
@@ -177,7 +177,7 @@ async function disksOf(run: TaskRun, reports: readonly MemberReport[], database:
   }
   return [...Map.groupBy(measured, ({ key }) => key).values()].map((onDisk) => ({
     claims: [...new Set(onDisk.map(({ claim }) => claim))],
-    neededBytes: neededRoom(onDisk, database),
+    neededBytes: neededSpace(onDisk, database),
     // Use the measurement of the Job that finished last, because only that one includes the data that all other Jobs wrote.
     freeBytes: onDisk.toSorted((left, right) => right.atMs - left.atMs)[0]!.freeBytes,
     releasedBytes: onDisk.reduce((sum, { releasedBytes }) => sum + releasedBytes, 0),

@@ -23,7 +23,7 @@ interface Target {
  * the object that is already on the disk.
  * @throws EtcdOpsError STORE_FAILED if the bytes do not fit.
  */
-export async function requireObjectRoom({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
+export async function requireObjectSpace({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
   let space = await readDiskSpace(folder);
   const lackingBytes = bytes + withReserve(space, folder).reserveBytes - space.freeBytes;
   if (evictCaches(folder, lackingBytes)) space = await readDiskSpace(folder);
@@ -35,13 +35,13 @@ export async function requireObjectRoom({ key, folder }: Target, bytes: number, 
 }
 
 /** Passes on the chunks of an object, and throws before a chunk that does not fit on the disk. */
-export async function* withinRoom(chunks: AsyncIterable<Uint8Array>, target: Target): AsyncGenerator<Uint8Array> {
+export async function* withinFreeSpace(chunks: AsyncIterable<Uint8Array>, target: Target): AsyncGenerator<Uint8Array> {
   let uncheckedBytes = 0;
   let writtenBytes = 0;
   for await (const chunk of chunks) {
     uncheckedBytes -= chunk.length;
     if (uncheckedBytes < 0) {
-      uncheckedBytes = Math.min(await requireObjectRoom(target, chunk.length, writtenBytes), POLL_BYTES);
+      uncheckedBytes = Math.min(await requireObjectSpace(target, chunk.length, writtenBytes), POLL_BYTES);
     }
     writtenBytes += chunk.length;
     yield chunk;
