@@ -1,13 +1,10 @@
 import { digestFits, responseTimeout, RevisionDigest, TOMBSTONE_KEY_BYTES, writeRevisionKey } from '@etcd-ops/core';
 import type { EtcdMember } from './etcd-member.ts';
 
-/** A captured revision, and a hash of the puts and deletions in that revision. */
+/** A captured revision, and a hash of the rows in that revision. */
 export interface HistoryPoint {
   revision: number;
-  /**
-   * The `RevisionDigest` of the revision's puts and deletions, or null if it is unknown. For encrypted backups it is a salted hash of that
-   * digest.
-   */
+  /** The `RevisionDigest` of the revision's rows, or null if it is unknown. For encrypted backups it is a salted hash of that digest. */
   digest: string | null;
 }
 

@@ -31,9 +31,8 @@ export interface LiveMomentOptions {
 }
 
 /**
- * Implements `Moment`, the read-only view of all keys at one revision, with paginated Range requests to a live cluster. Backups offer the
- * same interface. Values that a Range response does not contain are left empty: `storedBytes` and `sub` are 0, and lease TTLs are
- * undefined.
+ * Implements `Moment` with paginated Range requests to a live cluster. Backups offer the same interface. Values that a Range response does
+ * not contain are left empty: `storedBytes` and `sub` are 0, and lease TTLs are undefined.
  */
 export class LiveMoment implements Moment {
   readonly facts: MomentFacts;

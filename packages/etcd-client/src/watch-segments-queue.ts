@@ -19,26 +19,26 @@ export interface QueuedResponse {
 
 export interface SegmentLimits {
   /**
-   * The number of revisions that each parallel watch (segment) covers. etcd sends up to 1,000 revisions in one batch, so a smaller segment
-   * would discard the rest of the batch.
+   * The number of revisions that each segment covers. etcd sends up to 1,000 revisions in one batch, so a smaller segment would discard the
+   * rest of the batch.
    */
   segmentRevisions: number;
-  /** The maximum number of revision ranges (segments) that are being received in parallel, or are waiting to be delivered. */
+  /** The maximum number of segments that are being received in parallel, or are waiting to be delivered. */
   segmentsMax: number;
   /** The maximum total size of the responses that are waiting to be delivered. */
   bytesMax: number;
   /**
-   * When no more than this many revisions are left to catch up on, no further parallel watches (segments) are opened. The final watch,
-   * which stays open for live events, fetches the remaining revisions.
+   * When no more than this many revisions are left to catch up on, no further segments are opened. The final watch, which stays open for
+   * live events, fetches the remaining revisions.
    */
   tailRevisions: number;
 }
 
 /**
- * The reorder buffer of `SegmentedWatch`, without I/O. To catch up quickly, a backlog of revisions is split into ranges (segments) that are
- * watched in parallel. The last one, the tail, stays open for live events.
- * This class decides which segment to open next and releases responses in revision order. When waiting responses exceed `bytesMax`, the
- * farthest segments are dropped and requested again later, so memory is bounded and the first segment always completes.
+ * The reorder buffer of `SegmentedWatch`, without I/O. To catch up quickly, a backlog of revisions is split into segments that are watched
+ * in parallel. The last one, the tail, stays open for live events. This class decides which segment to open next and releases responses in
+ * revision order. When waiting responses exceed `bytesMax`, the farthest segments are dropped and requested again later, so memory is
+ * bounded and the first segment always completes.
  */
 export class SegmentQueue {
   readonly #limits: SegmentLimits;
@@ -70,15 +70,15 @@ export class SegmentQueue {
     return this.#segments.length;
   }
 
-  /** Returns the next range of revisions (segment) for which to open a watch. Returns undefined if enough watches are open. */
+  /** Returns the next segment for which to open a watch. Returns undefined if enough watches are open. */
   open(): Segment | undefined {
     const { segmentRevisions, bytesMax, tailRevisions } = this.#limits;
     if (this.#tailOpen) return undefined;
     const first = this.#nextRevision;
     const isTail = this.headRevision - first < tailRevisions;
     if (isTail) {
-      // Open the live watch (the tail) only after all other segments are done. Otherwise live events would pile up in memory while an
-      // earlier segment is still arriving.
+      // Open the tail only after all other segments are done. Otherwise live events would pile up in memory while an earlier segment is
+      // still arriving.
       if (this.#segments.length > 0) return undefined;
       this.#tailOpen = true;
     } else if (this.#segments.length >= this.#segmentsMax || this.#waitingBytes >= bytesMax) {

@@ -22,11 +22,11 @@ const NOTHING = Buffer.alloc(0);
 /**
  * A watch that catches up quickly from a revision far in the past. etcd serves lagging watches in cycles of 100 ms, and sends each watch id
  * 1,000 revisions per cycle. In each cycle, etcd reads all outstanding revisions again under its store lock. To need fewer cycles, this
- * class splits the revisions into many short ranges (segments), and watches them at the same time, each with its own watch id. All watch
- * ids share ONE gRPC stream, so all segments come from the same member and cannot belong to diverged histories.
+ * class splits the revisions into many segments, and watches them at the same time, each with its own watch id. All watch ids share ONE
+ * gRPC stream, so all segments come from the same member and cannot belong to diverged histories.
  *
- * This class puts the responses in order. The last watch id (the tail) stays open for live events. The sink receives exactly what a plain
- * watch from the same revision would deliver.
+ * This class puts the responses in order. The tail stays open for live events. The sink receives exactly what a plain watch from the same
+ * revision would deliver.
  */
 export class SegmentedWatch {
   /** Settles when the watch has ended, for whatever reason; never rejects. */
@@ -44,7 +44,7 @@ export class SegmentedWatch {
   #silenceTimer: ResponseTimer | undefined;
   readonly #creating = new Set<number>();
   #created = false;
-  /** True while the receiver of the events (the sink) has only part of a revision, and is waiting for the rest. */
+  /** True while the sink has only part of a revision, and is waiting for the rest. */
   #isSplit = false;
   #paused = false;
   #reading = false;
@@ -63,7 +63,7 @@ export class SegmentedWatch {
     else void this.#open();
   }
 
-  /** True once the watch has caught up, so that only the watch id for live events (the tail) is still open. */
+  /** True once the watch has caught up, so that only the tail is still open. */
   get isAtTail(): boolean {
     return this.#queue.isTailOpen;
   }
@@ -106,9 +106,7 @@ export class SegmentedWatch {
     }
   }
 
-  /**
-   * Opens as many parallel watches (segments) as the limits allow. It then continues reading, unless a response is ready to be delivered.
-   */
+  /** Opens as many segments as the limits allow. It then continues reading, unless a response is ready to be delivered. */
   #openAndRead(): void {
     const call = this.#call;
     if (call === undefined || this.#ended || this.#paused || this.#delivering) return;
@@ -265,8 +263,8 @@ function copyOf(message: Buffer): Buffer {
 }
 
 /**
- * Wraps a sink so that it receives only the events within one range of revisions (a segment). Later events are dropped, because they arrive
- * again with the next segment.
+ * Wraps a sink so that it receives only the events within one segment. Later events are dropped, because they arrive again with the next
+ * segment.
  */
 function clipped(sink: WatchSink, clip: { first: number; last: number; rows: number }): Pick<WatchSink, 'row'> {
   return {

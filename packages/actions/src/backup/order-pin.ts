@@ -3,10 +3,7 @@ import { callApi, pinAnswerSchema, type Bus, type LastDone, type PinAnswer } fro
 import { EtcdOpsError, isEtcdOpsError, type RetryOptions } from '@etcd-ops/core';
 import { isBusy, repeatWhileBusy } from './repeat-while-busy.ts';
 
-/**
- * How long a restorer service may take to create a pin, which protects a revision from deletion. It must list the repository and plan a
- * restore.
- */
+/** How long a restorer service may take to create a pin. It must list the repository and plan a restore. */
 export const TAGGED_PIN_MS = 60_000;
 /** Extra time to wait for the reply, so that the restorer's own timeout error arrives first. */
 const REPLY_MS = 2_000;
@@ -20,8 +17,8 @@ interface NewPin {
 type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
 
 /**
- * Asks the services for a pin, which protects a revision from deletion, and retries after a timeout. The request has a tag, so that a retry
- * can recognise a pin that an earlier attempt has already created.
+ * Asks the services for a pin, and retries after a timeout. The request has a tag, so that a retry can recognise a pin that an earlier
+ * attempt has already created.
  */
 export async function orderPin(
   bus: Bus,
@@ -41,7 +38,7 @@ export async function orderPin(
 }
 
 /**
- * Pins the full snapshot that `takeFull` has returned, which protects the snapshot from deletion.
+ * Pins the full snapshot that `takeFull` has returned.
  * @throws EtcdOpsError with the error that the services reported. If the failure is temporary, the error suggests the command that creates
  * the pin.
  */

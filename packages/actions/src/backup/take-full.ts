@@ -40,7 +40,7 @@ export async function takeFull(
 ): Promise<LastDone['summary']> {
   const startedMs = performance.now();
   // This request is not retried after a timeout. The services may still take the snapshot for the timed-out request, and this command would
-  // not pin that snapshot (protect it from deletion). During a recovery, the command does not wait for busy services either.
+  // not pin that snapshot. During a recovery, the command does not wait for busy services either.
   const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
     const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));

@@ -39,8 +39,8 @@ export interface MomentPlace {
 }
 
 /**
- * The queries that the gateway (the console's HTTP server) answers. `LocalReads` reads repositories and files on this machine. Another
- * implementation may query services.
+ * The queries that the gateway answers. `LocalReads` reads repositories and files on this machine. Another implementation may query
+ * services.
  */
 export interface Reads extends AsyncDisposable {
   clusters(): Promise<Cluster[]>;
@@ -60,7 +60,7 @@ export interface Reads extends AsyncDisposable {
   searchValues(place: MomentPlace, query: ValueSearchQuery): Promise<SearchPage>;
   value(place: MomentPlace, query: ValueQuery): Promise<Value>;
   history(cluster: string, query: HistoryQuery): Promise<History>;
-  /** Returns which history (timeline) in the backups the running cluster is continuing, or undefined if it continues none of them. */
+  /** Returns which timeline in the backups the running cluster is continuing, or undefined if it continues none of them. */
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
   deleted(cluster: string, query: DeletedQuery): Promise<Deleted>;
   /**

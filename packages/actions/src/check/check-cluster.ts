@@ -80,14 +80,12 @@ export interface CheckRequest {
   /** Set to search the bucket's object versions for backups that another program has deleted or replaced. */
   changes: { sinceMs: number | undefined } | undefined;
   /**
-   * Whether the check fails while an alarm about a large deletion is active. Each alarm protects a revision from deletion with a pin. The
-   * alarm counts as active as long as that pin is in the store.
+   * Whether the check fails while an alarm about a large deletion is active. Each alarm creates a pin. The alarm counts as active as long
+   * as that pin is in the store.
    */
   deletions: boolean;
   limits: AgeLimits;
-  /**
-   * Requests the status report from the services. `pins` lists the repository's revisions that are protected from deletion.
-   */
+  /** Requests the status report from the services. */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;
   /** Returns the health problems of this host. */
   findHostProblems: (facts: HealthFacts & Pick<StoreReading, 'backups' | 'lease'>) => Promise<HealthProblem[]>;

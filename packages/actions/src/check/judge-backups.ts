@@ -202,8 +202,8 @@ export function unreadableBackups(error: EtcdOpsError): CheckFinding {
 }
 
 /**
- * Fails `check --deletions` for each active alarm about a large deletion. Each alarm creates a pin, which protects a revision from
- * deletion. That pin is the only record of the alarm in the store.
+ * Fails `check --deletions` for each active alarm about a large deletion. Each alarm creates a pin. That pin is the only record of the
+ * alarm in the store.
  */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };

@@ -45,7 +45,7 @@ export async function applyCompaction(
 
 /**
  * Throws NOTHING_TO_DO if the newest full snapshot is already compacted at the requested revision. A new snapshot would contain exactly the
- * same key versions.
+ * same rows.
  */
 function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
   if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;

@@ -35,9 +35,9 @@ type CutoffContext = Omit<CollectionOptions, 'graceMs'> &
   };
 
 /**
- * Erases all backup data from before a given point in time, the cutoff (see plan-cutoff.ts in core). Nothing is deleted until the
- * replacement backups are uploaded and read back. The old objects are then deleted immediately. Marking them for later deletion would not
- * work, because a running daemon removes such marks from the objects that its own retention policy keeps.
+ * Erases all backup data from before the cutoff (see plan-cutoff.ts in core). Nothing is deleted until the replacement backups are uploaded
+ * and read back. The old objects are then deleted immediately. Marking them for later deletion would not work, because a running daemon
+ * removes such marks from the objects that its own retention policy keeps.
  * @throws EtcdOpsError of `storeCompacted`, `mergeDeltas` and `applyCollection`; REMOVAL_INCOMPLETE.
  */
 export async function applyCutoff(
@@ -55,8 +55,8 @@ export async function applyCutoff(
     if (rebuild.length + trim.length === 0) {
       await keepHostFiles(collection, context);
       const report = await applyCollection(collection, { ...context, graceMs: 0 });
-      // Try to delete the test restore results and recorded hashes too. A failure is ignored, because they contain no keys or values, and
-      // the next garbage collection can delete them.
+      // Try to delete the test restore results and witnesses too. A failure is ignored, because they contain no keys or values, and the
+      // next garbage collection can delete them.
       await orError(
         async () => await removeObsoleteEvidence(store, await readInventory(store, cluster, { signal }), { signal }),
       );

@@ -108,8 +108,8 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   const report = await compactStore(restored, path, { revision: compactAt, lower, signal, onProgress });
   const { revision } = report;
   const range = { revision, compactRevision: compactAt, signal };
-  // A database that is compacted at its newest revision holds exactly the key versions that HashKV covers. In that case, the restored
-  // database is hashed while it is copied, and the copy is hashed during its integrity check. This saves reading both files again.
+  // A database that is compacted at its newest revision holds exactly the rows that HashKV covers. In that case, the restored database is
+  // hashed while it is copied, and the copy is hashed during its integrity check. This saves reading both files again.
   const isAtHead = compactAt === revision;
   const expected = isAtHead ? report.hash : await computeHash(restored, range, lower);
   using file = BoltFile.open(path);

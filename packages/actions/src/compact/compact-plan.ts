@@ -29,9 +29,9 @@ interface PlanContext {
 }
 
 /**
- * Plans `etcd-ops compact`, which merges a full snapshot and its deltas into a new full snapshot without contacting etcd. Returns the
- * revision to compact at, and the backups to build from. If the newest full snapshot has already lost the requested history to compaction,
- * the plan starts from an older snapshot and applies more deltas.
+ * Plans `etcd-ops compact`, which merges a chain into a new full snapshot without contacting etcd. Returns the revision to compact at, and
+ * the backups to build from. If the newest full snapshot has already lost the requested history to compaction, the plan starts from an
+ * older snapshot and applies more deltas.
  * @throws EtcdOpsError NO_BACKUP, USAGE, REVISION_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE.
  */
 export async function planCompaction(request: CompactRequest, context: PlanContext): Promise<CompactPlan> {

@@ -22,7 +22,7 @@ export interface ResolvedCutoff extends Cutoff {
 /**
  * Finds the oldest state to keep when the backups before a cutoff time are erased. This is the state that a restore to the cutoff time
  * would produce. Unlike the target of a restore, the cutoff may lie before all backups, or in a period that no backup covers.
- * @throws EtcdOpsError as `resolveMoment` for a point after the backups; USAGE for a revision that exists in several histories (timelines).
+ * @throws EtcdOpsError as `resolveMoment` for a point after the backups; USAGE for a revision that exists in several timelines.
  */
 export async function resolveCutoff(
   backups: ListedBackups,

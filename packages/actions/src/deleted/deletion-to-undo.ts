@@ -25,9 +25,8 @@ const SINGLE_KEYS_MAX = 1_000;
 
 /**
  * Finds the keys that `undelete --deletion ID` restores. The result has the same form as the result of a search by key. The id refers to
- * one deletion (`48213-a3f9`) or to a whole `accident` (`48213-a3f9-all`), which is a group of deletions in quick succession. The request's
- * other selectors filter these keys. If the deletion may have continued after the newest backup, this function waits for newer backups and
- * searches again.
+ * one deletion (`48213-a3f9`) or to a whole accident (`48213-a3f9-all`). The request's other selectors filter these keys. If the deletion
+ * may have continued after the newest backup, this function waits for newer backups and searches again.
  * @throws EtcdOpsError USAGE for an unknown id.
  */
 export async function deletionToUndo(
@@ -64,8 +63,8 @@ async function mayHaveContinued(request: UndeleteRequest, { deletion, located, h
 }
 
 /**
- * Returns whether a group of related deletions may be incomplete in the backups. That is the case if the newest backup ends shortly after
- * the group's last known deletion.
+ * Returns whether an accident may be incomplete in the backups. That is the case if the newest backup ends shortly after the group's last
+ * known deletion.
  */
 export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: BackupHistory): Promise<boolean> {
   const [{ endMs }, newest] = [joinParts(accident), await history.timeOf(history.newest)];
@@ -188,8 +187,8 @@ function unknownId(id: string): EtcdOpsError {
 }
 
 /**
- * Builds the error for the id of a deletion alarm that matches no deletion in the backups. The only trace of the alarm is its pin, which
- * protects a revision from garbage collection. The alarm may have been caused by a scale-down, but the pin does not record the cause.
+ * Builds the error for the id of a deletion alarm that matches no deletion in the backups. The only trace of the alarm is its pin. The
+ * alarm may have been caused by a scale-down, but the pin does not record the cause.
  */
 function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   const [diff, rollback] = [

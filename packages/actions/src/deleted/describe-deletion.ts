@@ -14,19 +14,19 @@ const EXAMPLES_MAX = 5;
 interface Surroundings {
   /** All deletions, newest first, including those that are not shown. */
   all: readonly ListedDeletion[];
-  /** The groups of deletions in quick succession. The code calls such a group an accident, and its deletions the parts. */
+  /** The accidents. The deletions of an accident are its parts. */
   accidents: readonly AccidentParts[];
   /** The revision ranges that could not be read, so that their changes are unknown. */
   unread: DeletedList['gaps'];
-  /** The number of the cluster's current history (timeline). */
+  /** The number of the cluster's current timeline. */
   timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];
 }
 
 /**
- * Builds the entries that `etcd-ops deleted` lists: what each deletion removed, how many of its keys exist again, and the group of related
- * deletions it belongs to, if any.
+ * Builds the entries that `etcd-ops deleted` lists: what each deletion removed, how many of its keys exist again, and the accident it
+ * belongs to, if any.
  */
 export async function describeDeletions(
   shown: readonly ListedDeletion[],

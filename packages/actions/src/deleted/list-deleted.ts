@@ -31,8 +31,8 @@ export async function listDeleted(
   const { timeline } = lineageOf(inventory, request.timeline);
   const newest = newestOf(timeline);
   const sinceMs = request.since === undefined ? newest.ms - SINCE_MS : Date.parse(request.since);
-  // A restore begins a new backup history (timeline). The lineage includes the earlier timelines that this one descends from, so deletions
-  // from before a restore are found too.
+  // A restore begins a new timeline. The lineage includes the earlier timelines that this one descends from, so deletions from before a
+  // restore are found too.
   const lineage = await openLineage(store, inventory, {
     timeline: timeline.timeline,
     identities,

@@ -1,7 +1,7 @@
 import { deletedAnswerSchema, readPages, type Bus, type DeletedList, type DeletedRequest } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 
-/** Lists the deletions in the backups by sending a NATS request to the restorer, the service that reads backups. */
+/** Lists the deletions in the backups by sending a NATS request to the restorer. */
 export async function deletedOverNats(
   bus: Bus,
   request: DeletedRequest,

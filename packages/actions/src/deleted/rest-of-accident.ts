@@ -29,9 +29,9 @@ export function outsideReferences(keys: ReadKeys): Reference[] {
 }
 
 /**
- * Finds the groups of deletions in quick succession (`accidents`) that the selected deletions belong to. An undelete uses these groups to
- * report what else was deleted. If a selected object refers to an object that is missing from etcd, the rest of its group may not be backed
- * up yet. In that case, the function waits for newer backups, and searches again.
+ * Finds the accidents that the selected deletions belong to. An undelete uses them to report what else was deleted. If a selected object
+ * refers to an object that is missing from etcd, the rest of its accident may not be backed up yet. In that case, the function waits for
+ * newer backups, and searches again.
  */
 export async function readAccidents(
   found: FoundDeletions,

@@ -5,7 +5,7 @@ import { isForeign, type KnownClusters } from './known-cluster.ts';
 /** The newest restorable state of the repository; undefined when it holds no backup. */
 export interface NewestBackup {
   plan: RestorePlan;
-  /** The digest of the key changes made at the newest revision. The digest may be encrypted, and is null if unknown. */
+  /** The digest of the rows of the newest revision. The digest may be encrypted, and is null if unknown. */
   digest: string | null;
 }
 

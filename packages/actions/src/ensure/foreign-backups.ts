@@ -21,9 +21,8 @@ export interface OwnCluster {
 }
 
 /**
- * Detects that two clusters were backed up under one name, so that `ensure` does not restore the wrong cluster. Returns why a backup
- * history (timeline) belongs to another cluster, or undefined if there is no evidence of that. `writers` are the records that backup
- * daemons leave in the store. There are two kinds of evidence:
+ * Detects that two clusters were backed up under one name, so that `ensure` does not restore the wrong cluster. Returns why a timeline
+ * belongs to another cluster, or undefined if there is no evidence of that. There are two kinds of evidence:
  * - The record of an earlier daemon matches this host better than the record of the newest daemon does.
  * - A daemon on another host is still backing up its local etcd.
  *
@@ -42,8 +41,8 @@ export function whyForeign(
     (['host', 'clusterId', 'machine'] as const).some(
       (by) => one[by] !== undefined && one[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
     );
-  // Only consider backup histories (timelines) that began before the most recent daemon started writing to the repository. If that daemon
-  // added to an existing timeline instead of starting its own, it is backing up the same cluster from a new host.
+  // Only consider timelines that began before the most recent daemon started writing to the repository. If that daemon added to an existing
+  // timeline instead of starting its own, it is backing up the same cluster from a new host.
   const begun = record.firstTimeline ?? timeline;
   const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
   if (own !== undefined) {

@@ -5,7 +5,7 @@ export interface KnownClusters {
   recorded: ReadonlySet<bigint>;
   /** The cluster id that a restore or a new etcd would derive from the given members and cluster token. */
   configured: bigint;
-  /** The cluster id in the repository's newest backup history (timeline). */
+  /** The cluster id in the repository's newest timeline. */
   newest: bigint | undefined;
 }
 

@@ -253,7 +253,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   const isOnlyMember = members.initialCluster.length === 1;
   if (newest === undefined && !isOnlyMember) throw nothingToRestore(wanted, []);
   const inventory = inventoryOf(backups);
-  // An unresolved (open) loss means that etcd once restarted without its data, so the newest backups may be of an empty cluster.
+  // An open loss means that etcd once restarted without its data, so the newest backups may be of an empty cluster.
   const [loss] = openLosses(inventory);
   const advised = loss?.before ?? newest;
   await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest: advised });

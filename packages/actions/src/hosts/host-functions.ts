@@ -6,10 +6,10 @@ import { FIND_FUNCTIONS, PARKED } from './inspect/survey-host.ts';
 export const JOIN_MARK = '# etcd-ops: only until this member has joined';
 
 /**
- * The shell functions with which a recovery stops etcd on a host and replaces (swaps) its data. They are used both over `--ssh` and in
- * generated scripts. Each function can be repeated after an interruption at any point. To stop a static pod, they move ("park") its
- * manifest in a directory next to the kubelet's manifest directory. The functions read the shell variables `data` (the data directory),
- * `log` (a separate WAL directory, or empty), `peer` (the peer URL) and `owner`.
+ * The shell functions with which a recovery stops etcd on a host and swaps its data. They are used both over `--ssh` and in generated
+ * scripts. Each function can be repeated after an interruption at any point. To stop a static pod, they move ("park") its manifest in a
+ * directory next to the kubelet's manifest directory. The functions read the shell variables `data` (the data directory), `log` (a separate
+ * WAL directory, or empty), `peer` (the peer URL) and `owner`.
  */
 export const SWAP_FUNCTIONS = String.raw`${FIND_FUNCTIONS}
 fail() { printf '%s\n' "$*" >&2; exit 1; }

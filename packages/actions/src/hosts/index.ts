@@ -9,8 +9,8 @@
  * 3. `apply-rebuild.ts` implements each step. The shell code that runs on a host is in `host-functions.ts`. The scripts that are generated
  *    for a recovery without SSH use the same code.
  *
- * If all hosts were lost, `control-plane/` restores the control plane files to blank (newly installed) hosts, and `stand-ins.ts` lets hosts
- * at new addresses replace lost members.
+ * If all hosts were lost, `control-plane/` restores the control plane files to blank hosts, and `stand-ins.ts` lets hosts at new addresses
+ * replace lost members.
  *
  * `replace-member.ts` runs `recover member` over SSH, and starts the replaced member with `join-host.ts`.
  *

@@ -23,7 +23,7 @@ export interface KnownBackups {
   backups: RestoreBackups | EtcdOpsError;
   inventory: Inventory | undefined;
   recorded: RecordedCluster | undefined;
-  /** The cluster ids of all histories (timelines) in the backups, oldest first. */
+  /** The cluster ids of all timelines in the backups, oldest first. */
   clusterIds: bigint[];
   writers: WriterEntry[];
 }
@@ -47,9 +47,9 @@ export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigin
 }
 
 /**
- * Returns whether a data directory may belong to a later timeline than the one being restored. A new timeline begins when the cluster's
- * history diverges, for example when etcd restarts with an empty data directory. Revisions of different timelines cannot be compared.
- * `identity` has the ids from the directory's WAL.
+ * Returns whether a data directory may belong to a later timeline than the one being restored. A new timeline begins, for example, when
+ * etcd restarts with an empty data directory. Revisions of different timelines cannot be compared. `identity` has the ids from the
+ * directory's WAL.
  *
  * The cluster id alone cannot identify the timeline. If the member that `kubeadm init` created restarts empty, it keeps the cluster id but
  * begins a new timeline. The other members still have the earlier timeline's data.

@@ -29,7 +29,7 @@ export interface MemberHost extends MemberSpec {
   ports: { client: Port; peer: Port };
   /** The cluster id and members that the host's etcd reported during the inspection. Undefined if etcd was not running. */
   running: RunningCluster | undefined;
-  /** Set for a blank (newly installed) host, whose control plane files are restored from the backups. */
+  /** Set for a blank host, whose control plane files are restored from the backups. */
   restoredFiles?: {
     files: (PlacedFile & { state: FileState })[];
     skipped: string[];

@@ -111,9 +111,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   };
 }
 
-/**
- * Returns the warnings of a recovery. If `isDone` is set, they say what was lost, and to which directory the old v2 keys were moved.
- */
+/** Returns the warnings of a recovery. If `isDone` is set, they say what was lost, and to which directory the old v2 keys were moved. */
 export function rebuildWarnings({ warnings, v2, record }: RebuildPlan, isDone: boolean): Warning[] {
   const open = isDone
     ? warningsAtStage(warnings, 'recovered').filter(({ id }) => id !== 'encryptionKeysUnread')

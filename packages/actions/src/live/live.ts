@@ -43,10 +43,7 @@ export interface Live {
   undoAccess(opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess>;
 }
 
-/**
- * This process's direct access to a cluster's backups. Before a rollback writes, it uses this access to protect (pin) the current state
- * from deletion.
- */
+/** This process's direct access to a cluster's backups. Before a rollback writes, it uses this access to pin the current state. */
 export interface OwnBackups {
   /** @param opened The stack that closes the resources opened for this request. */
   open(cluster: string, opened: AsyncDisposableStack): UndeleteBackups;

@@ -5,16 +5,15 @@ import type { LoadedMirror } from './mirror-context.ts';
 
 const POLL_MS = 200;
 /**
- * If the mirror's recorded progress (checkpoint) does not advance for this long, the mirror process may have stopped. A running mirror
- * polls for requests every second.
+ * If the mirror's checkpoint does not advance for this long, the mirror process may have stopped. A running mirror polls for requests every
+ * second.
  */
 const UNATTENDED_MS = 5_000;
 
 /**
- * Waits until a mirror is promoted. A promoted mirror has copied its source cluster up to the requested revision and has stopped, so that
- * clients can use its target cluster. The request (`orders`) and the mirror's progress (`checkpoint`) are keys in the target cluster. If
- * the mirror process was lost together with the source, this process copies the remaining changes itself (`source.catchUp`). If the target
- * already has the requested revision, nothing more is copied.
+ * Waits until a mirror is promoted. The request (`orders`) and the mirror's checkpoint are keys in the target cluster. If the mirror
+ * process was lost together with the source, this process copies the remaining changes itself (`source.catchUp`). If the target already has
+ * the requested revision, nothing more is copied.
  */
 export async function awaitPromotion(context: LoadedMirror): Promise<void> {
   const { target, source, waitMs, signal, name } = context;
@@ -47,9 +46,9 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
 }
 
 /**
- * Marks the mirror as promoted (ended, so that clients can use its target cluster) if the target has reached the requested revision. No
- * mirror process is needed for this. In two cases, this is done only after --wait has expired: the target must still be compared with the
- * source (`mustCompare`), or the next revision is only partly written (`part`).
+ * Marks the mirror as promoted if the target has reached the requested revision. No mirror process is needed for this. In two cases, this
+ * is done only after --wait has expired: the target must still be compared with the source (`mustCompare`), or the next revision is only
+ * partly written (`part`).
  */
 async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;

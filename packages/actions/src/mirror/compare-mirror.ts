@@ -7,9 +7,8 @@ import type { MirrorComparison } from './mirror-result.ts';
 const STORED_POLL_MS = 1_000;
 
 /**
- * Compares a mirror's target cluster with its source, and returns the keys that differ. The source is read at the mirror's checkpoint,
- * which is the newest revision that has been copied completely. Both clusters are read at fixed revisions, so the mirror can keep running.
- * Nothing is written.
+ * Compares a mirror's target cluster with its source, and returns the keys that differ. The source is read at the mirror's checkpoint. Both
+ * clusters are read at fixed revisions, so the mirror can keep running. Nothing is written.
  */
 export async function compareMirror(context: MirrorContext): Promise<MirrorComparison> {
   const { name, keys, source, target, targetRevision, waitMs, signal } = await loadBegunMirror(context);

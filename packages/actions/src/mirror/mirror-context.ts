@@ -17,7 +17,7 @@ import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 const ORDER_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
 
-/** The newest revision of the source, and the number of the history (timeline) that it belongs to. */
+/** The newest revision of the source, and its timeline. */
 export interface SourceHead {
   timeline: number;
   revision: number;
@@ -38,7 +38,7 @@ export interface MirrorSource {
   /** Reads the newest revision from the running cluster or its event stream. Returns undefined if there is no response. */
   liveHead(known: Checkpoint): Promise<SourceHead | undefined>;
   /**
-   * Opens the source's keys at the revision that the mirror has reached (its checkpoint). The caller must close the result.
+   * Opens the source's keys at the mirror's checkpoint. The caller must close the result.
    * @returns undefined if the running cluster has compacted that revision.
    * @throws EtcdOpsError REVISION_NOT_RESTORABLE if that revision is missing from the backups.
    */
@@ -49,8 +49,8 @@ export interface MirrorSource {
 
 /**
  * The context of the `etcd-ops mirror` subcommands. A mirror continuously copies a source etcd into a target etcd. It keeps two records in
- * the target: its checkpoint, which is how far it has copied, and the operator's requests (`orders`), such as pause or promote. The
- * subcommands control a mirror by writing such requests, so they never contact its process.
+ * the target: its checkpoint, and the operator's requests (`orders`), such as pause or promote. The subcommands control a mirror by writing
+ * such requests, so they never contact its process.
  */
 export interface MirrorContext {
   name: string;
@@ -65,7 +65,7 @@ export interface MirrorContext {
   onProgress?: ((note: LocalizedText) => void) | undefined;
 }
 
-/** A mirror together with its recorded progress (checkpoint) and the operator's requests. */
+/** A mirror together with its checkpoint and the operator's requests. */
 export interface LoadedMirror extends MirrorContext {
   target: MirrorTarget;
   /** The mirror's state was read at this revision of the target. */
@@ -150,10 +150,7 @@ export function storedEnd({ fulls, deltas }: Pick<StoredTimeline, 'fulls' | 'del
   return fulls.reduce((end, { revision }) => Math.max(end, revision), ofDeltas);
 }
 
-/**
- * Returns whether a backup history (timeline) of the source cluster has a backup at or below this revision. A restore of the source begins
- * a new timeline, which may reuse revision numbers.
- */
+/** Returns whether a timeline of the source cluster has a backup at or below this revision. A new timeline may reuse revision numbers. */
 export function hasBegun({ fulls, deltas }: StoredTimeline, revision: number): boolean {
   return fulls.some((full) => full.revision <= revision) || deltas.some(({ first }) => first <= revision);
 }

@@ -1,6 +1,5 @@
 /**
- * A revision of the source. Revision numbers can repeat in different histories (timelines). The default is the newest timeline that has the
- * revision.
+ * A revision of the source. Revision numbers can repeat in different timelines. The default is the newest timeline that has the revision.
  */
 export interface NamedRevision {
   revision: number;
@@ -20,8 +19,5 @@ export type MirrorOrder =
   | { kind: 'skip'; revisions: NamedRevision[] }
   /** Skips the deletions below `prefix`, which is a key prefix in the source, in the format of `keyText`. */
   | { kind: 'skip-deletions'; prefix: string }
-  /**
-   * Stops the mirror, so that clients can use the target. It stops at the newest revision, or at a given revision, time or named backup
-   * (pin).
-   */
+  /** Stops the mirror, so that clients can use the target. It stops at the newest revision, or at a given revision, time or pin. */
   | { kind: 'promote'; at?: NamedRevision | undefined; timeMs?: number | undefined; pin?: string | undefined };

@@ -5,7 +5,7 @@ import type { MirrorPosition, MirrorStatus } from './mirror-result.ts';
 
 /**
  * Reads the status of a mirror from its target cluster, and measures its lag behind the source. The target holds the mirror's `checkpoint`
- * (how far it has copied) and its `orders` (the operator's requests, such as pause, skip or promote).
+ * and its `orders` (the operator's requests, such as pause, skip or promote).
  */
 export async function readMirrorStatus(context: MirrorContext): Promise<MirrorStatus> {
   const { keys, name } = context;

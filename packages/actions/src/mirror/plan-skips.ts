@@ -25,7 +25,7 @@ export interface SkipPlan {
   notes: LocalizedText[];
 }
 
-/** How far the mirror has copied, together with the source's newest revision and the histories (timelines) in the source's backups. */
+/** How far the mirror has copied, together with the source's newest revision and the timelines in the source's backups. */
 export interface ReplayRange {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
@@ -108,8 +108,8 @@ function newestTimeline({ checkpoint, live, timelines }: ReplayRange): number {
 }
 
 /**
- * Returns the revision up to which the mirror must replay changes from the backups. For the source's current history (timeline), that is
- * the end of the newest delta, even if a newer full snapshot exists. Later changes are still in the NATS event stream.
+ * Returns the revision up to which the mirror must replay changes from the backups. For the source's current timeline, that is the end of
+ * the newest delta, even if a newer full snapshot exists. Later changes are still in the NATS event stream.
  */
 function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
   return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);

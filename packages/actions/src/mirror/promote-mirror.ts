@@ -14,9 +14,7 @@ const STORED_POLL_MS = 1_000;
 /** A key that exists in every Kubernetes cluster. */
 const KUBERNETES_KEY = `${REGISTRY_PREFIX}/namespaces/kube-system`;
 
-/**
- * The source revision at which the mirror is to stop. Revision numbers can repeat after a restore, so the history (timeline) is given too.
- */
+/** The source revision at which the mirror is to stop. Revision numbers can repeat after a restore, so the timeline is given too. */
 type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
 
 export interface PromotionPlan {
@@ -70,8 +68,8 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
 }
 
 /**
- * Returns the newest history (timeline) that began at or before a revision, as `etcd-ops history` does. Without backups, returns the
- * timeline that the mirror is copying.
+ * Returns the newest timeline that began at or before a revision, as `etcd-ops history` does. Without backups, returns the timeline that
+ * the mirror is copying.
  */
 async function findTimeline(mirror: LoadedMirror, revision: number): Promise<number> {
   const position = mirror.target.checkpoint!;

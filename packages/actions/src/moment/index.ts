@@ -1,6 +1,6 @@
 /**
  * Resolves a point in time (a time, a revision, a backup name or "the newest") to a state in the backups. All commands and services use
- * this code for that purpose. In identifiers, a point in time is called a "moment".
+ * this code for that purpose.
  *
  * 1. `listBackups` asks the daemon to upload its backlog, and then lists the repository.
  * 2. `resolveMoment` chooses the timeline and the revision. It calls `listBackups` itself, unless several points in time of one request

@@ -17,8 +17,8 @@ export interface SettledMoment {
 }
 
 /**
- * Converts a restore target of the form "before this deletion" to a revision, and a pin (a named, protected revision) to the state that it
- * protects. Other targets are returned unchanged.
+ * Converts a restore target of the form "before this deletion" to a revision, and a pin to the state that it protects. Other targets are
+ * returned unchanged.
  * @throws EtcdOpsError REVISION_NOT_RESTORABLE if the backups have no matching deletion; the errors of reading the deltas.
  */
 export async function settleMoment(

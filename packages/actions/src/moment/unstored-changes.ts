@@ -55,8 +55,7 @@ export function unstoredWarnings(
 }
 
 /**
- * Warns about changes that are missing at the end of an earlier history (timeline). Users restore an earlier timeline after etcd has
- * restarted empty.
+ * Warns about changes that are missing at the end of an earlier timeline. Users restore an earlier timeline after etcd has restarted empty.
  */
 export function formerEndWarnings(
   inventory: Inventory,
@@ -67,7 +66,7 @@ export function formerEndWarnings(
   const ranges = restorableRanges(inventory);
   const range = ranges.findLast((one) => one.timeline === timeline);
   if (range === undefined || range === ranges.at(-1)) return [];
-  // Standby daemons are ignored, because they do not know which history (timeline) their revisions belong to.
+  // Standby daemons are ignored, because they do not know which timeline their revisions belong to.
   const records = { writers, standbys: [] };
   const { reached: due, hosts } = compareWithEnd(records, range, nowMs);
   const reached = due && findSeenAfterEnd({ inventory }, range, records);

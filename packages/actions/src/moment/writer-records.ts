@@ -29,7 +29,7 @@ export interface AfterEnd {
    * upload.
    */
   reached?: SeenRevision | undefined;
-  /** The hosts whose state directories may contain changes that have not been uploaded. */
+  /** The hosts whose state directories may contain a backlog. */
   hosts: string[];
   /** The active daemon that most recently received a response from etcd. */
   last?: { state: WriterState; heard: { host: string; at: string }; seen: SeenRevision };
@@ -107,12 +107,12 @@ export function newestAbove(
 }
 
 /**
- * Returns the most recent response from etcd that a daemon has recorded for one history (timeline). A daemon also renews its record without
- * a response from etcd, and such a renewal does not count.
+ * Returns the most recent response from etcd that a daemon has recorded for one timeline. A daemon also renews its record without a
+ * response from etcd, and such a renewal does not count.
  */
 export function findLastSeen({ writers, standbys }: WriterRecords, timeline: number): SeenRevision | undefined {
   const [last] = writersOfTimeline(writers, timeline);
-  // A standby daemon does not know which history (timeline) its revisions belong to, so its record is used only for the newest timeline.
+  // A standby daemon does not know which timeline its revisions belong to, so its record is used only for the newest timeline.
   const isNewest = writers.every(({ record }) => record.timeline <= timeline);
   return last && (seenAfter(last, isNewest ? standbys : [])[0] ?? last.seen);
 }
@@ -135,9 +135,7 @@ function seenAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
-/**
- * If a daemon has moved on to another history (timeline), returns its record as if the daemon had stopped at the end of the given timeline.
- */
+/** If a daemon has moved on to another timeline, returns its record as if the daemon had stopped at the end of the given timeline. */
 function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
   const { former, due: _, ...record } = entry.record;
   if (former?.timeline !== timeline) return entry;

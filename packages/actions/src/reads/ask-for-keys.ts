@@ -8,9 +8,8 @@ import type { KeysResult } from './read-results.ts';
 const GET = { read: 'get', answer: getAnswerSchema } as const;
 
 /**
- * Runs `etcd-ops get` over NATS, through a restorer (the service that reads the backups). The response is wrapped as a `Moment`, which is a
- * view of the keys at one revision. Callers can therefore treat it like a local read, except that the keys are streamed and can be iterated
- * only once.
+ * Runs `etcd-ops get` over NATS, through a restorer. The response is wrapped as a `Moment`. Callers can therefore treat it like a local
+ * read, except that the keys are streamed and can be iterated only once.
  */
 export async function askForKeys(
   { live: _live, ...request }: KeysReadRequest,

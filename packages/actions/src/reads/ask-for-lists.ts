@@ -18,8 +18,8 @@ import type { DiffReadRequest, HistoryReadRequest, UsageReadRequest } from './re
 import type { DiffResult, EarlierWrite, HistoryResult, UsageResult, ValuesOfChange } from './read-results.ts';
 
 /**
- * Asks a restorer (the service that reads the backups) over NATS for the history of keys. With `needsEarlier`, it first fetches the keys'
- * values at `since`, so that the first changes can be compared with them.
+ * Asks a restorer over NATS for the history of keys. With `needsEarlier`, it first fetches the keys' values at `since`, so that the first
+ * changes can be compared with them.
  */
 export async function askForHistory(
   { live: _live, needsEarlier = false, ...request }: HistoryReadRequest,

@@ -97,9 +97,8 @@ async function warningsOfEnds(
 }
 
 /**
- * Opens the change history in the backups. `etcd-ops history`, the restorer service and the console all use this function. Each restore
- * begins a new sequence of revisions, called a timeline. The history covers the chosen timeline (by default the newest), and the earlier
- * timelines that it was restored from.
+ * Opens the change history in the backups. `etcd-ops history`, the restorer service and the console all use this function. The history
+ * covers the chosen timeline (by default the newest), and the earlier timelines that it was restored from.
  * @throws EtcdOpsError NO_BACKUP
  */
 export async function openHistory(

@@ -19,13 +19,13 @@ export interface KeysResult extends ReadResult {
 export type EarlierWrite = Pick<HistoryEntry, 'key' | 'put'>;
 
 export interface HistoryResult extends ReadResult {
-  /** The cluster, and the number of its history (timeline), that the changes come from. Both are absent for a file. */
+  /** The cluster, and its timeline, that the changes come from. Both are absent for a file. */
   origin: { cluster?: string; timeline?: number };
   /** The writes and deletions, oldest first. */
   entries: AsyncIterable<NotedEntry>;
   /** Yields the writes that gave the keys the values that they had before the first of `entries`. */
   earlier?: (() => AsyncIterable<EarlierWrite> | Iterable<EarlierWrite>) | undefined;
-  /** The number of the cluster's previous history (timeline). It is set only if the request did not specify a timeline. */
+  /** The number of the cluster's previous timeline. It is set only if the request did not specify a timeline. */
   earlierTimeline?: number | undefined;
 }
 

@@ -24,8 +24,8 @@ export async function readUsage(request: UsageReadRequest, context: ReadContext)
 }
 
 /**
- * Opens the earlier state that `since` specifies by time or revision. A revision number can be ambiguous, because a restore begins a new
- * history (timeline) that may reuse numbers. The revision is therefore looked up first in the timeline of the state that is being measured.
+ * Opens the earlier state that `since` specifies by time or revision. A revision number can be ambiguous, because a new timeline may reuse
+ * numbers. The revision is therefore looked up first in the timeline of the state that is being measured.
  */
 async function openEarlier(
   word: BackupWord & { timeline?: number },

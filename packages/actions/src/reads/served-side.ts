@@ -37,8 +37,8 @@ export class ServedSide {
   }
 
   /**
-   * Opens the running cluster as a `Moment`, a view of its keys. `other` is the other side of the diff. An unchanged object is returned
-   * with the bytes that it has in `other`, so that the two sides compare as equal.
+   * Opens the running cluster as a `Moment`. `other` is the other side of the diff. An unchanged object is returned with the bytes that it
+   * has in `other`, so that the two sides compare as equal.
    */
   async open(other: Moment): Promise<Moment> {
     const { registryPrefix, namespace: namespaces } = this.#request;

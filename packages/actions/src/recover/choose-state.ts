@@ -11,7 +11,7 @@ import { planDirectoryRestore } from './restore-directory.ts';
 export interface StateSources extends Omit<DataDirSearch, 'states'> {
   /** The backups. Undefined if the data directories must not be compared with any backups. */
   backups: RestoreBackups | undefined;
-  /** The timeline (unbroken history of revisions) in the backups to which the directories belong. */
+  /** The timeline in the backups to which the directories belong. */
   timeline: number | undefined;
   /** The planned restore from the backups, if they contain a restorable state. */
   ofBackups: PlannedRestore | undefined;

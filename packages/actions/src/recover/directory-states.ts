@@ -71,8 +71,8 @@ export class DirectoryStates implements AsyncDisposable {
   readonly #comparisons = new Map<DirectoryState, Comparison>();
 
   /**
-   * @param timeline The number of the backup history (timeline) to which the data directories belong. Later timelines are ignored. A new
-   * timeline begins, for example, when etcd restarts without its data.
+   * @param timeline The number of the timeline to which the data directories belong. Later timelines are ignored. A new timeline begins,
+   * for example, when etcd restarts without its data.
    */
   constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
@@ -133,7 +133,7 @@ export class DirectoryStates implements AsyncDisposable {
     return value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
   }
 
-  /** Returns whether a state was verified to have the same key versions as the backups, up to the newest backed-up revision. */
+  /** Returns whether a state was verified to have the same rows as the backups, up to the newest backed-up revision. */
   async isConfirmed(state: DirectoryState): Promise<boolean> {
     return (await this.#compare(state)).value === 'yes';
   }

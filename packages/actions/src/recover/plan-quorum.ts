@@ -79,8 +79,8 @@ export type QuorumStep =
    */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
   /**
-   * A restorer service on each member's host restores the data. `pools` gives, for each member, the name (pool) under which that service
-   * receives requests.
+   * A restorer service on each member's host restores the data. `pools` gives, for each member, the pool under which that service receives
+   * requests.
    */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   /** This machine restores the data directories of all members. */
@@ -339,8 +339,8 @@ async function planNewest(
   const { restore, notes: more } = await chooseNewestState(
     {
       named: request.fromDataDirs.flatMap(placesOf),
-      // The members' usual data directories belong to the cluster's newest history (timeline). Their revisions cannot be compared with an
-      // earlier timeline.
+      // The members' usual data directories belong to the cluster's newest timeline. Their revisions cannot be compared with an earlier
+      // timeline.
       usual: isEarlier ? [] : placesOf(request.startDataDir ?? DATA_DIR),
       backups,
       timeline: request.timeline,

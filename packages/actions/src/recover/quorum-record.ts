@@ -11,7 +11,7 @@ const recordSchema = z.object({
   /** The initial cluster token, which all members of the new cluster must share. */
   token: z.string(),
   initialCluster: z.string(),
-  /** The revision that is restored, and the history (timeline) that it belongs to. */
+  /** The revision that is restored, and its timeline. */
   timeline: z.number(),
   revision: z.number(),
   /** True if a restorer service on each member's host writes the data directory. False if this process writes all of them. */

@@ -39,10 +39,7 @@ export const memberRecoveryResultSchema = z.object({
 });
 export type MemberRecoveryResult = z.infer<typeof memberRecoveryResultSchema>;
 
-/**
- * The result of `recover quorum` when a restorer service on each member's host writes the data. `pool` is the name under which that service
- * receives requests.
- */
+/** The result of `recover quorum` when a restorer service on each member's host writes the data. `pool` is that service's pool. */
 export const onHostsResultSchema = z.object({
   isPlan: z.boolean(),
   cluster: z.string(),

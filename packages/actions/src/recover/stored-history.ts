@@ -10,8 +10,8 @@ const UNUSABLE_BACKUP_EXIT_CODES: readonly number[] = [
 
 /**
  * Provides the backups to the code that repairs a damaged data directory. Returns undefined if the cluster has no backups here. The
- * result's `restore` function writes one revision of the cluster's newest history (timeline) as a snapshot file. It returns false if that
- * revision is damaged or missing.
+ * result's `restore` function writes one revision of the cluster's newest timeline as a snapshot file. It returns false if that revision is
+ * damaged or missing.
  */
 export function storedHistory(
   backups: RestoreBackups | undefined,

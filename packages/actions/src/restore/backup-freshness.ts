@@ -5,9 +5,9 @@ import type { ListedBackups } from '../moment/listed-backups.ts';
 import { findSeenAfterEnd } from '../moment/unstored-changes.ts';
 
 /**
- * Returns how up to date the backups are for the history (timeline) that is restored. The result contains only revisions and times, and
- * does not say whether changes are missing. That cannot be known, because the daemon's writer records look the same whether etcd has
- * stopped or is running but unreachable.
+ * Returns how up to date the backups are for the timeline that is restored. The result contains only revisions and times, and does not say
+ * whether changes are missing. That cannot be known, because the daemon's writer records look the same whether etcd has stopped or is
+ * running but unreachable.
  */
 export function measureFreshness(
   backups: Pick<ListedBackups, 'inventory' | 'unstored'>,

@@ -39,7 +39,7 @@ export async function readBackupWriters(
   }
 }
 
-/** Returns the writer record of the daemon that most recently wrote backups of one history (timeline). */
+/** Returns the writer record of the daemon that most recently wrote backups of one timeline. */
 export function writerOf(writers: readonly WriterEntry[], timeline: number): WriterEntry | undefined {
   return writers
     .filter(({ record }) => record.timeline === timeline)

@@ -10,9 +10,9 @@ import {
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 
 /**
- * Refuses to restore "the newest state" after a data loss that has not been resolved yet (an open loss). For example, a supervisor restarts
- * an etcd that has lost its disk. The empty etcd is then backed up as a separate history, called a timeline. Neither timeline is a safe
- * default. The new timeline is missing the old data, and the old timeline is missing everything that was written after the restart.
+ * Refuses to restore "the newest state" after an open loss. For example, a supervisor restarts an etcd that has lost its disk. The empty
+ * etcd is then backed up as a separate timeline. Neither timeline is a safe default. The new timeline is missing the old data, and the old
+ * timeline is missing everything that was written after the restart.
  * @throws EtcdOpsError LOSS_OPEN
  */
 export function refuseOpenLoss(inventory: Inventory): void {

@@ -48,8 +48,7 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   /** How up to date the backups of the restored history are. It is absent for a file. */
   freshness?: BackupFreshness;
   /**
-   * The voting members as last recorded for the restored history (timeline). If none are recorded, these are the cluster's current voting
-   * members.
+   * The voting members as last recorded for the restored timeline. If none are recorded, these are the cluster's current voting members.
    */
   recordedMembers?: RecordedMember[] | undefined;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */

@@ -9,7 +9,7 @@ const POLL_MS = 500;
  */
 const FIRST_DELTA_MS = 25_000;
 
-/** The end of the backups in the cluster's newest history (timeline). */
+/** The end of the backups in the cluster's newest timeline. */
 export interface BackupsEnd {
   timeline: number;
   /** The newest restorable revision. */

@@ -22,14 +22,10 @@ export interface RollbackSides {
   /** The cluster's id and revision. They are read before the keys, so that every later change has a higher revision. */
   head: { clusterId: string } & SeenRevision;
   /**
-   * True if this cluster is being backed up to the repository. Its current state can then be protected from deletion (pinned), so that the
-   * rollback can be undone.
+   * True if this cluster is being backed up to the repository. Its current state can then be pinned, so that the rollback can be undone.
    */
   isPinnable: boolean;
-  /**
-   * The pins (records that protect a revision from deletion) that an interrupted run of this request has left. This run rolls back to the
-   * revision that these pins record.
-   */
+  /** The pins that an interrupted run of this request has left. This run rolls back to the revision that these pins record. */
   unfinished: RollbackPins | undefined;
   /** Encrypted objects that may or may not belong to a selected Helm release. */
   unknown: LeftOutKey[];

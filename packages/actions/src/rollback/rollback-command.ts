@@ -28,9 +28,9 @@ export function rollbackCommand(request: RollbackRequest, flags: readonly string
 }
 
 /**
- * Returns the request that undoes a rollback, or undefined if the state before the rollback was not preserved (pinned). The request does
- * not confirm the deletion of any PersistentVolumeClaim or namespace in advance. It may be sent much later, and may then delete different
- * claims and namespaces than it would delete now.
+ * Returns the request that undoes a rollback, or undefined if the state before the rollback was not pinned. The request does not confirm
+ * the deletion of any PersistentVolumeClaim or namespace in advance. It may be sent much later, and may then delete different claims and
+ * namespaces than it would delete now.
  */
 export function undoRequestOf(
   request: RollbackRequest,

@@ -24,9 +24,8 @@ const PIN_SECONDS = 7 * 86_400;
 const UNFINISHED_MS = 3_600_000;
 
 /**
- * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. The ids of both
- * pins contain the same time and end in a hash of the request, so that a repeated request can find them. A pin must not contain the name of
- * any etcd key, because pins are stored unencrypted.
+ * The two pins of a running rollback. The ids of both pins contain the same time and end in a hash of the request, so that a repeated
+ * request can find them. A pin must not contain the name of any etcd key, because pins are stored unencrypted.
  */
 export interface RollbackPins {
   /**
@@ -61,7 +60,7 @@ function tagsOf(request: RollbackRequest): Record<keyof RollbackPins, string> {
   return { target: digest.slice(0, 8), present: digest.slice(8, 16) };
 }
 
-/** Returns the pins (protected revisions) that an interrupted run of this request has left. */
+/** Returns the pins that an interrupted run of this request has left. */
 export async function unfinishedRollback(
   request: RollbackRequest,
   { store, inventory }: BackupRepository,
@@ -85,9 +84,8 @@ export interface Pinning {
 }
 
 /**
- * Pins the cluster's current state, which protects its backups from deletion, so that the rollback can be undone. It first verifies that
- * the backups contain the current version of every selected key. A resumed rollback keeps the pins of its original run, and also pins the
- * state that it is about to overwrite.
+ * Pins the cluster's current state, so that the rollback can be undone. It first verifies that the backups contain the current version of
+ * every selected key. A resumed rollback keeps the pins of its original run, and also pins the state that it is about to overwrite.
  * @throws EtcdOpsError ROLLBACK_INCOMPLETE if the current state is not backed up; errors of the store.
  */
 export async function pinPresent(

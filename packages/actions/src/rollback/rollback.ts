@@ -57,8 +57,8 @@ export async function prepareRollback(
 }
 
 /**
- * Applies a rollback. It protects (pins) the backup of the current state, writes the planned changes, and reads the keys back to verify
- * them. Use `rollbackFailure` to check whether everything was rolled back.
+ * Applies a rollback. It pins the backup of the current state, writes the planned changes, and reads the keys back to verify them. Use
+ * `rollbackFailure` to check whether everything was rolled back.
  * @throws EtcdOpsError ROLLBACK_INCOMPLETE, USAGE or ETCD_WRONG_CLUSTER before anything is written; errors of etcd after some keys were
  * written.
  */

@@ -20,8 +20,7 @@ import type { RollbackResult } from './rollback-result.ts';
 import { isObjectDeletion, withheldDeletions } from './withhold-deletions.ts';
 
 /**
- * Applies a rollback. It protects (pins) the backup of the current state, writes the planned changes, and reads the keys back to verify
- * them.
+ * Applies a rollback. It pins the backup of the current state, writes the planned changes, and reads the keys back to verify them.
  * @throws EtcdOpsError the errors of `pinPresent` before anything is written, and ETCD_... after some keys were written.
  */
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
@@ -156,7 +155,7 @@ async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetC
 /**
  * Rejects a rollback if the request is missing a required confirmation.
  * @throws EtcdOpsError the errors of `assertWritable`; USAGE for a deletion that is not confirmed, and if the current state cannot be
- * preserved (pinned).
+ * pinned.
  */
 export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request' | 'result'>): void {
   assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');

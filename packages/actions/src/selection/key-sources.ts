@@ -59,10 +59,7 @@ interface Repository {
   identities: Identities | undefined;
 }
 
-/**
- * Returns a source that reads all key versions in the backups. If a history (timeline) is given, only that timeline and its ancestors are
- * read.
- */
+/** Returns a source that reads all rows in the backups. If a timeline is given, only that timeline and its ancestors are read. */
 export function repositorySource(
   open: () => Promise<Repository>,
   { timeline, ...options }: Omit<KeyHistoryOptions, 'range'> & { timeline?: number | undefined },

@@ -10,8 +10,8 @@ interface StoredBackups {
 }
 
 /**
- * Gives an undelete or a rollback access to a repository in the format of etcd-ops. Its `open` returns a `Moment`, which is a read-only
- * view of the keys at one revision. It accepts only a revision, not a time.
+ * Gives an undelete or a rollback access to a repository in the format of etcd-ops. Its `open` returns a `Moment`. It accepts only a
+ * revision, not a time.
  * @param opened Closes these views when the request has ended.
  */
 export function backupsInStore(

@@ -33,7 +33,7 @@ export interface Repair {
   whole?: string | undefined;
 }
 
-/** The request fields that make an undelete restore only a part of a group of related deletions, or restore it to another location. */
+/** The request fields that make an undelete restore only a part of an accident, or restore it to another location. */
 const PARTIAL = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'toPrefix', 'toNamespace'] as const;
 /** The reasons for leaving out a key that no undelete would restore, because its owner creates or expires it. */
 const NOT_NEEDED = new Set(['generated', 'ephemeral', 'event', 'allocation', 'lease', 'held', 'finished']);
@@ -44,7 +44,7 @@ const SUM_GAP_MS = 60_000;
 const KEYS_PER_READ = 100;
 const TIMEOUT_MS = 30_000;
 
-/** Returns the id of the deletion whose whole group (an `accident`) the request restores in place. */
+/** Returns the id of the deletion whose whole accident the request restores in place. */
 export function wholeDeletionOf(request: UndeleteRequest): string | undefined {
   return PARTIAL.every((name) => request[name] === undefined) ? partOfAccidentId(request.deletion ?? '') : undefined;
 }

@@ -19,7 +19,6 @@
  *
  * Terms in the code:
  * - *Saved* keys are the keys that were read from the backups.
- * - A `Moment` is a read-only view of all keys at one point in time.
  * - A volume is *endangered* if its claim is being deleted and its reclaim policy would erase the disk.
  * - A volume is *kept* while its policy is set to Retain, with its original policy recorded in an annotation.
  * - A *confirmation* is a token that identifies a plan between two processes.

@@ -9,8 +9,7 @@ type Listed = Pick<ListedDeletionFacts, 'id' | 'time' | 'revision' | 'lastRevisi
 
 /**
  * Provides a fallback for version 0.3 of the restorer service, which supports only single deletions. That version rejects the id of an
- * `accident`, which is a group of deletions in quick succession. If the group has just one deletion, this returns that deletion's id.
- * `list` fetches the recent deletions.
+ * accident. If the accident has just one deletion, this returns that deletion's id. `list` fetches the recent deletions.
  * @throws `refusal` if it has another cause; EtcdOpsError USAGE, with the command to run, if the group may have further deletions.
  */
 export async function idForOlderRestorer(

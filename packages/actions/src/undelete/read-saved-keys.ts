@@ -41,10 +41,7 @@ import { namesMoment, wantsGenerated, type UndeleteRequest } from './undelete-re
 import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
 import { deletionIds } from '../deleted/deletion-ids.ts';
 
-/**
- * The selected keys as they are in the backups, with everything else that a plan needs from the backups. A `Moment` is a read-only view of
- * the keyspace at one point in time. An `accident` is a group of related deletions.
- */
+/** The selected keys as they are in the backups, with everything else that a plan needs from the backups. */
 export interface SavedKeys {
   /** The state that the keys were read from. If they come from several points in time, this is the newest one. */
   moment: Pick<Moment, 'get' | 'facts'> & Partial<Pick<Moment, 'range'>>;
@@ -379,7 +376,7 @@ class DeletedKeysReader {
     await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
   }
 
-  /** Adds the objects that the selected objects refer to, if they were removed in the same group of related deletions. */
+  /** Adds the objects that the selected objects refer to, if they were removed in the same accident. */
   async addReferences(accidents: readonly LocatedDeletion[]): Promise<void> {
     const began = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
     while (began.size > 0) {

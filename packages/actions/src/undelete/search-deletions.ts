@@ -169,7 +169,7 @@ export function decryptionOf(encryption: UndeleteOptions['encryption']): LabelCo
   return encryption && ((key, value) => encryption.open(key, value) ?? value);
 }
 
-/** If a name seems misspelt, adds the most similar name from the whole backup history to the error. */
+/** If a name seems misspelt, adds the most similar name from all backups to the error. */
 async function withSuggestion(
   error: EtcdOpsError,
   { repository, selected }: FoundDeletions,

@@ -8,7 +8,7 @@ import type { BackupRepository, ReadPoint } from '../reads/read-context.ts';
 export interface UndeleteBackups {
   /** True if the backups are a single snapshot file or data directory. */
   readonly isFile?: boolean;
-  /** Asks the daemon or fleet, if one is known, to upload the changes that it has captured but not yet uploaded. */
+  /** Asks the daemon or fleet, if one is known, to flush its backlog. */
   flush?(): Promise<unknown>;
   /** Opens a read-only view of the keys at a point in time, which is given by a revision or a time, for example. */
   open(point: ReadPoint): Promise<Moment>;

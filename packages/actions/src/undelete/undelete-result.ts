@@ -41,7 +41,7 @@ export type UndeleteProgress =
   | ({ phase: 'held-namespaces' } & Pick<UndeleteResult, 'heldNamespaces' | 'registryPrefixes'>)
   /** The undelete waits for terminating pods that still use the PersistentVolumeClaims to be restored. */
   | { phase: 'await-claims'; keys: number }
-  /** A rollback has protected (pinned) the backup of the current state, so that it can be undone. It writes nothing before this phase. */
+  /** A rollback has pinned the backup of the current state, so that it can be undone. It writes nothing before this phase. */
   | { phase: 'pinned'; undo: z.infer<typeof rollbackReportShape.undo> }
   /** The undelete waits until Kubernetes' garbage collector has discovered a restored kind. */
   | { phase: 'await-collector' }

@@ -57,7 +57,7 @@ export interface Protected {
 /**
  * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. Planning
  * finds the locks that expire too early, and normally writes nothing. The exception is a bucket that does not report its default lock
- * period. To learn that period, one small object (a hold record) is written, and the lock that the bucket gives it is read.
+ * period. To learn that period, a hold is written, and the lock that the bucket gives it is read.
  * @throws EtcdOpsError USAGE, NO_BACKUP; the errors of planning the restore, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {

@@ -11,7 +11,7 @@ import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS } from './explain-by-versions.ts';
 
 interface Options {
-  /** True if the user specified one history (timeline) of the cluster. Backups of other timelines are then ignored. */
+  /** True if the user specified one timeline of the cluster. Backups of other timelines are then ignored. */
   only: boolean;
   allowOlder: boolean | undefined;
   signal: AbortSignal | undefined;

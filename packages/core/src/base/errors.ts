@@ -23,7 +23,7 @@ export interface ErrorDetails {
 /** The error codes for user mistakes. Each code covers hundreds of different mistakes, so it cannot have one general message. */
 type MistakeCode = 'USAGE' | 'CONFIG_INVALID';
 
-/** The error codes whose Chinese message is built from the error's `facts` (its named parameters). */
+/** The error codes whose Chinese message is built from the error's `facts`. */
 export type SpecificCode = Exclude<ErrorCode, MistakeCode>;
 
 /** Error details in which the remedy may be English only. The Chinese remedy is then built from the error's `facts`. */
@@ -47,7 +47,7 @@ type FactualRemedyCode =
   | 'HOST_FILES_MISSING'
   | 'REPOSITORY_IN_USE';
 
-/** The error parameters (`facts`) that determine which Chinese remedy is shown for an error of the backup store. */
+/** The `facts` that determine which Chinese remedy is shown for an error of the backup store. */
 type StoreRemedyFacts = { systemError: string } | { foreignAnswer: string } | { speaks: 'http' };
 
 /**
@@ -63,8 +63,7 @@ export class EtcdOpsError extends Error {
 
   /**
    * An error for a user's mistake must be given its message in English and Chinese. For other error codes, the Chinese message is built
-   * from the error's named parameters (`facts`). A remedy must be given in both languages, unless the Chinese remedy is also built from
-   * `facts`.
+   * from the error's `facts`. A remedy must be given in both languages, unless the Chinese remedy is also built from `facts`.
    */
   constructor(code: ErrorCode, details: TranslatedDetails);
   constructor(code: SpecificCode, details: ErrorDetails);
@@ -103,8 +102,8 @@ export class EtcdOpsError extends Error {
   }
 
   /**
-   * Renders the message and the remedy for one kind of output (a `Surface`), such as a terminal. `remedyZh` is absent if the Chinese remedy
-   * is built from the code and `facts`.
+   * Renders the message and the remedy for one `Surface`, such as a terminal. `remedyZh` is absent if the Chinese remedy is built from the
+   * code and `facts`.
    */
   textsOn(say: Surface): { message: string; remedy: string; remedyZh: string | undefined } {
     const { code, message, remedy, facts } = this;

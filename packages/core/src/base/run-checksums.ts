@@ -16,8 +16,8 @@ export interface RunChecksums {
 }
 
 /**
- * Calculates the checksums of a file, one for each block (run). The run size starts at 1 MiB. Whenever there would be more than 1,024 runs,
- * the run size doubles and adjacent checksums are combined.
+ * Calculates the checksums of a file, one for each run. The run size starts at 1 MiB. Whenever there would be more than 1,024 runs, the run
+ * size doubles and adjacent checksums are combined.
  */
 export class RunSummer {
   #runBytes: number;
@@ -46,7 +46,7 @@ export class RunSummer {
     return { runBytes: this.#runBytes, runs: sums.map(crc32Hex).join('') };
   }
 
-  /** Starts a new block (run). It is called when the current block is full and more bytes follow. */
+  /** Starts a new run. It is called when the current block is full and more bytes follow. */
   #endRun(): void {
     this.#sums.push(this.#sum);
     this.#sum = 0;
@@ -113,7 +113,7 @@ export class RunChecker {
   }
 }
 
-/** Checks the blocks (runs) of a file against their checksums, one by one and in any order. */
+/** Checks the runs of a file against their checksums, one by one and in any order. */
 export class SingleRuns {
   readonly runBytes: number;
   readonly expected: RunChecksums;
@@ -134,7 +134,7 @@ export class SingleRuns {
   }
 
   /**
-   * Checks one block (run) of the file, given its CRC-32 and its end offset.
+   * Checks one run of the file, given its CRC-32 and its end offset.
    * @throws EtcdOpsError OBJECT_DAMAGED naming the bytes that differ.
    */
   check(run: number, sum: number, end: number): void {

@@ -51,7 +51,7 @@ type Heard = { host: string; at: string };
 /** Revisions that were written at unknown times within a period. Versions up to 0.10 send neither `timeline` nor `isCatchUp`. */
 type UntimedFacts = { first: number; last: number; from: string; to: string; timeline?: number; isCatchUp?: true };
 
-/** Describes the old key versions that a restore omitted, which are those from before `revision`. */
+/** Describes the old rows that a restore omitted, which are those from before `revision`. */
 type DroppedFacts = { revision: number; rows: number; bytes: number };
 
 /** A database of `bytes` that exceeds its quota. `neededBytes` is a quota that leaves space for new writes. */
@@ -392,8 +392,8 @@ export function sendWarnings(warnings: readonly Warning[]): SentWarnings {
 }
 
 /**
- * Renders the warnings of a response for one kind of output (a `Surface`). A warning from another version of etcd-ops may have no id or an
- * unknown id. Its text is then shown unchanged.
+ * Renders the warnings of a response for one `Surface`. A warning from another version of etcd-ops may have no id or an unknown id. Its
+ * text is then shown unchanged.
  */
 export function sentWarningsOn(say: Surface, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {

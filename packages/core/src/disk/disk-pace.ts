@@ -3,9 +3,9 @@ import { monotonicMs, systemClock, type Clock } from '../base/clock.ts';
 import { isRecovery } from './work-purpose.ts';
 import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 
-// Throttles the disk I/O of background work, which the code calls its "pace". etcd syncs its WAL before it acknowledges a write, and that
-// sync waits behind all I/O that is already queued for the disk. So background work transfers one small piece at a time, and then pauses
-// ("rests") in proportion to the time that the piece took.
+// Paces the disk I/O of background work. etcd syncs its WAL before it acknowledges a write, and that sync waits behind all I/O that is
+// already queued for the disk. So background work transfers one small piece at a time, and then pauses ("rests") in proportion to the time
+// that the piece took.
 //
 // The throttle belongs to the running job, and not to a file or store. Test restores and real recoveries run the same code, but only test
 // restores should be throttled.

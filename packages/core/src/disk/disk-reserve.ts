@@ -1,7 +1,7 @@
 /**
- * Decides whether a write fits on a disk that etcd may use. Any work may fill a disk until only the reserved disk space (the "reserve") is
- * left. If the user has set the size of the reserve, only a restore may use it. With the default size, this table says how much of the
- * reserve each kind of work may use. If several rows apply, the most generous one counts.
+ * Decides whether a write fits on a disk that etcd may use. Any work may fill a disk until only the reserve is left. If the user has set
+ * the size of the reserve, only a restore may use it. With the default size, this table says how much of the reserve each kind of work may
+ * use. If several rows apply, the most generous one counts.
  *
  * | work                       | may use                                                                      |
  * | -------------------------- | ---------------------------------------------------------------------------- |

@@ -33,10 +33,7 @@ interface Marker {
   place: string;
 }
 
-/**
- * A temporary (scratch) directory of a job. The total size of the files in `path` is limited, and they are deleted when this object is
- * disposed.
- */
+/** A scratch directory of a job. The total size of the files in `path` is limited, and they are deleted when this object is disposed. */
 export interface ScratchDirectory extends AsyncDisposable {
   readonly path: string;
   /** Returns the path for a file in the directory. */

@@ -38,8 +38,8 @@ export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManif
 }
 
 /**
- * Warns if etcd's users changed after this full snapshot was taken. The evidence comes from a later snapshot of the same timeline (backup
- * history), or from the writer record.
+ * Warns if etcd's users changed after this full snapshot was taken. The evidence comes from a later snapshot of the same timeline, or from
+ * the writer record.
  */
 export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: readonly WriterRecord[]): Warning[] {
   const { timeline, manifest } = full;

@@ -17,15 +17,15 @@ export interface NewestOpens {
   /** The key of the newest delta. It is absent if nothing has changed since the full snapshot. */
   newestDelta?: string;
   encrypted: boolean;
-  /** Fingerprints of the recipients (public keys) for which the full snapshot is encrypted. */
+  /** Fingerprints of the recipients for which the full snapshot is encrypted. */
   recipients: readonly string[];
   /** A description of the problem for users, which names the object and the required encryption key. */
   reason?: string;
 }
 
 /**
- * Checks whether the given identities (private keys) can decrypt the newest backup. It reads only the headers of the full snapshot, and of
- * the first and last delta after it. The other deltas were written between those two, and are assumed to use the same keys.
+ * Checks whether the given identities can decrypt the newest backup. It reads only the headers of the full snapshot, and of the first and
+ * last delta after it. The other deltas were written between those two, and are assumed to use the same keys.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED. A damaged header is reported in `reason`, not thrown.
  */
 export async function canOpenNewest(

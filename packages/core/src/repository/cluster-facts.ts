@@ -42,8 +42,8 @@ interface Sample {
 }
 
 /**
- * Caches the list of facts records (periodic samples of a member) for each listing of the backups. The cache ensures that a restore uses
- * the same records when it runs as when it was planned.
+ * Caches the list of facts records for each listing of the backups. The cache ensures that a restore uses the same records when it runs as
+ * when it was planned.
  */
 const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
 
@@ -93,10 +93,7 @@ interface FactsFolder {
   signal?: AbortSignal | undefined;
 }
 
-/**
- * Lists the facts records (periodic samples of a member) in one backup history (timeline). The list starts at revision `from`, and ends
- * with the first record that begins after `to`.
- */
+/** Lists the facts records in one timeline. The list starts at revision `from`, and ends with the first record that begins after `to`. */
 export async function listFacts(
   store: ObjectStore,
   { cluster, timeline, signal }: FactsFolder,
@@ -115,9 +112,8 @@ export async function listFacts(
 }
 
 /**
- * Lists the facts records (periodic samples of a member) around a revision. A store cannot list backwards, so the listing starts at the
- * revision of the second-last full snapshot before it. If that range has no record, all records of this backup history (timeline) are
- * listed.
+ * Lists the facts records around a revision. A store cannot list backwards, so the listing starts at the revision of the second-last full
+ * snapshot before it. If that range has no record, all records of this timeline are listed.
  */
 async function listAround(
   store: ObjectStore,
@@ -130,7 +126,7 @@ async function listAround(
   return factsAround(facts, { timeline: folder.timeline, from: revision, to: revision });
 }
 
-/** Returns the facts records (periodic samples of a member) that may be needed to restore the backups of this timeline. */
+/** Returns the facts records that may be needed to restore the backups of this timeline. */
 export function factsOfRestorable(facts: readonly FactsEntry[], timeline: TimelineInventory): FactsEntry[] {
   return [...new Set(rangesOf(timeline).flatMap((range) => factsAround(facts, range)))];
 }

@@ -18,7 +18,7 @@ interface Delta {
 
 export interface StoredDeltaVerdict {
   /**
-   * The result of the comparison. `same-rows` means that the key changes are equal, but the leases, the times or the writing daemon differ.
+   * The result of the comparison. `same-rows` means that the rows are equal, but the leases, the times or the writing daemon differ.
    * `unreadable` means that the stored object is missing or damaged, or that it is encrypted and has no unencrypted metadata to compare.
    */
   verdict: 'equal' | 'same-rows' | 'other-rows' | 'unreadable';
@@ -101,10 +101,7 @@ function isSameHistory(one: History, other: History): boolean {
   );
 }
 
-/**
- * Hashes the key changes (rows) in a delta, block by block. Block boundaries depend only on the changes, so equal changes give equal
- * hashes.
- */
+/** Hashes the rows in a delta, block by block. Block boundaries depend only on the rows, so equal rows give equal hashes. */
 function rowsSha256({ rowBlocks }: DecodedDelta): string {
   return sha256(rowBlocks.map(({ bytes }) => bytes));
 }

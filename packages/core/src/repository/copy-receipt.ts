@@ -24,9 +24,8 @@ const receiptSchema = lazily(() =>
     /** Everything that was uploaded before this time has been copied. */
     startedAt: timeField(),
     /**
-     * This list is always written empty, and exists only because version 0.7 requires it. Version 0.7 uses it to track copied pins, which
-     * protect backups from deletion. When a listed pin disappears from the source store, that version deletes it from the secondary store
-     * too.
+     * This list is always written empty, and exists only because version 0.7 requires it. Version 0.7 uses it to track copied pins. When a
+     * listed pin disappears from the source store, that version deletes it from the secondary store too.
      */
     pins: z.array(z.string().regex(/^\d{13}-[0-9a-f]{8}$/)),
     /** Set if the secondary store has been promoted to a primary store. */
@@ -38,8 +37,8 @@ export type CopyReceipt = z.infer<ReturnType<typeof receiptSchema>>;
 const RECEIPT = recordKind('receipt', receiptSchema);
 
 /**
- * Returns the object key of a copy receipt, which records a completed copy between two stores. If `destination` is given, the key is for
- * the receipt in the source store. Otherwise it is for the receipt in the secondary store.
+ * Returns the object key of a copy receipt. If `destination` is given, the key is for the receipt in the source store. Otherwise it is for
+ * the receipt in the secondary store.
  */
 export function receiptKey(cluster: string, destination?: string): string {
   return `${clusterPrefix(cluster)}receipt/${destination === undefined ? 'received' : `sent-${destination}`}.json`;
@@ -49,10 +48,7 @@ export function isReceiptKey(key: string): boolean {
   return /^[^/]+\/receipt\/(?:received|sent-[\w-]+)\.json$/.test(key);
 }
 
-/**
- * Reads a receipt, the record of a completed copy between two stores. A damaged receipt counts as absent, so that the next copy replaces
- * it.
- */
+/** Reads a copy receipt. A damaged receipt counts as absent, so that the next copy replaces it. */
 export async function readReceipt(
   store: ObjectStore,
   key: string,
@@ -67,8 +63,7 @@ export async function readReceipt(
 }
 
 /**
- * If this repository is a copy of another store's repository, returns the record (receipt) of the last completed copy. Otherwise returns
- * undefined.
+ * If this repository is a copy of another store's repository, returns the receipt of the last completed copy. Otherwise returns undefined.
  */
 export async function readReplicaReceipt(
   store: ObjectStore,

@@ -92,10 +92,7 @@ export interface DeltaEnd {
   timeline: number;
   firstRevision: number;
   lastRevision: number;
-  /**
-   * The digest of the puts and deletes in `lastRevision`. In an encrypted delta, the digest is hashed again with scrypt, so always compare
-   * it with `digestFits`.
-   */
+  /** The digest of the rows in `lastRevision`. In an encrypted delta, the digest is sealed, so always compare it with `digestFits`. */
   lastRevisionDigest: string;
   /** The fingerprints of the recipients. The list is empty for an unencrypted delta. */
   recipients: readonly string[];

@@ -8,9 +8,9 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
 
 /**
- * Deletes a record that controls garbage collection (a pin, hold or mark). Azure refuses to delete a locked blob, but allows a new version
- * to replace it ("Version-level WORM policies for immutable blob data", Scenarios). A locked record is therefore overwritten with
- * `ENDED_RECORD`, which garbage collection deletes after the lock has expired.
+ * Deletes a pin, hold or mark. Azure refuses to delete a locked blob, but allows a new version to replace it ("Version-level WORM policies
+ * for immutable blob data", Scenarios). A locked record is therefore overwritten with `ENDED_RECORD`, which garbage collection deletes
+ * after the lock has expired.
  * @throws EtcdOpsError STORE_... if the record could be neither deleted nor overwritten.
  */
 export async function endRecord(store: ObjectStore, key: string): Promise<void> {

@@ -46,7 +46,7 @@ export type FactSample = FactsRecord['samples'][number];
 
 const KIND = recordKind('record of facts', factsRecordSchema);
 
-/** Returns the object key and the bytes for a facts record (periodic samples of a member). The encoding is deterministic. */
+/** Returns the object key and the bytes for a facts record. The encoding is deterministic. */
 export function encodeFacts(record: FactsRecord): { key: string; body: Buffer } {
   const body = encodeDocument(KIND, record);
   const [first, last] = [record.samples[0]!, record.samples.at(-1)!];

@@ -13,8 +13,7 @@ export function isLivePin({ until }: PinRecord, nowMs: number): boolean {
 }
 
 /**
- * Returns the pins (backups protected from deletion) that `word` identifies. `word` may be a pin's name (compared case-insensitively), its
- * id, or the final part of its id.
+ * Returns the pins that `word` identifies. `word` may be a pin's name (compared case-insensitively), its id, or the final part of its id.
  */
 export function pinsNamed(pins: Pins, word: string): PinRecord[] {
   const wanted = word.normalize('NFKC').trim().toLowerCase();
@@ -24,8 +23,7 @@ export function pinsNamed(pins: Pins, word: string): PinRecord[] {
 }
 
 /**
- * Finds the pin (a backup protected from deletion) that `word` identifies. An expired pin can be found until it is deleted, unless another
- * pin has the same name.
+ * Finds the pin that `word` identifies. An expired pin can be found until it is deleted, unless another pin has the same name.
  * @throws EtcdOpsError USAGE if several pins match, for example after two repositories were merged by copying.
  */
 export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord | undefined {
@@ -40,7 +38,7 @@ export function findPin(pins: Pins, word: string, nowMs = Date.now()): PinRecord
 }
 
 /**
- * Finds the pin (a backup protected from deletion) whose name the user has typed instead of a time or a revision.
+ * Finds the pin whose name the user has typed instead of a time or a revision.
  * @throws EtcdOpsError USAGE, which lists the names of the existing pins.
  */
 export function requirePin(pins: Pins, word: string): PinRecord {
@@ -56,7 +54,7 @@ export function requirePin(pins: Pins, word: string): PinRecord {
   });
 }
 
-/** Lists the names of the newest pins (backups protected from deletion), for use in a message. */
+/** Lists the names of the newest pins, for use in a message. */
 export function pinNames(pins: Pins): string {
   return pins
     .flatMap(({ record }) => record.name ?? [])
@@ -65,9 +63,9 @@ export function pinNames(pins: Pins): string {
 }
 
 /**
- * If a `snapshot` target is the name of a pin (a backup protected from deletion), returns the backup that the pin protects. Other targets
- * are returned unchanged. If the pin refers to a full snapshot, exactly that snapshot is used. Another snapshot of the same revision could
- * have different etcd users and roles, because changing them does not increase the revision.
+ * If a `snapshot` target is the name of a pin, returns the backup that the pin protects. Other targets are returned unchanged. If the pin
+ * refers to a full snapshot, exactly that snapshot is used. Another snapshot of the same revision could have different etcd users and
+ * roles, because changing them does not increase the revision.
  */
 export function resolvePin<Target extends { kind: string; key?: string }>(
   inventory: Inventory,

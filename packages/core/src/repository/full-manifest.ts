@@ -24,10 +24,7 @@ export const ORIGINS_MAX = 100;
  */
 export const originSchema = lazily(() =>
   z.object({
-    /**
-     * The timeline (backup history) from which the cluster was restored. It is this snapshot's own timeline if the restore did not start a
-     * new one.
-     */
+    /** The timeline from which the cluster was restored. It is this snapshot's own timeline if the restore did not start a new one. */
     timeline: timelineField(),
     /**
      * The revision that was restored. It is higher than the newest backup in `timeline` if the cluster had revisions that were never
@@ -44,8 +41,8 @@ export const originSchema = lazily(() =>
     /** Set if `revision` is only a lower bound of the restored revision. */
     isLowerBound: z.literal(true).exactOptional(),
     /**
-     * Set if a backup from an earlier timeline (backup history) was restored with a revision bump, and no new timeline was started. The
-     * field identifies that backup. The outer `revision` is then the highest revision that both timelines share, or 0.
+     * Set if a backup from an earlier timeline was restored with a revision bump, and no new timeline was started. The field identifies
+     * that backup. The outer `revision` is then the highest revision that both timelines share, or 0.
      */
     source: z
       .object({ timeline: timelineField(), revision: countField(), isLowerBound: z.literal(true).exactOptional() })
@@ -69,8 +66,8 @@ export const fullManifestSchema = lazily(() =>
        */
       compactRevision: z.union([z.literal(-1), countField()]),
       /**
-       * The digest of the changes in the snapshot's highest revision (see `RevisionDigest`). In an encrypted snapshot, it is hashed again
-       * with scrypt. It is null if that revision is at or below the compact revision, because compaction may have removed its changes.
+       * The digest of the rows in the snapshot's highest revision (see `RevisionDigest`). In an encrypted snapshot, it is sealed. It is
+       * null if that revision is at or below the compact revision, because compaction may have removed its rows.
        */
       lastRevisionDigest: z.union([sha256Field(), z.string().regex(SEALED_DIGEST)]).nullable(),
       lastRevisionRows: countField(),
@@ -101,8 +98,8 @@ export const fullManifestSchema = lazily(() =>
       storedBytes: countField(),
       storedSha256: sha256Field(),
       /**
-       * The CRC-32 of each fixed-size block (run) of the uncompressed file. It is absent in snapshots of older versions, and in encrypted
-       * snapshots, where it would reveal their content.
+       * The CRC-32 of each run of the uncompressed file. It is absent in snapshots of older versions, and in encrypted snapshots, where it
+       * would reveal their content.
        */
       plainCrc32: z.object({ runBytes: z.int().min(1), runs: z.string().regex(/^(?:[0-9a-f]{8})+$/) }).exactOptional(),
       /** CRC-32 of the object, when it is compressed. */
@@ -119,10 +116,7 @@ export const fullManifestSchema = lazily(() =>
       authEnabled: z.boolean().exactOptional(),
       /** For a snapshot built by `compact`, the time at which the cluster had the users and roles that the snapshot contains. */
       authSeenAt: timeField().exactOptional(),
-      /**
-       * The restores of the cluster during this timeline (backup history), oldest first. The field is absent if etcd-ops did not check for
-       * restores.
-       */
+      /** The restores of the cluster during this timeline, oldest first. The field is absent if etcd-ops did not check for restores. */
       origins: z.array(originSchema()).max(ORIGINS_MAX).exactOptional(),
       /**
        * The index of the last raft entry that the member had applied. A restore begins a new raft log, so after a restore this index is
@@ -143,8 +137,8 @@ export const fullManifestSchema = lazily(() =>
        */
       stale: z.literal(true).exactOptional(),
       /**
-       * The id of the etcd-ops installation that decided which timeline (backup history) this snapshot belongs to. It is absent if deltas
-       * are disabled, and in snapshots of versions up to 0.7.
+       * The id of the etcd-ops installation that decided which timeline this snapshot belongs to. It is absent if deltas are disabled, and
+       * in snapshots of versions up to 0.7.
        */
       capturedBy: textField().exactOptional(),
       /** Why the snapshot was taken: `schedule`, `start`, `gap`, `fork`, ... */
@@ -152,8 +146,8 @@ export const fullManifestSchema = lazily(() =>
       /** Set if the snapshot was built only so that restores have fewer deltas to apply. The retention policy does not count it. */
       interim: z.literal(true).exactOptional(),
       /**
-       * The id and the scheduled time of the task that requested the snapshot. A retried task uses these two fields to find the snapshot
-       * that it already took.
+       * The id and the tick of the task that requested the snapshot. A retried task uses these two fields to find the snapshot that it
+       * already took.
        */
       taskId: textField().exactOptional(),
       tick: timeField().exactOptional(),

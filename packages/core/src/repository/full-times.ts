@@ -23,8 +23,7 @@ export function seenMsOf(full: TimedFull): number | undefined {
 
 /**
  * Returns a time at which the cluster was certainly observed at or below the revision of a full snapshot. If the snapshot records no
- * observation time, the newest known time of a lower revision in its timeline (backup history) is used. The result is undefined if no time
- * is known.
+ * observation time, the newest known time of a lower revision in its timeline is used. The result is undefined if no time is known.
  */
 export function seenMsAtOrBelow(
   full: FullEntry,

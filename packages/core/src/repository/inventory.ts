@@ -97,21 +97,18 @@ export interface UnavailableFull extends Pick<FullEntry, 'key' | 'timeline' | 'r
 }
 
 /**
- * The contents of one cluster's repository. It omits verification results, hashes recorded from etcd, and facts records (periodic samples
- * of a member). The code that needs those objects lists them separately.
+ * The contents of one cluster's repository. It omits verification results, witnesses, and facts records. The code that needs those objects
+ * lists them separately.
  */
 export interface Inventory {
   cluster: string;
   /** The cluster name in the manifests, if it differs because the repository's folder was copied or renamed. */
   formerCluster?: string;
-  /** The cluster's backup histories (timelines), in ascending order of their numbers. */
+  /** The cluster's timelines, in ascending order of their numbers. */
   timelines: TimelineInventory[];
   /** The keys of objects that etcd-ops did not write. It never changes these objects. */
   foreign: string[];
-  /**
-   * The `displaced-<timeline>/` folders, if any. When two hosts back up diverged histories of one cluster, one of the hosts writes to such
-   * a folder.
-   */
+  /** The `displaced-<timeline>/` folders, if any. In a dispute, one of the hosts writes to such a folder. */
   displaced?: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
@@ -124,7 +121,7 @@ export interface Inventory {
   strayHostFiles?: HostFilesEntry[];
   /** Objects that are suspect because a verification failed, if any. Restore plans avoid them where possible. */
   doubts?: Doubt[];
-  /** The records that control garbage collection (pins, holds and deletion marks), if they were read. */
+  /** The pins, holds and marks, if they were read. */
   retention?: RetentionRecords;
   /**
    * The range of revisions that is expected to be restorable. It is present once garbage collection or a copy between stores has recorded
@@ -146,7 +143,7 @@ export interface Doubt {
   key: string;
   reason: string;
   /**
-   * Set if the verification could not read the object. If unset, the object is suspect because its key changes differ from those in another
+   * Set if the verification could not read the object. If unset, the object is suspect because its rows differ from those in another
    * object.
    */
   isDamaged?: true;

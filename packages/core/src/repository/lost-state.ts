@@ -15,15 +15,14 @@ export interface LostState {
    */
   what: 'keys' | 'cluster';
   /**
-   * `before` is the cluster's state before the loss: the pinned (protected) end of the old backup history, or else the last full snapshot
-   * before the loss. `now` is the newest full snapshot. The key counts come from full snapshots.
+   * `before` is the cluster's state before the loss: the pinned end of the old timeline, or else the last full snapshot before the loss.
+   * `now` is the newest full snapshot. The key counts come from full snapshots.
    */
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   /**
-   * The pin that protects the backup from before the loss against deletion. Removing the pin ends the alarm. A pin exists only if the loss
-   * started a new timeline (backup history), and is written with the next delta. Without a pin, the retention policy decides how long that
-   * backup is kept.
+   * The pin on the backup from before the loss. Removing the pin ends the alarm. A pin exists only if the loss started a new timeline, and
+   * is written with the next delta. Without a pin, the retention policy decides how long that backup is kept.
    */
   pin?: string;
   /** Set if etcd restarted without its earlier data, and has not been restored since. */
@@ -61,9 +60,9 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
  * restored from these backups does not count as different, whatever its id. If it was restored to the last backed-up state, it has lost
  * nothing.
  *
- * The loss is reported until the keys are back, or until the backups from before the loss are given up. If the loss started a new backup
- * history (timeline), the user gives them up with `unpin`. Otherwise, the retention policy eventually deletes them. If etcd restarted
- * without its history, newly written keys do not count as the keys being back. Full snapshots from etcd-ops 0.1 record no key count.
+ * The loss is reported until the keys are back, or until the backups from before the loss are given up. If the loss started a new timeline,
+ * the user gives them up with `unpin`. Otherwise, the retention policy eventually deletes them. If etcd restarted without its history,
+ * newly written keys do not count as the keys being back. Full snapshots from etcd-ops 0.1 record no key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
   const found = inventory.timelines.flatMap(({ fulls }) => fulls);
@@ -118,16 +117,16 @@ export function openLosses(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns whether etcd was empty when a timeline (backup history) began, and has not been restored since. Key counts are unreliable for
- * this check: clients refill an empty etcd, and the old keys may exist only in deltas. The check therefore prefers the raft index, and uses
- * key counts only for snapshots that do not record it.
+ * Returns whether etcd was empty when a timeline began, and has not been restored since. Key counts are unreliable for this check: clients
+ * refill an empty etcd, and the old keys may exist only in deltas. The check therefore prefers the raft index, and uses key counts only for
+ * snapshots that do not record it.
  */
 function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean {
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
   const first = begun.fulls.find(isOfCluster)?.manifest;
   if (ended === undefined || first === undefined) return false;
-  // Look for signs of a restore in all snapshots of this backup history (timeline), and not only in the first. A restore may have happened
-  // later without starting a new timeline, if it kept the cluster id and bumped the revision.
+  // Look for signs of a restore in all snapshots of this timeline, and not only in the first. A restore may have happened later without
+  // starting a new timeline, if it kept the cluster id and bumped the revision.
   if (begun.fulls.some((full) => isOfCluster(full) && wasRestored(full.manifest))) return false;
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
@@ -153,9 +152,9 @@ function wasRestored({ raftIndex, revision }: FullManifest): boolean {
 }
 
 /**
- * Returns the backup from which the cluster was restored after a timeline (backup history) ended. The cluster may have been restored
- * several times since then. The most recent restore is preferred, if its backup belongs to the ended timeline or an earlier one. Otherwise
- * the backup that started the next timeline is returned.
+ * Returns the backup from which the cluster was restored after a timeline ended. The cluster may have been restored several times since
+ * then. The most recent restore is preferred, if its backup belongs to the ended timeline or an earlier one. Otherwise the backup that
+ * started the next timeline is returned.
  */
 function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): RestoredState | undefined {
   const restoredInto = (wanted: number | undefined): RestoredState | undefined => {
@@ -167,12 +166,12 @@ function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEn
   return state ?? restoredInto(end.endedBy);
 }
 
-/** The last state of a backup history (timeline) that has ended, and the id of the pin that protects that state from deletion. */
+/** The last state of a timeline that has ended, and the id of its pin. */
 type TimelineEnd = Pick<PinRecord, 'timeline' | 'revision' | 'full' | 'endedBy'> & { id?: string };
 
 /**
- * Returns the final states of ended timelines (backup histories) that no pin protects from deletion yet. The pin is written together with
- * the record of the next timeline. That can happen one delta period after the next timeline's first full snapshot.
+ * Returns the final states of ended timelines that are not pinned yet. The pin is written together with the record of the next timeline.
+ * That can happen one delta period after the next timeline's first full snapshot.
  */
 function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly TimelineEnd[]): TimelineEnd[] {
   const endedBy = newest.timeline;
@@ -181,14 +180,12 @@ function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly
   const last = restorableRanges(inventory).findLast(({ timeline }) => timeline < endedBy);
   const ended = inventory.timelines.find(({ timeline }) => timeline === last?.timeline);
   const full = ended?.fulls.at(-1);
-  // Skip a backup history (timeline) that has no `timeline.json`. Backups of other tools never have that file.
+  // Skip a timeline that has no `timeline.json`. Backups of other tools never have that file.
   if (last === undefined || full === undefined || ended?.record === undefined) return [];
   return [{ timeline: last.timeline, revision: last.to, full: full.key, endedBy }];
 }
 
-/**
- * Looks for a sudden, lasting loss of most etcd keys within one timeline (backup history). Returns the last full snapshot before that loss.
- */
+/** Looks for a sudden, lasting loss of most etcd keys within one timeline. Returns the last full snapshot before that loss. */
 function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
   const counted = fulls.filter(({ manifest }) => manifest.keys !== undefined);
   const newest = counted.at(-1);

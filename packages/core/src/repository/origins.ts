@@ -14,27 +14,26 @@ const SAFE_BUMP_STEP = 1_000;
 const ROUND_BUMP_STEP = 100_000;
 
 /**
- * Returns one `Origin` for each restore of the cluster during a timeline (backup history). An origin names the timeline and revision that
- * were restored, and the revision at which the restored cluster began (`startsAt`). At most one restore started the timeline (`fork`). The
- * other restores bumped the revision and continued it. Origins that were found by comparing backed-up changes (`traced`) override those in
- * manifests.
+ * Returns one `Origin` for each restore of the cluster during a timeline, with the revision at which the restored cluster began
+ * (`startsAt`). At most one restore started the timeline (`fork`). The other restores bumped the revision and continued it. Origins that
+ * were found by comparing backed-up changes (`traced`) override those in manifests.
  */
 function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
   const all = [...fulls.flatMap(({ manifest }) => manifest.origins ?? []), ...traced];
   return [...new Map(all.map((one) => [one.timeline === timeline ? one.startsAt : 'fork', one])).values()];
 }
 
-/** Returns the backup whose restore started this timeline (backup history). That backup belongs to an earlier timeline. */
+/** Returns the backup whose restore started this timeline. That backup belongs to an earlier timeline. */
 export function forkOriginOf(timeline: TimelineInventory): Origin | undefined {
   return originsOf(timeline).find((origin) => origin.timeline < timeline.timeline);
 }
 
-/** Identifies a restored backup from an earlier timeline (backup history). */
+/** Identifies a restored backup from an earlier timeline. */
 export type RestoredState = Pick<Origin, 'timeline' | 'revision' | 'isLossless'>;
 
 /**
- * Returns the most recently restored backup that comes from an earlier timeline (backup history). Its restore either started the given
- * timeline, or happened later with a revision bump.
+ * Returns the most recently restored backup that comes from an earlier timeline. Its restore either started the given timeline, or happened
+ * later with a revision bump.
  */
 export function lastRestoredState(timeline: TimelineInventory): RestoredState | undefined {
   const { source } =

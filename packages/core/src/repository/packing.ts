@@ -23,7 +23,7 @@ export interface Packing {
   codec: Codec;
   /** The compression level. The default is 1. */
   compressionLevel?: number | undefined;
-  /** The recipients (public keys) to encrypt for. Without them, the object is stored unencrypted. */
+  /** The recipients to encrypt for. Without them, the object is stored unencrypted. */
   recipients?: Recipients | undefined;
 }
 

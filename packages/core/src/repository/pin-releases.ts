@@ -1,8 +1,7 @@
-// Propagates the removal of a pin (a backup's protection from deletion) to secondary stores. A copy cannot simply delete every pin that the
-// primary store does not have, because the primary store may have lost the pin by accident. Instead, `unpin` writes a small record (a
-// "release note") for each secondary store. The next copy removes the pin there, and deletes the note. The notes are stored in the folder
-// `receipt`, with the records of completed copies. In that folder, older versions of etcd-ops neither delete them nor report them as
-// unknown objects.
+// Propagates the removal of a pin to secondary stores. A copy cannot simply delete every pin that the primary store does not have, because
+// the primary store may have lost the pin by accident. Instead, `unpin` writes a small record (a "release note") for each secondary store.
+// The next copy removes the pin there, and deletes the note. The notes are stored in the folder `receipt`, with the records of completed
+// copies. In that folder, older versions of etcd-ops neither delete them nor report them as unknown objects.
 import { z } from 'zod';
 import { collect } from '../base/collect.ts';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
@@ -27,9 +26,9 @@ export interface PinRelease {
 }
 
 /**
- * Removes a pin (a backup's protection from deletion) from a store. It also writes "release notes", small records that make the next copy
- * remove the pin from the secondary stores. The pin is deleted before the notes are written, so that removing it works even if the store is
- * out of space. If the function is interrupted in between, the secondary stores merely keep more backups than needed.
+ * Removes a pin from a store. It also writes "release notes", small records that make the next copy remove the pin from the secondary
+ * stores. The pin is deleted before the notes are written, so that removing it works even if the store is out of space. If the function is
+ * interrupted in between, the secondary stores merely keep more backups than needed.
  * @throws EtcdOpsError STORE_...
  */
 export async function releasePin(store: ObjectStore, cluster: string, id: string): Promise<void> {
@@ -52,8 +51,8 @@ export function pendingReleases(cluster: string, keys: Iterable<string>): PinRel
 }
 
 /**
- * Returns the names of the secondary stores. They come from the records of completed copies (receipts), and from the cluster's recorded
- * settings. The settings are needed because a primary store that was rebuilt from a copy has no receipts yet.
+ * Returns the names of the secondary stores. They come from the copy receipts, and from the cluster's recorded settings. The settings are
+ * needed because a primary store that was rebuilt from a copy has no receipts yet.
  */
 async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<string>> {
   const [receipts, asReplica, record] = await Promise.all([

@@ -27,8 +27,8 @@ const promiseRecordSchema = lazily(() =>
     version: z.literal(1),
     kind: z.literal('promise'),
     /**
-     * For each timeline (backup history), the revisions that should be restorable. Up to the revision `through`, they are listed in
-     * `spans`. After it, they include all captured revisions.
+     * For each timeline, the revisions that should be restorable. Up to the revision `through`, they are listed in `spans`. After it, they
+     * include all captured revisions.
      */
     timelines: z.array(z.object({ timeline: timelineField(), through: countField() })),
     spans: z.array(z.object({ timeline: timelineField(), from: revisionField(), to: revisionField() })),

@@ -10,21 +10,21 @@ import { DeltaEncoder, type FinishedDelta } from '../formats/delta/delta-encoder
 import { decodeDelta } from '../formats/delta/decode-delta.ts';
 
 export interface PutDeltaOptions {
-  /** The recipients (public keys) to encrypt for. If they are set, the object key must have the suffix of an encrypted delta. */
+  /** The recipients to encrypt for. If they are set, the object key must have the suffix of an encrypted delta. */
   recipients?: Recipients | undefined;
   signal?: AbortSignal | undefined;
   /**
    * Tolerates an existing object under the delta's object key, unless that object contradicts the delta. If the existing object has the
-   * same puts and deletes, and differs only in its lease records, it is kept and the delta is not stored. If the existing object is
-   * unreadable, the delta is stored under the next free name.
+   * same rows, and differs only in its lease records, it is kept and the delta is not stored. If the existing object is unreadable, the
+   * delta is stored under the next free name.
    */
   settle?: boolean;
 }
 
 export interface StoredDelta {
   /**
-   * `same-rows` means that a delta with the same puts and deletes already existed, so this delta's lease records were not stored. That
-   * outcome occurs only with the option `settle`.
+   * `same-rows` means that a delta with the same rows already existed, so this delta's lease records were not stored. That outcome occurs
+   * only with the option `settle`.
    */
   outcome: 'created' | 'equal' | 'same-rows';
   /** The object key under which the delta is stored. It can differ from the requested key only if the `settle` option is set. */

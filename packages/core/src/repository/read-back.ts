@@ -9,10 +9,7 @@ const CACHE_BYTES = 256 * 1024;
 
 export interface ReadBackOptions {
   path: string;
-  /**
-   * The CRCs of the file's fixed-size blocks (runs), computed while the file was written. If they are absent, only `inspect` checks the
-   * file.
-   */
+  /** The CRCs of the file's runs, computed while the file was written. If they are absent, only `inspect` checks the file. */
   runs: RunChecksums | undefined;
   signal?: AbortSignal | undefined;
 }

@@ -68,8 +68,8 @@ interface Listing {
  * Lists a cluster's folder and reads its manifests. A damaged or unknown object is reported in the result rather than thrown, because one
  * bad object must not hide the good ones. For an empty folder, the result lists no backups.
  *
- * `onListed` is called for every object. If it is given, the folders `witness` (hashes recorded from etcd) and `facts` (samples of a
- * member) are listed too. They are otherwise skipped, because they grow by hundreds of objects a day.
+ * `onListed` is called for every object. If it is given, the folders `witness` and `facts` are listed too. They are otherwise skipped,
+ * because they grow by hundreds of objects a day.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readInventory(

@@ -25,10 +25,7 @@ export interface StoredRecord<T> {
   record: T;
 }
 
-/**
- * The records that control garbage collection. A pin keeps a revision restorable, a hold protects objects while they are read, and a mark
- * lists objects that are about to be deleted.
- */
+/** The records that control garbage collection. */
 export interface RetentionRecords {
   pins: StoredRecord<PinRecord>[];
   holds: StoredRecord<HoldRecord>[];
@@ -68,8 +65,8 @@ export async function readListedRecords(
   });
   const read = async ({ info, kind }: (typeof wanted)[number], signal: AbortSignal) => {
     // A locked record that no longer applies is overwritten with a short placeholder. Recognise placeholders by their size instead of
-    // reading them, because an Azure container with object locks keeps thousands. Pins (protections from deletion) are the exception. They
-    // are always read, so that a damaged pin that happens to have this size is not ignored.
+    // reading them, because an Azure container with object locks keeps thousands. Pins are the exception. They are always read, so that a
+    // damaged pin that happens to have this size is not ignored.
     const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
     return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
@@ -88,9 +85,9 @@ export async function readListedRecords(
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
-      // The store refuses to return this record. For the temporary records of garbage collection (holds and marks), throw the error. If
-      // such a record were reported as unreadable, garbage collection would delete it. For a pin (a protection from deletion), only report
-      // the problem, because pins live long enough to be moved to archive storage.
+      // The store refuses to return this record. For holds and marks, throw the error. If such a record were reported as unreadable,
+      // garbage collection would delete it. For a pin, only report the problem, because pins live long enough to be moved to archive
+      // storage.
       if (kind !== 'pin' && isUnavailable(error)) throw error;
       records.damaged.push({
         ...unusableRecord(key, error),

@@ -15,7 +15,7 @@ interface NamedFull {
  * renamed or copied, and undefined if stray snapshots were copied into it.
  *
  * After a rename, all snapshots with the former name are older than those with the current name. A stray snapshot can be older too. It is
- * recognised because it was taken before the start of the backup history (timeline) whose folder it is in.
+ * recognised because it was taken before the start of the timeline whose folder it is in.
  * @param startedAtMs Returns when a timeline began according to its record, or undefined if there is no record.
  */
 export function formerName(

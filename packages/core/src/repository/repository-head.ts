@@ -11,17 +11,17 @@ import { without } from './planning/plan-restore.ts';
 /** The position at which the watcher service resumes capturing changes, if the repository is its only source of information. */
 export interface RepositoryHead {
   timeline: number;
-  /** The last revision that the newest full snapshot and its deltas reach without a gap. */
+  /** The last revision that the newest chain reaches without a gap. */
   revision: number;
   /**
-   * The digest of the puts and deletes in `revision`. If the backup is encrypted, the digest is hashed again with scrypt (see
-   * `digestFits`). It is null if the backups end with a full snapshot in which those changes were compacted away.
+   * The digest of the rows in `revision`. If the backup is encrypted, the digest is sealed (see `digestFits`). It is null if the backups
+   * end with a full snapshot in which those rows were compacted away.
    */
   digest: string | null;
   clusterId: bigint;
   /**
-   * The highest number of any backup history (timeline) in the repository, which is at least `timeline`. If etcd's history diverges from
-   * the backups, the new history gets the next number.
+   * The highest number of any timeline in the repository, which is at least `timeline`. If etcd's history diverges from the backups, the
+   * new timeline gets the next number.
    */
   newestTimeline: number;
 }
@@ -83,10 +83,7 @@ export async function readInventoryHead(
   }
 }
 
-/**
- * Returns where the backups end in the newest non-empty timeline (backup history). If that timeline has no full snapshot, its deltas
- * determine the end.
- */
+/** Returns where the backups end in the newest non-empty timeline. If that timeline has no full snapshot, its deltas determine the end. */
 function newestHead(inventory: Inventory): HeadObject | undefined {
   const timeline = inventory.timelines.findLast(({ fulls, deltas }) => fulls.length > 0 || deltas.length > 0);
   if (timeline === undefined) return undefined;

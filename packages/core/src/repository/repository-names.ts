@@ -5,8 +5,8 @@ import { listCluster } from './read-inventory.ts';
 import type { ListedWriter } from './writers/read-writers.ts';
 
 /**
- * What the object names show about a cluster's newest backup history (timeline). The revisions are upper bounds, because the objects are
- * not read and may be unusable.
+ * What the object names show about a cluster's newest timeline. The revisions are upper bounds, because the objects are not read and may be
+ * unusable.
  */
 export interface RepositoryNames {
   /** The highest timeline number in any object name, or 0 if there is none. */
@@ -22,8 +22,8 @@ export interface RepositoryNames {
 }
 
 /**
- * Finds the highest revisions in the newest backup history (timeline) from one listing, without reading any object. That is enough for a
- * caller that knows its last captured revision, and only checks that the repository has nothing newer.
+ * Finds the highest revisions in the newest timeline from one listing, without reading any object. That is enough for a caller that knows
+ * its last captured revision, and only checks that the repository has nothing newer.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readRepositoryNames(

@@ -76,8 +76,8 @@ export const clusterRecordSchema = lazily(() =>
      */
     hostsNotify: z.boolean().exactOptional(),
     /**
-     * The public keys for encrypting the backups of a Kubernetes control plane's files. `init` sets this field on a host that backs up
-     * those files, so that additional hosts back them up too.
+     * The recipients for encrypting the backups of a Kubernetes control plane's files. `init` sets this field on a host that backs up those
+     * files, so that additional hosts back them up too.
      */
     filesRecipients: z.array(z.string()).exactOptional(),
     /** The recipients that `init --rotate-key` last requested. A change to these recipients is not reported as weakening the backups. */
@@ -109,18 +109,18 @@ export function standingWeakenings({ weakened = [] }: ClusterRecord, nowMs: numb
   );
 }
 
-/** `timeline.json` records the start of a timeline, which is one continuous history of a cluster. */
+/** `timeline.json` records the start of a timeline. */
 export const timelineRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
     kind: z.literal('timeline'),
     timeline: timelineField(),
     clusterId: idField(),
-    /** All changes in this timeline (backup history) have higher revisions than this value. */
+    /** All changes in this timeline have higher revisions than this value. */
     startedAtRevision: countField(),
     cause: z.enum(['first', 'fork']),
     previousTimeline: timelineField().exactOptional(),
-    /** The last revision that was captured in the previous backup history (timeline). */
+    /** The last revision that was captured in the previous timeline. */
     previousRevision: countField().exactOptional(),
     startedAt: timeField(),
   }),

@@ -2,8 +2,8 @@ import { isOfCluster } from './full-of-cluster.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
 
 /**
- * Returns whether the newest backup history (timeline) began because the cluster was restored from a snapshot. The alternatives are that
- * etcd restarted empty, or from an old copy of its disk.
+ * Returns whether the newest timeline began because the cluster was restored from a snapshot. The alternatives are that etcd restarted
+ * empty, or from an old copy of its disk.
  *
  * The check uses the "lead", which is the raft index minus the revision. Each revision needs a raft entry, so the lead of one data
  * directory never shrinks. An etcd that starts from an old disk therefore has at least the lead of the full snapshots that were taken from

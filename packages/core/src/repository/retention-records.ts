@@ -6,12 +6,9 @@ import { lazily } from '../base/lazily.ts';
 const clusterField = lazily(() => z.string().min(1).max(200));
 const idField = lazily(() => z.string().regex(/^\d{13}-[0-9a-f]{8}$/));
 const keyField = lazily(() => z.string().min(1).max(1_000));
-/** The maximum TTL of a hold, the record that protects objects from deletion while they are read. */
+/** The maximum TTL of a hold. */
 const HOLD_TTL_MS_MAX = 86_400_000;
-/**
- * The maximum number of object keys in one mark, a record that announces deletions. It keeps the record below the size limit for stored
- * JSON documents.
- */
+/** The maximum number of object keys in one mark. It keeps the record below the size limit for stored JSON documents. */
 export const MARK_KEYS_MAX = 4_000;
 
 /** A `pin` record protects one point in time from deletion, regardless of the retention policy. */
@@ -33,7 +30,7 @@ export const pinRecordSchema = lazily(() =>
     createdAt: timeField(),
     /** When the pin expires. Without this field, the pin stays until it is removed. */
     until: timeField().exactOptional(),
-    /** Set if etcd-ops created this pin to protect the end of a timeline (backup history). The value is the timeline that began next. */
+    /** Set if etcd-ops created this pin to protect the end of a timeline. The value is the timeline that began next. */
     endedBy: timelineField().exactOptional(),
     /** Set if etcd-ops created this pin because many keys were deleted after the revision. The value is the id of that mass deletion. */
     deletion: z.string().min(1).max(64).exactOptional(),
@@ -43,9 +40,8 @@ export const pinRecordSchema = lazily(() =>
      */
     undone: z.string().min(1).max(64).exactOptional(),
     /**
-     * Set when two hosts back up diverged histories of one cluster, on the pins that protect both histories. `host` originally ran the
-     * active daemon. `rival` is the host that took over, although it backs up a different etcd. `timeline` is the backup history that
-     * `rival` writes.
+     * Set on the pins of both histories in a dispute. `host` originally ran the active daemon. `rival` is the host that took over, although
+     * it backs up a different etcd. `timeline` is the timeline that `rival` writes.
      */
     dispute: z
       .object({ host: z.string().max(1_000), rival: z.string().max(1_000), timeline: timelineField() })

@@ -19,10 +19,7 @@ import type { LeaseObject } from '../formats/lease-object/lease-object.ts';
 /** The maximum stored size of a lease object. It includes the small overhead that encryption with age adds. */
 const STORED_BYTES_MAX = LEASE_OBJECT_BYTES_MAX + LEASE_OBJECT_BYTES_MAX / 1024 + 2 * AGE_HEADER_BYTES_MAX;
 
-/**
- * Returns the key of a lease object, which holds the lease TTLs that were captured while no key changed. The key is derived from the
- * content, so two writers with the same records use the same key.
- */
+/** Returns the key of a lease object. The key is derived from the content, so two writers with the same records use the same key. */
 export function nameOfLeases(cluster: string, object: LeaseObject, packing: Packing): string {
   const { timeline, revision, observedMs } = object;
   const tag = leaseObjectTag(object);

@@ -67,8 +67,8 @@ export type Checkpoint = z.infer<typeof checkpointSchema>;
 
 const skipSchema = z.union([
   /**
-   * An instruction to skip one revision of the source etcd. Revision numbers repeat after a restore, so `timeline` says which history of
-   * the source is meant. The default is the history that the mirror is following.
+   * An instruction to skip one revision of the source etcd. Revision numbers repeat after a restore, so `timeline` says which timeline of
+   * the source is meant. The default is the timeline that the mirror is following.
    */
   z.object({ revision, timeline: timeline.exactOptional() }),
   /** Skips the deletions under this prefix that happened at the source before the skip was requested. */
@@ -95,11 +95,9 @@ const ordersSchema = z.object({
    * another comparison.
    */
   repair: z.string().exactOptional(),
-  /**
-   * The source revision at which the mirror stops, and the target is handed over to clients (promoted). `latest` means the newest revision.
-   */
+  /** The source revision at which the mirror stops and is promoted. `latest` means the newest revision. */
   promoteAt: z.union([revision, z.literal('latest')]).exactOptional(),
-  /** The history of the source (timeline) to which `promoteAt` refers. The default is the history that the mirror is following. */
+  /** The source's timeline to which `promoteAt` refers. The default is the timeline that the mirror is following. */
   promoteTimeline: timeline.exactOptional(),
   /** When the mirror was promoted. Since then it has stopped, and clients may write to the target. */
   promotedMs: z.number().int().min(0).exactOptional(),

@@ -30,9 +30,8 @@ export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoin
 }
 
 /**
- * Returns whether the mirror has been told to stop at a revision on a later timeline. A timeline is one history of the source etcd, and a
- * restore begins a new one. In this case the mirror must read from the backups. If it followed the live changes instead, it would reach the
- * same revision number too early, on its current timeline.
+ * Returns whether the mirror has been told to stop at a revision on a later timeline. In this case the mirror must read from the backups.
+ * If it followed the live changes instead, it would reach the same revision number too early, on its current timeline.
  */
 export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }: Position): boolean {
   return promoteTimeline > source.timeline;
@@ -49,8 +48,8 @@ export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
 }
 
 /**
- * Returns, as a restore target, the revision at which the mirror is to stop and hand the target over to clients (promotion). The result is
- * undefined if no promotion was requested, or if it was requested for the newest state.
+ * Returns, as a restore target, the revision at which the mirror is to be promoted. The result is undefined if no promotion was requested,
+ * or if it was requested for the newest state.
  */
 export function orderedState({ promoteAt, promoteTimeline }: Orders): RestoreTarget | undefined {
   if (typeof promoteAt !== 'number') return undefined;

@@ -3,9 +3,9 @@ import type { Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 
 /**
- * Returns the skips that apply to a timeline (one history of the source, between restores). A skip is an operator's instruction to a mirror
- * to omit one revision, or the deletions under a prefix. Each skip names its timeline, because revision numbers repeat after a restore. The
- * exception is a skip that an older version of etcd-ops stored.
+ * Returns the skips that apply to a timeline. A skip is an operator's instruction to a mirror to omit one revision, or the deletions under
+ * a prefix. Each skip names its timeline, because revision numbers repeat after a restore. The exception is a skip that an older version of
+ * etcd-ops stored.
  */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   return skips.flatMap((skip): Skip[] => {

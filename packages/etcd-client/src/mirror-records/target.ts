@@ -38,9 +38,9 @@ export type NewCheckpoint = Omit<Checkpoint, 'version' | 'id' | 'writer'>;
 export type WriteOutcome = 'done' | 'changed' | 'too-large' | 'no-lease';
 
 /**
- * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint, which is its position in the
- * source, and `Orders`, which are the operator's instructions to pause, skip, repair or promote. Each transaction requires that both keys
- * are unchanged since they were read. So a paused or duplicate mirror cannot write, and a repeated transaction has no effect.
+ * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint, and `Orders`, which are the
+ * operator's instructions to pause, skip, repair or promote. Each transaction requires that both keys are unchanged since they were read.
+ * So a paused or duplicate mirror cannot write, and a repeated transaction has no effect.
  */
 export class MirrorTarget {
   readonly #keys: EtcdKeys;
@@ -75,7 +75,7 @@ export class MirrorTarget {
     return this.#orders;
   }
 
-  /** The revision of the target etcd at which the mirror last wrote its checkpoint (its position in the source). */
+  /** The revision of the target etcd at which the mirror last wrote its checkpoint. */
   get checkpointRevision(): number {
     return this.#checkpointRevision;
   }
@@ -121,7 +121,7 @@ export class MirrorTarget {
 
   /**
    * Returns whether another process has changed the mirror's two control keys since they were read. One has the operator's instructions,
-   * and the other the mirror's position (the checkpoint). MUST NOT be called during a write.
+   * and the other the mirror's checkpoint. MUST NOT be called during a write.
    */
   async hasChanged(): Promise<boolean> {
     const { name } = this.#options;
@@ -132,8 +132,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Returns whether another process of this mirror has recorded its position (the checkpoint) since this process read it. MUST NOT be
-   * called during a write.
+   * Returns whether another process of this mirror has recorded its checkpoint since this process read it. MUST NOT be called during a
+   * write.
    */
   async isTakenOver(): Promise<boolean> {
     const key = checkpointKey(this.#options.name);
@@ -150,7 +150,7 @@ export class MirrorTarget {
     return Buffer.from(value).includes(`"id":"${this.#id}"`);
   }
 
-  /** Writes changes to the target etcd. The same transaction updates the mirror's position in the source (the checkpoint). */
+  /** Writes changes to the target etcd. The same transaction updates the mirror's checkpoint. */
   async advance(writes: readonly KeyWrite[], next: NewCheckpoint): Promise<WriteOutcome> {
     const checkpoint: Checkpoint = { version: 1, ...next, givesSigns: true, id: this.#id, writer: this.#writer };
     const value = encodeRecord(checkpoint);
@@ -200,7 +200,7 @@ export class MirrorTarget {
 
   /**
    * Replaces the operator's instructions to the mirror, unless they have changed since they were read. With `isAtCheckpoint`, the mirror's
-   * position (the checkpoint) must be unchanged too.
+   * checkpoint must be unchanged too.
    */
   async order(orders: Orders, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
     const key = ordersKey(this.#options.name);
@@ -214,8 +214,8 @@ export class MirrorTarget {
   }
 
   /**
-   * Returns the mirror's position (checkpoint) at the time when `order` stored the operator's instructions. From that position on, the
-   * mirror has followed those instructions.
+   * Returns the mirror's checkpoint at the time when `order` stored the operator's instructions. From that checkpoint on, the mirror has
+   * followed those instructions.
    */
   async checkpointAtOrder(): Promise<Checkpoint | undefined> {
     const key = checkpointKey(this.#options.name);

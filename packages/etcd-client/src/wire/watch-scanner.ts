@@ -3,10 +3,7 @@ import { ByteReader, malformed } from './byte-reader.ts';
 import { RepeatedNumber } from './repeated-number.ts';
 import { decodeHeader, type ResponseHeader } from './responses.ts';
 
-/**
- * Receives the events of a watch, in the form in which etcd stores them in bbolt (rows). It is called synchronously and in order. Nothing
- * is allocated per event.
- */
+/** Receives the events of a watch as rows. It is called synchronously and in order. Nothing is allocated per event. */
 export interface RowSink {
   /**
    * Called once per event. `value` is what etcd's bbolt bucket `key` stores for the event. For a PUT, that is the exact bytes of

@@ -30,7 +30,7 @@ import { RevisionTimes } from './revision-times.ts';
 import { planSegments, storedSegments, visitRows, type SegmentPlan, type SegmentReader } from './stored-segments.ts';
 
 export interface BackupHistoryOptions {
-  /** The backup history (timeline) to read. The default is the newest timeline that has a full snapshot. */
+  /** The timeline to read. The default is the newest timeline that has a full snapshot. */
   timeline?: number | undefined;
   /** The directory for full snapshots that are not plain local files. Default: the system's temporary directory. */
   scratchDir?: string | undefined;
@@ -39,9 +39,8 @@ export interface BackupHistoryOptions {
 }
 
 /**
- * Reads the revision history of a cluster directly from its full snapshots and deltas, without a restore. A timeline is one linear history
- * of revisions. If the cluster was restored from an older timeline, `lineage` includes that timeline too. The most recently read snapshot
- * stays open until this object is disposed.
+ * Reads the revision history of a cluster directly from its full snapshots and deltas, without a restore. If the cluster was restored from
+ * an older timeline, `lineage` includes that timeline too. The most recently read snapshot stays open until this object is disposed.
  */
 export class BackupHistory implements AsyncDisposable {
   readonly lineage: Lineage;
@@ -55,9 +54,8 @@ export class BackupHistory implements AsyncDisposable {
   #openFull: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
 
   /**
-   * Opens the history for a search, including the earlier timelines (histories from before a restore). In contrast, the constructor
-   * includes an earlier timeline only if a manifest records that the cluster was restored from it. This method throws the same errors as
-   * `openLineage`.
+   * Opens the history for a search, including the earlier timelines. In contrast, the constructor includes an earlier timeline only if a
+   * manifest records that the cluster was restored from it. This method throws the same errors as `openLineage`.
    */
   static async open(
     store: ObjectStore,
@@ -82,14 +80,14 @@ export class BackupHistory implements AsyncDisposable {
     );
   }
 
-  /** Returns the timeline (the history between two restores of the cluster) whose backups contain the given revision. */
+  /** Returns the timeline whose backups contain the given revision. */
   timelineOf(revision: Revision): number {
     return stretchAt(this.lineage, revision).timeline.timeline;
   }
 
   /**
-   * Returns the history as consecutive revision ranges (segments), newest first. Reading them may throw IDENTITY_MISSING,
-   * DamagedObjectError, STORE_FAILED, CANCELLED.
+   * Returns the history as consecutive segments, newest first. Reading them may throw IDENTITY_MISSING, DamagedObjectError, STORE_FAILED,
+   * CANCELLED.
    */
   segments(): HistorySegment[] {
     const { identities, signal } = this.#options;

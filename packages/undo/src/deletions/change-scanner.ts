@@ -54,9 +54,9 @@ export interface ScannerOptions {
 }
 
 /**
- * Scans the rows of etcd's MVCC history (one row per put or delete), and collects the deletions into a `ChangeSummary`. Only a few bytes of
- * an ordinary put are read. Besides tombstones, the scanner collects the hashes of created keys, and "marks". A mark is a write that sets a
- * deletionTimestamp or Helm's status `uninstalling`.
+ * Scans the rows, and collects the deletions into a `ChangeSummary`. Only a few bytes of an ordinary put are read. Besides tombstones, the
+ * scanner collects the hashes of created keys, and "marks". A mark is a write that sets a deletionTimestamp or Helm's status
+ * `uninstalling`.
  */
 export class ChangeScanner {
   readonly #registries = new KnownRegistries();

@@ -80,8 +80,8 @@ export async function findDeletions(
       found.size >= scope.targetCount &&
       all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
     for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;
-    // The deletion may have begun in the preceding range of revisions (segment), so read that segment too. This is not needed if the search
-    // has already found a separate, earlier deletion.
+    // The deletion may have begun in the preceding segment, so read that segment too. This is not needed if the search has already found a
+    // separate, earlier deletion.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
     if (isComplete && (isPlainKey || wasComplete || all.every(({ earlier }) => earlier.length > 0))) break;
     wasComplete = isComplete;
@@ -90,8 +90,8 @@ export async function findDeletions(
 }
 
 /**
- * Adds the removal of a key to `removals`. A removal may begin in one range of revisions (segment) and end in the next, for example because
- * of finalizers. It is then found twice, and the two entries are merged here.
+ * Adds the removal of a key to `removals`. A removal may begin in one segment and end in the next, for example because of finalizers. It is
+ * then found twice, and the two entries are merged here.
  */
 function mergeRemoval(removals: Map<string, Removal>, removal: Removal): void {
   const life = `${removal.created || -removal.began} ${removal.key}`;
@@ -116,8 +116,8 @@ interface TargetSearch extends TargetDeletions {
 }
 
 /**
- * Groups the removed keys by target (a key, prefix, object or namespace that the user selected), and finds the deletions of each target. A
- * removed key outside all targets may still be a dependent of a selected object.
+ * Groups the removed keys by target, and finds the deletions of each target. A removed key outside all targets may still be a dependent of
+ * a selected object.
  */
 async function groupByTarget(removals: readonly Removal[], grouping: Grouping): Promise<Map<string, TargetSearch>> {
   const { targetOf, registryPrefixes } = grouping.scope;

@@ -5,12 +5,9 @@ import { isCleanedUp } from './read-removals.ts';
 import { isReleaseRecord } from './removal-causes.ts';
 import { closeMs } from './revision-times.ts';
 
-/** The longest pause between two deletions of the same accident. An accident is a series of deletions that are undone together. */
+/** The longest pause between two deletions of the same accident. */
 export const ACCIDENT_GAP_MS = 10_000;
-/**
- * Maximum duration of an accident (a series of deletions that are undone together). Without this limit, continuous deletions in a cluster
- * could form one accident that lasts all day.
- */
+/** Maximum duration of an accident. Without this limit, continuous deletions in a cluster could form one accident that lasts all day. */
 export const ACCIDENT_REACH_MS = 10 * 60_000;
 /** Two deletions are attributed to the same work queue only if they are at most this far apart in time. */
 const QUEUE_GAP_MS = 60_000;
@@ -38,7 +35,7 @@ export function groupAccidents(deletions: readonly ListedDeletion[]): AccidentPa
   return accidents;
 }
 
-/** Returns the accident (a series of deletions in quick succession) that includes the deletion `part`. */
+/** Returns the accident that includes the deletion `part`. */
 export function accidentAround(part: ListedDeletion, deletions: readonly ListedDeletion[]): AccidentParts {
   const chain = chainsOf(deletions, part).find((one) => one.includes(part)) ?? [];
   const [first = part, ...rest] = chain.filter((one) => isWithinReach(part, one));

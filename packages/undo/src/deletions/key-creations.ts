@@ -23,8 +23,8 @@ export function createdAmong(hashes: readonly string[], summary: Created, after:
 }
 
 /**
- * Returns the revisions at which each key was created, according to the summaries (the indexes stored beside the deltas). The result omits
- * a key if the summaries record no creation of it.
+ * Returns the revisions at which each key was created, according to the summaries. The result omits a key if the summaries record no
+ * creation of it.
  */
 export function creationsOf(keys: readonly string[], summaries: readonly Created[]): Map<string, Revision[]> {
   if (summaries.every(({ creations }) => creations.length === 0)) return new Map();

@@ -6,7 +6,7 @@ import { DeletionBuilder, endedLease, groupIntoBatches, type DeletionBatch, type
 import { closeMs } from './revision-times.ts';
 import type { SummaryRemoval } from './summary-removals.ts';
 
-/** A deletion (all keys that one command removed) as `etcd-ops deleted` lists it. */
+/** A deletion as `etcd-ops deleted` lists it. */
 export interface ListedDeletion extends Deletion {
   id: string;
   timeline: number;

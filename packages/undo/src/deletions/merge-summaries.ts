@@ -10,15 +10,14 @@ import { isUnusable, type Span } from './read-changes.ts';
 import { putSummary, readSummary, type PutSummaryOptions } from './stored-summaries.ts';
 
 /**
- * Limits the total stored size of the summaries (indexes of deletions) that are merged into one file. Above this size, reading the merged
- * file would take more time than merging saves.
+ * Limits the total stored size of the summaries that are merged into one file. Above this size, reading the merged file would take more
+ * time than merging saves.
  */
 const JOINED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * Merges summaries after their deltas were merged. A summary is a small stored index of the deletions in a range of revisions. Adjacent
- * summaries that end between the revisions `first` and `last` are combined into one new summary. Garbage collection later deletes the
- * originals.
+ * Merges summaries after their deltas were merged. Adjacent summaries that end between the revisions `first` and `last` are combined into
+ * one new summary. Garbage collection later deletes the originals.
  * @returns the number of new summaries.
  * @throws EtcdOpsError IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */

@@ -25,7 +25,7 @@ import { ChangeScanner } from './change-scanner.ts';
 import type { ChangeSummary } from './change-summary.ts';
 import { readSummary } from './stored-summaries.ts';
 
-/** The maximum number of tombstones and related writes (events) to read. This many take about 400 MB of memory. */
+/** The maximum number of events to read. This many take about 400 MB of memory. */
 const EVENTS_MAX = 1_000_000;
 
 /** The revisions from `first` to `last`. */
@@ -55,7 +55,7 @@ export interface ReadChangesOptions extends OpenDeltaOptions {
 }
 
 export interface ReadChanges {
-  /** The summaries (indexes of deletions) in revision order. They may cover more revisions than were requested, at either end. */
+  /** The summaries in revision order. They may cover more revisions than were requested, at either end. */
   summaries: ChangeSummary[];
   unread: UnreadSpan[];
   /** Stored size of the deltas that had to be read. */
@@ -63,8 +63,8 @@ export interface ReadChanges {
 }
 
 /**
- * Collects the deletions and creations in a span of revisions. It prefers summaries, the small indexes that are stored beside the deltas.
- * Where a summary is missing or damaged, it scans the deltas. Revisions that no source covers are reported as `unread`.
+ * Collects the deletions and creations in a span of revisions. It prefers summaries. Where a summary is missing or damaged, it scans the
+ * deltas. Revisions that no source covers are reported as `unread`.
  * @throws EtcdOpsError IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED.
  */
 export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {

@@ -28,18 +28,18 @@ interface ReadOptions {
    */
   causes: ReadonlySet<string>;
   /**
-   * Callbacks for the puts and deletions in the searched key range. `onChange` receives the changes within the segment (the range of
-   * revisions being read). `onLife` is called only in the optional second pass, which reads each deleted key's history since its creation.
-   * It therefore also receives changes from before the segment.
+   * Callbacks for the puts and deletions in the searched key range. `onChange` receives the changes within the segment. `onLife` is called
+   * only in the optional second pass, which reads each deleted key's history since its creation. It therefore also receives changes from
+   * before the segment.
    */
   onChange?: VisitRow | undefined;
   onLife?: VisitRow | undefined;
 }
 
 /**
- * Finds the selected keys that were deleted in a segment (a range of backed-up revisions). It also returns the removals of objects that may
- * have caused those deletions or been caused by them. A first pass finds the deleted keys. If there are any, a second pass reads the
- * history of each key from its creation to its tombstone, which needs the full snapshot.
+ * Finds the selected keys that were deleted in a segment. It also returns the removals of objects that may have caused those deletions or
+ * been caused by them. A first pass finds the deleted keys. If there are any, a second pass reads the history of each key from its creation
+ * to its tombstone, which needs the full snapshot.
  */
 export async function readRemovals(
   segment: HistorySegment,

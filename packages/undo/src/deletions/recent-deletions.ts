@@ -33,16 +33,11 @@ const LOOK_BACK_MS = 15 * 60_000;
 const LOOK_AHEAD_MS = 60 * 60_000;
 
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
-  /**
-   * The history to read. It is either one timeline, or a lineage: a timeline and the earlier timelines from which the cluster was restored.
-   * Each timeline of a lineage contributes one range of revisions (`Stretch`).
-   */
+  /** The history to read. It is either one timeline, or a lineage. Each timeline of a lineage contributes one `Stretch`. */
   timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, in addition to those detected in the data. */
   registryPrefixes?: readonly string[] | undefined;
-  /**
-   * Also lists routine removals, such as expired leases. The stored indexes of deletions (summaries) omit them, so all deltas must be read.
-   */
+  /** Also lists routine removals, such as expired leases. The summaries omit them, so all deltas must be read. */
   withRoutine?: boolean | undefined;
 }
 
@@ -155,8 +150,7 @@ async function findAround(
   ];
   const seenMs = Math.min(...observedTimes);
   // If garbage collection has deleted the deltas before this revision, start at the revision itself. This happens when the state before the
-  // deletion is kept only because it is pinned (protected from retention). The deletion is then known only from its summary, the stored
-  // index of deleted keys.
+  // deletion is kept only because it is pinned. The deletion is then known only from its summary.
   const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
@@ -205,8 +199,8 @@ async function readDeletions(
     ({ isRoutine }) => !isRoutine,
   );
   if (all === undefined) return { deletions: deliberate, registries: learned, unread, deltaBytes };
-  // Treat a removal as routine if it is in the deltas but not in the summaries (the stored indexes of deletions). The summaries show more
-  // reliably what is routine, because they were built with the leases and owners from the running cluster.
+  // Treat a removal as routine if it is in the deltas but not in the summaries. The summaries show more reliably what is routine, because
+  // they were built with the leases and owners from the running cluster.
   const known = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
   const rest = removalsOf(all.summaries, registries, restores).filter(
     (one) => !removalIds(one).some((name) => known.has(name)),
@@ -221,8 +215,8 @@ async function readDeletions(
 }
 
 /**
- * Reads the requested revisions, each from the timeline (the history between two restores) that contains it. A restore may have skipped
- * revisions by bumping the revision. Those revisions never existed, so they are not reported as unread.
+ * Reads the requested revisions, each from the timeline that contains it. A restore may have skipped revisions by bumping the revision.
+ * Those revisions never existed, so they are not reported as unread.
  */
 async function readStretches(
   store: ObjectStore,
@@ -233,8 +227,7 @@ async function readStretches(
   for (const { timeline, after, to } of stretchesOf(options.timeline)) {
     const own = { first: Math.max(span.first, after + 1), last: Math.min(span.last, to) };
     if (own.first > own.last) continue;
-    // Ignore a summary (an index of deletions) that extends beyond the revision to which the cluster was restored. It lists deletions that
-    // the restore has undone.
+    // Ignore a summary that extends beyond the revision to which the cluster was restored. It lists deletions that the restore has undone.
     const summaries = options.summaries?.filter(({ last }) => last <= to);
     const read = await readChanges(store, own, { ...options, timeline, summaries, fulls: restoredFulls(timeline) });
     const skipped = [forkOriginOf(timeline) ?? [], raisesOf(timeline).map(({ origin }) => origin)]
@@ -258,8 +251,8 @@ function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] 
 }
 
 /**
- * Returns the first revision that may have been captured at or after `timeMs`, for a cluster with several timelines (histories separated by
- * restores). It searches the newest timeline that had begun by that time.
+ * Returns the first revision that may have been captured at or after `timeMs`, for a cluster with several timelines. It searches the newest
+ * timeline that had begun by that time.
  */
 function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
   const begun = stretches.findLast(({ timeline }) => (timeline.fulls[0]?.createdAtMs ?? Infinity) < timeMs);

@@ -30,14 +30,12 @@ export interface SegmentPlan {
 }
 
 /**
- * Splits the backed-up revisions into ranges (segments) for a search for deletions, newest first. A deletion can be undone only if the
- * revision just before it can be restored, so all other revisions are left out. Deltas are preferred, because they are smaller than full
- * snapshots.
+ * Splits the backed-up revisions into segments for a search for deletions, newest first. A deletion can be undone only if the revision just
+ * before it can be restored, so all other revisions are left out. Deltas are preferred, because they are smaller than full snapshots.
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const all = chains(timeline);
-  // `from` and `to` are the range of revisions that each backup chain can restore. A chain is a full snapshot with the deltas that follow
-  // it without a gap.
+  // `from` and `to` are the range of revisions that each backup chain can restore.
   const endBelow = (limit: Revision): Revision => Math.max(0, ...all.map(({ to }) => (to < limit ? to : 0)));
   const plans: SegmentPlan[] = [];
   for (let top = endBelow(Infinity); top > 1;) {
@@ -67,9 +65,8 @@ export interface SegmentReader {
 }
 
 /**
- * Returns the revision ranges (segments) of a history, each of which reads its changes from a full snapshot and its deltas. Whenever a
- * search has read n segments, the next n are prefetched. A search therefore downloads at most twice what it needs, and needs only a few
- * round trips for hundreds of short segments.
+ * Returns the segments of a history, each of which reads its changes from a chain. Whenever a search has read n segments, the next n are
+ * prefetched. A search therefore downloads at most twice what it needs, and needs only a few round trips for hundreds of short segments.
  */
 export function storedSegments(plans: readonly SegmentPlan[], reader: SegmentReader): HistorySegment[] {
   const fetched = new Set<SegmentPlan>();

@@ -66,8 +66,7 @@ export interface PutSummaryOptions {
 }
 
 /**
- * Uploads a summary, which is an index of the deletions in a range of revisions. The call also succeeds if the store already has a summary
- * of the same range.
+ * Uploads a summary. The call also succeeds if the store already has a summary of the same range.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function putSummary(

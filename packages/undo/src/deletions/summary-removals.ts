@@ -19,7 +19,7 @@ export interface SummaryRemoval extends CausedRemoval {
 const UNKNOWN_WRITE: KeyWrite = { created: 0, lease: 0n };
 
 /**
- * Replays summaries (indexes of tombstones and related writes), and returns each removal of a key with its root cause.
+ * Replays summaries, and returns each removal of a key with its root cause.
  * @param restores Restores that bumped the revision. Each has undone the changes between its `revision` and its `startsAt`.
  */
 export function removalsOf(
@@ -64,7 +64,7 @@ function byRevision(left: KeyEvent, right: KeyEvent): number {
 
 /**
  * Returns whether a write sets its object's deletionTimestamp. In an encrypted Namespace, the timestamp cannot be read, and is inferred
- * from later changes. The same write may therefore be recorded differently in two summaries (stored indexes of deletions).
+ * from later changes. The same write may therefore be recorded differently in two summaries.
  */
 function isMark({ write }: KeyEvent): boolean {
   return write?.lifecycle?.isBeingDeleted === true;

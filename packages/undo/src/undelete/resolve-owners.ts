@@ -25,7 +25,7 @@ export interface Returning<One extends Candidate> {
   /** The unencrypted value to write. If the object is restored without its owners, the value has no ownerReferences. */
   plain: Buffer;
   isOrphaned: boolean;
-  /** The stage (group of writes) in which the object is written. It comes after the stages of the object's restored owners. */
+  /** The stage in which the object is written. It comes after the stages of the object's restored owners. */
   stage: number;
 }
 

@@ -82,9 +82,9 @@ const TIER = 2 ** 32;
 const WITH_WORKLOADS = ['CronJob', 'Service', 'Endpoints', 'ReplicaSet', 'ControllerRevision', 'PersistentVolumeClaim'];
 
 /**
- * Returns the earliest stage (group of writes) in which an encrypted object may be written. The object's owners are unknown, and the
- * garbage collector deletes an object that is written before its owners. So the object is written after all readable objects, and after the
- * encrypted kinds that usually own objects of its kind.
+ * Returns the earliest stage in which an encrypted object may be written. The object's owners are unknown, and the garbage collector
+ * deletes an object that is written before its owners. So the object is written after all readable objects, and after the encrypted kinds
+ * that usually own objects of its kind.
  */
 export function earliestEncrypted(location: ObjectLocation): number {
   const { kind = '' } = location;

@@ -13,8 +13,8 @@ import { WritePace } from './write-pace.ts';
 const BATCH_KEYS_MAX = 64;
 const BATCH_BYTES_MAX = 512 * 1024;
 /**
- * The pause between two stages (groups of writes). It gives the API server's watches and Kubernetes' garbage collector time to see the
- * owners before their dependents are written.
+ * The pause between two stages. It gives the API server's watches and Kubernetes' garbage collector time to see the owners before their
+ * dependents are written.
  */
 const STAGE_PAUSE_MS = 1_000;
 const RETRY_DEADLINE_MS = 60_000;

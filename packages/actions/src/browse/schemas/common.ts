@@ -10,8 +10,8 @@ export const keySchema = z
   .describe('A key as text, or with every byte escaped like \\x2f if it is not text');
 
 /**
- * The id of a point in time, such as `48210377@2`: a revision and the number of the backup history (timeline) that contains it. The keys at
- * that point never change, so a URL with this id stays valid.
+ * The id of a point in time, such as `48210377@2`: a revision and its timeline. The keys at that point never change, so a URL with this id
+ * stays valid.
  */
 export const momentIdSchema = z
   .string()

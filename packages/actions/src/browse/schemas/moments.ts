@@ -2,10 +2,7 @@ import { z } from 'zod';
 import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 import { warningsShape } from './warnings-shape.ts';
 
-/**
- * Selects a point in time by revision, time or pin, or as the last revision before a deletion. A timeline is one unbroken history of
- * revisions. A new timeline begins when the cluster's history diverges, for example after a restore.
- */
+/** Selects a point in time by revision, time or pin, or as the last revision before a deletion. */
 export const findMomentQuerySchema = z.object({
   revision: z.coerce.number().int().min(1).exactOptional(),
   timeline: z.coerce.number().int().min(0).exactOptional(),

@@ -10,7 +10,7 @@ export const clusterSchema = z.object({
 });
 export type Cluster = z.infer<typeof clusterSchema>;
 
-/** A revision in one history (timeline) of the cluster. If known, it includes a time at which the revision already existed. */
+/** A revision in one timeline of the cluster. If known, it includes a time at which the revision already existed. */
 const pointSchema = z.object({
   timeline: z.int().min(0),
   revision: revisionSchema,

@@ -10,7 +10,7 @@ import type {
   StoredMoment,
 } from '@etcd-ops/core';
 
-/** Identifies a past state. Revision numbers can repeat after a restore, so the number of the history (timeline) is needed too. */
+/** Identifies a past state. Revision numbers can repeat after a restore, so the timeline is needed too. */
 export interface StateId {
   revision: number;
   timeline: number;
@@ -59,7 +59,7 @@ export interface ClusterSource {
   activity(query: ActivityQuery): Promise<Activity>;
   findMoment(query: FindMomentQuery): Promise<Moment>;
   open(state: StateId, options: OpenOptions): Promise<StoredMoment>;
-  /** Yields every revision of a key, oldest first. If `timeline` is undefined, the cluster's newest history is read. */
+  /** Yields every revision of a key, oldest first. If `timeline` is undefined, the cluster's newest timeline is read. */
   history(key: Uint8Array, timeline: number | undefined): AsyncIterable<HistoryEntry>;
   /** Yields the keys that were written or deleted at one revision. */
   changesAt(state: StateId): AsyncIterable<HistoryEntry>;

@@ -11,10 +11,9 @@ export interface RunningKeys {
 }
 
 /**
- * Checks whether the running cluster continues the newest timeline (an unbroken history of revisions) in the backups. The cluster continues
- * that timeline if etcd has the last change that was backed up. Returns the timeline's number, or undefined if the cluster has diverged.
- * For example, a cluster that was restored and not backed up since has diverged: the same revision number means different data in etcd and
- * in the backups.
+ * Checks whether the running cluster continues the newest timeline in the backups. The cluster continues that timeline if etcd has the last
+ * change that was backed up. Returns the timeline's number, or undefined if the cluster has diverged. For example, a cluster that was
+ * restored and not backed up since has diverged: the same revision number means different data in etcd and in the backups.
  */
 export async function continuedTimeline(source: Source, running: RunningKeys): Promise<number | undefined> {
   const { newest } = await source.timeline();

@@ -2,8 +2,8 @@ import { fetchDeltas, type DeltaEntry, type DeltaReader, type Identities, type O
 import { RecentlyUsed } from './recently-used.ts';
 
 /**
- * The maximum number of cached change counts (tallies). This many take about 20 MB. A busy cluster produces at most 50 tallies per second,
- * so the cache covers an hour.
+ * The maximum number of cached tallies. This many take about 20 MB. A busy cluster produces at most 50 tallies per second, so the cache
+ * covers an hour.
  */
 const TALLIES_MAX = 250_000;
 
@@ -31,8 +31,8 @@ interface TimeSpan {
 type Counted = TimeSpan & { tallies: Tally[] };
 
 /**
- * Counts the puts and deletes in a delta (an incremental backup) by time, for the console's activity chart. Results are cached, because a
- * stored delta never changes and the console repeats its query after each new delta.
+ * Counts the puts and deletes in a delta by time, for the console's activity chart. Results are cached, because a stored delta never
+ * changes and the console repeats its query after each new delta.
  */
 export class DeltaCounts {
   readonly #known = new RecentlyUsed<Counted>(TALLIES_MAX);

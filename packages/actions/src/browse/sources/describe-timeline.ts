@@ -25,8 +25,7 @@ export interface Retention {
 
 /**
  * Builds the data for the console's time axis from a repository's listing: the restorable revision ranges, the gaps between them, and the
- * full snapshots. `forks` marks where the cluster's history diverged. `pins` marks the revisions that are protected from deletion. `proofs`
- * are the recorded results of test restores.
+ * full snapshots.
  */
 export function describeTimeline(inventory: Inventory, proofs: Proofs, retention?: Retention): Timeline {
   const ranges = restorableRanges(inventory);

@@ -23,7 +23,7 @@ export interface FileSourceOptions {
   revision: number;
 }
 
-/** The history (timeline) number that is used for a database file. A database file has only one history, and no timestamps. */
+/** The timeline number that is used for a database file. A database file has only one history, and no timestamps. */
 const TIMELINE = 0;
 
 /** Reads the keyspace at any revision in a snapshot file, or in the data directory of a stopped member. */

@@ -75,7 +75,7 @@ export async function largeDeletions(
   );
 }
 
-/** Cuts off the backup history shortly after a given time, so that a query about last week does not read all later deltas. */
+/** Cuts off the timeline shortly after a given time, so that a query about last week does not read all later deltas. */
 function upTo(timeline: Timeline, timeMs: number): Timeline {
   const last = timeline.deltas.reduce(
     (least, delta) => (delta.lastObservedMs >= timeMs ? Math.min(least, delta.last) : least),

@@ -39,7 +39,7 @@ export interface RepositorySourceOptions {
   store: ObjectStore;
   /** If set, this function is called instead of listing the store. It is used, for example, for backups converted from another tool. */
   readInventory?: () => Promise<Inventory>;
-  /** Asks the daemon or fleet to upload the changes that it has captured but not yet uploaded. Absent if no daemon or fleet is known. */
+  /** Asks the daemon or fleet to flush its backlog. Absent if no daemon or fleet is known. */
   flush?: (options: FlushOptions) => Promise<UnstoredChanges | undefined>;
   identities: Identities | undefined;
   /** True for a converted copy of another tool's backups. The copy is temporary, so the states restored from it are not cached. */
@@ -64,8 +64,8 @@ const ASKED: ListingAges = { others: 2_000 };
  */
 const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
 /**
- * The maximum number of pins (revisions protected from deletion) whose exact time is looked up. Each lookup costs one read from the store.
- * The newest pins are looked up. Each remaining pin is shown with the end time of the delta that contains its revision.
+ * The maximum number of pins whose exact time is looked up. Each lookup costs one read from the store. The newest pins are looked up. Each
+ * remaining pin is shown with the end time of the delta that contains its revision.
  */
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };

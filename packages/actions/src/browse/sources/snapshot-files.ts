@@ -15,7 +15,7 @@ import { parseMomentId, type ClusterSource } from './cluster-source.ts';
 
 export interface WantedSnapshot {
   source: ClusterSource;
-  /** The point in time, written as revision@timeline, such as `48210377@2`. The timeline is the number of the cluster's history. */
+  /** The point in time, written as revision@timeline, such as `48210377@2`. */
   moment: string;
   /** If true, the snapshot's revision is bumped above any that clients may have seen. */
   safeBump: boolean;

@@ -16,7 +16,7 @@ export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan
     keys,
     kind,
     namespace: typeof namespace === 'string' ? [namespace] : namespace,
-    // A deletion's id already implies the revision to restore from. Snapshot files have no numbered histories, and use timeline 0.
+    // A deletion's id already implies the revision to restore from. Snapshot files have no timelines, and use timeline 0.
     revision: (selection.deletion ?? selection.since) === undefined ? revision : undefined,
     timeline: timeline === 0 ? undefined : timeline,
     ...options,

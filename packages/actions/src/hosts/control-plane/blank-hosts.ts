@@ -50,8 +50,8 @@ export class BlankHosts {
   }
 
   /**
-   * Inspects a host without etcd (a blank host) as if its backed-up files were already restored. Nothing is changed. A host that has no
-   * files in the backups is still reported as blank.
+   * Inspects a blank host as if its backed-up files were already restored. Nothing is changed. A host that has no files in the backups is
+   * still reported as blank.
    * @throws EtcdOpsError IDENTITY_MISSING, HOST_FAILED, the errors of the store.
    */
   async examine(

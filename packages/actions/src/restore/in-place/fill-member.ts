@@ -5,7 +5,7 @@ import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
 import { giveTo, missingParents, type Owner } from '../owner.ts';
 import { CONTENT, FILLED, type InPlace, STAGED, stagedName } from './folder-names.ts';
 
-/** Returns whether the new data is complete in the temporary (staging) folder, from which it will be moved into place. */
+/** Returns whether the new data is complete in the staging folder, from which it will be moved into place. */
 export function isFilled({ id, dataDir }: InPlace): boolean {
   return existsSync(join(dataDir, stagedName(id), FILLED));
 }
@@ -46,7 +46,7 @@ export async function discardFill({ id, dataDir, walDir = dataDir }: InPlace): P
   }
 }
 
-/** Creates the temporary (staging) folder for the new data, and removes such folders that abandoned restores have left behind. */
+/** Creates the staging folder for the new data, and removes such folders that abandoned restores have left behind. */
 async function prepare(directory: string, staged: string): Promise<void> {
   await makeDirectories(directory, 0o700);
   for (const name of await readdir(directory)) {

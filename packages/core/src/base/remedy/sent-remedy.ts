@@ -3,9 +3,7 @@ import { PLAIN_SURFACE, type Surface } from './remedy.ts';
 /** A command or option that a message suggests to the user, with its offset in the plain form of that message (see `PLAIN_SURFACE`). */
 type Part = [offset: number, kind: keyof Surface, first: string, ...more: (string | number)[]];
 
-/**
- * Returns the suggested commands and options in a text as JSON. Another process can then format them for its own output (its `Surface`).
- */
+/** Returns the suggested commands and options in a text as JSON. Another process can then format them for its own `Surface`. */
 export function recordParts(text: (say: Surface) => string): string | undefined {
   // Use a random separator, because the text may quote users' keys, which could contain any fixed separator.
   const separator = `\0${Math.random()}\0`;
@@ -22,8 +20,8 @@ export function recordParts(text: (say: Surface) => string): string | undefined 
 }
 
 /**
- * Renders a text for another kind of output (a `Surface`), using the commands and options that `recordParts` recorded. Returns the plain
- * text if the recorded data is missing, is truncated, or belongs to another text.
+ * Renders a text for another `Surface`, using the commands and options that `recordParts` recorded. Returns the plain text if the recorded
+ * data is missing, is truncated, or belongs to another text.
  */
 export function renderParts(plain: string, recorded: string | number | undefined, say: Surface): string {
   try {

@@ -14,7 +14,7 @@ export interface LowerFile {
   path: string;
   /** Every page below this offset is read from the lower file. */
   bytes: number;
-  /** The expected CRC-32 of each run, which is a fixed-size block of the file. A run is verified before any of its bytes are used. */
+  /** The expected CRC-32 of each run. A run is verified before any of its bytes are used. */
   runs?: SingleRuns | undefined;
 }
 
@@ -25,8 +25,8 @@ interface Part {
 }
 
 /**
- * Reads the read-only base file of an overlay (see `LowerFile`). Each block (run) is verified against its checksum when it is first read,
- * and not in a separate pass. A sequential scan therefore reads the file only once.
+ * Reads the read-only base file of an overlay (see `LowerFile`). Each run is verified against its checksum when it is first read, and not
+ * in a separate pass. A sequential scan therefore reads the file only once.
  */
 export class LowerReader implements Disposable {
   readonly bytes: number;
@@ -75,7 +75,7 @@ export class LowerReader implements Disposable {
   }
 
   /**
-   * Reads a block (run) of the file and verifies its checksum. Returns false if the block was already verified.
+   * Reads a run of the file and verifies its checksum. Returns false if the block was already verified.
    * @throws EtcdOpsError as `read`.
    */
   check(run: number): boolean {

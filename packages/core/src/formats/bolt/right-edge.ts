@@ -53,7 +53,7 @@ export class RightEdge {
   }
 
   /**
-   * Appends the key versions (rows) with the indexes [fromRow, toRow) in a `RowBlock`. This is the fast path of a restore.
+   * Appends the rows with the indexes [fromRow, toRow) in a `RowBlock`. This is the fast path of a restore.
    * @throws EtcdOpsError BOLT_DAMAGED if the first key is not above `lastKey`. The other keys are not checked, because the keys in a
    * `RowBlock` always ascend.
    */

@@ -74,9 +74,7 @@ export class TreeBuilder {
     this.#leaf.copyData(value, 0, value.length);
   }
 
-  /**
-   * Adds the key versions (rows) with the indexes [from, to) in `block`. All that fit into the current leaf are copied in one operation.
-   */
+  /** Adds the rows with the indexes [from, to) in `block`. All that fit into the current leaf are copied in one operation. */
   appendRows(block: RowBlock, from: number, to: number): void {
     const { data, offsets } = block;
     const leaf = this.#leaf;

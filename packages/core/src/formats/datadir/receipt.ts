@@ -31,23 +31,19 @@ export interface WantedReceipt<Report> {
   resultOf: (report: Report) => Receipt['result'];
 }
 
-/**
- * Writes the receipt, a file that records which restore created this data directory. The file becomes durable when its directory is synced.
- */
+/** Writes the receipt of a data directory. The file becomes durable when its directory is synced. */
 export async function writeReceipt(dataDir: string, receipt: Receipt): Promise<void> {
   await writeReceiptIn(join(dataDir, 'member'), receipt);
 }
 
-/**
- * Reads the receipt, a file that records which restore created this data directory. Returns undefined if the file is missing or unreadable.
- */
+/** Reads the receipt of a data directory. Returns undefined if the file is missing or unreadable. */
 export async function readReceipt(dataDir: string): Promise<Receipt | undefined> {
   return await readReceiptIn(join(dataDir, 'member'));
 }
 
 /**
- * Writes the receipt (the record of a restore) directly into `directory`. This is for a restore whose output is a single file: the receipt
- * is stored next to that file.
+ * Writes the receipt directly into `directory`. This is for a restore whose output is a single file: the receipt is stored next to that
+ * file.
  */
 export async function writeReceiptIn(directory: string, { id, result }: Receipt): Promise<void> {
   const text = JSON.stringify({ tool: 'etcd-ops', version: 1, id, result });

@@ -34,9 +34,7 @@ export interface DecodedDelta {
 }
 
 export interface DecodeDeltaOptions {
-  /**
-   * The maximum decompressed size of the delta's rows (puts and deletes), by default 1 GiB. A larger delta is rejected with LIMIT_EXCEEDED.
-   */
+  /** The maximum decompressed size of the delta's rows, by default 1 GiB. A larger delta is rejected with LIMIT_EXCEEDED. */
   rowBytesMax?: number;
   signal?: AbortSignal | undefined;
 }

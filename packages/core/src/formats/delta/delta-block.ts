@@ -15,7 +15,7 @@ import {
   type BlockType,
 } from './delta-format.ts';
 
-/** The header of one block of a delta (an incremental backup). `storedBytes` is the size after compression, and `plainBytes` before it. */
+/** The header of one block of a delta. `storedBytes` is the size after compression, and `plainBytes` before it. */
 export interface BlockHeader {
   type: BlockType;
   codec: Codec;

@@ -37,8 +37,8 @@ export function assertHeaderFits(bytes: Buffer, footer: DeltaFooter): void {
 }
 
 /**
- * Decodes the index of a delta (an incremental backup), which locates its blocks of MVCC rows. Checks that those blocks follow the header
- * without gaps in bytes or revisions. `bytes` holds the index block.
+ * Decodes the index of a delta, which locates its blocks of MVCC rows. Checks that those blocks follow the header without gaps in bytes or
+ * revisions. `bytes` holds the index block.
  */
 export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockLocation[] {
   const { header, plain } = decodeBlock(bytes, footer.index.offset, 'index');
@@ -80,7 +80,7 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
   return locations;
 }
 
-/** Decodes a block of rows (puts and deletes) at the start of `bytes`, and checks that it matches its entry in the delta's index. */
+/** Decodes a block of rows at the start of `bytes`, and checks that it matches its entry in the delta's index. */
 export function decodeRowsBlock(bytes: Buffer, location: RowsBlockLocation, options: { crc?: boolean } = {}): RowBlock {
   const { header, plain } = decodeBlock(bytes, location.offset, 'rows', options);
   if (
@@ -105,7 +105,7 @@ export function decodeRowsBlock(bytes: Buffer, location: RowsBlockLocation, opti
   return block;
 }
 
-/** Checks that the totals of all rows (puts and deletes) match the values in the delta's footer. */
+/** Checks that the totals of all rows match the values in the delta's footer. */
 export function assertTotals(sequence: RowSequence, rowBytes: number, footer: DeltaFooter): void {
   const same =
     sequence.firstRevision === footer.firstRevision &&

@@ -23,8 +23,8 @@ const PREFIX_BYTES = 16;
  * even with different compression libraries.
  *
  * The hash first covers the cluster id u64, timeline u64, first revision u64 and epoch (16 bytes). It then covers the delta's blocks: the
- * key changes (rows), the lease records and the observation times. Each block is hashed as its type u64, its uncompressed length u64 and
- * its uncompressed bytes.
+ * rows, the lease records and the observation times. Each block is hashed as its type u64, its uncompressed length u64 and its uncompressed
+ * bytes.
  */
 export class DeltaContentHash {
   readonly #hash = createHash('sha256');

@@ -5,10 +5,7 @@ import type { Revision } from '../rows/revision.ts';
 
 type RevisionSpan = Record<'from' | 'to', Revision>;
 
-/**
- * Computes the digest of one revision's rows (puts and deletes) in a delta. Delta footers and snapshot manifests record this kind of
- * digest.
- */
+/** Computes the digest of one revision's rows in a delta. Delta footers and snapshot manifests record this kind of digest. */
 export async function digestOfRevisionIn(
   reader: DeltaReader,
   revision: Revision,
@@ -24,8 +21,8 @@ export async function digestOfRevisionIn(
 }
 
 /**
- * Hashes the puts and deletes in a range of revisions, in order to compare two deltas. The hash does not depend on how the changes are
- * divided into blocks. This is faster than using `RevisionDigest`, because many changes are hashed per call. The result is never stored.
+ * Hashes the rows in a range of revisions, in order to compare two deltas. The hash does not depend on how the changes are divided into
+ * blocks. This is faster than using `RevisionDigest`, because many changes are hashed per call. The result is never stored.
  */
 export async function digestOfSpan(
   reader: DeltaReader,

@@ -43,9 +43,9 @@ export interface FinishedDelta {
 export type DeltaSink = (part: Buffer) => void;
 
 /**
- * Builds a delta: an incremental backup with the MVCC rows of consecutive revisions, lease TTLs and observation times. With a `sink`, the
- * bytes are streamed out, and only the index, leases and times stay in memory. The same input gives the same bytes, however it is split
- * over calls. For compressed blocks, that also needs the same build of the compression library.
+ * Builds a delta from the MVCC rows of consecutive revisions, lease TTLs and observation times. With a `sink`, the bytes are streamed out,
+ * and only the index, leases and times stay in memory. The same input gives the same bytes, however it is split over calls. For compressed
+ * blocks, that also needs the same build of the compression library.
  */
 export class DeltaEncoder {
   readonly #identity: Required<DeltaIdentity>;
@@ -84,14 +84,14 @@ export class DeltaEncoder {
     );
   }
 
-  /** The revision of the most recently added put or delete, or 0 if none has been added. */
+  /** The revision of the most recently added row, or 0 if none has been added. */
   get lastRevision(): number {
     return this.#sequence.lastRevision;
   }
 
   /**
-   * Copies the rows (puts and deletes) [fromRow, toRow) into the delta. They MUST directly follow the rows added before, either continuing
-   * the same revision or starting the next revision.
+   * Copies the rows [fromRow, toRow) into the delta. They MUST directly follow the rows added before, either continuing the same revision
+   * or starting the next revision.
    * @throws EtcdOpsError DELTA_DAMAGED if they do not. The encoder is then unusable.
    */
   addRows(block: RowBlock, fromRow = 0, toRow = block.rowCount): void {

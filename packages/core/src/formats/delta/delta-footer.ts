@@ -171,7 +171,7 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number)
   assertTiles(footer, base);
 }
 
-/** Checks that the blocks of a delta are contiguous and in order: key changes (rows), leases, times, index, and then the footer. */
+/** Checks that the blocks of a delta are contiguous and in order: rows, leases, times, index, and then the footer. */
 function assertTiles(footer: DeltaFooter, base: number): void {
   let end = base;
   for (const name of ['index', 'times', 'leases'] as const) {
@@ -192,7 +192,7 @@ function assertTiles(footer: DeltaFooter, base: number): void {
   }
 }
 
-/** Returns the offset at which the blocks of rows (puts and deletes) end, and the delta's other blocks begin. */
+/** Returns the offset at which the blocks of rows end, and the delta's other blocks begin. */
 export function rowsEnd(footer: DeltaFooter): number {
   return (footer.leases ?? footer.times ?? footer.index).offset;
 }

@@ -2,9 +2,8 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from '../codec/codec.ts';
 
 /**
- * A delta is an incremental backup with the MVCC rows of consecutive revisions. Its layout is: header, rows blocks, leases, times, index,
- * footer, SHA-256. docs/internals/FORMAT.md documents the byte layout. Any change needs a new format version, and must also be made in that
- * document.
+ * A delta contains the MVCC rows of consecutive revisions. Its layout is: header, rows blocks, leases, times, index, footer, SHA-256.
+ * docs/internals/FORMAT.md documents the byte layout. Any change needs a new format version, and must also be made in that document.
  */
 export const DELTA_VERSION = 1;
 export const DELTA_HEADER_BYTES = 128;
@@ -21,15 +20,15 @@ export const INDEX_ENTRY_BYTES = 32;
 export const TIME_ENTRY_BYTES = 16;
 
 /**
- * The target size of a block of key changes (rows). A block ends before the change that would make it exceed this size. A single change
- * that is larger than this gets its own block.
+ * The target size of a block of rows. A block ends before the row that would make it exceed this size. A single row that is larger than
+ * this gets its own block.
  */
 export const ROWS_BLOCK_BYTES_TARGET = 256 * 1024;
 /** The maximum length of a block, whether compressed or not. */
 export const DELTA_BLOCK_BYTES_MAX = 2 ** 30;
 /** The maximum length of a delta, because the encoder and `decodeDelta` hold a whole delta in memory. DeltaReader has the same limit. */
 export const DELTA_BYTES_MAX = 2 ** 31 - 1;
-/** The size of the smallest possible delta: a header, one block of key changes, an index with one entry, the footer and the SHA-256. */
+/** The size of the smallest possible delta: a header, one block of rows, an index with one entry, the footer and the SHA-256. */
 export const DELTA_BYTES_MIN = DELTA_HEADER_BYTES + 2 * BLOCK_HEADER_BYTES + INDEX_ENTRY_BYTES + DELTA_TAIL_BYTES;
 
 /**
@@ -69,12 +68,12 @@ export interface DeltaFacts {
   firstRevision: number;
   lastRevision: number;
   rowCount: number;
-  /** The total size of the blocks of key changes (rows), before compression. */
+  /** The total size of the blocks of rows, before compression. */
   rowBytes: number;
   /** Milliseconds since the epoch. It is 0 if the time is unknown, as for changes that were read from a file. */
   firstObservedMs: number;
   lastObservedMs: number;
-  /** The digest of the puts and deletes in `lastRevision`, in hex (see `RevisionDigest`). */
+  /** The digest of the rows in `lastRevision`, in hex (see `RevisionDigest`). */
   lastRevisionDigest: string;
   lastRevisionRows: number;
   /** Size of the whole object. */
@@ -89,7 +88,7 @@ export interface ObservedTime {
   observedMs: number;
 }
 
-/** The position within a delta of one block of key changes (rows). */
+/** The position within a delta of one block of rows. */
 export interface RowsBlockLocation {
   offset: number;
   storedBytes: number;

@@ -12,7 +12,7 @@ import {
   writeSafeUint64,
 } from './delta-format.ts';
 
-/** The first 128 bytes of a delta (an incremental backup). docs/internals/FORMAT.md has the byte offsets. */
+/** The first 128 bytes of a delta. docs/internals/FORMAT.md has the byte offsets. */
 export interface DeltaHeader {
   codec: Codec;
   clusterId: bigint;

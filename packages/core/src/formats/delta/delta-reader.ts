@@ -62,12 +62,12 @@ const TAIL_READ_BYTES = 64 * 1024;
 const ROWS_READ_BYTES = 4 * 1024 * 1024;
 
 /**
- * Reads parts of a delta (an incremental backup) through ranged reads. Everything it returns has passed its CRC and matches the header,
- * footer and index. Only `verify` checks the SHA-256 of the whole object.
+ * Reads parts of a delta through ranged reads. Everything it returns has passed its CRC and matches the header, footer and index. Only
+ * `verify` checks the SHA-256 of the whole object.
  */
 export class DeltaReader {
   readonly facts: DeltaFacts;
-  /** The locations of the delta's blocks of key changes (rows), in order. */
+  /** The locations of the delta's blocks of rows, in order. */
   readonly index: readonly RowsBlockLocation[];
   readonly #source: DeltaSource;
   readonly #footer: DeltaFooter;
@@ -108,8 +108,8 @@ export class DeltaReader {
   }
 
   /**
-   * Yields the blocks that contain the key changes (rows) of a revision range. Blocks are yielded whole, so the first and the last block
-   * may also contain changes outside the range. Use `RowBlock.firstRowAbove` to skip those.
+   * Yields the blocks that contain the rows of a revision range. Blocks are yielded whole, so the first and the last block may also contain
+   * rows outside the range. Use `RowBlock.firstRowAbove` to skip those.
    */
   async *rowBlocks(range: RowBlockRange = {}): AsyncGenerator<RowBlock> {
     const { fromRevision = 0, toRevision = Infinity } = range;

@@ -36,7 +36,7 @@ export function decodeTimes(bytes: Buffer, base: number): ObservedTime[] {
   return times;
 }
 
-/** Encodes the index of a delta. For each block of key changes (rows), the index holds the block's position and its revision range. */
+/** Encodes the index of a delta. For each block of rows, the index holds the block's position and its revision range. */
 export function encodeIndex(locations: readonly RowsBlockLocation[]): Buffer {
   const bytes = Buffer.alloc(locations.length * INDEX_ENTRY_BYTES);
   locations.forEach((location, index) => {

@@ -3,7 +3,7 @@ import { ROW_BLOCK_COUNT_BYTES, ROW_ENTRY_BYTES, type RowBlock } from '../rows/r
 import { ROWS_BLOCK_BYTES_TARGET } from './delta-format.ts';
 
 export interface RowBatch {
-  /** The block of key changes (rows), encoded but not compressed. */
+  /** The block of rows, encoded but not compressed. */
   plain: Buffer;
   rowCount: number;
   firstRevision: number;
@@ -11,8 +11,8 @@ export interface RowBatch {
 }
 
 /**
- * Splits a sequence of rows (puts and deletes) into blocks of about 256 KiB. The block boundaries depend only on the rows themselves. Two
- * uploaders therefore write the same bytes, even if the rows were divided differently among NATS messages.
+ * Splits a sequence of rows into blocks of about 256 KiB. The block boundaries depend only on the rows themselves. Two uploaders therefore
+ * write the same bytes, even if the rows were divided differently among NATS messages.
  */
 export class RowBatcher {
   readonly #entries = Buffer.allocUnsafe(ROWS_BLOCK_BYTES_TARGET);
@@ -31,9 +31,7 @@ export class RowBatcher {
     return ROW_BLOCK_COUNT_BYTES + this.#rowCount * ROW_ENTRY_BYTES + this.#dataBytes;
   }
 
-  /**
-   * Adds the key changes (rows) with the indexes [fromRow, toRow) to the current output block. Yields each output block that becomes full.
-   */
+  /** Adds the rows with the indexes [fromRow, toRow) to the current output block. Yields each output block that becomes full. */
   *add(block: RowBlock, fromRow: number, toRow: number): Generator<RowBatch> {
     let row = fromRow;
     while (row < toRow) {
@@ -47,7 +45,7 @@ export class RowBatcher {
     }
   }
 
-  /** Returns the buffered key changes as a block, even if it is not full. Call this only when `pendingBytes` is above 0. */
+  /** Returns the buffered rows as a block, even if it is not full. Call this only when `pendingBytes` is above 0. */
   take(): RowBatch {
     const plain = Buffer.allocUnsafe(this.#plainBytes);
     plain.writeUInt32LE(this.#rowCount, 0);

@@ -2,8 +2,8 @@ import { readMain, type Revision } from '../rows/revision.ts';
 import { RevisionDigest, type RowBlock } from '../rows/row-block.ts';
 
 /**
- * Checks that no row is missing from a delta. A row is one put or delete, keyed by etcd's revision (main, sub). Main revisions must be
- * contiguous, and the sub revisions of each must count 0, 1, 2, ... It also hashes the rows of the last revision, for the delta's footer.
+ * Checks that no row is missing from a delta. Main revisions must be contiguous, and the sub revisions of each must count 0, 1, 2, ... It
+ * also hashes the rows of the last revision, for the delta's footer.
  */
 export class RowSequence {
   readonly #errorFor: (rule: string) => Error;
@@ -50,14 +50,14 @@ export class RowSequence {
     this.rowCount += toRow - fromRow;
   }
 
-  /** Ends the sequence, and returns the digest of the puts and deletes in `lastRevision` (see `RevisionDigest`). */
+  /** Ends the sequence, and returns the digest of the rows in `lastRevision` (see `RevisionDigest`). */
   finishDigest(): string {
     return this.#digest?.hex() ?? '';
   }
 
   /**
-   * Hashes the puts and deletes of the highest revision added so far. Earlier revisions are not hashed, because that would cost more than
-   * all the other checks together.
+   * Hashes the rows of the highest revision added so far. Earlier revisions are not hashed, because that would cost more than all the other
+   * checks together.
    */
   #digestLast(block: RowBlock, fromRow: number, toRow: number, main: Revision): void {
     if (fromRow === toRow) return;

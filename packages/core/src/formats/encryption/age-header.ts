@@ -10,10 +10,7 @@ export const AGE_MAGIC = Buffer.from('age-encryption.org/v1\n', 'latin1');
 export const AGE_ARMOR_MAGIC = Buffer.from('-----BEGIN AGE ENCRYPTED FILE-----', 'latin1');
 /** The maximum size of an age header. It is enough for 20 post-quantum recipients. */
 export const AGE_HEADER_BYTES_MAX = 64 * 1024;
-/**
- * The name of our own header stanza. It holds metadata that is readable without a key (the "clear facts"), such as the recipients. age
- * ignores unknown stanzas.
- */
+/** The name of our own header stanza. It holds the clear facts, such as the recipients. age ignores unknown stanzas. */
 const FACTS_STANZA = 'etcd-ops/clear-facts-1';
 const MAC_LINE = Buffer.from('\n--- ', 'latin1');
 /** Size of an empty payload after its header: a nonce and the tag of an empty chunk. */

@@ -29,8 +29,8 @@ const deltaFactsSchema = lazily(() =>
      */
     content: sealedField(),
     /**
-     * The digest of the puts and deletes in `lastRevision`, hashed again with salted scrypt. Comparing it with etcd's changes at that
-     * revision shows whether the cluster's history continues from this delta.
+     * The digest of the rows in `lastRevision`, sealed. Comparing it with etcd's changes at that revision shows whether the cluster's
+     * history continues from this delta.
      */
     lastRevisionDigest: sealedField(),
   }),

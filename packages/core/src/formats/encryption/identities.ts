@@ -14,7 +14,7 @@ const IDENTITIES_MAX = 100;
  * full snapshot once small deltas have been merged.
  */
 const FILE_KEYS_MAX = 256;
-/** The prefix of the line in which a key file lists its confirmed recipients, the public keys that new backups may be encrypted to. */
+/** The prefix of the line in which a key file lists its confirmed recipients. */
 export const CONFIRMED_COMMENT = '# confirmed recipients:';
 const CONFIRMED_LINE = new RegExp(`${CONFIRMED_COMMENT}(?:\\s+age1\\w+)+`, 'g');
 
@@ -26,11 +26,11 @@ export type Unwrapped = { fileKey: Uint8Array } | 'no-identity';
  * given, so that old backups stay readable after a key rotation.
  */
 export class Identities {
-  /** The matching public keys, and their fingerprints. */
+  /** The matching recipients, and their fingerprints. */
   readonly recipients: readonly string[];
   readonly fingerprints: readonly string[];
   /**
-   * The public keys that new backups may be encrypted to. A key file can list them in a `# confirmed recipients:` comment. Without that
+   * The recipients that new backups may be encrypted to. A key file can list them in a `# confirmed recipients:` comment. Without that
    * comment, they are the public keys that belong to the file's private keys.
    */
   readonly confirmed: readonly string[];
@@ -50,7 +50,7 @@ export class Identities {
     this.fingerprints = recipients.map(fingerprintOf);
   }
 
-  /** Generates a new private key. If the public keys in `beside` are post-quantum, the new key is post-quantum too. */
+  /** Generates a new private key. If the recipients in `beside` are post-quantum, the new key is post-quantum too. */
   static async generate({ beside = [] }: { beside?: readonly string[] } = {}): Promise<Identities> {
     const age = await import('age-encryption');
     const secret = await (beside.some(isHybrid) ? age.generateHybridIdentity() : age.generateX25519Identity());
@@ -112,13 +112,13 @@ export class Identities {
     return new Identities(secrets, recipients, confirmed);
   }
 
-  /** Returns only the private keys that match the given public keys. */
+  /** Returns only the private keys that match the given recipients. */
   only(recipients: readonly string[]): Identities {
     const isKept = (_: string, index: number): boolean => recipients.includes(this.recipients[index]!);
     return new Identities(this.#secrets.filter(isKept), this.recipients.filter(isKept));
   }
 
-  /** Returns a copy with the same private keys, but with a different list of the public keys that new backups may be encrypted to. */
+  /** Returns a copy with the same private keys, but with a different list of the recipients that new backups may be encrypted to. */
   confirming(recipients: readonly string[]): Identities {
     return new Identities(this.#secrets, this.recipients, recipients);
   }
@@ -180,8 +180,8 @@ export class Identities {
   }
 
   /**
-   * Derives a new private key (an age identity) from the first private key in this set. The original key cannot be computed from the
-   * result. Classic and post-quantum keys are both 32 bytes in Bech32 (https://c2sp.org/age).
+   * Derives a new identity from the first private key in this set. The original key cannot be computed from the result. Classic and
+   * post-quantum keys are both 32 bytes in Bech32 (https://c2sp.org/age).
    */
   async derive(purpose: string): Promise<Identities> {
     const { bech32 } = await import('@scure/base');

@@ -17,8 +17,8 @@ export interface RecipientsSpec {
 export const RECIPIENTS_MAX = 20;
 const FINGERPRINT_LETTERS = 20;
 /**
- * Matches a fingerprint, which is the first 20 characters of a public key (an age recipient). That is enough to distinguish keys. It is
- * also enough to find the right key file, because a key file has its public key in a comment.
+ * Matches a fingerprint, which is the first 20 characters of a recipient. That is enough to distinguish keys. It is also enough to find the
+ * right key file, because a key file has its public key in a comment.
  */
 export const FINGERPRINT = /^age1[0-9a-z]{16}$/;
 

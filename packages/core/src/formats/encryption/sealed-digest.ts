@@ -32,8 +32,8 @@ export async function sealDigest(digest: string): Promise<string> {
 }
 
 /**
- * Returns whether a recorded digest matches the plain digest `found`. The recorded digest may be sealed (hashed again with scrypt), and the
- * comparison then takes about 20 ms.
+ * Returns whether a recorded digest matches the plain digest `found`. The recorded digest may be sealed, and the comparison then takes
+ * about 20 ms.
  */
 export function digestFits(recorded: string, found: string): boolean {
   const [, costLog2, salt, sealed] = SEALED_DIGEST.exec(recorded) ?? [];
@@ -42,7 +42,7 @@ export function digestFits(recorded: string, found: string): boolean {
   return timingSafeEqual(scryptSync(found, Buffer.from(salt, 'hex'), SEALED_BYTES, costOf(Number(costLog2))), expected);
 }
 
-/** Returns a recorded digest if it is a plain digest. Returns null if it is unknown, or if it is sealed (hashed again with scrypt). */
+/** Returns a recorded digest if it is a plain digest. Returns null if it is unknown, or if it is sealed. */
 export function plainDigest(recorded: string | null): string | null {
   return recorded !== null && PLAIN_DIGEST.test(recorded) ? recorded : null;
 }

@@ -9,9 +9,9 @@ import { isTombstoneRow, rowMain } from './row-key.ts';
 import { readStoreRevisions, ROW_BUCKET } from './store-info.ts';
 
 /**
- * Checks all pages of a database as `checkBoltFile` does, and hashes all its key versions (rows), in one pass.
- * @returns the HashKV that an etcd with exactly these key versions would report, assuming that it was either never compacted, or compacted
- * at its last revision.
+ * Checks all pages of a database as `checkBoltFile` does, and hashes all its rows, in one pass.
+ * @returns the HashKV that an etcd with exactly these rows would report, assuming that it was either never compacted, or compacted at its
+ * last revision.
  * @throws EtcdOpsError BOLT_DAMAGED, CANCELLED
  */
 export async function checkAndHashRows(

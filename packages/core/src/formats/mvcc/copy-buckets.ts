@@ -19,8 +19,8 @@ const COMPACT_KEYS = ['finishedCompactRev', 'scheduledCompactRev'];
 const META = 'meta';
 
 /**
- * Copies all bbolt buckets except `key`, which holds the key versions. If `compactRevision` is given, the copied `meta` bucket records a
- * finished compaction at that revision.
+ * Copies all bbolt buckets except `key`, which holds the rows. If `compactRevision` is given, the copied `meta` bucket records a finished
+ * compaction at that revision.
  */
 export async function copyOtherBuckets(
   source: BoltFile,

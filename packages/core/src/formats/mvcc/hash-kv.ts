@@ -28,9 +28,9 @@ export interface HashKVResult {
 }
 
 /**
- * Computes what etcd's HashKV would return for this database. The hash is a CRC-32C over the name of the `key` bucket and the key versions
- * (rows) up to `revision`. A version at or below the compact revision is left out if it is no longer current at `revision`. If the file has
- * any versions at or below the compact revision, it is read twice instead of once. Source: etcd server/storage/mvcc/hash.go.
+ * Computes what etcd's HashKV would return for this database. The hash is a CRC-32C over the name of the `key` bucket and the rows up to
+ * `revision`. A version at or below the compact revision is left out if it is no longer current at `revision`. If the file has any versions
+ * at or below the compact revision, it is read twice instead of once. Source: etcd server/storage/mvcc/hash.go.
  * @throws EtcdOpsError ETCD_COMPACTED if `revision` is below the compact revision, REVISION_NOT_RESTORABLE if it is above the file's last
  * revision.
  */

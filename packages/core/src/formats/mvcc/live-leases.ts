@@ -9,8 +9,8 @@ import { ROW_BUCKET } from './store-info.ts';
 const NO_LEASE = 0;
 
 /**
- * Returns the leases of all keys that exist at `revision`. A restored database must contain these leases. The function reads all key
- * versions once, and needs 12 to 40 bytes for each key that ever had a lease.
+ * Returns the leases of all keys that exist at `revision`. A restored database must contain these leases. The function reads all rows once,
+ * and needs 12 to 40 bytes for each key that ever had a lease.
  */
 export async function leasesOfLiveKeys(
   file: BoltFile,

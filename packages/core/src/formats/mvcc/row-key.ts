@@ -7,8 +7,8 @@ const SEPARATOR = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 
 /**
- * Returns the main revision of a row, which is an entry of etcd's bucket `key`. Its bbolt key must be `<main>_<sub>`, followed by `t` for a
- * tombstone. It allocates nothing, because a scan has millions of rows.
+ * Returns the main revision of a row. Its bbolt key must be `<main>_<sub>`, followed by `t` for a tombstone. It allocates nothing, because
+ * a scan has millions of rows.
  */
 export function rowMain(leaf: LeafView, entry: number): Revision {
   const offset = leaf.keyOffset(entry);

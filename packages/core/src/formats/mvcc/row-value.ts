@@ -2,7 +2,7 @@ import type { LeafView } from '../bolt/page.ts';
 import { scanKeyValue } from './key-value.ts';
 import type { KeyHash } from './key-table.ts';
 
-/** Protobuf tags of mvccpb.KeyValue, which is the value of each row (entry) in etcd's bucket `key`. */
+/** Protobuf tags of mvccpb.KeyValue, which is the value of each row in etcd's bucket `key`. */
 const KEY_TAG = 0x0a;
 const LEASE_TAG = 6 << 3;
 

@@ -12,16 +12,13 @@ export interface RowsAboveOptions {
   upTo?: Revision | undefined;
   /** The target size of a block, by default 256 KiB. A block ends as soon as it has reached this size. */
   blockBytes?: number | undefined;
-  /**
-   * Selects the key versions to return. It receives each stored KeyValue as the range [start, end) of `bytes`. By default, all are
-   * returned.
-   */
+  /** Selects the rows to return. It receives each stored KeyValue as the range [start, end) of `bytes`. By default, all are returned. */
   isWanted?: ((bytes: Buffer, start: number, end: number) => boolean) | undefined;
 }
 
 /**
- * Yields the MVCC rows (puts and tombstones) of a database whose revision is above `after` and at most `upTo`, in order. A revision may
- * span blocks. The caller must ensure that `after` is not below the compact revision, or rows may be missing.
+ * Yields the MVCC rows of a database whose revision is above `after` and at most `upTo`, in order. A revision may span blocks. The caller
+ * must ensure that `after` is not below the compact revision, or rows may be missing.
  * @throws EtcdOpsError MVCC_DAMAGED, BOLT_DAMAGED
  */
 export function* rowsAbove(

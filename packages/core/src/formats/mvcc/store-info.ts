@@ -5,7 +5,7 @@ import { ProtoScanner } from './key-value.ts';
 import { decodeRevisionKey, encodeRevisionKey, type Revision } from '../rows/revision.ts';
 import { RevisionDigest } from '../rows/row-block.ts';
 
-/** etcd's MVCC bucket. Each entry, called a row here, is one put or tombstone, keyed by its revision. */
+/** etcd's MVCC bucket. Each entry is a row: one put or tombstone, keyed by its revision. */
 export const ROW_BUCKET = 'key';
 const ALARM_NAMES = ['NONE', 'NOSPACE', 'CORRUPT'];
 
@@ -25,7 +25,7 @@ export interface StoreRevisions {
    * finished.
    */
   finishedCompact: Revision;
-  /** The compact revision, or -1 if the database was never compacted. Key versions at or below this revision may be missing. */
+  /** The compact revision, or -1 if the database was never compacted. Rows at or below this revision may be missing. */
   compactRevision: Revision;
   /** The current revision, which is 1 for an empty database. It may be above `lastRow` if compaction removed the newest rows. */
   revision: Revision;
@@ -39,7 +39,7 @@ export interface StoreInfo extends StoreRevisions {
   /** The version of the storage format. Only etcd 3.6 and newer store it. */
   storageVersion: string | undefined;
   clusterVersion: string | undefined;
-  /** The hash of the puts and deletes in the current revision. It is null if that revision is compacted, or has no changes in the file. */
+  /** The hash of the rows in the current revision. It is null if that revision is compacted, or has no changes in the file. */
   lastRevisionDigest: string | null;
   lastRevisionRows: number;
   authRevision: bigint;
@@ -93,7 +93,7 @@ export function readStoreRevisions(file: BoltFile): StoreRevisions {
   };
 }
 
-/** Returns the digest of the puts and deletes in one revision. Returns null if there are none, or if a compaction may have removed some. */
+/** Returns the digest of the rows in one revision. Returns null if there are none, or if a compaction may have removed some. */
 export function digestOfRevision(file: BoltFile, revision: Revision): { digest: string; rows: number } | null {
   const { compactRevision } = readStoreRevisions(file);
   return digestRows(storeBuckets(file).rows, revision, compactRevision);

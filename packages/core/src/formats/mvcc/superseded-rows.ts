@@ -22,7 +22,7 @@ export class SupersededRows {
     this.#marked++;
   }
 
-  /** Adds the next key version (row) to the bitmap, and returns its zero-based position. */
+  /** Adds the next row to the bitmap, and returns its zero-based position. */
   next(): number {
     if (this.rowCount >>> 3 >= this.#bits.length) {
       const larger = new Uint8Array(this.#bits.length * 2);
@@ -43,8 +43,8 @@ export interface RevisionRange {
 }
 
 /**
- * Finds the key versions (rows) at or below the compact revision that etcd's HashKV skips. Normally these are the versions that are no
- * longer current at `revision`.
+ * Finds the rows at or below the compact revision that etcd's HashKV skips. Normally these are the versions that are no longer current at
+ * `revision`.
  *
  * There is one exception. If no key at all exists at `revision`, etcd hashes every version that it still has. In that case, this function
  * marks only the versions that compaction removes. A file with an unfinished compaction then gives the same hash as a file in which the
@@ -63,9 +63,9 @@ export async function findSupersededRows(
 }
 
 /**
- * Marks the superseded rows (outdated key versions) in one pass over the rows up to `revision`. A table remembers each key's newest row at
- * or below `compactRevision`. When a later put or delete of that key is found, the remembered row is marked. The function needs 12 to 40
- * bytes for each key in the table, and one bit per row.
+ * Marks the superseded rows in one pass over the rows up to `revision`. A table remembers each key's newest row at or below
+ * `compactRevision`. When a later put or delete of that key is found, the remembered row is marked. The function needs 12 to 40 bytes for
+ * each key in the table, and one bit per row.
  */
 export async function markSupersededRows(
   bucket: Bucket,

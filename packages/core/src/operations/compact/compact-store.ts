@@ -31,11 +31,11 @@ export interface CompactStoreOptions {
    * later changes.
    */
   revision?: Revision | undefined;
-  /** Keeps all key versions, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
+  /** Keeps all rows, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
   keepHistory?: boolean | undefined;
   /** Accept a snapshot whose trailing SHA-256 is wrong. */
   skipHashCheck?: boolean | undefined;
-  /** Set if the source is an overlay, which is a database file that contains only changed pages. All other pages are read from `lower`. */
+  /** Set if the source is an overlay. All other pages are read from `lower`. */
   lower?: LowerFile | undefined;
   signal?: AbortSignal | undefined;
   /** Reports how many bytes of the source the phase has processed. */
@@ -52,8 +52,8 @@ export interface CompactStoreReport {
   rowsKept: number;
   rowsDropped: number;
   /**
-   * The CRC-32C of the bucket name `key` and the copied key versions, as they were read from the source file. If the compaction is at the
-   * file's last revision, this value equals etcd's HashKV for the source file.
+   * The CRC-32C of the bucket name `key` and the copied rows, as they were read from the source file. If the compaction is at the file's
+   * last revision, this value equals etcd's HashKV for the source file.
    */
   hash: number;
   sourceBytes: number;

@@ -9,8 +9,8 @@ import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { PhaseProgress } from '../../file-io/phase-progress.ts';
 
 /**
- * Copies the rows (key versions) that survive a compaction to the new database. Adjacent rows of a bbolt leaf page are copied together, and
- * their order is checked. The returned `hash` is computed like etcd's HashKV: it is the CRC-32C of the bucket's name and the copied rows.
+ * Copies the rows that survive a compaction to the new database. Adjacent rows of a bbolt leaf page are copied together, and their order is
+ * checked. The returned `hash` is computed like etcd's HashKV: it is the CRC-32C of the bucket's name and the copied rows.
  *
  * `edge` is the writer that appends rows to the bucket `key` in the new database. `dropped` marks which of the source's first `rowCount`
  * rows to leave out. All later rows are kept.

@@ -27,8 +27,7 @@ export interface SignedSnapshotOptions<Report> extends Pick<WriteSnapshotOptions
 }
 
 /**
- * Restores to a snapshot file like `writeSnapshot`, and writes a receipt next to it. The receipt is a small file with the ID and the result
- * of the restore request. "Signed" refers to this receipt, not to cryptography.
+ * Restores to a snapshot file like `writeSnapshot`, and writes a receipt next to it. "Signed" refers to this receipt, not to cryptography.
  *
  * While the restore runs, `isBeingRestored` can find the request's ID from the snapshot's path. If the process dies before it reports the
  * result, `finishKilledSnapshot` reads the result from the receipt.
@@ -48,8 +47,7 @@ export async function writeSignedSnapshot<Report>(
     const { path: builtPath, bytes } = built.file;
     const result = resultOf(built.report, { bytes, sha256: built.wholeSha256 });
     await stage.refuseIfLost();
-    // Write the receipt (the record of the result) before the snapshot file gets its final name. If the process dies between these two
-    // steps, the receipt is ignored.
+    // Write the receipt before the snapshot file gets its final name. If the process dies between these two steps, the receipt is ignored.
     await writeReceiptIn(dirname(path), { id, result });
     await rename(builtPath, file.workPath);
     await file.publish();

@@ -92,8 +92,8 @@ function blameSource(error: unknown): never {
 
 /**
  * Builds the error for an object whose content differs between the source and the target. Usually the copy skips such an object and
- * continues. The exception is a timeline record, which identifies a cluster's history. If the target receives a different timeline record
- * while the copy is running, the target may belong to another cluster. The whole copy is then aborted.
+ * continues. The exception is a timeline record. If the target receives a different timeline record while the copy is running, the target
+ * may belong to another cluster. The whole copy is then aborted.
  */
 function differs({ key }: CopyItem, target: ObjectStore): Error {
   const error = otherObject(key, target.description);

@@ -60,9 +60,8 @@ export interface CopyPlanOptions {
 }
 
 /**
- * Plans what to copy, in an order that keeps the target a valid repository at all times. The newest chain (a full snapshot with its deltas)
- * comes first. Within a chain, the order is the full snapshot, its manifest, and then its deltas. Metadata documents come last. This
- * function has no side effects.
+ * Plans what to copy, in an order that keeps the target a valid repository at all times. The newest chain comes first. Within a chain, the
+ * order is the full snapshot, its manifest, and then its deltas. Metadata documents come last. This function has no side effects.
  * @throws EtcdOpsError NO_BACKUP
  */
 export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
@@ -86,8 +85,8 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
     leases: leases.filter(({ key }) => !options.exclude.has(key)),
   }));
   const documents = documentsOf(sides, timelines, options);
-  // In an empty target, first write the timeline records, which identify the cluster's history. If two copy operations start at the same
-  // time, only one of them can create these records.
+  // In an empty target, first write the timeline records. If two copy operations start at the same time, only one of them can create these
+  // records.
   const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(first.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
@@ -124,8 +123,8 @@ function addTimeline(
   for (const [index, full] of [...fulls.entries()].toReversed()) {
     planner.addFull(full);
     planner.addStage((full.hostFiles ?? []).map(({ key }) => ({ kind: 'host-files', key })));
-    // Copy the conflicting deltas of diverged histories (`rivals`) first, one at a time. Otherwise an interrupted copy could contain only
-    // one of the histories, and nothing in the target would show the conflict.
+    // Copy the rival deltas first, one at a time. Otherwise an interrupted copy could contain only one of the histories, and nothing in the
+    // target would show the conflict.
     if (full === fulls.at(-1)) for (const { key } of rivals) planner.addStage([{ kind: 'delta', key }]);
     // A delta that ends at or before this full snapshot's revision is copied with an older full snapshot. If there is no older full
     // snapshot, the delta is copied after this snapshot.
@@ -139,9 +138,8 @@ function addTimeline(
 }
 
 /**
- * Returns the keys of the metadata to copy. This includes the records that describe the cluster and its histories (timelines), and the pins
- * that protect backups from deletion. For the copied backups, it also includes the verification results, the hashes recorded from etcd, and
- * the recorded information about the cluster.
+ * Returns the keys of the metadata to copy. This includes the records that describe the cluster and its timelines, and the pins. For the
+ * copied backups, it also includes the verification results, the witnesses, and the recorded information about the cluster.
  */
 function documentsOf(
   { source, target }: CopySides,
@@ -155,11 +153,10 @@ function documentsOf(
     ({ record }) => record.until === undefined || Date.parse(record.until) > options.nowMs,
   );
   const livePins = new Set(options.pins && options.scope.kind === 'all' ? pins.map(({ key }) => key) : []);
-  // Do not copy a pin (a record that protects a backup from deletion) if it was removed in the target. A removed pin stays in the target's
-  // listing until its object lock expires.
+  // Do not copy a pin if it was removed in the target. A removed pin stays in the target's listing until its object lock expires.
   for (const { key } of target.inventory.retention?.ended ?? []) livePins.delete(key);
-  // A pin protects a backup from deletion. A pin that was removed in the primary store may still exist in the off-site copy. Copying the
-  // backups back to the primary store must not recreate that pin.
+  // A pin that was removed in the primary store may still exist in the off-site copy. Copying the backups back to the primary store must
+  // not recreate that pin.
   for (const { pinKey } of pendingReleases(cluster, target.objects.keys())) livePins.delete(pinKey);
   const wanted = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
@@ -250,9 +247,8 @@ class CopyPlanner {
 }
 
 /**
- * Returns whether the source and the target may have different content under this key. Timeline records, which identify a cluster's
- * history, may differ because each store may have created its own. same-history.ts has already checked that both stores contain the same
- * history.
+ * Returns whether the source and the target may have different content under this key. Timeline records may differ because each store may
+ * have created its own. same-history.ts has already checked that both stores contain the same history.
  */
 function mayDiffer(key: string): boolean {
   return isRewritable(key) || parseObjectKey(key)?.kind === 'timeline';

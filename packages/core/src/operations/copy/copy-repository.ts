@@ -31,16 +31,15 @@ import { Warning } from '../../base/warnings.ts';
 
 // Copies the backups of a cluster from one store to another. Only the objects that are missing in the target are copied.
 //
-// 1. A hold (a record that delays garbage collection) is written to the source, and both stores are listed once. same-history.ts refuses a
-//    target that contains another cluster.
+// 1. A hold is written to the source, and both stores are listed once. same-history.ts refuses a target that contains another cluster.
 // 2. copy-scope.ts selects the full snapshots and deltas. beyond-policy.ts skips those that the target's retention policy would delete
 //    immediately.
 // 3. copy-plan.ts orders the objects in stages, beginning with the newest backups. Each full snapshot is followed by its manifest, and then
 //    by its deltas.
 // 4. copy-object.ts verifies each object in transit. If a merged delta is damaged, the smaller deltas that it replaces are copied instead.
 //
-// These objects are not copied: deltas that a merged delta replaces, incomplete full snapshots, the records that coordinate garbage
-// collection (holds and marks), and files of other programs.
+// These objects are not copied: deltas that a merged delta replaces, incomplete full snapshots, holds and marks, and files of other
+// programs.
 //
 // Guarantees:
 // - The target is a valid repository at all times, although it may show a gap until the copy has finished.
@@ -65,7 +64,7 @@ export interface CopyOptions extends HistoryOptions {
   policy?: RetentionPolicy | undefined;
   /** Returns the keys of additional full snapshots and deltas to skip. It is called after both stores have been listed. */
   exclude?: (sides: CopySides) => Promise<ReadonlySet<string>> | ReadonlySet<string>;
-  /** Whether to copy pins (records that protect backups from deletion) when the whole repository is copied. The default is true. */
+  /** Whether to copy pins when the whole repository is copied. The default is true. */
   pins?: boolean;
   /** Plans the copy, but writes nothing. */
   dryRun?: boolean;
@@ -95,8 +94,7 @@ export interface CopyReport {
   /** The full snapshots that were not copied because their upload to the source is still running or was interrupted. */
   incomplete: IncompleteEntry[];
   /**
-   * The objects that garbage collection deleted from the source during the copy. They were deleted even though the copy had written a hold
-   * (a record that delays garbage collection).
+   * The objects that garbage collection deleted from the source during the copy. They were deleted even though the copy had written a hold.
    */
   gone: string[];
   /** The number of files in the source that other programs wrote. They are not copied. */
@@ -106,8 +104,8 @@ export interface CopyReport {
    */
   warnings: Warning[];
   /**
-   * The reason why the copy could not write a hold (a record that delays garbage collection) to the source. Without a hold, the objects
-   * being read are protected only by the delay between marking an object for deletion and deleting it.
+   * The reason why the copy could not write a hold to the source. Without a hold, the objects being read are protected only by the delay
+   * between marking an object for deletion and deleting it.
    */
   holdProblem?: string;
 }
@@ -122,8 +120,8 @@ export interface CopyReport {
 export async function copyRepository(options: CopyOptions): Promise<CopyReport> {
   const { source, target, cluster, scope = { kind: 'all' }, pins = true, dryRun = false, signal } = options;
   const clock = options.clock ?? systemClock;
-  // A hold is a record that protects the source from garbage collection. It is not needed if the source has `asOfMs`. The source is then a
-  // view of a versioned bucket at a past time, and nothing can be deleted from that view.
+  // A hold is not needed if the source has `asOfMs`. The source is then a view of a versioned bucket at a past time, and nothing can be
+  // deleted from that view.
   const needsHold = !dryRun && source.asOfMs === undefined;
   await using hold = needsHold ? await holdObjects(source, { cluster, purpose: 'copy' }) : undefined;
   const sides: CopySides = {

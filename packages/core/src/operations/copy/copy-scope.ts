@@ -20,7 +20,7 @@ export type CopyScope =
   /** Copies everything that is needed to restore any point in time since `timeMs` (milliseconds since the epoch). */
   | { kind: 'since'; timeMs: number };
 
-/** The backups to copy from one timeline. A timeline is one history of the cluster, and a restore begins a new one. */
+/** The backups to copy from one timeline. */
 export interface CopiedTimeline {
   timeline: number;
   /** The full snapshots, sorted by revision and then by time. */
@@ -90,8 +90,8 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
 
 /**
  * Selects the backups that are needed to restore any point in time since `timeMs`. The selection starts at the newest full snapshot before
- * `timeMs`. Several timelines (histories of the cluster) may have ended before `timeMs`. Of those, only the most recent timeline is needed,
- * because it has the state at `timeMs`.
+ * `timeMs`. Several timelines may have ended before `timeMs`. Of those, only the most recent timeline is needed, because it has the state
+ * at `timeMs`.
  */
 function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTimeline[] {
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);

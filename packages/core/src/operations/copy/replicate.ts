@@ -1,5 +1,5 @@
-// Keeps an off-site copy (`replica`) in sync with one source store. Unlike a plain copy, it also removes the pins (protections from
-// deletion) that were removed in the source. See pin-releases.ts.
+// Keeps a replica in sync with one source store. Unlike a plain copy, it also removes the pins that were removed in the source. See
+// pin-releases.ts.
 //
 // After each complete copy, a receipt with a sequence number is written to the source, and then to the off-site copy. Normally, the
 // source's receipt is therefore at least as new as the off-site copy's receipt. If it is older, the source must be a cloned store, a
@@ -22,7 +22,7 @@ export interface ReplicaOptions extends Pick<CopyOptions, 'source' | 'target' | 
 type Receipts = Record<'sent' | 'received', CopyReceipt | undefined>;
 
 /**
- * Brings an off-site copy up to date. A receipt (the record of a finished copy) is written only if the whole repository was copied.
+ * Brings an off-site copy up to date. A receipt is written only if the whole repository was copied.
  * @throws EtcdOpsError as `copyRepository` and `requireOwnReplica`.
  */
 export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onListed'>): Promise<CopyReport> {
@@ -38,12 +38,12 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
   });
   if (options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all') return report;
 
-  // Read the receipts (records of finished copies) again, because another copy from the same source may have finished in the meantime.
+  // Read the receipts again, because another copy from the same source may have finished in the meantime.
   const { sent, received } = await requireOwnReplica(options);
   for (const { pinKey, noteKey } of releases) {
     await ifPermitted(async () => {
-      // Before removing a pin (a protection from deletion) from the off-site copy, check that the source still does not have it. A removed
-      // pin may have been created again under the same ID, because the pins for diverged histories (disputes.ts) have fixed IDs.
+      // Before removing a pin from the off-site copy, check that the source still does not have it. A removed pin may have been created
+      // again under the same ID, because the pins for a dispute (disputes.ts) have fixed IDs.
       if ((await holdsPin(target, pinKey)) && !(await holdsPin(source, pinKey))) await endRecord(target, pinKey);
       await source.delete([noteKey]);
     });
@@ -58,8 +58,8 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
 }
 
 /**
- * Reads the receipts (records of finished copies) from both stores. The off-site copy's receipt is read first, because a copy writes the
- * source's receipt first. In this order, a concurrent copy cannot make the off-site copy appear newer than the source.
+ * Reads the receipts from both stores. The off-site copy's receipt is read first, because a copy writes the source's receipt first. In this
+ * order, a concurrent copy cannot make the off-site copy appear newer than the source.
  */
 export async function readReceipts({
   source,
@@ -73,9 +73,9 @@ export async function readReceipts({
 }
 
 /**
- * Returns whether the off-site copy belongs to a different source store. This is decided by the receipts (records of finished copies) in
- * both stores. A source without a receipt is accepted only on the host that made the most recent copy, because that host may have moved its
- * backups to a new store, or copied them back. It is never accepted if the off-site copy has been promoted to a primary store.
+ * Returns whether the off-site copy belongs to a different source store. This is decided by the receipts in both stores. A source without a
+ * receipt is accepted only on the host that made the most recent copy, because that host may have moved its backups to a new store, or
+ * copied them back. It is never accepted if the off-site copy has been promoted to a primary store.
  */
 export function followsOther({ sent, received }: Receipts, host: string | undefined): boolean {
   if (received === undefined) return false;
@@ -89,8 +89,8 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   const receipts = await readReceipts(options);
   if (!followsOther(receipts, options.host ?? hostname())) return receipts;
   const { host, startedAt, isPromoted } = receipts.received!;
-  // The source's receipt (the record of a finished copy) is unreadable or missing. Even a damaged receipt shows that this store was copied
-  // to this destination before, so the copy is allowed if the receipt exists.
+  // The source's receipt is unreadable or missing. Even a damaged receipt shows that this store was copied to this destination before, so
+  // the copy is allowed if the receipt exists.
   const sentKey = receiptKey(options.cluster, options.destination);
   if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
   const [place, key] = [options.target.description, receiptKey(options.cluster)];

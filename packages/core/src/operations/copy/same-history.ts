@@ -1,7 +1,7 @@
 // Decides whether two repositories contain the same history, so that one may be copied into the other. Equal cluster IDs do not prove this,
-// because all clusters with the same settings have the same ID. Each history (timeline) in a repository has a record that identifies it,
-// and equal records do prove it. However, the records can differ for the same history, because a new or emptied store gets a new record. In
-// that case, the backups themselves are compared.
+// because all clusters with the same settings have the same ID. Each timeline in a repository has a record that identifies it, and equal
+// records do prove it. However, the records can differ for the same history, because a new or emptied store gets a new record. In that
+// case, the backups themselves are compared.
 import { isDeepStrictEqual } from 'node:util';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
@@ -36,8 +36,8 @@ export async function requireSameHistory({ source, target }: CopySides, options:
   for (const theirs of target.inventory.timelines) {
     const ours = source.inventory.timelines.find(({ timeline }) => timeline === theirs.timeline);
     const key = timelineRecordKey(options.cluster, theirs.timeline);
-    // Each history (timeline) normally has a record that identifies it. Skip the comparison if that record is missing in one of the stores,
-    // which is normal after an import or an interrupted copy.
+    // Each timeline normally has a record that identifies it. Skip the comparison if that record is missing in one of the stores, which is
+    // normal after an import or an interrupted copy.
     if (ours === undefined || !target.objects.has(key)) continue;
     if (ours.record !== undefined && isDeepStrictEqual(ours.record, theirs.record)) continue;
     const mismatch = await findMismatch(ours, theirs, options);
@@ -46,9 +46,9 @@ export async function requireSameHistory({ source, target }: CopySides, options:
 }
 
 /**
- * Handles a timeline record (the record that identifies a cluster's history) that appeared in the target during the copy. Returns whether
- * it describes the same history as the source. A daemon writes this record when it is reconfigured to use the target store. `sides` must be
- * the listings from before the copy, because the copied backups would always match the source.
+ * Handles a timeline record that appeared in the target during the copy. Returns whether it describes the same history as the source. A
+ * daemon writes this record when it is reconfigured to use the target store. `sides` must be the listings from before the copy, because the
+ * copied backups would always match the source.
  */
 export async function isLateRecordOfSameHistory(
   key: string,
@@ -108,8 +108,8 @@ function isOneCapture(ours: TimelineInventory, theirs: TimelineInventory): boole
 }
 
 /**
- * Compares the key versions in two backup histories (timelines), up to the last revision of the shorter history. This also works after a
- * compaction, which keeps the newest version of every existing key.
+ * Compares the rows in two timelines, up to the last revision of the shorter one. This also works after a compaction, which keeps the
+ * newest version of every existing key.
  */
 async function compareRows(
   ours: TimelineInventory,

@@ -11,8 +11,8 @@ import { decodeRaftRequest } from '../replay/raft-request.ts';
 export interface RowDifference {
   revision: Revision;
   /**
-   * True if the member's database contains a key version that etcd cannot have written, so the database is certainly damaged. If false,
-   * either the database or the replay of the raft log may be wrong.
+   * True if the member's database contains a row that etcd cannot have written, so the database is certainly damaged. If false, either the
+   * database or the replay of the raft log may be wrong.
    */
   isDamage: boolean;
 }
@@ -37,8 +37,8 @@ export async function findRowDifference(
   const yielder = new Yielder({ signal });
   let hasMore = replayed.first();
   for (let found = stored.first(); found; found = stored.next(), hasMore = replayed.next()) {
-    // The rebuilt database still has every key version, because replaying the log does not run compactions. Skip the versions that a
-    // compaction has removed from the member's database.
+    // The rebuilt database still has every row, because replaying the log does not run compactions. Skip the versions that a compaction has
+    // removed from the member's database.
     for (; hasMore && replayed.key.compare(stored.key) < 0; hasMore = replayed.next()) {
       if (decodeRevisionKey(replayed.key).main > compactRevision) return differenceAt(replayed.key);
     }

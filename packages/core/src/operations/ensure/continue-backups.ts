@@ -39,7 +39,7 @@ interface Anchor {
   position: number;
 }
 
-/** The digests of the puts and deletes in each revision, oldest revision first. */
+/** The digests of the rows in each revision, oldest revision first. */
 type RowDigests = Map<Revision, string[]>;
 
 const OVERLAP_REVISIONS_MAX = 1_000;

@@ -37,7 +37,7 @@ export interface DataDirFacts {
   isRemoved?: boolean;
   databaseBytes: number;
   walBytes: number;
-  /** The digest of the puts and deletes in the revision that the option `digestOf` selects. It is null if the database has none. */
+  /** The digest of the rows in the revision that the option `digestOf` selects. It is null if the database has none. */
   digest: string | null | undefined;
 }
 
@@ -67,7 +67,7 @@ export interface InspectOptions {
    * Whether to replay the raft log to compute `startRevision`. This may read the whole database. The default is the value of `checkPages`.
    */
   applyLog?: boolean;
-  /** A revision whose puts and deletes are hashed, so that the caller can compare them with a backup. */
+  /** A revision whose rows are hashed, so that the caller can compare them with a backup. */
   digestOf?: Revision | undefined;
   signal?: AbortSignal | undefined;
 }

@@ -10,9 +10,8 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 const TIMELINE = /\/t(\d{8})\//;
 /**
- * How often the store is listed to search for a new timeline (a new history of the cluster, such as after a restore). Usually a new
- * timeline is found through its timeline record, so the search matters only if that record is missing. The search is expensive, because
- * each listing also returns a whole page of the objects that hold hashes recorded from etcd.
+ * How often the store is listed to search for a new timeline. Usually a new timeline is found through its timeline record, so the search
+ * matters only if that record is missing. The search is expensive, because each listing also returns a whole page of witnesses.
  */
 const SEARCH_PERIOD_MS = 3_600_000;
 
@@ -41,7 +40,7 @@ export class FullFollower {
     this.#cluster = cluster;
   }
 
-  /** Returns the newest complete full snapshot in the cluster's most recent history (timeline). @throws EtcdOpsError STORE_... */
+  /** Returns the newest complete full snapshot in the cluster's most recent timeline. @throws EtcdOpsError STORE_... */
   async newest(): Promise<NewestFull | undefined> {
     if (await this.#mayHaveNewTimeline()) {
       for (let next = await this.#nextTimeline(); next > 0; next = await this.#nextTimeline()) {
@@ -73,7 +72,7 @@ export class FullFollower {
     return (await this.#store.stat(timelineRecordKey(this.#cluster, this.#timeline + 1))) !== undefined;
   }
 
-  /** Returns the number of the next history (timeline) of the cluster in the store, or 0 if the current timeline is the newest. */
+  /** Returns the number of the next timeline of the cluster in the store, or 0 if the current timeline is the newest. */
   async #nextTimeline(): Promise<number> {
     // Timeline folders are named like `t00000001/`. `~` sorts after every key inside one, so the listing skips the current timeline.
     const after =

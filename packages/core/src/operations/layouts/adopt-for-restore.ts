@@ -14,9 +14,7 @@ import { adoptDelta, type AdoptTarget } from './adopt-delta.ts';
 import { adoptFull } from './adopt-full.ts';
 import type { ForeignObject, ForeignRepository } from './foreign-repository.ts';
 
-/**
- * What to import from another tool's repository: either the objects that one restore needs, or a whole history (timeline) of the cluster.
- */
+/** What to import from another tool's repository: either the objects that one restore needs, or a whole timeline of the cluster. */
 export type AdoptScope = RestoreTarget | { kind: 'timeline'; timeline?: number | undefined };
 
 /** Options for converting (adopting) backups of the Go etcd-ops or of gardener's etcd-backup-restore to the format of etcd-ops. */

@@ -7,7 +7,7 @@ import { encodeKeyValue } from '../../formats/mvcc/encode-key-value.ts';
 import { RowBlock, RowBlockBuilder } from '../../formats/rows/row-block.ts';
 import type { KeyEvent } from './event-scanner.ts';
 
-/** The size of the batches in which key changes are passed to the delta encoder. */
+/** The size of the batches in which rows are passed to the delta encoder. */
 const BLOCK_BYTES = 256 * 1024;
 /**
  * The resolution with which the times of revisions are recorded. A finer resolution would enlarge the delta, because each recorded time

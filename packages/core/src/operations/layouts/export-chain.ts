@@ -39,9 +39,8 @@ export interface ExportLink {
 }
 
 /**
- * Plans the export of one backup history (timeline) to the repository of another backup tool (the Go etcd-ops or gardener). Returns one
- * `ExportLink` for each full snapshot, with the revisions to write as deltas after that snapshot. Backups that the target already has are
- * skipped.
+ * Plans the export of one timeline to the repository of another backup tool (the Go etcd-ops or gardener). Returns one `ExportLink` for
+ * each full snapshot, with the revisions to write as deltas after that snapshot. Backups that the target already has are skipped.
  * @throws EtcdOpsError TARGET_OCCUPIED if the target has later revisions than the source, which means that it holds a different history.
  */
 export function planExport(

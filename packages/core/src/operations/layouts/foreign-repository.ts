@@ -8,7 +8,7 @@ const UNKNOWN_SHA256 = '0'.repeat(64);
 
 /** A full snapshot or delta that another backup tool wrote. */
 export interface ForeignObject extends ForeignKey, ObjectInfo {
-  /** The number of the continuous history (timeline) to which the backup belongs, starting at 1. It is derived from the object names. */
+  /** The number of the backup's timeline, starting at 1. It is derived from the object names. */
   timeline: number;
 }
 
@@ -73,9 +73,9 @@ function layoutOf(found: readonly ForeignKey[]): ForeignLayout | undefined {
 }
 
 /**
- * Assigns each backup to a timeline (one continuous history of the cluster), which the other tools do not record. A full snapshot starts a
- * new timeline if its revision is lower than that of the preceding backups, because the cluster was then reset to an older state. Without
- * timelines, the deltas of one history would be applied to a snapshot of another history.
+ * Assigns each backup to a timeline, which the other tools do not record. A full snapshot starts a new timeline if its revision is lower
+ * than that of the preceding backups, because the cluster was then reset to an older state. Without timelines, the deltas of one timeline
+ * would be applied to a snapshot of another.
  */
 function withTimelines(found: readonly (ForeignKey & ObjectInfo)[]): ForeignObject[] {
   const ordered = found.toSorted(

@@ -19,9 +19,9 @@ export interface ImportJob {
 }
 
 /**
- * Returns all snapshots of another tool's repository. Within each continuous history (timeline), full snapshots come before deltas. The
- * reason is that only the manifest of a full snapshot marks the target's backups as imported, and that mark must exist even if the import
- * is interrupted. If a timeline has no full snapshot, its deltas are skipped, because they cannot be restored.
+ * Returns all snapshots of another tool's repository. Within each timeline, full snapshots come before deltas. The reason is that only the
+ * manifest of a full snapshot marks the target's backups as imported, and that mark must exist even if the import is interrupted. If a
+ * timeline has no full snapshot, its deltas are skipped, because they cannot be restored.
  */
 export function importItemsOf({ objects }: ForeignRepository): ImportItem[] {
   const fulls = objects.filter(({ kind }) => kind === 'full');
@@ -77,8 +77,8 @@ export async function planImport(job: ImportJob, { store, cluster, signal }: Ado
 }
 
 /**
- * Maps each timeline (continuous history) of the source to a timeline of the target. The source's timeline numbers can change between
- * imports, because its oldest snapshots may be deleted. So a timeline is recognised by a full snapshot that was imported before.
+ * Maps each timeline of the source to a timeline of the target. The source's timeline numbers can change between imports, because its
+ * oldest snapshots may be deleted. So a timeline is recognised by a full snapshot that was imported before.
  *
  * An unrecognised timeline may begin at or above the target's last revision, which means that the cluster was not reset. In that case, it
  * continues the target's newest timeline. Otherwise, it becomes a new timeline.

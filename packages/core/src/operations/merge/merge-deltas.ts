@@ -32,7 +32,7 @@ export interface MergeOptions {
   scratchDir: string | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
-  /** The public keys with which the result is encrypted. They are required if any input is encrypted. */
+  /** The recipients with which the result is encrypted. They are required if any input is encrypted. */
   recipients?: Recipients | undefined;
   /** Codec of the result; default: that of the first input. */
   codec?: Codec | undefined;
@@ -61,9 +61,9 @@ export interface MergedDelta {
 const PARTS_PER_WRITE = 12;
 
 /**
- * Merges several deltas into one delta with the same key changes, lease records and observation times. The changes are streamed, and the
- * result is read back and verified. The input deltas are kept, and only garbage collection deletes them. After a crash at any point, the
- * repository is either unchanged or has one more delta.
+ * Merges several deltas into one delta with the same rows, lease records and observation times. The changes are streamed, and the result is
+ * read back and verified. The input deltas are kept, and only garbage collection deletes them. After a crash at any point, the repository
+ * is either unchanged or has one more delta.
  *
  * @throws DamagedObjectError naming an input, or the result; EtcdOpsError IDENTITY_MISSING, STORE_..., DISK_FAILED, CANCELLED, PROOF_FAILED
  * for deltas of diverged histories, and CONFIG_INVALID if encrypted deltas would be merged into an unencrypted one.
@@ -247,8 +247,8 @@ async function recordsBetween({ leases, inputs }: MergeJob, options: MergeOption
 }
 
 /**
- * Creates the encoder for the merged delta. The encoder takes its epoch (the ID of the capturing process) from the first input. Merging in
- * several steps therefore gives the same bytes as merging the original deltas in one step.
+ * Creates the encoder for the merged delta. The encoder takes its epoch from the first input. Merging in several steps therefore gives the
+ * same bytes as merging the original deltas in one step.
  */
 function newEncoder({ facts }: DeltaReader, options: MergeOptions, parts: Buffer[]): DeltaEncoder {
   const { clusterId, timeline, epoch } = facts;

@@ -25,25 +25,25 @@ import { sortKeysYielding } from './sort-keys.ts';
 import { UserKeys } from './user-keys.ts';
 
 export interface BuildIndexOptions {
-  /** A background scan of the database's key versions, if the caller has already started one. The caller disposes of the scan. */
+  /** A background scan of the database's rows, if the caller has already started one. The caller disposes of the scan. */
   scan?: ScanBeside | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
-/** The maximum number of key versions (rows) in an index, which numbers them with 32 bits. */
+/** The maximum number of rows in an index, which numbers them with 32 bits. */
 const ROWS_MAX = 2 ** 32 - 65_536;
 /**
- * The number of key versions (rows) whose keys are looked up in the hash table in one batch. The batch is small enough for all its hash
- * table entries to stay in the CPU cache.
+ * The number of rows whose keys are looked up in the hash table in one batch. The batch is small enough for all its hash table entries to
+ * stay in the CPU cache.
  */
 const PREFETCHED_ROWS = 128;
 /** The number of keys to write before yielding to the event loop. */
 const WRITTEN_KEYS = 100_000;
 
 /**
- * Reads all key versions of a database file once, and writes an index from each etcd key to its versions. `path` must not exist yet. Each
- * key takes its length plus about 64 bytes of memory, regardless of how many versions it has.
+ * Reads all rows of a database file once, and writes an index from each etcd key to its versions. `path` must not exist yet. Each key takes
+ * its length plus about 64 bytes of memory, regardless of how many versions it has.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, DISK_FAILED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function buildIndex(
@@ -70,7 +70,7 @@ export async function buildIndex(
   await writeKeys(output, keys, rows.count, yielder);
 }
 
-/** Builds a linked list of the versions (rows) of each key, from newest to oldest, while the database is read. */
+/** Builds a linked list of the rows of each key, from newest to oldest, while the database is read. */
 class RowsByKey {
   count = 0;
   readonly #output: AppendFile;
@@ -83,9 +83,7 @@ class RowsByKey {
     this.#output = output;
   }
 
-  /**
-   * Adds one batch of key versions (rows) from the range [from, end) of `scanned`. Returns the offset of the first one that was not added.
-   */
+  /** Adds one batch of rows from the range [from, end) of `scanned`. Returns the offset of the first one that was not added. */
   add(scanned: Int32Array, from: number, end: number): number {
     const starts = this.#starts;
     let count = 0;

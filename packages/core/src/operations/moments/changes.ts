@@ -9,8 +9,8 @@ export interface KeyChange {
   /** Size of the stored KeyValue afterwards; 0 for a deletion. */
   storedBytes: number;
   /**
-   * Set if the change exists only in an earlier history (timeline) of the cluster, which ended when the cluster was restored. The value is
-   * the number of that timeline.
+   * Set if the change exists only in an earlier timeline of the cluster, which ended when the cluster was restored. The value is the number
+   * of that timeline.
    */
   timeline?: number | undefined;
 }

@@ -13,8 +13,8 @@ import { selectedMoment, spanOf, type KeySelection } from './selected-moment.ts'
 export type ComparedSide = Pick<MomentFacts, 'revision' | 'timeline' | 'observedMs'>;
 
 /**
- * The differences between two states of a cluster. A `Moment` is a readable view of the key space at one revision. `moments` is absent if
- * the changes came from deltas alone, so that neither state was opened.
+ * The differences between two states of a cluster. `moments` is absent if the changes came from deltas alone, so that neither state was
+ * opened.
  */
 export interface Comparison {
   before: ComparedSide;
@@ -23,7 +23,7 @@ export interface Comparison {
   moments?: { before: Moment; after: Moment };
   /**
    * If the cluster was restored between the two states, additional pairs of states are compared to find the changes from before each
-   * restore. This map holds those pairs. Its keys are the numbers of the histories (timelines) that the restores ended.
+   * restore. This map holds those pairs. Its keys are the numbers of the timelines that the restores ended.
    */
   earlierMoments?: ReadonlyMap<number, Comparison['moments']>;
 }
@@ -50,8 +50,8 @@ export interface CompareStatesOptions {
 }
 
 /**
- * Compares two states of a cluster. If both are revisions of the same history (timeline), the deltas between them contain all changes.
- * Otherwise both states are opened and compared key by key.
+ * Compares two states of a cluster. If both are revisions of the same timeline, the deltas between them contain all changes. Otherwise both
+ * states are opened and compared key by key.
  */
 export async function compareStates(options: CompareStatesOptions): Promise<Comparison> {
   const { before, after, selection, open } = options;

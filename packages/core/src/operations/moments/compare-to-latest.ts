@@ -13,9 +13,9 @@ export interface CompareToLatestOptions extends CompareStatesOptions {
 }
 
 /**
- * Lists all keys that changed between an earlier state and the latest state. A restore usually starts a new timeline (history),
- * which may be missing the last writes before that restore. So the final state of each intermediate timeline is compared too. A key that
- * changed in several timelines is listed once, with its change in the newest of them.
+ * Lists all keys that changed between an earlier state and the latest state. A restore usually starts a new timeline, which may be missing
+ * the last writes before that restore. So the final state of each intermediate timeline is compared too. A key that changed in several
+ * timelines is listed once, with its change in the newest of them.
  */
 export async function compareToLatest(options: CompareToLatestOptions): Promise<Comparison> {
   const { inventory, before, after, from } = options;
@@ -42,8 +42,8 @@ export async function compareToLatest(options: CompareToLatestOptions): Promise<
 }
 
 /**
- * Plans the restore of the same revision in the timeline (history of the cluster) that originally wrote it. If the user names no timeline,
- * a revision resolves to the newest timeline that has it. But that timeline may only have inherited the revision through a restore.
+ * Plans the restore of the same revision in the timeline that originally wrote it. If the user names no timeline, a revision resolves to
+ * the newest timeline that has it. But that timeline may only have inherited the revision through a restore.
  */
 function planInOriginalTimeline(inventory: Inventory, plan: RestorePlan): RestorePlan {
   const { revision } = plan;

@@ -6,8 +6,7 @@ import { keyHistory, type StoredHistoryEntry } from './key-history.ts';
 import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 
 /**
- * The memory limit for the key versions that one pass over the backups collects. If older versions are needed later, the backups are read
- * again.
+ * The memory limit for the rows that one pass over the backups collects. If older versions are needed later, the backups are read again.
  */
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
@@ -31,8 +30,8 @@ interface Versions {
 }
 
 /**
- * Reads old versions of keys on demand from a full snapshot and its deltas. Past states are normally read from a restored database in the
- * cache, but that database is compacted and no longer has these versions. Reading them on demand keeps the cache small.
+ * Reads old versions of keys on demand from a chain. Past states are normally read from a restored database in the cache, but that database
+ * is compacted and no longer has these versions. Reading them on demand keeps the cache small.
  */
 export class DroppedVersions {
   readonly #source: VersionSource;

@@ -19,14 +19,11 @@ import {
 } from './index-format.ts';
 
 /**
- * The index file is read and cached in blocks (windows) of this size. The blocks are small because the entries for one key's versions are
- * scattered over the file.
+ * The index file is read and cached in windows of this size. The windows are small because the entries for one key's versions are scattered
+ * over the file.
  */
 const WINDOW_BYTES = 8 * 1024;
-/**
- * The cached blocks (windows) overlap by this many bytes, so that a record that begins near the end of a block is still completely inside
- * it.
- */
+/** The cached windows overlap by this many bytes, so that a record that begins near the end of a window is still completely inside it. */
 const OVERLAP_BYTES = 64;
 const WINDOWS_MAX = 512;
 
@@ -132,7 +129,7 @@ export class IndexFile implements Disposable {
     };
   }
 
-  /** Returns the previous version (row) of the same key. */
+  /** Returns the previous row of the same key. */
   before({ number }: IndexedRow): IndexedRow | undefined {
     const own = HEADER_BYTES + (number - 1) * ROW_BYTES;
     const previous = this.#window(own).view.getUint32((own % WINDOW_BYTES) + 20, true);

@@ -33,9 +33,9 @@ export const KEY_SIZE = 9;
 export const KEY_PAGE = 10;
 export const KEY_NEWEST = 11;
 
-/** The index's record for one key version, which is one entry (row) of etcd's `key` bucket. */
+/** The index's record for one row. */
 export interface IndexedRow {
-  /** The position of this key version in etcd's `key` bucket, counted from 1. */
+  /** The position of this row in etcd's `key` bucket, counted from 1. */
   number: number;
   main: number;
   sub: number;

@@ -43,15 +43,12 @@ export interface HistoryEntry {
   reachedMs?: number | undefined;
   /** True if `reachedMs` is close to the time of the write. If false, the revision may have been written much earlier. */
   isTimeClose: boolean;
-  /**
-   * The number of the timeline (history of the cluster) that contains this revision. It is set only for revisions from before the cluster
-   * was restored.
-   */
+  /** The number of the timeline that contains this revision. It is set only for revisions from before the cluster was restored. */
   timeline?: number | undefined;
 }
 
 export interface StoredHistoryEntry extends HistoryEntry {
-  /** The sub-revision, which is the position of this change within its revision. */
+  /** The sub-revision. */
   sub: number;
 }
 
@@ -70,8 +67,7 @@ export interface KeyHistoryOptions {
 
 /**
  * Yields every change to the keys in a range, oldest first, as far back as the backups go. It reads the deltas, and reads full snapshots
- * only for revisions that no delta has. Nothing is restored. The changes come either from one history of the cluster (a timeline), or from
- * a `Lineage`. A lineage also includes the earlier timelines from which the cluster was restored.
+ * only for revisions that no delta has. Nothing is restored. The changes come either from one timeline, or from a `Lineage`.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function* keyHistory(

@@ -21,20 +21,20 @@ const ROW_OVERHEAD_BYTES = 300;
 const SUB_OFFSET = 13;
 
 export interface LaterRow extends KeyVersion {
-  /** The size of this key version's whole entry in a database, and the size of its stored KeyValue alone. */
+  /** The size of this row's whole entry in a database, and the size of its stored KeyValue alone. */
   rowBytes: number;
   storedBytes: number;
 }
 
-/** A key that changed after the last revision of the cached database, with its new versions (rows), newest first. */
+/** A key that changed after the last revision of the cached database, with its new rows, newest first. */
 export interface LaterKey {
   key: Buffer;
   rows: LaterRow[];
 }
 
 /**
- * The key changes (rows) that were captured after the last revision of a cached, restored database. They are read from deltas, and held in
- * memory by key. `GrownMoment` combines them with the cached database to show a newer revision.
+ * The rows that were captured after the last revision of a cached, restored database. They are read from deltas, and held in memory by key.
+ * `GrownMoment` combines them with the cached database to show a newer revision.
  */
 export class LaterRows {
   /** TTL that each lease was granted with, in seconds. */

@@ -22,7 +22,7 @@ export interface MomentKey {
 /** The space that all versions of one key take in a database. Deleted keys also take space. */
 export interface KeyRows {
   key: Buffer;
-  /** The number of the key's versions (rows) in the database, and their total size. */
+  /** The number of the key's rows in the database, and their total size. */
   rows: number;
   rowBytes: number;
   /** The size of the key's value at the point in time, or 0 if the key does not exist then. */
@@ -32,14 +32,14 @@ export interface KeyRows {
 /** One revision of a key: a put with its value, or a deletion. */
 export interface KeyVersion {
   revision: Revision;
-  /** The sub-revision, which is the position of this change within its revision. A transaction can make several changes in one revision. */
+  /** The sub-revision. A transaction can make several changes in one revision. */
   sub: number;
   /** Undefined for a deletion. */
   put: KeyValue | undefined;
 }
 
 export interface MomentFacts {
-  /** Describes where the state was read from: either a cluster's backups, with the number of the backup history (timeline), or a file. */
+  /** Describes where the state was read from: either a cluster's backups, with the timeline, or a file. */
   source: string;
   cluster?: string;
   timeline?: number;

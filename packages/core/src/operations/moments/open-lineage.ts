@@ -13,7 +13,7 @@ import { fileOfFull } from '../restore/rows-of-full.ts';
 import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 
 export interface LineageOptions extends TraceOptions {
-  /** The number of the backup history (timeline) to start from. The default is the newest timeline that has backups. */
+  /** The number of the timeline to start from. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
   /**
    * Limits how far back the history is followed. If the cluster was restored before this time, the history from before that restore is
@@ -31,10 +31,9 @@ const TRACED_MAX = 256;
 const traced = new Map<string, Origin | undefined>();
 
 /**
- * Returns the history of a cluster across restores: one backup history (timeline), plus the earlier timelines from which the cluster was
- * restored. This requires the origin of each restore, which is the state that was restored. The manifest of a full snapshot normally
- * records the origin. It does not if it was written before etcd-ops 0.4, or without the decryption key. The origin is then found by reading
- * the first full snapshot after that restore.
+ * Returns the lineage of a timeline. This requires the origin of each restore. The manifest of a full snapshot normally records the origin.
+ * It does not if it was written before etcd-ops 0.4, or without the decryption key. The origin is then found by reading the first full
+ * snapshot after that restore.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
  */
 export async function openLineage(
@@ -106,8 +105,8 @@ async function traceFull(
 }
 
 /**
- * Returns the revision that the cluster had at a given time. The search includes the timelines from before any restores (`Lineage`). If a
- * later restore discarded that revision, the result is the revision to which the cluster was restored.
+ * Returns the revision that the cluster had at a given time. The search covers the whole lineage. If a later restore discarded that
+ * revision, the result is the revision to which the cluster was restored.
  * @throws EtcdOpsError as `resolveTime`.
  */
 export async function revisionAtTime(

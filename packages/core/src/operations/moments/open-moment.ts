@@ -59,7 +59,7 @@ export interface PlannedMoment {
   isCurrent(entry: CachedFacts): boolean;
   /** Reads the changes between an older cache entry and the plan's revision. Returns undefined if that is impossible or too expensive. */
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;
-  /** The store from which old key versions are read if the restore compacted them away. It must stay readable while the state is open. */
+  /** The store from which old rows are read if the restore compacted them away. It must stay readable while the state is open. */
   source?: VersionSource | undefined;
   /**
    * Runs the restore. With `isLayered`, the database may be an overlay that reads its unchanged pages from a local full snapshot (`lower`).

@@ -21,17 +21,16 @@ export interface DeltaSpan {
 
 export interface DeltaVisitor {
   /**
-   * Receives the key changes (rows) with the indexes [first, end) in a block. The block's memory is reused after the call. Return false to
-   * stop reading.
+   * Receives the rows with the indexes [first, end) in a block. The block's memory is reused after the call. Return false to stop reading.
    */
   rows: (block: RowBlock, first: number, end: number) => boolean;
-  /** Called for each delta after its key changes have been passed to `rows`. */
+  /** Called for each delta after its rows have been passed to `rows`. */
   rest?: (delta: DeltaReader) => Promise<void>;
 }
 
 /**
- * Reads the key changes (rows) in the revisions after `span.from` up to `span.to`, using only deltas. Each change is passed to the visitor
- * once, in order. Returns false if the visitor stopped early.
+ * Reads the rows in the revisions after `span.from` up to `span.to`, using only deltas. Each row is passed to the visitor once, in order.
+ * Returns false if the visitor stopped early.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function readDeltaRows(span: DeltaSpan, { rows, rest }: DeltaVisitor): Promise<boolean> {

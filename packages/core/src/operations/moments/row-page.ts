@@ -5,9 +5,9 @@ import { Page } from '../../formats/bolt/page.ts';
 const OVERFLOW_OFFSET = 12;
 
 /**
- * Reads key versions (rows) from bbolt leaf pages whose page numbers are known. It reads one page at a time, and bypasses the block cache.
- * Callers request the versions in the order of their etcd keys, but the file is sorted by revision, so the reads are scattered. The block
- * cache would read sixteen pages for each of them instead of one.
+ * Reads rows from bbolt leaf pages whose page numbers are known. It reads one page at a time, and bypasses the block cache. Callers request
+ * the rows in the order of their etcd keys, but the file is sorted by revision, so the reads are scattered. The block cache would read
+ * sixteen pages for each of them instead of one.
  */
 export class RowPage {
   readonly #pages: BlockCache;

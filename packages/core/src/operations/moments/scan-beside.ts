@@ -24,8 +24,8 @@ interface Thread {
 }
 
 /**
- * Scans all key versions (rows) of a database for `buildIndex`. A large file is read and checked on a worker thread, while the caller
- * processes the results.
+ * Scans all rows of a database for `buildIndex`. A large file is read and checked on a worker thread, while the caller processes the
+ * results.
  */
 export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
@@ -39,7 +39,7 @@ export class ScanBeside implements AsyncDisposable {
 
   /**
    * Starts scanning a full snapshot while a database is still being restored from it. The scan records page numbers, so the restore must
-   * leave every key version of the snapshot on its original page.
+   * leave every row of the snapshot on its original page.
    */
   beginWith(full: LowerFile): void {
     void this.#early?.worker.terminate();
@@ -47,7 +47,7 @@ export class ScanBeside implements AsyncDisposable {
   }
 
   /**
-   * Yields the database's key versions (rows) in batches. A batch is valid until the next one is requested.
+   * Yields the database's rows in batches. A batch is valid until the next one is requested.
    * @param lower The underlying full snapshot, if `file` was opened as an overlay.
    * @throws as `RowScanner`.
    */

@@ -16,7 +16,7 @@ const MAIN_LOW = 1;
 export const SCANNED_SUB = 2;
 export const SCANNED_SIZE = 3;
 export const SCANNED_PAGE = 4;
-/** The offset of the etcd key in the record for a scanned key version. The key is the last field, in the format of `packKey`. */
+/** The offset of the etcd key in the record for a scanned row. The key is the last field, in the format of `packKey`. */
 export const SCANNED_KEY = 5;
 
 /** A batch ends when it reaches either of these limits. */
@@ -31,11 +31,9 @@ const SPARE_WORDS = 256;
 const SUB_OFFSET = 13;
 const WORD = 2 ** 32;
 
-/**
- * A batch of consecutive key versions (rows), with the fields that the key index needs. Its memory can be transferred to another thread.
- */
+/** A batch of consecutive rows, with the fields that the key index needs. Its memory can be transferred to another thread. */
 export interface ScannedRows {
-  /** One record for each key version. The records are stored back to back, up to the offset `end`. */
+  /** One record for each row. The records are stored back to back, up to the offset `end`. */
   words: Int32Array<ArrayBuffer>;
   end: number;
   /** The size of the bbolt pages that were read for this batch. */
@@ -50,8 +48,8 @@ export function scannedMain(words: Int32Array, at: number): number {
 }
 
 /**
- * Reads the key versions (rows) of a database in revision order, and packs them into batches for the key index. A scan can start in one
- * file and continue in another, if the second file begins with the same key versions.
+ * Reads the rows of a database in revision order, and packs them into batches for the key index. A scan can start in one file and continue
+ * in another, if the second file begins with the same rows.
  */
 export class RowScanner {
   /** The buffer of a finished batch, to be reused for the next one. */

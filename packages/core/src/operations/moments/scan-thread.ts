@@ -12,9 +12,9 @@ const CACHE_BYTES = 256 * 1024;
 const AHEAD_MAX = 32;
 
 /**
- * Runs the worker thread that scans a database's key versions for the key index (see `ScanBeside`). If `full` is given, the thread first
- * scans that snapshot, while the database is still being restored from it. It then scans the rest of the restored database. It sends the
- * results to the parent thread, followed by null.
+ * Runs the worker thread that scans a database's rows for the key index (see `ScanBeside`). If `full` is given, the thread first scans that
+ * snapshot, while the database is still being restored from it. It then scans the rest of the restored database. It sends the results to
+ * the parent thread, followed by null.
  *
  * The first message from the parent names the database. Later messages return the buffers of used batches.
  */

@@ -40,7 +40,7 @@ export class StoreMoment implements StoredMoment {
   readonly #newest: Revision;
   readonly #rootPage: number;
   readonly #page: RowPage;
-  /** Reads old key versions from the backups. It is needed for the versions that were compacted away when this file was restored. */
+  /** Reads old rows from the backups. It is needed for the versions that were compacted away when this file was restored. */
   readonly #dropped: DroppedVersions | undefined;
   #leases: Map<bigint, StoredLease> | undefined;
 
@@ -118,7 +118,7 @@ export class StoreMoment implements StoredMoment {
     }
   }
 
-  /** Yields every key in the range that has at least one version (row) in the database file, including deleted keys. */
+  /** Yields every key in the range that has at least one row in the database file, including deleted keys. */
   async *#indexed(range: KeyRange): AsyncGenerator<IndexedKey, void, undefined> {
     const yielder = new Yielder();
     for (const position of this.#positions(range)) {

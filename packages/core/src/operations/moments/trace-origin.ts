@@ -15,13 +15,13 @@ import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
 
 /**
- * The maximum number of timelines (histories of the cluster) to search for the backup that was restored. A cluster that was restored from a
- * timeline beyond this limit is treated as a different cluster.
+ * The maximum number of timelines to search for the backup that was restored. A cluster that was restored from a timeline beyond this limit
+ * is treated as a different cluster.
  */
 const SOURCES_MAX = 3;
 /**
- * The search for a key version that both the snapshot and the backups contain goes backwards from the newest possible revision. These are
- * the numbers of revisions that its successive attempts cover. Usually the very first version that is checked matches.
+ * The search for a row that both the snapshot and the backups contain goes backwards from the newest possible revision. These are the
+ * numbers of revisions that its successive attempts cover. Usually the very first version that is checked matches.
  */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 /** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */
@@ -54,8 +54,8 @@ export function raisedTo(file: BoltFile): Revision | undefined {
 }
 
 /**
- * Finds the backup history (timeline) and the revision from which a cluster was restored. It compares the key versions (rows) in the
- * cluster's first snapshot with the backups, so it works whichever tool did the restore.
+ * Finds the timeline and the revision from which a cluster was restored. It compares the rows in the cluster's first snapshot with the
+ * backups, so it works whichever tool did the restore.
  *
  * In this file, a row is `shared` if both the snapshot and the backups have it. A snapshot is `raised` if the restore used
  * `--bump-revision`.
@@ -85,10 +85,9 @@ export async function traceOrigin(
 }
 
 /**
- * Finds the origin (the restored timeline and revision) of a cluster that was restored from a surviving member's data. It handles the case
- * in which that member had overwritten every key since the last backup. The restore's revision bump has compacted all older key versions,
- * so the snapshot and the backups have no version in common. Instead, each key's create revision is checked against the backups, if the
- * backups cover that revision.
+ * Finds the origin of a cluster that was restored from a surviving member's data. It handles the case in which that member had overwritten
+ * every key since the last backup. The restore's revision bump has compacted all older rows, so the snapshot and the backups have no row in
+ * common. Instead, each key's create revision is checked against the backups, if the backups cover that revision.
  *
  * If the restore did not start a new timeline, an origin is always returned. Callers need it to decide whether the revisions that the bump
  * skipped are a gap in the backups.
@@ -133,16 +132,16 @@ function foreignBump(timeline: number, startsAt: Revision): Origin {
 }
 
 /**
- * Describes a restore that bumped the revision without starting a new backup history (timeline). This is the fallback for when the backups
- * cannot be read to find the restored revision. Any revisions in the snapshot that are newer than the backups then count as a gap.
+ * Describes a restore that bumped the revision without starting a new timeline. This is the fallback for when the backups cannot be read to
+ * find the restored revision. Any revisions in the snapshot that are newer than the backups then count as a gap.
  */
 export function untracedBump({ file, timeline }: RestoredFile, startsAt: Revision): Origin {
   return { timeline, revision: lastRowUpTo(file, startsAt), startsAt, isLowerBound: true };
 }
 
 /**
- * Describes a restore that did not start a new backup history (timeline). The timeline and revision that were restored go into the nested
- * field `source`. If they went into the top-level fields, readers would wrongly conclude that the current timeline began with this restore.
+ * Describes a restore that did not start a new timeline. The timeline and revision that were restored go into the nested field `source`. If
+ * they went into the top-level fields, readers would wrongly conclude that the current timeline began with this restore.
  */
 function asRaise(
   { timeline, revision, startsAt, isLowerBound }: Origin,
@@ -157,10 +156,10 @@ function asRaise(
  * Works like `traceOrigin`, for backups that cannot be decrypted on this host. Without the key, only the digest of each backup's last
  * revision is known. The revision in the result is therefore usually only a lower bound.
  *
- * Often no digest can be compared at all. A revision bump compacts the database, which removes every key version that has since been
- * overwritten, usually including those of each backup's last revision. In that case, the snapshot counts as restored from these backups if
- * two conditions hold: the backups cover the snapshot's last change before the bump, and the bump went beyond the end of the backups. A
- * process that has the decryption key repeats the search later.
+ * Often no digest can be compared at all. A revision bump compacts the database, which removes every row that has since been overwritten,
+ * usually including those of each backup's last revision. In that case, the snapshot counts as restored from these backups if two
+ * conditions hold: the backups cover the snapshot's last change before the bump, and the bump went beyond the end of the backups. A process
+ * that has the decryption key repeats the search later.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for a damaged delta.
  */
 export async function originByDigests(
@@ -178,8 +177,8 @@ export async function originByDigests(
     if (source.timeline.timeline === restored.timeline) own = match;
     else if (!match.fits) continue;
     else if (own === undefined) return match.origin;
-    // Unless there is clear evidence of another source, assume that the cluster was restored from the backup history (timeline) to which
-    // the snapshot belongs. With this assumption, revisions that were never captured are still reported as a gap.
+    // Unless there is clear evidence of another source, assume that the cluster was restored from the timeline to which the snapshot
+    // belongs. With this assumption, revisions that were never captured are still reported as a gap.
     else if (
       match.shared === lastRow ||
       (match.shared ?? 0) > own.end ||
@@ -189,8 +188,8 @@ export async function originByDigests(
     }
   }
   if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
-  // Assume that the cluster was restored from the backup history (timeline) to which the snapshot belongs. The watcher service made the
-  // same assumption when it saw a bumped revision with an unchanged cluster ID.
+  // Assume that the cluster was restored from the timeline to which the snapshot belongs. The watcher service made the same assumption when
+  // it saw a bumped revision with an unchanged cluster ID.
   return own?.origin;
 }
 
@@ -204,10 +203,7 @@ interface DigestMatch {
   end: Revision;
   /** The newest revision whose digest is the same in the snapshot and in the compared backups. */
   shared: Revision | undefined;
-  /**
-   * If the compared backup history (timeline) itself began with a restore, this is the last revision that it took over from earlier
-   * histories.
-   */
+  /** If the compared timeline itself began with a restore, this is the last revision that it took over from earlier timelines. */
   inheritedTo: Revision;
 }
 
@@ -265,8 +261,8 @@ async function compareDigests(
 }
 
 /**
- * Returns the backup histories (timelines) from which a snapshot's cluster may have been restored, newest first. The list begins with the
- * snapshot's own timeline, cut off before the revision bump. The earlier timelines follow.
+ * Returns the timelines from which a snapshot's cluster may have been restored, newest first. The list begins with the snapshot's own
+ * timeline, cut off before the revision bump. The earlier timelines follow.
  */
 function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Lineage[] {
   const raised = raisedTo(file) ?? 0;
@@ -281,8 +277,8 @@ function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Line
 }
 
 /**
- * Returns the last revision up to which the snapshot has the same key versions as the backups in `source`. If the snapshot's revision was
- * bumped and it has no keys at all, the result is the initial revision of an empty etcd.
+ * Returns the last revision up to which the snapshot has the same rows as the backups in `source`. If the snapshot's revision was bumped
+ * and it has no keys at all, the result is the initial revision of an empty etcd.
  */
 async function lastSharedRow(
   store: ObjectStore,
@@ -313,8 +309,8 @@ async function lastSharedRow(
 }
 
 /**
- * Determines which revision was restored. The search starts at the last key version that both the snapshot and the backups contain. The
- * restored revision may be later than that, because a compaction has removed the snapshot's tombstones, so deletions leave no trace in it.
+ * Determines which revision was restored. The search starts at the last row that both the snapshot and the backups contain. The restored
+ * revision may be later than that, because a compaction has removed the snapshot's tombstones, so deletions leave no trace in it.
  *
  * The search therefore reads on in the backups. It accepts a later revision if every key that was put after the starting point had been
  * deleted again by that revision. It stops at the first change to a key that the snapshot still has.
@@ -343,8 +339,8 @@ async function originAfter(
   const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
   if (isContradicted) return at(revision);
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
-  // The snapshot has revisions that are newer than the backups. A key version in the backups may therefore be missing from the snapshot
-  // simply because one of those newer revisions overwrote the key.
+  // The snapshot has revisions that are newer than the backups. A row in the backups may therefore be missing from the snapshot simply
+  // because one of those newer revisions overwrote the key.
   if (limit === end && lastRow > end && compactRevision > end) {
     return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
   }
@@ -363,10 +359,7 @@ function rowsOf(file: BoltFile): Bucket {
   return file.bucket(ROW_BUCKET)!;
 }
 
-/**
- * Returns the revision of the last put or delete in the file at or below `revision`, or 0 if there is none. Placeholder entries do not
- * count.
- */
+/** Returns the revision of the last row in the file at or below `revision`, or 0 if there is none. Placeholder entries do not count. */
 function lastRowUpTo(file: BoltFile, revision: Revision): Revision {
   const cursor = rowsOf(file).cursor();
   let isFound =
@@ -382,7 +375,7 @@ function nextRowAfter(file: BoltFile, revision: Revision): Revision {
   return isFound ? decodeRevisionKey(cursor.key).main : Infinity;
 }
 
-/** Returns the digest of the puts and deletes in one revision. Returns undefined if a compaction has evidently removed some of them. */
+/** Returns the digest of the rows in one revision. Returns undefined if a compaction has evidently removed some of them. */
 function digestOfRows(file: BoltFile, revision: Revision): RevisionDigest | undefined {
   const [digest, cursor] = [new RevisionDigest(), rowsOf(file).cursor()];
   let isFound = cursor.seek(encodeRevisionKey(revision));

@@ -9,7 +9,7 @@ export interface PrefixUsage {
   /** Number of existing keys, and the stored size of their values. */
   keys: number;
   liveBytes: number;
-  /** The number of key versions in the database, including old versions and tombstones. */
+  /** The number of rows in the database, including old versions and tombstones. */
   revisions: number;
   bytes: number;
   /** The number and size of the keys that existed at the earlier point in time with which the report compares. */

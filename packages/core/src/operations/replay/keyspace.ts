@@ -20,10 +20,7 @@ export interface LiveKey {
   lease: bigint;
   /** The value, or undefined if it has not been loaded from the file. Few requests need values. */
   value: Uint8Array | undefined;
-  /**
-   * The sub-revision, which is the position of the change within its revision. Together with `modRevision`, it identifies this key version
-   * in the database file.
-   */
+  /** The sub-revision. Together with `modRevision`, it identifies this row in the database file. */
   sub: number;
 }
 
@@ -45,7 +42,7 @@ export class Keyspace {
   }
 
   /**
-   * Loads the state of the wanted keys, by reading all key versions in the database file once.
+   * Loads the state of the wanted keys, by reading all rows in the database file once.
    * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
    */
   static async load(file: BoltFile, wanted: WantedKeys, signal?: AbortSignal): Promise<Keyspace> {

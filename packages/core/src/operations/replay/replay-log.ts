@@ -40,11 +40,11 @@ export interface ReplayedLog {
   /** How many of the unapplied entries change users, roles or permissions. Such entries change no keys, so they are not in the delta. */
   authChanges: number;
   doubts: Doubts;
-  /** A delta with the puts and deletes that the unapplied entries produce, or undefined if they produce none. */
+  /** A delta with the rows that the unapplied entries produce, or undefined if they produce none. */
   delta: FinishedDelta | undefined;
 }
 
-/** The size of the batches in which key changes are passed to the delta encoder. */
+/** The size of the batches in which rows are passed to the delta encoder. */
 const BLOCK_BYTES = 256 * 1024;
 /** The cost of applying one request, expressed in bytes read. It is used to decide when to yield to the event loop. */
 const REQUEST_COST_BYTES = 4096;
@@ -81,7 +81,7 @@ export interface AppliedRequests {
 }
 
 /**
- * Evaluates requests against the state of a database, without modifying the database. Each resulting put or delete is passed to `onRow`.
+ * Evaluates requests against the state of a database, without modifying the database. Each resulting row is passed to `onRow`.
  * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
  */
 export async function applyRequests(
@@ -128,8 +128,8 @@ function releaseLine(clusterVersion: string): string {
 }
 
 /**
- * Builds one delta from the replayed puts and deletes. The delta has no cluster id, because it is only ever read together with the database
- * that it continues.
+ * Builds one delta from the replayed rows. The delta has no cluster id, because it is only ever read together with the database that it
+ * continues.
  */
 class DeltaRows {
   readonly #encoder = new DeltaEncoder({ clusterId: 0n, timeline: 1, epoch: randomBytes(16).toString('hex') });

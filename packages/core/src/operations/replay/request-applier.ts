@@ -11,7 +11,7 @@ import type { Keyspace } from './keyspace.ts';
 import type { Caller, Compare, DeleteOp, PutOp, RaftRequest, RangeOp, RequestOp, TxnOp } from './raft-request.ts';
 import { txnChecksOf, type TxnChecks } from './txn-checks.ts';
 
-/** Receives the key versions (rows) that etcd would write to its database, in order. A tombstone has only a key. */
+/** Receives the rows that etcd would write to its database, in order. A tombstone has only a key. */
 export type RowSink = (row: KeyValue, sub: number, isTombstone: boolean) => void;
 
 const NOTHING = new Uint8Array(0);
@@ -48,7 +48,7 @@ export class RequestApplier {
   readonly doubts: Doubts = {};
   readonly alarms: Alarms;
   compactRevision: Revision;
-  /** The number of puts and deletes so far in the revision that is being written. */
+  /** The number of rows so far in the revision that is being written. */
   #changes = 0;
   /** The reasons why the outcome of the current request is uncertain. The request is reported as uncertain only if it changes something. */
   readonly #reasons: Reasons = new Set();

@@ -30,13 +30,12 @@ export interface AppendedDeltas {
   lastRevision: Revision;
   rows: number;
   rowBytes: number;
-  /** The leases that the appended key versions refer to, each with the last revision that refers to it. */
+  /** The leases that the appended rows refer to, each with the last revision that refers to it. */
   referencedLeases: Map<bigint, Revision>;
 }
 
 /**
- * Appends the key changes (rows) in deltas to a database file. Changes that the file already has are skipped, and a gap in the revisions is
- * an error.
+ * Appends the rows in deltas to a database file. Rows that the file already has are skipped, and a gap in the revisions is an error.
  * @throws DamagedObjectError naming the delta.
  */
 export async function appendDeltas(options: AppendDeltasOptions): Promise<AppendedDeltas> {
@@ -76,7 +75,7 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
 }
 
 /**
- * Checks that a delta belongs to the same cluster and the same backup history (timeline) as the full snapshot that is being restored.
+ * Checks that a delta belongs to the same cluster and the same timeline as the full snapshot that is being restored.
  * @throws DamagedObjectError
  */
 export function requireOfChain({ entry, reader }: FetchedDelta, chain: { clusterId: bigint; timeline: number }): void {
@@ -108,7 +107,7 @@ export function requireContiguous(
   return revision;
 }
 
-/** Counts the key versions (rows) that are appended, and records the leases that they refer to. */
+/** Counts the rows that are appended, and records the leases that they refer to. */
 export function countRows(block: RowBlock, from: number, to: number, appended: AppendedDeltas): void {
   if (to <= from) return;
   const { data, offsets } = block;

@@ -10,7 +10,7 @@ type Source = Pick<RestoreOptions, 'store' | 'plan' | 'identities' | 'signal'>;
 
 /**
  * Collects the lease records (granted TTLs and expiries) that a restore needs, in the order in which they were captured. They come from the
- * plan's deltas, and from lease objects, which hold the records captured while no key changed.
+ * plan's deltas, and from lease objects.
  */
 export class ChainLeases {
   leaseIndex: LeaseIndex;
@@ -45,8 +45,8 @@ export class ChainLeases {
   }
 
   /**
-   * Adds the records from all lease objects (backups of lease TTLs) up to a revision, and possibly from some later objects. Adding a record
-   * early is harmless, because each record carries its own revision.
+   * Adds the records from all lease objects up to a revision, and possibly from some later objects. Adding a record early is harmless,
+   * because each record carries its own revision.
    */
   async #takeObjects(upTo: Revision): Promise<void> {
     const { store, plan } = this.#source;

@@ -23,8 +23,8 @@ export function isCopiedByRuns(check: FullCheck, bytes: number): check is FullCh
 }
 
 /**
- * Copies a large file on worker threads, and checks each run (a block of fixed size) against its CRC. The caller checks the last run with
- * `runs.finish()`. Returns the number of bytes read.
+ * Copies a large file on worker threads, and checks each run against its CRC. The caller checks the last run with `runs.finish()`. Returns
+ * the number of bytes read.
  */
 export async function copyByRuns(
   source: FileHandle,

@@ -116,8 +116,8 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
 }
 
 /**
- * Returns the block checksums of the full snapshot from which an overlay (a file of changed pages) reads its other pages. The checksums
- * verify those pages as they are read.
+ * Returns the run checksums of the full snapshot from which an overlay reads its other pages. The checksums verify those pages as they are
+ * read.
  */
 function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;

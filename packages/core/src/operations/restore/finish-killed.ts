@@ -14,9 +14,9 @@ export async function isBeingRestored(members: readonly RestoreMember[], id: str
 
 /**
  * Completes a restore that was killed while it moved the data directories to their final paths, and returns its result. A restore builds
- * each data directory in a staging directory, together with a receipt (the restore's ID and result), and then renames it. All directories
- * are synced before the first rename, so the remaining ones only need to be renamed. Directories that are already at their final paths are
- * not touched, because etcd may have started from them.
+ * each data directory in a staging directory, together with a receipt, and then renames it. All directories are synced before the first
+ * rename, so the remaining ones only need to be renamed. Directories that are already at their final paths are not touched, because etcd
+ * may have started from them.
  * @returns undefined unless all directories belong to the restore with this ID. The request is then handled as a new restore.
  * @throws EtcdOpsError TARGET_OCCUPIED if another restore is using one of the directories.
  */
@@ -40,9 +40,8 @@ export async function finishKilledRestore(
   }
   const stages = left.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
   try {
-    // The original restore process may in fact still be running, so take ownership of all its temporary (staging) directories before
-    // renaming any. If that process failed while it still owned them, its cleanup would delete even the directories that were already at
-    // their final paths.
+    // The original restore process may in fact still be running, so take ownership of all its staging directories before renaming any. If
+    // that process failed while it still owned them, its cleanup would delete even the directories that were already at their final paths.
     for (const stage of stages) await stage.takeOver(id);
     for (const stage of waiting) await stage!.publish();
     // The restore has succeeded even if this cleanup fails.

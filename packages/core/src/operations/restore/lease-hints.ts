@@ -56,7 +56,7 @@ export async function readLeaseHints(
   return { records, warnings };
 }
 
-/** Reads the records in lease objects (backups that hold only lease TTLs), in order. Unreadable objects are skipped with a warning. */
+/** Reads the records in lease objects, in order. Unreadable objects are skipped with a warning. */
 export async function readLeaseRecords(
   store: ObjectStore,
   entries: readonly LeaseEntry[],

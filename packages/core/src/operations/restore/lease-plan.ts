@@ -8,7 +8,7 @@ export interface LeasePlanInput {
   /** Granted TTLs, in seconds, of the leases in the full snapshot. */
   base: ReadonlyMap<bigint, number>;
   leaseIndex: LeaseIndex;
-  /** The leases that the restored key versions refer to, each with the last revision that refers to it. */
+  /** The leases that the restored rows refer to, each with the last revision that refers to it. */
   referenced: ReadonlyMap<bigint, Revision>;
   unknownTtlSeconds: number;
 }
@@ -24,8 +24,8 @@ export interface LeasePlan {
 }
 
 /**
- * Selects the leases of a restored database. A key whose lease is missing would never expire. So every lease that a restored key version
- * refers to is included, with an assumed TTL if necessary. An unnecessary lease is harmless, because it expires.
+ * Selects the leases of a restored database. A key whose lease is missing would never expire. So every lease that a restored row refers to
+ * is included, with an assumed TTL if necessary. An unnecessary lease is harmless, because it expires.
  */
 export function planLeases(input: LeasePlanInput): LeasePlan {
   const { facts } = input.leaseIndex;

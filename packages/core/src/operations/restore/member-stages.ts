@@ -12,7 +12,7 @@ import type { StageMarker } from './stage-marker.ts';
 import { StagedDirectory } from './staged-directory.ts';
 import { Warning } from '../../base/warnings.ts';
 
-/** The temporary (staging) directories in which the restore builds the files of one member. */
+/** The staging directories in which the restore builds the files of one member. */
 export interface MemberStage {
   member: Member;
   data: StagedDirectory;

@@ -20,10 +20,7 @@ export interface RestorePlannedOptions extends Omit<RestoreOptions, 'leaseDeltas
   isFixed: boolean;
   /** A revision bump that was computed to exceed every revision that clients can have seen. It cannot be combined with `bumpRevision`. */
   safeBump?: SafeBump | undefined;
-  /**
-   * The receipt (a record of the restore's ID and result) to write, as in `restore`. Here, the receipt is built from a
-   * `RestoreAroundReport`, which has additional fields.
-   */
+  /** The receipt to write, as in `restore`. Here, the receipt is built from a `RestoreAroundReport`, which has additional fields. */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
 
@@ -82,7 +79,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
 }
 
 /**
- * Runs a planned restore, and protects the plan's objects from garbage collection while it runs.
+ * Runs a planned restore, and keeps a hold on the plan's objects while it runs.
  *
  * In two cases, other objects are used instead of the planned ones. `holdPlan` replaces an object that was marked for deletion after the
  * plan was made, and `planWithout` replaces a damaged object. Neither changes which state is restored, or the revision bump, because only
@@ -214,8 +211,8 @@ function withAlternative(
 }
 
 /**
- * Returns other backups of the restored history (timeline), which the restore plan does not use. They may contain the TTLs of the restored
- * leases. The backups nearest to the restored revision come first.
+ * Returns other backups of the restored timeline, which the restore plan does not use. They may contain the TTLs of the restored leases.
+ * The backups nearest to the restored revision come first.
  */
 function leaseHintsFor(
   plan: RestorePlan,

@@ -71,10 +71,7 @@ export interface RestoreOptions {
   leaseUnknownTtlSeconds?: number;
   /** Deltas that may contain the TTLs of otherwise unknown leases. Only their lease records are read, and only if needed. */
   leaseDeltas?: readonly DeltaEntry[];
-  /**
-   * Lease objects (backups that hold only lease TTLs) that the restore plan does not use. They may contain the TTLs of otherwise unknown
-   * leases.
-   */
+  /** Lease objects that the restore plan does not use. They may contain the TTLs of otherwise unknown leases. */
   leaseObjects?: readonly LeaseEntry[];
   /**
    * How leases are restored:
@@ -110,8 +107,8 @@ export interface RestoreOptions {
   /** Whether the result is synced to disk, so that it survives a power failure; default: true. A cache turns this off to save time. */
   isDurable?: boolean | undefined;
   /**
-   * Creates the database as an overlay, whose unchanged pages stay in a local full snapshot (`lower` in the report). This is only for
-   * temporary use, because etcd cannot start from it.
+   * Creates the database as an overlay on a local full snapshot (`lower` in the report). This is only for temporary use, because etcd
+   * cannot start from it.
    */
   isLayered?: boolean | undefined;
   /**
@@ -121,7 +118,7 @@ export interface RestoreOptions {
   unpacked?: UnpackedFull | undefined;
   /**
    * Called with the local full snapshot on which an overlay database is based (see `isLayered`), before any deltas are appended. It is
-   * called only if the restored database keeps all key versions of that snapshot.
+   * called only if the restored database keeps all rows of that snapshot.
    */
   onLower?: ((lower: LowerFile) => void) | undefined;
   /**
@@ -148,10 +145,10 @@ export interface RestoreReport {
   clusterId: bigint;
   members: { name: string; id: bigint; dataDir: string; walDir: string }[];
   full: { key: string; method: FetchMethod; cut: boolean };
-  /** Set if the database is an overlay, which contains only changed pages. This local full snapshot contains all other pages. */
+  /** Set if the database is an overlay. This local full snapshot contains all other pages. */
   lower?: LowerFile | undefined;
   deltas: number;
-  /** The number of key versions in the restored database that came from deltas. */
+  /** The number of rows in the restored database that came from deltas. */
   rowsAppended: number;
   rowBytesAppended: number;
   bytesFetched: number;

@@ -17,9 +17,9 @@ import {
 } from './written-rows.ts';
 
 /**
- * Restores a full snapshot with many deltas into a compacted database. The first pass chooses a compact revision, and finds the key
- * versions (rows) that survive the compaction. The second pass writes only those versions and all later ones into a new file. The result
- * equals what etcd would have after the same compaction and a defragmentation.
+ * Restores a full snapshot with many deltas into a compacted database. The first pass chooses a compact revision, and finds the rows that
+ * survive the compaction. The second pass writes only those rows and all later ones into a new file. The result equals what etcd would have
+ * after the same compaction and a defragmentation.
  */
 export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, history, phases, path, spoolDir, opened } = job;

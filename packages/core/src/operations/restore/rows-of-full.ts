@@ -21,10 +21,7 @@ interface FullOptions {
  */
 const UNPACKED_BYTES_MAX = 32 * 1024 * 1024;
 
-/**
- * Yields a reader for the key versions (rows) in each full snapshot, oldest first. A snapshot can be read only until the next snapshot is
- * requested.
- */
+/** Yields a reader for the rows in each full snapshot, oldest first. A snapshot can be read only until the next snapshot is requested. */
 export async function* rowsOfFulls(
   store: ObjectStore,
   fulls: readonly FullEntry[],

@@ -127,8 +127,8 @@ function observedAtMs(full: FullEntry): number {
 }
 
 /**
- * Returns the first revision and the start time of a backup history (timeline), if that time is reliable. For backups that were imported
- * from another tool, the start time comes from the imported files, and is not reliable.
+ * Returns the first revision and the start time of a timeline, if that time is reliable. For backups that were imported from another tool,
+ * the start time comes from the imported files, and is not reliable.
  */
 function beginOf({ record, fulls }: TimelineInventory): Point[] {
   const isCaptured = fulls.every(({ manifest }) => manifest.cause !== 'import');

@@ -55,8 +55,8 @@ function refuseOverlap(one: Place, other: Place): void {
 }
 
 /**
- * Refuses a target directory that is inside this cluster's backup repository, or inside a backup folder (a timeline) of any other cluster.
- * Other locations in the store are allowed, because a local store can be any directory and may contain other files.
+ * Refuses a target directory that is inside this cluster's backup repository, or inside a timeline's folder of any other cluster. Other
+ * locations in the store are allowed, because a local store can be any directory and may contain other files.
  */
 function refuseInRepository({ given, real }: Place, root: string, cluster: string): void {
   const [folder, timeline] = relative(root, real).split(sep);

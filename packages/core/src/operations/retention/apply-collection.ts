@@ -14,11 +14,11 @@ import type { RetentionDecision } from './retention-decision.ts';
 import { removeObjects, type RefusedRemoval, type RemovedObjects } from './remove-objects.ts';
 import { liveHolds, stageRemoval } from './stage-removal.ts';
 
-/** Each time it has deleted this many objects, garbage collection checks for new records that protect backups (holds and pins). */
+/** Each time it has deleted this many objects, garbage collection checks for new holds and pins. */
 const REMOVALS_BETWEEN_CHECKS = 200;
 /**
- * Garbage collection also deletes its own expired records (pins, holds and marks), but gives up after the store has refused this many of
- * those deletions. The usual cause is an object lock. The oldest records are deleted first, and their locks expire first, so the remaining
+ * Garbage collection also deletes its own expired pins, holds and marks, but gives up after the store has refused this many of those
+ * deletions. The usual cause is an object lock. The oldest records are deleted first, and their locks expire first, so the remaining
  * records would be locked too.
  */
 const STAYING_RECORDS_MAX = 5;
@@ -34,19 +34,13 @@ export interface CollectionReport {
   refused: RefusedRemoval[];
   /** Removals not attempted, because the store had refused several in a row. */
   untried: number;
-  /**
-   * True if a backup was pinned (protected from deletion) during this garbage collection. The run then stops, and the next run respects the
-   * new pin.
-   */
+  /** True if a backup was pinned during this garbage collection. The run then stops, and the next run respects the new pin. */
   pinnedMeanwhile: boolean;
   /** The number of deleted leftovers of killed processes: temporary files and incomplete uploads. */
   swept: number;
   /** The number of removed records that had stopped protecting backups: expired or released pins, and expired holds. */
   recordsRemoved: number;
-  /**
-   * The records of garbage collection (pins, holds and marks) that the store refused to change for a reason other than an object lock. The
-   * next run retries them.
-   */
+  /** The pins, holds and marks that the store refused to change for a reason other than an object lock. The next run retries them. */
   recordsRefused: { key: string; problem: string }[];
 }
 
@@ -61,8 +55,7 @@ export interface ApplyCollectionOptions extends CollectionOptions {
 }
 
 /**
- * Runs garbage collection. Three kinds of records take part: a mark announces a deletion, a hold protects what a reader is using, and a pin
- * keeps one revision restorable.
+ * Runs garbage collection. Three kinds of records take part: marks, holds and pins.
  *
  * An object is deleted in two phases. One run marks it, and a later run deletes it if the grace period has passed, the policy still does
  * not keep it, and no reader holds it. Garbage collection writes its marks before it reads the holds, and a reader writes its hold before
@@ -94,8 +87,8 @@ export async function applyCollection(
     await removeDue(collection, { ...options, needsNoMark: refusal !== undefined && options.graceMs === 0 }, report);
   }
   if (refusal !== undefined) await finishInFullStore(refusal, collection, options, report);
-  // Read the clock before reading the pins and holds, which protect backups until they expire. If the clock were read later, a record that
-  // was renewed in the meantime could appear to have expired.
+  // Read the clock before reading the pins and holds, which expire. If the clock were read later, a record that was renewed in the meantime
+  // could appear to have expired.
   const nowMs = options.now();
   const records = await readRetentionRecords(store, cluster, { signal });
   await tidyMarks(collection, records, options, report);
@@ -221,8 +214,8 @@ async function removeDue(
 }
 
 /**
- * Updates the marks (records that announce deletions) to match the retention plan. An object is unmarked if it was deleted, or if the
- * policy now keeps it. Deletions that the store refused are recorded.
+ * Updates the marks to match the retention plan. An object is unmarked if it was deleted, or if the policy now keeps it. Deletions that the
+ * store refused are recorded.
  */
 async function tidyMarks(
   { plan }: Collection,
@@ -245,8 +238,8 @@ async function tidyMarks(
       continue;
     }
     const refused = left.filter((key) => refusedKeys.has(key));
-    // Rewrite a mark (a record that announces deletions) only if it lists an object that is now being kept. It is harmless if a mark lists
-    // objects that were already deleted, because readers see from the store's listing that those are gone.
+    // Rewrite a mark only if it lists an object that is now being kept. It is harmless if a mark lists objects that were already deleted,
+    // because readers see from the store's listing that those are gone.
     const isStale = keys.some((key) => staying.has(key));
     if (refused.length === 0 && !isStale) continue;
     const before = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));

@@ -7,8 +7,6 @@
 // 3. apply-collection.ts deletes in two phases: it marks an object, and deletes it after a grace period (stage-removal.ts). Before that, it
 //    records which revisions remain restorable (next-promise.ts), so that no reader mistakes a deleted backup for a lost one.
 //
-// A chain is a full snapshot and the deltas that follow it. A pin keeps one point in time, and a hold keeps what a running restore reads.
-//
 // Guarantees (tested in retention-properties.test.ts and removal-rules.test.ts):
 // - The newest state, each pin and each revision in the point-in-time window stay restorable.
 // - A reader writes its hold before it reads the marks, and garbage collection writes its marks before it reads the holds. So at least one
@@ -54,10 +52,7 @@ export interface Collection {
   stage: RemovalStage;
   /** What becomes unrestorable once the whole plan is executed. */
   losses: RetentionLosses;
-  /**
-   * The object keys of the pins (protections from deletion) that this garbage collection removes. The next retention plan is made without
-   * these pins.
-   */
+  /** The object keys of the pins that this garbage collection removes. The next retention plan is made without these pins. */
   releasedPins: string[];
   /** The record of restorable revisions to write after garbage collection. By default, it is derived from the retention policy. */
   promise?: PromiseRecord;
@@ -102,7 +97,7 @@ function neededByUnavailable(inventory: Inventory): Map<string, string> {
 }
 
 /**
- * Returns the pins (records that protect backups from deletion) that have not expired.
+ * Returns the pins that have not expired.
  * @throws EtcdOpsError MANIFEST_DAMAGED if a pin cannot be read.
  */
 export function livePins(records: RetentionRecords, nowMs: number): StoredRecord<PinRecord>[] {

@@ -6,9 +6,9 @@ import type { ObjectDecision, RetentionCode } from './retention-decision.ts';
 import { RevisionSpans } from './revision-spans.ts';
 
 /**
- * Decides for each delta of one backup history (timeline) whether it is kept or deleted. The result has the order of the inventory. `kept`
- * lists the full snapshots that are kept, and the revision ranges that must stay restorable. A delta that cannot be restored on top of any
- * full snapshot is kept for `orphanGraceMs`.
+ * Decides for each delta of one timeline whether it is kept or deleted. The result has the order of the inventory. `kept` lists the full
+ * snapshots that are kept, and the revision ranges that must stay restorable. A delta that cannot be restored on top of any full snapshot
+ * is kept for `orphanGraceMs`.
  */
 export function decideDeltas(
   timeline: TimelineInventory,
@@ -33,8 +33,8 @@ export function decideDeltas(
     const need = needed.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
     if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
-    // Keep a delta that is newer than the newest full snapshot, unless the cluster has since moved on to a new history (timeline). Keep it
-    // even if revisions before it are missing, because those may still be uploaded, or a new snapshot may follow.
+    // Keep a delta that is newer than the newest full snapshot, unless the cluster has since moved on to a new timeline. Keep it even if
+    // revisions before it are missing, because those may still be uploaded, or a new snapshot may follow.
     if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
     if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');
     if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');

@@ -43,10 +43,7 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
   });
 }
 
-/**
- * Returns the lease objects (backups of lease TTLs) whose records have already been merged into a delta. Both lists must be sorted by
- * revision.
- */
+/** Returns the lease objects whose records have already been merged into a delta. Both lists must be sorted by revision. */
 function foldedLeases(leases: readonly LeaseEntry[], deltas: readonly DeltaEntry[]): LeaseEntry[] {
   let next = 0;
   let reach = 0;

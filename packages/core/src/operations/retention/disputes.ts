@@ -1,11 +1,9 @@
 /**
- * Handles two hosts with diverged histories (`Dispute`). This happens when a second daemon (`rival`) takes over the repository while the
- * original `host` is still running, and the two back up different etcd clusters. The second daemon's backups go into a new timeline (a
- * numbered backup history).
+ * Handles a dispute. This happens when a second daemon (`rival`) takes over the repository while the original `host` is still running, and
+ * the two back up different etcd clusters. The second daemon's backups go into a new timeline.
  *
- * Each of the two histories gets a pin, which is a record that protects backups from deletion. An operator chooses one history by removing
- * the other history's pin. The pin IDs are derived from the number of the new timeline, so a daemon can find the pins without listing the
- * store.
+ * Each of the two histories gets a pin. An operator chooses one history by removing the other history's pin. The pin IDs are derived from
+ * the number of the new timeline, so a daemon can find the pins without listing the store.
  */
 import { createHash } from 'node:crypto';
 import { restorableRanges } from '../../repository/planning/coverage.ts';
@@ -30,7 +28,7 @@ export interface Dispute extends Parties {
   isSettled: boolean;
 }
 
-/** Returns the short ID of the pin (a protection from deletion) that keeps one of two diverged histories. */
+/** Returns the short ID of the pin that keeps one history of a dispute. */
 export function disputePin(side: Side, timeline: number): string {
   return createHash('sha256').update(`${side} ${timeline}`).digest('hex').slice(0, 8);
 }
@@ -40,8 +38,7 @@ function pinId(side: Side, timeline: number): string {
 }
 
 /**
- * Returns the open conflict between two hosts with diverged histories, or undefined if there is none. During such a conflict, the newest
- * backups may not come from the real cluster.
+ * Returns the open dispute, or undefined if there is none. During such a conflict, the newest backups may not come from the real cluster.
  */
 export function findDispute({ retention, timelines }: Inventory): Dispute | undefined {
   const pins = (retention?.pins ?? []).map(({ record }) => record);
@@ -54,8 +51,8 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
 }
 
 /**
- * Checks whether the given backup history (timeline) began when a daemon took over the repository from a running host with different data.
- * If so, returns that original host, and whether an operator has chosen it. If not, the check takes only one request to the store.
+ * Checks whether the given timeline began when a daemon took over the repository from a running host with different data. If so, returns
+ * that original host, and whether an operator has chosen it. If not, the check takes only one request to the store.
  * @throws EtcdOpsError STORE_...
  */
 export async function readDisplacedHost(
@@ -74,9 +71,8 @@ export async function readDisplacedHost(
 }
 
 /**
- * Protects both of two diverged histories from deletion, by creating a pin for each. The original host's history is pinned at `seen`, the
- * last state that this host captured, because later revisions may come from the other daemon. Returns false if no backup of the original
- * host is left.
+ * Pins both histories of a dispute. The original host's history is pinned at `seen`, the last state that this host captured, because later
+ * revisions may come from the other daemon. Returns false if no backup of the original host is left.
  * @throws EtcdOpsError as `createPin` does.
  */
 export async function openDispute(
@@ -92,8 +88,8 @@ export async function openDispute(
   if (range === undefined) return false;
   const { host, rival, timeline } = dispute;
   const common = { cluster, inventory, dispute, nowMs: Date.now() };
-  // Create the pin that protects the original host's history last. An operator chooses a history by removing the other history's pin. If
-  // only this pin existed, it would look as if the operator had chosen the original host.
+  // Create the pin of the original host's history last. An operator chooses a history by removing the other history's pin. If only this pin
+  // existed, it would look as if the operator had chosen the original host.
   await createPin(store, {
     ...common,
     id: pinId('rival', timeline),
@@ -110,7 +106,7 @@ export async function openDispute(
 }
 
 /**
- * Removes the pins that protect both of two diverged histories from deletion.
+ * Removes the pins of both histories of a dispute.
  * @throws EtcdOpsError STORE_...
  */
 export async function withdrawDispute(store: ObjectStore, cluster: string, timeline: number): Promise<void> {
@@ -120,9 +116,9 @@ export async function withdrawDispute(store: ObjectStore, cluster: string, timel
 }
 
 /**
- * Ends the backup history (timeline) of the daemon that took over the repository, by starting a new, empty timeline. Otherwise the next
- * daemon could append its backups to that timeline by mistake. It would not notice the divergence if its etcd has compacted the timeline's
- * last revision, because nothing is then left to compare.
+ * Ends the timeline of the daemon that took over the repository, by starting a new, empty timeline. Otherwise the next daemon could append
+ * its backups to that timeline by mistake. It would not notice the divergence if its etcd has compacted the timeline's last revision,
+ * because nothing is then left to compare.
  * @throws EtcdOpsError STORE_...
  */
 export async function closeTimeline(

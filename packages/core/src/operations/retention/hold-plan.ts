@@ -21,9 +21,8 @@ export interface HoldPlanOptions {
 }
 
 /**
- * Protects the backups that a restore will read from garbage collection, by writing a hold record to the store. Dispose of the result after
- * reading. Some of the backups may have been marked for deletion since the store was listed. In that case, this function plans a restore of
- * the same revision from other backups.
+ * Writes a hold on the backups that a restore will read. Dispose of the result after reading. Some of the backups may have been marked for
+ * deletion since the store was listed. In that case, this function plans a restore of the same revision from other backups.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function holdPlan(

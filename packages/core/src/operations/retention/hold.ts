@@ -6,11 +6,10 @@ import { retentionRecordId, retentionRecordKey } from '../../repository/keys/ret
 import { encodeHold, type HoldRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/** A hold, which protects objects from garbage collection, expires this long after its last renewal. */
+/** A hold expires this long after its last renewal. */
 const TTL_MS = 300_000;
 /**
- * The number of times that a hold (a temporary protection from garbage collection) is renewed within its TTL. There are several renewals,
- * so that the hold survives if one of them fails.
+ * The number of times that a hold is renewed within its TTL. There are several renewals, so that the hold survives if one of them fails.
  */
 const RENEWALS = 3;
 

@@ -11,20 +11,17 @@ import { FORK_PIN_AGE_MS_MIN } from './superseded-pins.ts';
 
 export interface LastStateOptions {
   cluster: string;
-  /**
-   * The number of the new timeline (history of the cluster). The last restorable state before this timeline is pinned, which protects it
-   * from deletion.
-   */
+  /** The number of the new timeline. The last restorable state before this timeline is pinned. */
   timeline: number;
   /**
-   * The time at which the cluster's new history (timeline) began. The ID of the pin that protects the old state is derived from this time,
-   * so that a repeated task creates the same pin.
+   * The time at which the cluster's new timeline began. The ID of the pin on the old state is derived from this time, so that a repeated
+   * task creates the same pin.
    */
   beganMs: number;
   signal?: AbortSignal | undefined;
 }
 
-/** The errors that mean that there is no restorable state to protect with a pin. */
+/** The errors that mean that there is no restorable state to pin. */
 const NOTHING: readonly ErrorCode[] = [
   'NO_BACKUP',
   'REVISION_NOT_RESTORABLE',
@@ -36,9 +33,9 @@ const NOTHING: readonly ErrorCode[] = [
 ];
 
 /**
- * Protects the last restorable state before a new timeline from deletion, by creating a pin. A new timeline begins when the cluster's
- * history diverges, for example when a failed cluster is recreated empty. Without the pin, the retention policy would keep the empty
- * cluster's backups and delete the last useful ones. It is an ordinary pin: every version of etcd-ops respects it, and `unpin` removes it.
+ * Pins the last restorable state before a new timeline. A new timeline begins, for example, when a failed cluster is recreated empty.
+ * Without the pin, the retention policy would keep the empty cluster's backups and delete the last useful ones. It is an ordinary pin:
+ * every version of etcd-ops respects it, and `unpin` removes it.
  *
  * @returns undefined if there is nothing to pin, or the pin already exists.
  * @throws EtcdOpsError STORE_..., CANCELLED.
@@ -63,9 +60,9 @@ export async function keepLastState(store: ObjectStore, options: LastStateOption
 }
 
 /**
- * Pins (protects from deletion) the last restorable state before a restore that bumped the revision. After such a restore, the revisions
- * keep increasing, so the backups continue in the same history (timeline). Unlike in `keepLastState`, the pin gets an expiry time instead
- * of the field `endedBy`. A pin with `endedBy` would be reported as a sign that the cluster has lost its data.
+ * Pins the last restorable state before a restore that bumped the revision. After such a restore, the revisions keep increasing, so the
+ * backups continue in the same timeline. Unlike in `keepLastState`, the pin gets an expiry time instead of the field `endedBy`. A pin with
+ * `endedBy` would be reported as a sign that the cluster has lost its data.
  *
  * @returns undefined if there is nothing to pin, or the pin already exists.
  * @throws EtcdOpsError STORE_..., CANCELLED.

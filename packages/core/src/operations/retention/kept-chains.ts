@@ -11,25 +11,21 @@ import { windowNeeds, type WindowNeed } from './window.ts';
 /** If no new backups arrive, the hourly, daily and other calendar rules treat time as stopped this long after the newest backup. */
 const CALENDAR_STOPS_MS = 86_400_000;
 
-/**
- * What retention keeps of one backup history (timeline): the full snapshots, each with a reason, and the revision ranges whose deltas are
- * needed.
- */
+/** What retention keeps of one timeline: the full snapshots, each with a reason, and the revision ranges whose deltas are needed. */
 export interface KeptChains {
   chains: readonly Chain[];
   fulls: ReadonlyMap<string, { code: RetentionCode; reason: string }>;
   /** The revision ranges after full snapshots whose deltas are kept, each with the reason. */
   spans: { first: number; last: number; code: RetentionCode; reason: string }[];
   window: WindowNeed | undefined;
-  /** True if this backup history (timeline) has ended, because a later timeline has a full snapshot. */
+  /** True if this timeline has ended, because a later timeline has a full snapshot. */
   isClosed: boolean;
 }
 
 /**
- * Selects, for each backup history (timeline), the full snapshots that retention keeps and the revisions whose deltas they need.
+ * Selects, for each timeline, the full snapshots that retention keeps and the revisions whose deltas they need.
  *
- * In this file, a chain is a full snapshot with the deltas that continue it. An interim full snapshot is an extra snapshot that was taken
- * only to shorten a long chain. It does not count towards the number of snapshots that the policy keeps.
+ * An interim full snapshot does not count towards the number of snapshots that the policy keeps.
  */
 export function keptChains(
   inventory: Inventory,
@@ -84,7 +80,7 @@ interface RequiredFulls {
   newest: string | undefined;
   /** The newest full snapshot that has not failed a verification. */
   newestTrusted: string | undefined;
-  /** The newest full snapshot, ignoring the extra (interim) snapshots that were taken only to shorten a long series of deltas. */
+  /** The newest full snapshot, ignoring interim full snapshots. */
   newestCounted: string | undefined;
   proven: ProvenState | undefined;
   wanted: ReadonlyMap<string, string>;
@@ -152,9 +148,9 @@ function keptOf(
 }
 
 /**
- * Returns the full snapshot and deltas to keep so that a pinned (protected) revision stays restorable. The first choice is the full
- * snapshot that the pin names. The second is the nearest snapshot before the revision. The last choice is a later snapshot, from which a
- * restore must remove the newer revisions.
+ * Returns the full snapshot and deltas to keep so that a pinned revision stays restorable. The first choice is the full snapshot that the
+ * pin names. The second is the nearest snapshot before the revision. The last choice is a later snapshot, from which a restore must remove
+ * the newer revisions.
  */
 function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
   const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;

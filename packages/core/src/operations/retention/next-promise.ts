@@ -56,8 +56,8 @@ export function nextPromise(
     const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
     const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
     for (const [timeline, { from }] of needs) policySpans.push({ timeline, from, to: Infinity });
-    // `windowNeeds` has no entry for a backup history (timeline) that has lost all its full snapshots. Such a history ended when the next
-    // one began. So it overlaps the point-in-time recovery window if the next history began inside that window.
+    // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. Such a timeline ended when the next one began. So it
+    // overlaps the point-in-time recovery window if the next one began inside that window.
     for (const { timeline, record } of inventory.timelines) {
       const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
       if (isInside) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });

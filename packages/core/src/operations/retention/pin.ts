@@ -38,10 +38,7 @@ export interface PinOptions {
   tag?: string;
   /** The complete ID of the pin. Set it for a pin that must later be found without listing the store. */
   id?: string;
-  /**
-   * Set if etcd-ops created the pin to protect the final state of a timeline (one history of the cluster). The value is the number of the
-   * next timeline.
-   */
+  /** Set if etcd-ops created the pin to protect the final state of a timeline. The value is the number of the next timeline. */
   endedBy?: number;
   /** Set if etcd-ops created the pin to protect the state just before a mass deletion of keys. The value is the ID of that deletion. */
   deletion?: string;
@@ -116,9 +113,8 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
 }
 
 /**
- * Ensures that no other active pin (a protected point in time) has the same name. If two processes create pins concurrently, at least one
- * of them sees the other's pin. The pin that was created later is then removed. The process that created the earlier pin waits for this
- * removal.
+ * Ensures that no other active pin has the same name. If two processes create pins concurrently, at least one of them sees the other's pin.
+ * The pin that was created later is then removed. The process that created the earlier pin waits for this removal.
  * @throws EtcdOpsError USAGE
  */
 export async function requireFreeName(
@@ -149,7 +145,7 @@ export async function requireFreeName(
 
 /**
  * Plans the restore of the same revision again, using only objects that still exist. Garbage collection may have deleted objects of the
- * first plan before the pin that protects them was written.
+ * first plan before their pin was written.
  */
 function planStillThere(inventory: Inventory, { full, revision, timeline }: RestorePlan): RestorePlan {
   const isThere = inventory.timelines.some(({ fulls }) => fulls.some(({ key }) => key === full.key));
@@ -180,7 +176,7 @@ interface RemovedPin {
 }
 
 /**
- * Removes a pin (a record that protects a backup from deletion). The pin is identified by its name, its ID, or the last part of its ID.
+ * Removes a pin. The pin is identified by its name, its ID, or the last part of its ID.
  * @returns the pin's record, or undefined if the record was unreadable.
  * @throws EtcdOpsError STORE_NOT_FOUND, which lists the existing pins.
  */

@@ -1,5 +1,5 @@
-// Plans the deletion of all data from before a point in time (the cutoff), regardless of the retention policy. The state at the cutoff and
-// all later states stay restorable.
+// Plans the deletion of all data from before the cutoff, regardless of the retention policy. The state at the cutoff and all later states
+// stay restorable.
 //
 // Some objects that later states need also contain older data: the full snapshot before the cutoff, the history inside later full
 // snapshots, and deltas that span the cutoff. These objects are first rewritten without the older data (`rebuild` and `trim`), and the
@@ -51,7 +51,7 @@ export interface CutoffCollection extends Collection {
   rebuild: { source: FullEntry; revision: number; compactAt: number }[];
   /** The deltas that must be rewritten to begin at the revision after the cutoff. */
   trim: DeltaEntry[];
-  /** The pins (protections from deletion) that keep data from before the cutoff. */
+  /** The pins that keep data from before the cutoff. */
   pins: PinRecord[];
 }
 
@@ -74,7 +74,7 @@ export async function planCutoff(
   const inventory = await readInventory(store, cluster, { signal, onListed: (found) => void listed.push(found) });
   const [records, nowMs] = [recordsOf(inventory), now()];
   // Check for temporarily unreadable full snapshots. Such a snapshot may be the only one from which the oldest remaining state, or a pinned
-  // (protected) state, can be restored.
+  // state, can be restored.
   for (const { timeline, revision } of [cutoff, ...livePins(records, nowMs).map(({ record }) => record)]) {
     requireAvailable(inventory, { kind: 'revision', timeline, revision });
   }
@@ -132,8 +132,8 @@ export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
 }
 
 /**
- * Returns the lowest revision that one backup history (timeline) may keep. Even a timeline that began after the cutoff may contain older
- * revisions, because it was restored from an earlier one.
+ * Returns the lowest revision that one timeline may keep. Even a timeline that began after the cutoff may contain older revisions, because
+ * it was restored from an earlier one.
  */
 function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): number {
   if (found.timeline <= timeline) return found.timeline === timeline ? revision : Infinity;
@@ -154,9 +154,8 @@ function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
 }
 
 /**
- * Returns the objects that must not be deleted despite the cutoff, because a pin (a protected point in time) needs them. A pin at or after
- * the cutoff normally switches to a replacement full snapshot. The pin keeps its original snapshot only if the replacement would have
- * different etcd users.
+ * Returns the objects that must not be deleted despite the cutoff, because a pin needs them. A pin at or after the cutoff normally switches
+ * to a replacement full snapshot. The pin keeps its original snapshot only if the replacement would have different etcd users.
  */
 function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
   const found = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);

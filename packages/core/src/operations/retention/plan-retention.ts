@@ -12,8 +12,8 @@ import type { RetentionOptions } from './retention-options.ts';
 
 /**
  * Decides which objects may be deleted, without side effects. The following are kept regardless of the retention rules:
- * - the newest full snapshot and its deltas, and the most recently verified full snapshot and its deltas;
- * - the backups that pins (protections from deletion) and the point-in-time recovery window need;
+ * - the newest chain, and the most recently verified chain;
+ * - the backups that pins and the point-in-time recovery window need;
  * - the newest files of each host;
  * - locked objects and damaged objects.
  *

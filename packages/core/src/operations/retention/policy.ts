@@ -5,7 +5,7 @@
 export type RetentionRule =
   /** Keeps all full snapshots, and never deletes anything. */
   | { kind: 'always' }
-  /** Keeps the newest `count` snapshots. They are ordered by their history (timeline) and revision, so that a wrong clock has no effect. */
+  /** Keeps the newest `count` snapshots. They are ordered by their timeline and revision, so that a wrong clock has no effect. */
   | { kind: 'last'; count: number }
   /**
    * Keeps the newest snapshot in each of the last `count` hours, days, weeks, months or years that have a snapshot. Weeks begin on Monday.

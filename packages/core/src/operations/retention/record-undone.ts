@@ -4,10 +4,7 @@ import { retentionRecordId, retentionRecordKey } from '../../repository/keys/ret
 import { encodePin } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/**
- * etcd-ops pins (protects) the state before a mass deletion of keys. For this long after its creation, that pin also counts as an active
- * alarm.
- */
+/** etcd-ops pins the state before a mass deletion of keys. For this long after its creation, that pin also counts as an active alarm. */
 const ALARM_MS = 86_400_000;
 
 /**

@@ -2,7 +2,7 @@
  * The reason why retention keeps or removes an object. The set is fixed, so that it can label a metric.
  *
  * Kept:
- * - `newest`, `proven`: it belongs to the newest chain (a full snapshot and its deltas), or to the last one that was verified.
+ * - `newest`, `proven`: it belongs to the newest chain, or to the last one that was verified.
  * - `pinned`, `rule`, `window`: a pin, a rule of the policy, or the point-in-time window needs it.
  * - `host-files`: the newest files of a host are stored with this full snapshot.
  * - `needed`: a kept backup needs this delta or lease object.

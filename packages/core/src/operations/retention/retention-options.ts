@@ -24,7 +24,7 @@ export interface RetentionOptions {
    * exists.
    */
   proven?: readonly ProvenState[];
-  /** The pins (points in time that are protected from deletion) that have not expired. */
+  /** The pins that have not expired. */
   pins?: readonly PinnedPoint[];
   /** The objects that are under an object lock, each with a description of the lock. Their deletion is not attempted. */
   locked?: ReadonlyMap<string, string>;

@@ -14,12 +14,12 @@ export interface StageOptions {
   nowMs: number;
   /**
    * The time between marking an object for deletion and deleting it. A reader, such as a restore, may have chosen the object before it was
-   * marked. Within this time, that reader must finish, or write a hold (a record that delays the deletion).
+   * marked. Within this time, that reader must finish, or write a hold.
    */
   graceMs: number;
   /**
    * True if the store is too full to write the marks that announce a deletion. Objects are then deleted without a mark, unless a reader has
-   * protected them with a hold record.
+   * a hold on them.
    */
   needsNoMark?: boolean;
 }
@@ -61,10 +61,7 @@ export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, opt
   return stage;
 }
 
-/**
- * Returns the holds (records that delay deletions) that are valid now. An unreadable hold protects all objects, for an hour after it was
- * last written.
- */
+/** Returns the holds that are valid now. An unreadable hold protects all objects, for an hour after it was last written. */
 export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): HoldRecord[] {
   const isLive = ({ record, modifiedAtMs }: StoredRecord<HoldRecord>): boolean =>
     nowMs < modifiedAtMs + record.ttlMs + CLOCK_SKEW_MS;
@@ -126,8 +123,8 @@ function isHeld({ keys }: RetentionDecision, { chain }: HoldRecord): boolean {
 }
 
 /**
- * Returns whether an object is protected by a hold (a record that delays deletions) that names a full snapshot. Such a hold also protects
- * all deltas and lease objects after that snapshot, because a restore may choose any of them.
+ * Returns whether an object is protected by a hold that names a full snapshot. Such a hold also protects all deltas and lease objects after
+ * that snapshot, because a restore may choose any of them.
  */
 function isOfChain(parsed: ParsedKey | undefined, chain: NonNullable<HoldRecord['chain']>): boolean {
   const full = parseObjectKey(chain.full);

@@ -3,7 +3,7 @@ import { reachedMsOf } from '../../repository/full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { RevisionSpans } from './revision-spans.ts';
 
-/** The backups of one history (timeline) that must be kept for the point-in-time recovery window. */
+/** The backups of one timeline that must be kept for the point-in-time recovery window. */
 export interface WindowNeed {
   /** Every revision at or above this one that is restorable now must stay restorable. */
   from: number;
@@ -35,7 +35,7 @@ interface Point {
 /**
  * Selects the backups to keep so that every revision and every time in the point-in-time recovery window can be restored. A restore to a
  * time uses the newest revision that certainly existed at that time, so the last known state before the window is needed too.
- * @param chainsOf For each backup history (timeline) in the inventory, its full snapshots with their deltas, in order.
+ * @param chainsOf For each timeline in the inventory, its chains, in order.
  * @param startMs The start of the window. It is compared with each object's own time.
  * @returns the backups to keep, by timeline. A timeline that ended and was replaced before the window has no entry.
  */
@@ -164,10 +164,9 @@ function unionOf(chains: readonly Chain[]): (revision: number) => number | undef
 }
 
 /**
- * Returns the lowest restorable revision at or above `revision`, and the best chain (a full snapshot with its deltas) to restore it from.
- * The nearest full snapshot at or before that revision is preferred, because it also gives the right leases. Otherwise a later full
- * snapshot is used, from which a restore removes the newer revisions (`cut`). `cursor` remembers the search position between calls, so the
- * calls must have ascending revisions.
+ * Returns the lowest restorable revision at or above `revision`, and the best chain to restore it from. The nearest full snapshot at or
+ * before that revision is preferred, because it also gives the right leases. Otherwise a later full snapshot is used, from which a restore
+ * removes the newer revisions (`cut`). `cursor` remembers the search position between calls, so the calls must have ascending revisions.
  */
 function nextRestorable(
   byFrom: readonly Chain[],

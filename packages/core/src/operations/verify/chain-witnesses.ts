@@ -7,15 +7,12 @@ import type { ExpectedHash } from './hash-comparison.ts';
 import type { ChainTarget } from './verify-scope.ts';
 
 export interface WitnessOptions {
-  /** The maximum number of hashes recorded from etcd to compare in each test restore. Each comparison reads the restored database once. */
+  /** The maximum number of witnesses to compare in each test restore. Each comparison reads the restored database once. */
   witnessesMax: number;
   signal?: AbortSignal | undefined;
 }
 
-/**
- * Finds the hashes recorded from etcd (`witnesses`) that can be compared with a backup chain. Each is a stored HashKV response from a
- * running member. The hashes are listed once, and read on demand.
- */
+/** Finds the witnesses that can be compared with a backup chain. They are listed once, and read on demand. */
 export class ChainWitnesses {
   readonly #store: ObjectStore;
   readonly #entries: readonly WitnessEntry[];
@@ -31,8 +28,8 @@ export class ChainWitnesses {
   }
 
   /**
-   * Returns the newest recorded hashes whose revisions can be restored from this full snapshot and its deltas. They may come from any
-   * member, and there is at most one per revision.
+   * Returns the newest witnesses whose revisions can be restored from this chain. They may come from any member, and there is at most one
+   * per revision.
    */
   async of({ full, to }: ChainTarget, { witnessesMax, signal }: WitnessOptions): Promise<ExpectedHash[]> {
     const candidates = this.#entries.filter(({ timeline, revision }) => {

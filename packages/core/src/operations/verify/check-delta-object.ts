@@ -28,7 +28,7 @@ export interface CheckDeltaOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The digest of one revision's puts and deletes, as recorded by another backup object. */
+/** The digest of one revision's rows, as recorded by another backup object. */
 export interface DigestClaim {
   revision: number;
   /**

@@ -27,8 +27,8 @@ export interface CheckFullOptions {
 }
 
 /**
- * Reads and verifies a whole full snapshot: its hashes, the structure of its pages, every key version, and the values in its manifest.
- * Returns the database file, so that a test restore need not fetch it again.
+ * Reads and verifies a whole full snapshot: its hashes, the structure of its pages, every row, and the values in its manifest. Returns the
+ * database file, so that a test restore need not fetch it again.
  * @throws DamagedObjectError naming the snapshot.
  */
 export async function checkFullObject(options: CheckFullOptions): Promise<UnpackedFull & AsyncDisposable> {

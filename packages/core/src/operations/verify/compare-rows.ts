@@ -6,7 +6,7 @@ import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { rowMain } from '../../formats/mvcc/row-key.ts';
 import { ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
 
-/** The first key version (row) in which a database file differs from the deltas that precede it. */
+/** The first row in which a database file differs from the deltas that precede it. */
 export interface RowDifference {
   revision: Revision;
   /** Describes the difference for users, from the perspective of the database file. */
@@ -18,14 +18,13 @@ export interface RowRange {
   after: Revision;
   /** The last revision to compare. */
   upTo: Revision;
-  /** The file's compact revision. Compaction may have removed key versions at or below this revision, but it never modifies one. */
+  /** The file's compact revision. Compaction may have removed rows at or below this revision, but it never modifies one. */
   compactRevision: Revision;
 }
 
 /**
- * Compares the key versions (rows) in a database file with the same versions in deltas, byte for byte. Both formats store the rows
- * contiguously, so many consecutive rows can be compared in one operation. Nothing else may read from this `BoltFile` during the
- * comparison.
+ * Compares the rows in a database file with the same rows in deltas, byte for byte. Both formats store the rows contiguously, so many
+ * consecutive rows can be compared in one operation. Nothing else may read from this `BoltFile` during the comparison.
  * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED
  */
 export class RowComparison {
@@ -59,7 +58,7 @@ export class RowComparison {
     return this.difference === undefined;
   }
 
-  /** Checks that the database file has no additional key versions in the compared range. Call this after the last block of the deltas. */
+  /** Checks that the database file has no additional rows in the compared range. Call this after the last block of the deltas. */
   finish(): void {
     if (this.difference !== undefined || this.#leaf === undefined) return;
     const revision = rowMain(this.#leaf, this.#entry);
@@ -72,8 +71,8 @@ export class RowComparison {
   }
 
   /**
-   * Compares, in one operation, as many key versions (rows) as the current bbolt leaf and the delta's block both have left. Single rows are
-   * compared only to locate a difference.
+   * Compares, in one operation, as many rows as the current bbolt leaf and the delta's block both have left. Single rows are compared only
+   * to locate a difference.
    */
   #compareRun(block: RowBlock, row: number, to: number): number {
     const leaf = this.#leaf;
@@ -95,7 +94,7 @@ export class RowComparison {
     return row + count;
   }
 
-  /** Compares a single key version (row) of the delta with the database file. Returns the index of the next row to compare. */
+  /** Compares a single row of the delta with the database file. Returns the index of the next row to compare. */
   #compareOne(block: RowBlock, row: number): number {
     const { data, offsets } = block;
     const start = offsets[row]!;
@@ -111,7 +110,7 @@ export class RowComparison {
       this.difference = { revision, rule: `the full has row ${this.#sub()}, and the deltas do not` };
       return row;
     }
-    // The database file is missing this key version. That is allowed only if a compaction may have removed it.
+    // The database file is missing this row. That is allowed only if a compaction may have removed it.
     if (!this.#isCompacted(block, row)) {
       this.difference = { revision: block.main(row), rule: `the full does not have row ${sub} of the deltas` };
     }

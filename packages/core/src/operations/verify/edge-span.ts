@@ -9,7 +9,7 @@ export interface RevisionSpan {
   to: number;
 }
 
-/** The parts of one backup history (timeline) that `edgeSpans` needs. */
+/** The parts of one timeline that `edgeSpans` needs. */
 export interface EdgeTimeline {
   fulls: readonly { revision: number; manifest: Pick<FullManifest, 'cause'> }[];
   /** The deltas, sorted by their first revision. */
@@ -17,13 +17,12 @@ export interface EdgeTimeline {
 }
 
 /**
- * Returns the revision ranges for the consistency check (`edge`), which compares a full snapshot with the deltas before it. The ranges
- * contain every revision in the deltas after `settledTo`, up to the snapshot's revision. There is more than one range only if the deltas
- * have gaps.
+ * Returns the revision ranges for the edge proof. The ranges contain every revision in the deltas after `settledTo`, up to the snapshot's
+ * revision. There is more than one range only if the deltas have gaps.
  *
- * `settledTo` is the last revision for which earlier consistency checks have a result. If it is 0, the ranges begin after the previous
- * snapshot that was taken from etcd. Snapshots that etcd-ops built from deltas are skipped in that search, because they cannot confirm that
- * those deltas are correct.
+ * `settledTo` is the last revision for which earlier edge proofs have a result. If it is 0, the ranges begin after the previous snapshot
+ * that was taken from etcd. Snapshots that etcd-ops built from deltas are skipped in that search, because they cannot confirm that those
+ * deltas are correct.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
   const before = timeline.fulls.reduce(

@@ -6,11 +6,11 @@ import { readStoreRevisions, ROW_BUCKET } from '../../formats/mvcc/store-info.ts
 import { markSupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { ProofComparison } from '../../repository/proofs/proof-record.ts';
 
-/** A HashKV result that a database restored from a chain (a full snapshot and its deltas) must reproduce. */
+/** A HashKV result that a database restored from a chain must reproduce. */
 export interface ExpectedHash {
-  /** The source of the hash: a later `full`, the running `cluster`, or a `witness`, which is a member's stored HashKV response. */
+  /** The source of the hash: a later `full`, the running `cluster`, or a `witness`. */
   with: ProofComparison['with'];
-  /** The key of the full snapshot or of the recorded hash. */
+  /** The key of the full snapshot or of the witness. */
   key?: string;
   revision: number;
   compactRevision: number;
@@ -18,8 +18,8 @@ export interface ExpectedHash {
 }
 
 /**
- * Checks whether a HashKV result can be compared with a backup chain (a full snapshot and its deltas). The chain must reach the revision of
- * the hash. The chain's compact revision must not be higher than that of the hashed database.
+ * Checks whether a HashKV result can be compared with a backup chain. The chain must reach the revision of the hash. The chain's compact
+ * revision must not be higher than that of the hashed database.
  * @returns the reason why they cannot be compared, or undefined if they can.
  */
 export function unusableReason(

@@ -5,13 +5,13 @@ import { groupDoubts } from '../../repository/proofs/proof-doubts.ts';
 import type { Finding } from './verify-report.ts';
 
 /**
- * Returns the problems that `verify` can find from the repository's listing and manifests alone. If `timeline` is given, only that backup
- * history is checked.
+ * Returns the problems that `verify` can find from the repository's listing and manifests alone. If `timeline` is given, only that timeline
+ * is checked.
  */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
   const isMeant = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
-  // Find the newest backup history (timeline) that has a full snapshot. It is normal for an earlier timeline to have no full snapshot left.
-  // Garbage collection deletes a timeline's full snapshots before its deltas, and never deletes the record that describes the timeline.
+  // Find the newest timeline that has a full snapshot. It is normal for an earlier timeline to have no full snapshot left. Garbage
+  // collection deletes a timeline's full snapshots before its deltas, and never deletes the record that describes the timeline.
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
   const recorded = new Set(inventory.promise?.record?.timelines.map((one) => one.timeline));
   const hasExpired = (found: TimelineInventory): boolean =>

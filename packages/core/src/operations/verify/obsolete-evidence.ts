@@ -9,10 +9,7 @@ import type { ProofEntry, WitnessEntry } from '../../repository/keys/evidence-ke
 import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/keys/summary-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/**
- * The maximum number of hashes recorded from etcd that are kept for each backup history (timeline). With one hash every five minutes, this
- * covers the last month.
- */
+/** The maximum number of witnesses that are kept for each timeline. With one every five minutes, this covers the last month. */
 const WITNESSES_MAX = 10_000;
 /**
  * The number of verification results to keep for later investigation, for each full snapshot and each kind of verification. Conclusive and
@@ -20,21 +17,20 @@ const WITNESSES_MAX = 10_000;
  */
 const PROOFS_MAX = 5;
 /**
- * The maximum number of backup histories (timelines) to check. Each timeline number up to the highest one costs a request, even if that
- * timeline was deleted. Without a limit, one stray object with a very high timeline number would cause a huge number of requests.
+ * The maximum number of timelines to check. Each timeline number up to the highest one costs a request, even if that timeline was deleted.
+ * Without a limit, one stray object with a very high timeline number would cause a huge number of requests.
  */
 const TIMELINES_MAX = 1_000;
 
 /**
  * Returns the keys of the auxiliary records in a repository that can be deleted:
- * - Hashes recorded from etcd that are older than the oldest restorable revision, and all but the newest 10,000 of each timeline.
- * - `facts` objects (samples of a member's size and compact revision) that describe no restorable revision.
+ * - Witnesses that are older than the oldest restorable revision, and all but the newest 10,000 of each timeline.
+ * - `facts` objects that describe no restorable revision.
  * - Summaries of key deletions that cannot be undone any more, and those that a merged summary contains.
- * - Verification results of deleted full snapshots, and all but the newest few of each snapshot. Inconclusive (`open`) results are counted
- *   separately.
+ * - Verification results of deleted full snapshots, and all but the newest few of each snapshot. Open proofs are counted separately.
  *
- * If a consistency check (`edge`) has failed, the results of all consistency checks in its timeline are kept, because they may show whether
- * the snapshot or the deltas are wrong.
+ * If an edge proof has failed, all edge proofs in its timeline are kept, because they may show whether the snapshot or the deltas are
+ * wrong.
  */
 export function obsoleteEvidence(
   inventory: Inventory,
@@ -60,7 +56,7 @@ export function obsoleteEvidence(
     });
   const oldWitnesses = [...Map.groupBy(witnesses, ({ timeline }) => timeline)].flatMap(([timeline, entries]) => {
     const fulls = timelines.get(timeline)?.fulls ?? [];
-    // The newest backup history (timeline) may still be waiting for its first full snapshot, so none of its records are obsolete yet.
+    // The newest timeline may still be waiting for its first full snapshot, so none of its records are obsolete yet.
     if (fulls.length === 0 && timeline >= newest) return [];
     const lowest = Math.min(...fulls.map(lowestRevision));
     const useful = entries.filter(({ revision }) => revision >= lowest).slice(-WITNESSES_MAX);
@@ -85,8 +81,7 @@ function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): Fact
   const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(facts, timeline)));
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
-  // Keep the `facts` objects (samples of a member's size and compact revision) that are newer than all backups. The backups that they
-  // describe may not have been uploaded yet.
+  // Keep the `facts` objects that are newer than all backups. The backups that they describe may not have been uploaded yet.
   const isAhead = ({ timeline, last }: FactsEntry): boolean =>
     timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
   return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));
@@ -104,8 +99,8 @@ export async function removeObsoleteEvidence(
   const { cluster, timelines, unavailable } = inventory;
   // Delete nothing while a full snapshot is temporarily unreadable. The records that belong to that snapshot would wrongly look obsolete.
   if (unavailable !== undefined) return 0;
-  // Go through the numbers of all backup histories (timelines), and not only those in the inventory. The inventory omits a timeline whose
-  // backups are all deleted, although its `facts` objects (samples of the database size) may remain.
+  // Go through the numbers of all timelines, and not only those in the inventory. The inventory omits a timeline whose backups are all
+  // deleted, although its `facts` objects may remain.
   const numbers = Array.from({ length: Math.min(timelines.at(-1)?.timeline ?? 0, TIMELINES_MAX) }, (_, at) => at + 1);
   const folders = new Set([...numbers, ...timelines.map(({ timeline }) => timeline)]);
   const [proofs, witnesses, facts] = await Promise.all([

@@ -63,12 +63,11 @@ const MEMBER = 'proof';
 const CLUSTER = [{ name: MEMBER, peerUrls: ['http://localhost:2380'] }];
 
 /**
- * Runs a test restore of a chain (a full snapshot and its deltas). It restores the chain into a temporary directory, and checks the
- * structure of the result. It then compares the result's HashKV with later full snapshots, and with hashes recorded from etcd.
+ * Runs a test restore of a chain. It restores the chain into a temporary directory, and checks the structure of the result. It then
+ * compares the result's HashKV with later full snapshots, and with witnesses.
  *
- * A mismatch or a failed restore gives the verdict `failed`, not an error. The verdict is `open` (inconclusive) if there is no hash to
- * compare, or no key to decrypt an object. The test needs disk space for the database, or for the largest compared snapshot if that is
- * larger.
+ * A mismatch or a failed restore gives the verdict `failed`, not an error. The verdict is `open` if there is no hash to compare, or no key
+ * to decrypt an object. The test needs disk space for the database, or for the largest compared snapshot if that is larger.
  * @throws EtcdOpsError LIMIT_EXCEEDED and DISK_FAILED for the temporary directory, STORE_FAILED, CANCELLED.
  */
 export async function proveChain(options: ProveChainOptions): Promise<ProofRecord> {

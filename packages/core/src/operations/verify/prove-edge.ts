@@ -28,7 +28,7 @@ export interface ProveEdgeOptions {
   full: FullEntry;
   /** The verified database file of the full snapshot. Nothing else may read it during the comparison. */
   file: BoltFile;
-  /** The last revision for which the consistency checks of earlier snapshots have a result, or 0. The comparison begins after it. */
+  /** The last revision for which the edge proofs of earlier snapshots have a result, or 0. The comparison begins after it. */
   settledTo: number;
   /** Directory for deltas that are too large for memory; must exist. */
   spoolDir: string;
@@ -44,12 +44,12 @@ const WITHOUT_CRC = { crc: false } as const;
 const DELTA_KEYS_MAX = 1_000;
 
 /**
- * Runs the consistency check, which compares a full snapshot with the deltas before it. Both must have the same key versions, byte for
- * byte. At or below the snapshot's compact revision, versions may be missing from the snapshot, but the remaining ones must be in the
- * deltas. Each delta is read once.
+ * Runs the edge proof of a full snapshot against the deltas before it. Both must have the same rows, byte for byte. At or below the
+ * snapshot's compact revision, versions may be missing from the snapshot, but the remaining ones must be in the deltas. Each delta is read
+ * once.
  *
  * A mismatch is reported as the verdict in the returned record, not as an error. If a delta cannot be read on this host, the verdict is
- * `open` (inconclusive).
+ * `open`.
  *
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for damage to the snapshot itself.
  */
@@ -83,8 +83,8 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
 
 /**
  * Returns the revision at which the cluster started after its last restore, or 0. Deltas before that revision are not compared with the
- * snapshot, because they may come from an etcd that had lost its data and restarted empty. Such deltas can be in the same backup history
- * (timeline) as the snapshot, because a restore that bumps the revision does not start a new timeline.
+ * snapshot, because they may come from an etcd that had lost its data and restarted empty. Such deltas can be in the same timeline as the
+ * snapshot, because a restore that bumps the revision does not start a new timeline.
  */
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));

@@ -12,12 +12,12 @@ export interface ProveStoredEdgeOptions extends Omit<ProveEdgeOptions, 'timeline
   full: FullEntry;
 }
 
-/** The maximum number of results of earlier consistency checks to read. More than the newest result is read only if a check has failed. */
+/** The maximum number of results of earlier edge proofs to read. More than the newest result is read only if a check has failed. */
 const EDGES_READ_MAX = 200;
 
 /**
- * Runs the consistency check of a newly uploaded full snapshot against the deltas before it, and stores the result. Nothing is stored if
- * there was nothing to compare, as for the first snapshot, or for a cluster whose changes are not captured.
+ * Runs the edge proof of a newly uploaded full snapshot against the deltas before it, and stores the result. Nothing is stored if there was
+ * nothing to compare, as for the first snapshot, or for a cluster whose changes are not captured.
  * @throws EtcdOpsError as `proveEdge`.
  */
 export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<ProofRecord> {
@@ -34,8 +34,8 @@ export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<
 }
 
 /**
- * Lists the backups in the new snapshot's history (timeline). No manifest is read, because the object names already show which revisions
- * they cover. `fullKeys` has the keys of the earlier full snapshots in ascending order.
+ * Lists the backups in the new snapshot's timeline. No manifest is read, because the object names already show which revisions they cover.
+ * `fullKeys` has the keys of the earlier full snapshots in ascending order.
  */
 async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Promise<{
   fullKeys: string[];
@@ -68,7 +68,7 @@ async function newestOfCluster(
   return [];
 }
 
-/** Returns the last revision for which earlier consistency checks have a result, or 0. Checks with the verdict `open` were inconclusive. */
+/** Returns the last revision for which earlier edge proofs have a result, or 0. Open proofs do not count. */
 async function settledBefore({ store, full, signal }: ProveStoredEdgeOptions): Promise<number> {
   const { timeline, revision, manifest } = full;
   const entries = (await listProofs(store, manifest.cluster, { signal })).filter((entry) => {

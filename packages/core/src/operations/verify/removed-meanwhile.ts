@@ -20,8 +20,8 @@ export async function wasRemovedMeanwhile(
   if (isListed) return false;
   const now = fresh.timelines.find(({ timeline }) => timeline === listed.timeline);
   const oldest = now?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
-  // This backup history (timeline) has no full snapshots left. If a later timeline exists, the backups have simply expired. If it is still
-  // the active timeline, the backups are lost.
+  // This timeline has no full snapshots left. If a later timeline exists, the backups have simply expired. If it is still the active
+  // timeline, the backups are lost.
   if (now === undefined || oldest === Infinity) {
     return fresh.timelines.some(({ timeline, fulls }) => timeline > listed.timeline && fulls.length > 0);
   }

@@ -11,7 +11,7 @@ export interface Disagreement<Entry> {
   span: RevisionSpan;
 }
 
-/** The revisions of one backup history (timeline), split into ranges at the start and the end of every delta. */
+/** The revisions of one timeline, split into ranges at the start and the end of every delta. */
 interface Cuts {
   /** The revisions at which the timeline is split, in ascending order. */
   revisions: number[];

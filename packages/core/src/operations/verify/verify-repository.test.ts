@@ -156,7 +156,7 @@ describe('derived fulls', () => {
     }
     expect(await proofsOf({ scope: { kind: 'snapshot', key: second! } })).toMatchObject([{ verdict: 'open' }]);
     expect(await proofsOf({ scope: { kind: 'revision', revision: 61 } })).toMatchObject([{ verdict: 'open' }]);
-    // The last evidence from the cluster is a hash recorded inside the chain, so the chain is verified only up to that revision.
+    // The last evidence from the cluster is a witness inside the chain, so the chain is verified only up to that revision.
     await witness(51);
     const proofs = await proofsOf({ scope: { kind: 'all' } });
     expect(proofs.find(({ full }) => full === second)).toMatchObject({ verdict: 'ok', provenTo: 51, equal: [51] });

@@ -29,22 +29,20 @@ import { makeScratch } from '../../disk/scratch-directory.ts';
 
 // Verifies the backups in a repository. There are three depths, and each includes the ones before it:
 //
-// 1. `quick`: listing-findings.ts checks the names and sizes of the objects, and the chains (each full snapshot with its deltas).
+// 1. `quick`: listing-findings.ts checks the names and sizes of the objects, and the chains.
 // 2. `read`: check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts selects the overlapping deltas that
 //    `findDivergence` compares.
-// 3. `prove`: prove-chain.ts runs a test restore of each chain, and compares its HashKV with later full snapshots and with hashes recorded
-//    from etcd. This finds anything that would break a restore, and also an intact chain whose data differs from the cluster's.
-//    prove-outcome.ts then compares the newest state with the quota, to find a database that is correct but would refuse writes.
+// 3. `prove`: prove-chain.ts runs a test restore of each chain, and compares its HashKV with later full snapshots and with witnesses. This
+//    finds anything that would break a restore, and also an intact chain whose data differs from the cluster's. prove-outcome.ts then
+//    compares the newest state with the quota, to find a database that is correct but would refuse writes.
 //
 // Each full snapshot is verified immediately before it is test-restored, so that it has to be unpacked only once.
 //
-// In addition, the uploader runs a consistency check (prove-edge.ts) for each new full snapshot. It compares every key version in the
-// snapshot with the deltas before it. This finds wrong deltas, a snapshot of a corrupt member, and a diverged history that had gone
-// unnoticed. After a mismatch, repository/proofs/proof-doubts.ts decides which backups are not trusted.
+// In addition, the uploader runs an edge proof (prove-edge.ts) for each new full snapshot. It compares every row in the snapshot with the
+// deltas before it. This finds wrong deltas, a snapshot of a corrupt member, and a diverged history that had gone unnoticed. After a
+// mismatch, repository/proofs/proof-doubts.ts decides which backups are not trusted.
 //
-// In the code, the record of a test restore or consistency check is a `proof`, and its verdict is `open` if nothing could be compared. A
-// `witness` is a hash that a member reported for one revision, which the maintainer records after compactions. A hash that cannot be
-// compared with a chain gets the outcome `unusable`.
+// The maintainer records witnesses after compactions. A hash that cannot be compared with a chain gets the outcome `unusable`.
 //
 // Guarantees:
 // - A problem with one object is reported as a finding, not thrown as an error, so it never hides later problems.
@@ -66,7 +64,7 @@ export interface VerifyOptions {
   scratchBytesMax?: number | undefined;
   /** Current HashKV results from the running cluster. Each is compared with every test restore that covers its revision. */
   clusterHashes?: readonly ExpectedHash[];
-  /** The number of hashes recorded from etcd to compare in each test restore. The default is 3. */
+  /** The number of witnesses to compare in each test restore. The default is 3. */
   witnessesMax?: number | undefined;
   /**
    * Runs a boot test, which starts an etcd on the newest of the verified states. It applies only to the depth `prove`. Without this option,
@@ -305,9 +303,8 @@ class Verification {
       await this.#readFulls(target.fulls);
       await using unpacked = await this.#readFull(target.full);
       const copy = unpacked?.isCopy === true ? unpacked : undefined;
-      // A local snapshot without compression or encryption should be copied only once. If a boot test (starting an etcd on the restored
-      // data) follows, this test restore reads the snapshot without copying it. The boot test then copies the snapshot, verifies its CRCs,
-      // and measures the time of a real restore.
+      // A local snapshot without compression or encryption should be copied only once. If a boot test follows, this test restore reads the
+      // snapshot without copying it. The boot test then copies the snapshot, verifies its CRCs, and measures the time of a real restore.
       const isRehearsed =
         target === last.target && rehearse !== undefined && rehearse.obstacle(last.plan) === undefined;
       const chain = await proveChain({

@@ -33,7 +33,7 @@ export interface Scoped {
   fulls: FullEntry[];
   deltas: DeltaEntry[];
   targets: ChainTarget[];
-  /** If this is set, problems in the repository's listing are reported only for the backup history (timeline) with this number. */
+  /** If this is set, problems in the repository's listing are reported only for the timeline with this number. */
   timeline: number | undefined;
 }
 
@@ -74,9 +74,8 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
  * Selects the test restores for a whole repository. Each starts at a full snapshot, and applies the deltas up to the next snapshot, or up
  * to the end of the deltas.
  *
- * A snapshot is either taken from etcd, or derived (built from other backups). A test that starts at a snapshot from etcd continues to the
- * next snapshot from etcd. It does not stop at a derived snapshot, which cannot verify the deltas that it was built from. A test that
- * starts at a derived snapshot continues to the next snapshot of either kind.
+ * A test that starts at a snapshot from etcd continues to the next snapshot from etcd. It does not stop at a derived snapshot, which cannot
+ * verify the deltas that it was built from. A test that starts at a derived snapshot continues to the next snapshot of either kind.
  */
 function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
   const unavailable = inventory.unavailable?.find(({ timeline }) => timeline === (wanted ?? timeline));
@@ -162,7 +161,7 @@ function timelineOf(inventory: Inventory, timeline: number): TimelineInventory {
   });
 }
 
-/** Returns the lease objects (backups of lease TTLs) that a restore from the verified backups may read. */
+/** Returns the lease objects that a restore from the verified backups may read. */
 export function leasesOf(inventory: Inventory, { timeline, fulls }: Scoped): LeaseEntry[] {
   const from = timeline === undefined ? 0 : fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity);
   return inventory.timelines

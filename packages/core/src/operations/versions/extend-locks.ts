@@ -31,7 +31,7 @@ export interface LockPlan {
   sufficient: number;
   /**
    * The error to report if the bucket's default lock period is unknown. Without that period, the locks on the newest backups and on pinned
-   * (protected) backups cannot be extended.
+   * backups cannot be extended.
    */
   incomplete?: EtcdOpsError;
 }
@@ -56,8 +56,8 @@ type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
  * the deltas that need it. Without the option `point`, two rules apply:
  *
  * - All objects that are needed to restore a revision stay locked as long as the newest of them.
- * - The objects for the newest state, and for each pinned (protected) state, stay locked for the bucket's default period from now. This is
- *   needed because an idle cluster uploads no new backups that would get a fresh lock.
+ * - The objects for the newest state, and for each pinned state, stay locked for the bucket's default period from now. This is needed
+ *   because an idle cluster uploads no new backups that would get a fresh lock.
  *
  * The locks are rounded up to the next midnight (UTC), so that each object is updated once a day, not with every delta.
  * @throws EtcdOpsError STORE_REFUSED if the bucket cannot lock single objects; USAGE; STORE_..., CANCELLED.
@@ -132,8 +132,8 @@ function requireKeptPointLocks(
       const plan = planRestore(inventory, { kind: 'revision', revision: record.revision, timeline: record.timeline });
       requireLock(requiredLocks, [key, ...keysOfPlan(inventory, plan)], neededMs);
     } catch (error) {
-      // A pinned (protected) revision may no longer be restorable. Ignore that error, so that the other backups still get their locks.
-      // `verify` reports the lost revision.
+      // A pinned revision may no longer be restorable. Ignore that error, so that the other backups still get their locks. `verify` reports
+      // the lost revision.
       if (!isEtcdOpsError(error)) throw error;
     }
   }

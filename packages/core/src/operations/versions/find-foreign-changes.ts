@@ -171,8 +171,8 @@ async function findOverwriteTime({ key, parsed, versions }: History, evidence: E
 }
 
 /**
- * Returns the time since which a regularly overwritten record has been unreadable. The temporary records of garbage collection (holds and
- * marks) are skipped once they are deleted, because they are numerous and harmless.
+ * Returns the time since which a regularly overwritten record has been unreadable. Holds and marks are skipped once they are deleted,
+ * because they are numerous and harmless.
  */
 async function findCorruptionTime({ key, parsed, versions }: History, evidence: Evidence): Promise<number | undefined> {
   const contents = versions.filter(({ isDeleteMarker }) => !isDeleteMarker);

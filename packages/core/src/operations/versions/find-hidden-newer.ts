@@ -11,8 +11,8 @@ import type { ForeignChanges } from './find-foreign-changes.ts';
 import { readVersionsView } from './read-versions-view.ts';
 
 /**
- * The maximum number of pages of object versions to list. Three ranges of keys are searched: deltas, full snapshots, and newer backup
- * histories (timelines). Each takes one page, and one more page is allowed in case the listing starts too early.
+ * The maximum number of pages of object versions to list. Three ranges of keys are searched: deltas, full snapshots, and newer timelines.
+ * Each takes one page, and one more page is allowed in case the listing starts too early.
  */
 const PAGES_MAX = 4;
 /** The time limit for the listing. If a server keeps failing only this request, the retries must not delay the restore. */
@@ -28,14 +28,11 @@ interface HistoryPosition {
 export type HiddenNewer =
   | { kind: 'none' }
   | { kind: 'unknown'; code: ErrorCode }
-  /**
-   * The newest backup history (timeline) and revision in the deleted backups. `changes` is absent if the object versions can be listed, but
-   * not read.
-   */
+  /** The newest timeline and revision in the deleted backups. `changes` is absent if the object versions can be listed, but not read. */
   | ({ kind: 'hidden'; changes?: ForeignChanges } & HistoryPosition);
 
 export interface HiddenNewerOptions {
-  /** True if the user requested one backup history (timeline) by its number, so that deleted backups of newer timelines do not matter. */
+  /** True if the user requested one timeline by its number, so that deleted backups of newer timelines do not matter. */
   only: boolean;
   signal?: AbortSignal | undefined;
 }
@@ -143,8 +140,8 @@ function deletionTest(search: Search): (history: KeyHistory) => boolean {
 }
 
 /**
- * If the backup with this key is newer than the state to restore, returns its revision and the number of its history (timeline). For a full
- * snapshot, only the manifest counts, because a snapshot without a manifest was never completed.
+ * If the backup with this key is newer than the state to restore, returns its revision and its timeline. For a full snapshot, only the
+ * manifest counts, because a snapshot without a manifest was never completed.
  */
 function placeBeyond(key: string, { plan, only }: Search): (HistoryPosition & { timeMs: number }) | undefined {
   const parsed = parseObjectKey(key);

@@ -40,8 +40,8 @@ export async function readOwnDeletions(
   const marks = await readMarks(versions, histories, options);
   const manifests = histories.filter(({ parsed }) => parsed.kind === 'manifest');
   const isWiped = manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
-  // A mark is a record that announces deletions. Garbage collection never deletes the newest full snapshot, so a mark that lists this
-  // snapshot was forged. That mark and all later marks are ignored.
+  // Garbage collection never deletes the newest full snapshot, so a mark that lists this snapshot was forged. That mark and all later marks
+  // are ignored.
   const forged = isWiped ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
   const forgedFromMs = forged.length === 0 ? Infinity : Math.max(...forged.map(({ fromMs }) => fromMs));
   const isTrusted = ({ fromMs }: Mark): boolean => fromMs < forgedFromMs;

@@ -2,7 +2,7 @@ import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 import { PROOF_KINDS, PROOF_VERDICTS, type ProofKind, type ProofVerdict } from '../proofs/proof-record.ts';
 
-/** The fields in the object key of a verification result (`proof`) for a full snapshot and its deltas. */
+/** The fields in the object key of a proof for a chain. */
 export interface ProofKeyFacts {
   cluster: string;
   timeline: number;
@@ -15,7 +15,7 @@ export interface ProofKeyFacts {
   verdict: ProofVerdict;
 }
 
-/** The fields in the object key of a `witness` record. The record holds a hash from etcd's HashKV call, which is used to verify backups. */
+/** The fields in the object key of a `witness` record. */
 export interface WitnessKeyFacts {
   cluster: string;
   timeline: number;
@@ -32,7 +32,7 @@ export function proofPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/proof/`;
 }
 
-/** Returns `<cluster>/witness/`, the folder with the hashes that were recorded from etcd. */
+/** Returns `<cluster>/witness/`, the folder with the witnesses. */
 export function witnessPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/witness/`;
 }
@@ -59,9 +59,7 @@ const PROOF = new RegExp(
 );
 const WITNESS = /^([^/]+)\/witness\/t(\d{8})-(\d{20})-(\d{13})-(0|[1-9a-f][0-9a-f]{0,15})\.json$/;
 
-/**
- * Parses the key of a verification result (`proof`), or of a hash recorded from etcd (`witness`). Returns undefined for every other key.
- */
+/** Parses the key of a proof or of a witness. Returns undefined for every other key. */
 export function parseEvidenceKey(key: string): ParsedEvidenceKey | undefined {
   const parsed = parseProofKey(key) ?? parseWitnessKey(key);
   if (parsed === undefined || parsed.timeline === 0 || parsed.revision === 0) return undefined;

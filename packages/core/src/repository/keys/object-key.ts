@@ -31,7 +31,7 @@ export interface DeltaKeyFacts {
   encryption?: Encryption | undefined;
 }
 
-/** The fields in the key of a lease object, which holds lease records that were captured while no key changed. */
+/** The fields in the key of a lease object. */
 export interface LeaseObjectKeyFacts {
   cluster: string;
   timeline: number;
@@ -69,7 +69,7 @@ export function clusterPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/`;
 }
 
-/** Returns `<cluster>/t<8 digits>/`, the folder of one backup history (timeline). */
+/** Returns `<cluster>/t<8 digits>/`, the folder of one timeline. */
 export function timelinePrefix(cluster: string, timeline: number): string {
   assert(timeline > 0, 'timelines are counted from 1');
   return `${clusterPrefix(cluster)}t${digits(timeline, TIMELINE_DIGITS)}/`;

@@ -1,10 +1,7 @@
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, TIME_DIGITS } from './key-digits.ts';
 
-/**
- * The records in the store that control garbage collection. A `pin` keeps a revision restorable, a `hold` protects objects while they are
- * read, and a `mark` lists objects that are about to be deleted.
- */
+/** The records in the store that control garbage collection. */
 export const RETENTION_RECORDS = ['pin', 'hold', 'mark'] as const;
 export type RetentionRecordKind = (typeof RETENTION_RECORDS)[number];
 

@@ -41,8 +41,8 @@ export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
 }
 
 /**
- * Returns the summaries of deleted etcd keys in one timeline (backup history), in revision order. A summary is omitted if another summary
- * covers its whole revision range. Adjacent summaries may still overlap.
+ * Returns the summaries of deleted etcd keys in one timeline, in revision order. A summary is omitted if another summary covers its whole
+ * revision range. Adjacent summaries may still overlap.
  */
 export function outermostSummaries(all: readonly SummaryEntry[] | undefined, timeline: number): SummaryEntry[] {
   const own = (all ?? []).filter((entry) => entry.timeline === timeline);

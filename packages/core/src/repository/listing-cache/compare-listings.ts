@@ -6,10 +6,7 @@ const BACKUP_KINDS = ['cluster', 'timeline', 'full', 'manifest', 'delta'];
 export interface ListingChange {
   /** The keys of the objects that were deleted or replaced. */
   gone: string[];
-  /**
-   * Whether a backup, or a record in which garbage collection announces deletions (a mark), has disappeared. If so, objects outside the
-   * compared range of keys were probably deleted too.
-   */
+  /** Whether a backup or a mark has disappeared. If so, objects outside the compared range of keys were probably deleted too. */
   hasRemovals: boolean;
   /**
    * Whether a verification has failed, or the backups have changed unexpectedly. The only expected changes are new deltas that continue or

@@ -9,9 +9,8 @@ import { ListingCache } from './listing-cache.ts';
 const REUSED_MS_MAX = 60_000;
 
 /**
- * Returns a function that reads the inventory (the list of all backups), for requests that need it several times. The first call lists the
- * whole repository. Later calls return the previous result, unless `isFresh` is set. With `isFresh`, they list the key ranges in which new
- * objects can appear.
+ * Returns a function that reads the inventory, for requests that need it several times. The first call lists the whole repository. Later
+ * calls return the previous result, unless `isFresh` is set. With `isFresh`, they list the key ranges in which new objects can appear.
  */
 export function followInventory(
   store: ObjectStore,

@@ -4,11 +4,10 @@
 // - In the large folders, such as that of the deltas, names begin with a revision, so only the end of the folder is listed. Small folders
 //   are listed completely.
 // - The whole repository is listed periodically. The interval grows with the number of objects, so that the cost per hour stays constant.
-// - The whole repository is also listed when a partial listing shows that an object was deleted, or that a new backup history (timeline)
-//   has begun.
+// - The whole repository is also listed when a partial listing shows that an object was deleted, or that a new timeline has begun.
 //
-// The cache may therefore still show an old object that has been deleted. Restores, garbage collection, and code that protects backups from
-// deletion (pins and holds) MUST list the store directly.
+// The cache may therefore still show an old object that has been deleted. Restores, garbage collection, and code that writes pins and holds
+// MUST list the store directly.
 import { collect } from '../../base/collect.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { witnessPrefix } from '../keys/evidence-key.ts';
@@ -37,8 +36,8 @@ const SMALL_OBJECTS_MAX = 200;
  */
 const END_OBJECTS = 60;
 /**
- * The minimum lifetime of a deletion mark, the record in which garbage collection announces what it will delete. It equals the default
- * grace period. If the cache has not listed marks for longer than this, it may have missed a deletion.
+ * The minimum lifetime of a deletion mark. It equals the default grace period. If the cache has not listed marks for longer than this, it
+ * may have missed a deletion.
  */
 const MARK_LIFE_MS = 15 * 60_000;
 /** The maximum size of the compressed records that are cached for one cluster. Further records are read from the store each time. */
@@ -160,7 +159,7 @@ export class ListingCache {
     return this.#asStore();
   }
 
-  /** Lists the deltas, lease objects and deletion summaries of one backup history (timeline) again, starting at the revision `first`. */
+  /** Lists the deltas, lease objects and deletion summaries of one timeline again, starting at the revision `first`. */
   async listFrom({ timeline, first }: { timeline: number; first: number }, signal?: AbortSignal): Promise<void> {
     using turn = await this.#turns.take(signal);
     const folders = ['deleted', 'delta', 'lease'].map((name) => `${timelinePrefix(this.#cluster, timeline)}${name}/`);
@@ -183,7 +182,7 @@ export class ListingCache {
     });
   }
 
-  /** Returns the last revision in the cached deltas of one backup history (timeline), or 0 if there are none. */
+  /** Returns the last revision in the cached deltas of one timeline, or 0 if there are none. */
   deltasTo(timeline: number): number {
     const objects = this.#names(`${timelinePrefix(this.#cluster, timeline)}delta/`).last();
     const names = objects.map(({ key }) => parseObjectKey(key));

@@ -6,10 +6,10 @@ import { Warning } from '../../base/warnings.ts';
 
 /** Describes backups that are newer than the newest restorable revision, based on the store's listing. */
 export interface CapturedLater {
-  /** The backup history (timeline) and the revision at which the restorable backups end. */
+  /** The timeline and the revision at which the restorable backups end. */
   timeline: number;
   revision: number;
-  /** The timeline (backup history) of the newer backups. It is either `timeline`, or a later timeline that has no full snapshot. */
+  /** The timeline of the newer backups. It is either `timeline`, or a later timeline that has no full snapshot. */
   laterTimeline: number;
   /** The highest revision in the names of the later objects. */
   capturedTo: number;
@@ -20,12 +20,9 @@ export interface CapturedLater {
 }
 
 export interface CapturedLaterOptions {
-  /**
-   * Set this to check only the given backup history (timeline), and to ignore newer ones. It is set if the user requested the timeline by
-   * number.
-   */
+  /** Set this to check only the given timeline, and to ignore newer ones. It is set if the user requested the timeline by number. */
   only?: boolean;
-  /** Ignores newer backup histories (timelines) that began after this time. By default, all of them are considered. */
+  /** Ignores newer timelines that began after this time. By default, all of them are considered. */
   timeMs?: number;
 }
 

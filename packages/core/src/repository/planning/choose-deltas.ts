@@ -20,7 +20,7 @@ export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: nu
   // revision and cost.
   const paths: DeltaPath[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
   for (const delta of useful) {
-    // A delta can extend a path (a sequence of deltas) if no revision is missing between them. They may overlap.
+    // A delta can extend a path if no revision is missing between them. They may overlap.
     const before = firstReaching(paths, delta.first - 1);
     if (before === undefined) continue;
     const path = { end: Math.min(delta.last, to), cost: before.cost + delta.bytes + OBJECT_COST_BYTES, delta, before };
@@ -41,8 +41,7 @@ interface DeltaPath {
 }
 
 /**
- * Returns the cheapest path (sequence of deltas) that reaches `revision`. The paths ascend by both end revision and cost, so the first
- * match is the cheapest.
+ * Returns the cheapest path that reaches `revision`. The paths ascend by both end revision and cost, so the first match is the cheapest.
  */
 function firstReaching(paths: readonly DeltaPath[], revision: number): DeltaPath | undefined {
   return paths[firstIndex(paths.length, (index) => paths[index]!.end >= revision)];

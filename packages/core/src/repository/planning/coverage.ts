@@ -5,8 +5,8 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from '../inv
 import { raiseBefore } from '../origins.ts';
 
 /**
- * A chain is a full snapshot with the deltas that continue it. S is the snapshot's last revision, and C is its compact revision. Within one
- * timeline, all planning decides by this rule whether a revision R is restorable (docs/internals/FORMAT.md, "What is restorable"):
+ * S is a full snapshot's last revision, and C is its compact revision. Within one timeline, all planning decides by this rule whether a
+ * revision R is restorable (docs/internals/FORMAT.md, "What is restorable"):
  *
  *     restorable(R)  <=>  some full snapshot has C <= R <= S,
  *                         or some full snapshot has S < R <= D, where deltas cover every revision of (S, D].
@@ -34,7 +34,7 @@ export interface RestorableRange {
   toTimeMs?: number;
 }
 
-/** A range of revisions that cannot be restored, within one backup history (timeline). */
+/** A range of revisions that cannot be restored, within one timeline. */
 export interface Gap {
   timeline: number;
   /** The revision before the gap; the gap begins at the next one. */
@@ -48,7 +48,7 @@ export interface Gap {
   capturedTo?: number;
 }
 
-/** The revisions that the deltas of one backup history (timeline) cover, as contiguous ranges. */
+/** The revisions that the deltas of one timeline cover, as contiguous ranges. */
 export class DeltaCoverage {
   readonly runs: { from: number; to: number }[] = [];
 
@@ -70,9 +70,7 @@ export class DeltaCoverage {
   }
 }
 
-/**
- * Returns the range of revisions that can be restored from each full snapshot and its deltas (a `Chain`), in the order of the snapshots.
- */
+/** Returns the range of revisions that can be restored from each chain, in the order of the snapshots. */
 export function chains(timeline: TimelineInventory): Chain[] {
   const coverage = new DeltaCoverage(timeline.deltas);
   return timeline.fulls.map((full) => ({ full, from: lowestRevision(full), to: coverage.reachFrom(full.revision) }));
@@ -83,12 +81,12 @@ export function lowestRevision(full: FullEntry): number {
   return Math.max(full.manifest.compactRevision, 1);
 }
 
-/** Returns all restorable revisions of each backup history (timeline), as ranges that neither touch nor overlap. */
+/** Returns all restorable revisions of each timeline, as ranges that neither touch nor overlap. */
 export function restorableRanges(inventory: Inventory): RestorableRange[] {
   return inventory.timelines.flatMap(rangesOf);
 }
 
-/** Returns the restorable revision ranges of one backup history (timeline), in ascending order. */
+/** Returns the restorable revision ranges of one timeline, in ascending order. */
 export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   const ranges: RestorableRange[] = [];
   for (const { from, to } of chains(timeline).sort((left, right) => left.from - right.from)) {
@@ -99,7 +97,7 @@ export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   return withTimes(ranges, timeline);
 }
 
-/** A restore that bumped the revision, so that the backups continued in the same history (timeline). */
+/** A restore that bumped the revision, so that the backups continued in the same timeline. */
 export interface Raise {
   origin: Origin;
   /** The last restorable revision before the bump. */
@@ -108,7 +106,7 @@ export interface Raise {
   full: FullEntry;
 }
 
-/** Finds the restores that bumped the revision, and so explain jumps between the restorable ranges of one backup history (timeline). */
+/** Finds the restores that bumped the revision, and so explain jumps between the restorable ranges of one timeline. */
 export function raisesOf(
   timeline: TimelineInventory,
   ranges: readonly RestorableRange[] = rangesOf(timeline),
@@ -122,9 +120,9 @@ export function raisesOf(
 }
 
 /**
- * Returns the holes in a timeline (backup history), which are the revisions between its restorable ranges. The final range is also followed
- * by a hole if there are later deltas that continue no full snapshot. Revisions that a revision bump skipped never existed, so they are not
- * a hole. promised.ts decides which holes are reported as gaps.
+ * Returns the holes in a timeline, which are the revisions between its restorable ranges. The final range is also followed by a hole if
+ * there are later deltas that continue no full snapshot. Revisions that a revision bump skipped never existed, so they are not a hole.
+ * promised.ts decides which holes are reported as gaps.
  */
 export function holesOf(timeline: TimelineInventory, ranges: readonly RestorableRange[]): Gap[] {
   // For each delta, the highest revision in that delta or any earlier one. The deltas are sorted by their first revision.

@@ -3,7 +3,7 @@ import type { Inventory, TimelineInventory } from '../inventory.ts';
 import { noBackup } from './not-restorable.ts';
 import { forkOriginOf } from '../origins.ts';
 
-/** The revisions of one backup history (timeline) that are above `after` and at most `to`. */
+/** The revisions of one timeline that are above `after` and at most `to`. */
 export interface Stretch {
   timeline: TimelineInventory;
   after: number;
@@ -42,20 +42,18 @@ function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: numb
   if (origin === undefined || source === undefined) return whole;
   const cut = Math.min(origin.revision, endOf(source), to);
   const earlier = stretchesTo(inventory, source, cut);
-  // Retention may have deleted the backups from which the cluster was restored. In that case, use only the current backup history
-  // (timeline). Its first full snapshot still contains the restored keys.
+  // Retention may have deleted the backups from which the cluster was restored. In that case, use only the current timeline. Its first full
+  // snapshot still contains the restored keys.
   if (!rangesOf(earlier.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) return whole;
   return cut < to ? [...earlier, { timeline, after: cut, to }] : earlier;
 }
 
-/** Returns the newest restorable revision of a backup history (timeline), or 0 if there is none. */
+/** Returns the newest restorable revision of a timeline, or 0 if there is none. */
 export function endOf(timeline: TimelineInventory): number {
   return rangesOf(timeline).at(-1)?.to ?? 0;
 }
 
-/**
- * Returns the revision ranges ("stretches") that make up a history across restores. For a single timeline, it returns one unbounded range.
- */
+/** Returns the stretches that make up a lineage. For a single timeline, it returns one unbounded range. */
 export function stretchesOf(source: TimelineInventory | Lineage): Stretch[] {
   return 'stretches' in source ? source.stretches : [{ timeline: source, after: 0, to: Infinity }];
 }
@@ -65,8 +63,8 @@ export function stretchAt({ stretches }: Pick<Lineage, 'stretches'>, revision: n
 }
 
 /**
- * Returns the newest earlier timeline (backup history) that has revisions from which the current data does not descend. Such revisions were
- * discarded by a restore, or belong to another cluster.
+ * Returns the newest earlier timeline that has revisions from which the current data does not descend. Such revisions were discarded by a
+ * restore, or belong to another cluster.
  */
 export function timelineLeftOut({ inventory, timeline, stretches }: Lineage): number | undefined {
   const includedTo = (one: TimelineInventory): number => stretches.find((stretch) => stretch.timeline === one)?.to ?? 0;

@@ -72,7 +72,7 @@ function codeOfDamage(
 
 /**
  * Returns the error for a revision that cannot be restored. The error names the nearest restorable revisions, and the gap that contains the
- * revision, if any. `all` also includes the timelines (backup histories) that were not searched.
+ * revision, if any. `all` also includes the timelines that were not searched.
  */
 export function revisionNotRestorable(
   timelines: readonly TimelineInventory[],

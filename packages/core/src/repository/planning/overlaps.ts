@@ -25,17 +25,14 @@ export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from
   return pairsOf(compared.filter(({ first, last }) => last >= from && first <= to));
 }
 
-/**
- * Returns the pairs of deltas in one timeline that overlap although neither is a merge of the other ("rivals"). The deltas must be sorted
- * as in an inventory.
- */
+/** Returns the pairs of rival deltas in one timeline. The deltas must be sorted as in an inventory. */
 export function findRivals(deltas: readonly DeltaEntry[]): Overlap[] {
   return pairsOf(splitMerged(deltas).others);
 }
 
 /**
- * Returns the overlapping, unmerged deltas ("rivals") that contain the revision of a full snapshot. Later deltas may continue any of them,
- * so a restore from the snapshot needs them all.
+ * Returns the rival deltas that contain the revision of a full snapshot. Later deltas may continue any of them, so a restore from the
+ * snapshot needs them all.
  */
 export function rivalsAt(rivals: readonly Overlap[], revision: number): DeltaEntry[] {
   return rivals.filter((pair) => pair.every(({ first, last }) => first <= revision && revision <= last)).flat();

@@ -24,10 +24,7 @@ export type RestoreTarget =
   | { kind: 'latest'; timeline?: number }
   | { kind: 'revision'; revision: number; timeline?: number }
   | { kind: 'time'; timeMs: number; timeline?: number }
-  /**
-   * One specific full snapshot, given by its object key or file name. The name or id of a pin (a backup protected from deletion) selects
-   * that backup.
-   */
+  /** One specific full snapshot, given by its object key or file name. The name or id of a pin selects that backup. */
   | { kind: 'snapshot'; key: string };
 
 export interface RestorePlan {
@@ -177,7 +174,7 @@ export function without(inventory: Inventory, exclude: ReadonlySet<string>): Inv
   return { ...inventory, timelines };
 }
 
-/** Returns the backup histories (timelines) that have at least one full snapshot, newest first. */
+/** Returns the timelines that have at least one full snapshot, newest first. */
 export function timelinesFor(inventory: Inventory, timeline: number | undefined): TimelineInventory[] {
   const found = inventory.timelines.filter(
     (one) => one.fulls.length > 0 && (timeline === undefined || one.timeline === timeline),
@@ -316,7 +313,7 @@ function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: num
   );
 }
 
-/** Warns about newer backup histories (timelines) that have no backups yet. */
+/** Warns about newer timelines that have no backups yet. */
 function emptyTimelineWarnings(inventory: Inventory, { timeline }: TimelineInventory): Warning[] {
   return inventory.timelines
     .filter((found) => found.timeline > timeline)

@@ -11,8 +11,8 @@ export function foldsIn({ first, last }: Span, { revision }: Pick<LeaseEntry, 'r
 }
 
 /**
- * Returns, in order, the lease objects (files of lease TTLs) that are needed to restore revision `to` from the full snapshot at `from`.
- * Lease objects whose records are already in the deltas are omitted.
+ * Returns, in order, the lease objects that are needed to restore revision `to` from the full snapshot at `from`. Lease objects whose
+ * records are already in the deltas are omitted.
  */
 export function plannedLeases(
   { leases = [] }: Pick<TimelineInventory, 'leases'>,

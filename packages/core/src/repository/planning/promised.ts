@@ -13,10 +13,9 @@ import { unknownSpans } from './unavailable-fulls.ts';
 const ENTRIES_MAX = 4_000;
 
 /**
- * Returns the gaps, which are the revisions that should be restorable but are not. All code uses this definition. Garbage collection and
- * copies record the restorable range in a `promise` record. A revision should be restorable if it is in that range, was captured after the
- * record was written, or is pinned against deletion. If there is no record, all revisions since the oldest restorable revision should be
- * restorable.
+ * Returns the gaps. All code uses this definition. Garbage collection and copies record the restorable range in a `promise` record. A
+ * revision should be restorable if it is in that range, was captured after the record was written, or is pinned against deletion. If there
+ * is no record, all revisions since the oldest restorable revision should be restorable.
  */
 export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   const pinned = (inventory.retention?.pins ?? [])
@@ -58,9 +57,8 @@ function isSkipped({ timeline, from, to }: Span, { timelines }: Inventory): bool
 }
 
 /**
- * Returns the record (`promise`) that lists which revisions should be restorable. It lists exactly the given revisions, up to the newest
- * full snapshot. Revisions after that snapshot are expected to be restorable without being listed, so the record does not change with each
- * new delta.
+ * Returns the promise that lists exactly the given revisions, up to the newest full snapshot. Revisions after that snapshot are expected to
+ * be restorable without being listed, so the record does not change with each new delta.
  */
 export function promiseOf(
   inventory: Inventory,

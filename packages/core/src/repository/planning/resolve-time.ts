@@ -52,7 +52,7 @@ export async function resolveTime(
   const locked: string[] = [];
   for (const timeline of timelinesAt(timelines, timeMs)) {
     seen.set(timeline.timeline, await readTimes(store, timeline, timeMs, { ...options, locked }));
-    // Stop at the newest timeline (backup history) that has a revision at or before the requested time. Older timelines are not needed.
+    // Stop at the newest timeline that has a revision at or before the requested time. Older timelines are not needed.
     if (seen.get(timeline.timeline)!.some(({ observedMs }) => observedMs <= timeMs)) break;
     if (timeline.fulls.some((full) => reachedMsOf(full) <= timeMs)) break;
   }

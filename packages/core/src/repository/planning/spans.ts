@@ -1,6 +1,6 @@
 import { firstIndex } from '../../base/first-index.ts';
 
-/** The revisions from `from` to `to` inclusive, within one backup history (timeline). */
+/** The revisions from `from` to `to` inclusive, within one timeline. */
 export interface Span {
   timeline: number;
   from: number;

@@ -6,8 +6,8 @@ import type { ResolvedTime } from './time-points.ts';
 import { Warning } from '../../base/warnings.ts';
 
 /**
- * Checks a requested restore time that resolved to the newest restorable revision of a timeline (backup history). Returns a warning if the
- * time is later than the most recent capture, because etcd may have changed in between.
+ * Checks a requested restore time that resolved to the newest restorable revision of a timeline. Returns a warning if the time is later
+ * than the most recent capture, because etcd may have changed in between.
  * @param timelines The timelines that were searched for the time. If `only` is set, newer timelines are ignored.
  * @throws EtcdOpsError TIME_NOT_RESTORABLE if the store holds later revisions that cannot be restored, because the requested state may be
  * among them.

@@ -34,16 +34,13 @@ export interface ResolvedTime {
    * `isCatchUp` means that the revisions do have timestamps, but seem to have got them after a pause of the capture.
    */
   uncertainTo?: { revision: number; timeMs: number; isCatchUp?: true };
-  /**
-   * A newer timeline (backup history) that was skipped. It had begun by the requested time, but none of its revisions is known to have
-   * existed by then.
-   */
+  /** A newer timeline that was skipped. It had begun by the requested time, but none of its revisions is known to have existed by then. */
   fellBackFrom?: number;
   /** Encrypted deltas that may contain more precise times, but that none of the given identities can decrypt. */
   undecryptedDeltas?: string[];
 }
 
-/** The observation times that were read from inside deltas, by the number of their backup history (timeline). */
+/** The observation times that were read from inside deltas, by the number of their timeline. */
 export type SeenTimes = ReadonlyMap<number, readonly ObservedTime[]>;
 
 /**
@@ -74,7 +71,7 @@ export function resolveTimeByPoints(
   throw timeNotRestorable(`The backups begin at ${beginsAt}, which is after ${time}`, timelines, time, beginsAt);
 }
 
-/** Returns the backup histories (timelines) that had begun by a given time. Later timelines cannot contain the state at that time. */
+/** Returns the timelines that had begun by a given time. Later timelines cannot contain the state at that time. */
 export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: number): TimelineInventory[] {
   return timelines.filter(({ record }) => record === undefined || Date.parse(record.startedAt) <= timeMs);
 }
@@ -195,9 +192,9 @@ function isRestorable(ranges: readonly RestorableRange[], revision: number): boo
 }
 
 /**
- * Returns the revisions of one backup history (timeline) whose times are known, in revision order. The times are adjusted so that they
- * never decrease. The recorded times can decrease, because daemons on different hosts have different clocks. After the adjustment, a
- * revision counts as reached by a time T only if all earlier revisions were reached by T too.
+ * Returns the revisions of one timeline whose times are known, in revision order. The times are adjusted so that they never decrease. The
+ * recorded times can decrease, because daemons on different hosts have different clocks. After the adjustment, a revision counts as reached
+ * by a time T only if all earlier revisions were reached by T too.
  */
 function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]): TimePoint[] {
   const points: TimePoint[] = [

@@ -2,8 +2,8 @@ import type { DeltaEntry, Doubt, Inventory } from '../inventory.ts';
 import type { ProofRecord } from './proof-record.ts';
 
 /**
- * Determines from the consistency checks (`edge` records) of a repository which objects are suspect. A consistency check compares a full
- * snapshot with the deltas before it. If the two differ, a third source is needed to decide which one is wrong:
+ * Determines from the edge proofs of a repository which objects are suspect. If a full snapshot and the deltas before it differ, a third
+ * source is needed to decide which one is wrong:
  *
  * - If the check of a snapshot fails, the snapshot and the deltas from the first difference on are all suspect.
  * - If another snapshot matches the same deltas, the deltas are correct, and only the first snapshot stays suspect.
@@ -74,10 +74,7 @@ export function unusableObjects({ damaged = [], doubts = [] }: Partial<Inventory
   return new Map([...damaged, ...doubts].map(({ key, reason }) => [key, reason]));
 }
 
-/**
- * Returns the deltas of one backup history (timeline). Deltas that failed a verification are omitted, because their changes may be
- * incomplete or wrong.
- */
+/** Returns the deltas of one timeline. Deltas that failed a verification are omitted, because their changes may be incomplete or wrong. */
 export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaEntry[] {
   const unusable = unusableObjects(inventory);
   const deltas = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
@@ -87,8 +84,8 @@ export function deltasNotInDoubt(inventory: Inventory, timeline: number): DeltaE
 type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 
 /**
- * Returns the last revision that consistency checks have covered in one backup history (timeline), or 0. The check of a later snapshot need
- * not compare those revisions again.
+ * Returns the last revision that edge proofs have covered in one timeline, or 0. The check of a later snapshot need not compare those
+ * revisions again.
  */
 export function settledTo(edges: readonly ProofRecord[], timeline: number): number {
   const newest = newestOfEach(edges).filter((edge) => edge.timeline === timeline);
@@ -111,7 +108,7 @@ function agrees(left: ProofRecord, right: ProofRecord): boolean {
   );
 }
 
-/** Returns the newest consistency check of each snapshot. A check that could not compare anything does not override an earlier result. */
+/** Returns the newest edge proof of each snapshot. A check that could not compare anything does not override an earlier result. */
 function newestOfEach(edges: readonly ProofRecord[]): ProofRecord[] {
   const newest = new Map<string, ProofRecord>();
   for (const edge of edges) {

@@ -11,8 +11,8 @@ import {
 import { lazily } from '../../base/lazily.ts';
 
 /**
- * The two kinds of verification. `edge` is a consistency check, which compares the key changes in a full snapshot with the deltas before
- * it. `chain` is a test restore, which rebuilds the database from a snapshot and its deltas, and hashes it as etcd does.
+ * The two kinds of verification. `edge` is an edge proof, which compares the rows in a full snapshot with the deltas before it. `chain` is
+ * a test restore, which rebuilds the database from a snapshot and its deltas, and hashes it as etcd does.
  */
 export const PROOF_KINDS = ['edge', 'chain'] as const;
 export type ProofKind = (typeof PROOF_KINDS)[number];
@@ -130,9 +130,9 @@ export const proofRecordSchema = lazily(() =>
     isUnreadable: z.literal(true).exactOptional(),
     /** For a failed test restore: the object that could not be read, and its size at that time. */
     damaged: z.object({ key: keyField(), bytes: countField() }).exactOptional(),
-    /** The first difference that a failed consistency check found. */
+    /** The first difference that a failed edge proof found. */
     difference: differenceField().exactOptional(),
-    /** For a failed consistency check: the deltas that were compared. */
+    /** For a failed edge proof: the deltas that were compared. */
     deltaKeys: z.array(keyField()).max(10_000).exactOptional(),
     /**
      * The number of leases whose TTL differs between the deltas and the snapshot. A difference is worth investigating, but does not affect

@@ -26,9 +26,9 @@ export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verd
 }
 
 /**
- * Filters the verification results for display. Consistency checks that could not run without a decryption key are dropped, because they
- * say nothing about the backup. Inconclusive checks are also dropped if their records were not read. Without the record, a missing key
- * cannot be distinguished from a damaged delta.
+ * Filters the verification results for display. Edge proofs that could not run without a decryption key are dropped, because they say
+ * nothing about the backup. Open proofs are also dropped if their records were not read. Without the record, a missing key cannot be
+ * distinguished from a damaged delta.
  */
 export function shownProofs(listed: readonly ListedProof[] = []): ListedProof[] {
   return listed.filter(

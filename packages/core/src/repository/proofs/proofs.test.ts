@@ -187,7 +187,7 @@ test('a failed edge stays in doubt after any number of good ones', async () => {
   const stub = { get: (key: string) => Promise.resolve(records.get(key)!) } as unknown as ObjectStore;
   const read = async () => await readDoubts(stub, [...records.keys()], { damaged: [], deltas: [] });
   expect((await read()).map(({ key }) => key)).toContain(failedEdge().full);
-  // The next full snapshot confirms the deltas, so its consistency check is read too.
+  // The next full snapshot confirms the deltas, so its edge proof is read too.
   note(sampleEdge({ revision: 201, from: 101 }), 201);
   expect((await read()).map(({ key }) => key)).toEqual([failedEdge().full]);
 });

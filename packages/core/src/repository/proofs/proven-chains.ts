@@ -3,8 +3,8 @@ import type { ProofEntry } from '../keys/evidence-key.ts';
 import type { ProofRecord, StoredProof } from './proof-record.ts';
 
 /**
- * A chain (a full snapshot and its deltas) whose test restore had the same HashKV as the cluster. The cluster's hash came from a later
- * snapshot, from a running member, or from a stored HashKV response (a `witness` record).
+ * A chain whose test restore had the same HashKV as the cluster. The cluster's hash came from a later snapshot, from a running member, or
+ * from a witness.
  */
 export interface ProvenChain extends StoredProof {
   /** The highest revision that a hash from the cluster confirmed. The backups may continue after it. */
@@ -18,9 +18,8 @@ type IsClusterFull = (fullKey: string) => Promise<boolean>;
 const PROOFS_READ_MAX = 5;
 
 /**
- * Finds the chains (full snapshots with their deltas) that passed a test restore. For each full snapshot, the newest conclusive test
- * decides. An inconclusive (`open`) test does not cancel an earlier result, because it found the backups intact and only had no hash to
- * compare with.
+ * Finds the chains that passed a test restore. For each full snapshot, the newest conclusive test decides. An open proof does not cancel an
+ * earlier result, because it found the backups intact and only had no hash to compare with.
  * @param entries All verification results, newest first.
  * @param fulls One entry for each full snapshot to examine.
  */
@@ -47,7 +46,7 @@ export async function findProvenChains(
 
 /**
  * Returns the record of a test restore. If the restored data was not compared with any data from the cluster, the verdict is changed from
- * `ok` to `open` (inconclusive).
+ * `ok` to `open`.
  */
 export async function downgradeIfUnconfirmed(
   record: ProofRecord,

@@ -29,22 +29,18 @@ export interface DamagedRecord {
   reason: string;
 }
 
-/**
- * The stored verification results of a repository. A test restore (`chain`) restores a full snapshot with its deltas, and compares its
- * HashKV with the cluster's. A consistency check (`edge`) compares a full snapshot with the deltas before it. The verdict `open` means
- * inconclusive.
- */
+/** The stored verification results of a repository. */
 export interface Proofs {
   /**
    * The newest test restore of each full snapshot, newest first, up to `CHAINS_READ_MAX`. Older versions recorded `ok` even if they had
    * compared the restore only with snapshots derived from the same backups. Such a result is changed to `open` here.
    */
   chains: StoredProof[];
-  /** The failed consistency checks, and the other consistency checks in the same backup histories (timelines), newest first. */
+  /** The failed edge proofs, and the other edge proofs in the same timelines, newest first. */
   edges: StoredProof[];
   /**
-   * The backup chains (full snapshots with their deltas) that passed a test restore, most recently tested first. Retention keeps the most
-   * recently tested chain whose full snapshot still exists.
+   * The backup chains that passed a test restore, most recently tested first. Retention keeps the most recently tested chain whose full
+   * snapshot still exists.
    */
   provenChains: ProvenChain[];
   /** The first of `provenChains`. */
@@ -68,14 +64,14 @@ type Reading = { signal?: AbortSignal | undefined };
 const CHAINS_READ_MAX = 16;
 const EDGES_READ_MAX = 200;
 /**
- * The maximum number of inconclusive consistency checks to read. Without a decryption key, every full snapshot has an inconclusive check.
- * Reading the newest checks is enough to reveal a damaged delta, because each check tries to read that delta again.
+ * The maximum number of open edge proofs to read. Without a decryption key, every full snapshot has an open one. Reading the newest checks
+ * is enough to reveal a damaged delta, because each check tries to read that delta again.
  */
 const OPEN_EDGES_READ_MAX = 5;
 
 /**
- * Lists all verification results, without reading the records. They are sorted by the backup history (timeline) and then by the revision of
- * their snapshot, oldest first.
+ * Lists all verification results, without reading the records. They are sorted by the timeline and then by the revision of their snapshot,
+ * oldest first.
  */
 export async function listProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<ProofEntry[]> {
   const entries: ProofEntry[] = [];
@@ -217,9 +213,9 @@ export async function readDoubts(
 }
 
 /**
- * Selects the consistency checks that determine which objects are suspect. It selects all failed checks, however old, because a later
- * successful check of other revisions does not clear a failure. It also selects the checks of the snapshots nearest to each failed one,
- * because those snapshots may have been compared with the same deltas.
+ * Selects the edge proofs that determine which objects are suspect. It selects all failed checks, however old, because a later successful
+ * check of other revisions does not clear a failure. It also selects the checks of the snapshots nearest to each failed one, because those
+ * snapshots may have been compared with the same deltas.
  */
 function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const edges = entries.filter(({ proof }) => proof === 'edge');
@@ -263,10 +259,7 @@ export async function readProof(
   return await readRecord(store, key, { decode: decodeProofRecord, damaged, ...options });
 }
 
-/**
- * Lists the hashes recorded from etcd, sorted by timeline (backup history) and then by revision. The list can start at a given revision.
- * The records are not read.
- */
+/** Lists the witnesses, sorted by timeline and then by revision. The list can start at a given revision. The records are not read. */
 export async function listWitnesses(
   store: ObjectStore,
   cluster: string,

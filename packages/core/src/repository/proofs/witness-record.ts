@@ -23,8 +23,8 @@ export const witnessRecordSchema = lazily(() =>
       compactRevision: z.union([z.literal(-1), countField()]),
       hash: z.int().min(0).max(0xffff_ffff),
       /**
-       * How etcd obtained the hash. With `compaction`, it reused the hash from a compaction, at no extra cost. With `scan`, it read all key
-       * versions.
+       * How etcd obtained the hash. With `compaction`, it reused the hash from a compaction, at no extra cost. With `scan`, it read all
+       * rows.
        */
       source: z.enum(['compaction', 'scan']),
       askedAt: timeField(),
@@ -35,7 +35,7 @@ export type WitnessRecord = z.infer<ReturnType<typeof witnessRecordSchema>>;
 
 const KIND = recordKind('witness', witnessRecordSchema);
 
-/** Encodes a recorded hash deterministically. A missing, invalid or unknown field is a programming error, and throws. */
+/** Encodes a witness deterministically. A missing, invalid or unknown field is a programming error, and throws. */
 export function encodeWitness(witness: WitnessRecord): Buffer {
   return encodeDocument(KIND, witness);
 }

@@ -2,7 +2,7 @@ import type { ProofRecord } from '../proofs/proof-record.ts';
 import { fullEntry, minute, SAMPLE_CLUSTER, SAMPLE_CLUSTER_ID } from './repository-samples.ts';
 import type { WitnessRecord } from '../proofs/witness-record.ts';
 
-/** Sample verification results and recorded hashes for tests. They are not exported from the package. */
+/** Sample verification results and witnesses for tests. They are not exported from the package. */
 export function sampleEdge(facts: Partial<ProofRecord> & { revision?: number } = {}): ProofRecord {
   const { revision = 200, ...rest } = facts;
   return {

@@ -9,9 +9,9 @@ import { isNoRecord } from '../unusable-record.ts';
 import { STANDBY_ID_PREFIX, writerKey } from './writer-record.ts';
 
 /**
- * Records that a daemon is fenced (barred from writing), because another daemon has backed up a diverged history to this repository. The
- * fenced daemon treats the other daemon as active, even after the other daemon's lease has expired. The record is kept in the store,
- * because the services of a fleet share no disk.
+ * Records that a daemon is fenced, because another daemon has backed up a diverged history to this repository. The fenced daemon treats the
+ * other daemon as active, even after the other daemon's lease has expired. The record is kept in the store, because the services of a fleet
+ * share no disk.
  */
 const fenceSchema = lazily(() =>
   z.object({

@@ -15,17 +15,14 @@ import {
 } from './writer-record.ts';
 
 /**
- * The listing entry of a writer record. A writer is the active daemon or fleet, which uploads backups to the repository. It renews its
- * record regularly, with the state `claims` (about to start), `writes` or `ended`.
+ * The listing entry of a writer record. A writer renews its record regularly, with the state `claims` (about to start), `writes` or
+ * `ended`.
  */
 export type ListedWriter = ObjectInfo & { writer: string };
 
 export interface WriterEntry extends ListedWriter {
   record: WriterRecord;
-  /**
-   * Set if the daemon that wrote this record has fenced the local daemon (barred it from writing). The local daemon then treats the
-   * record as never expiring.
-   */
+  /** Set if the daemon that wrote this record has fenced the local daemon. The local daemon then treats the record as never expiring. */
   fence?: FenceRecord;
 }
 
@@ -162,8 +159,8 @@ async function changeWriter(
 }
 
 /**
- * Returns the writer record of the daemon that wrote the newest timeline (backup history). That is not always the most recently modified
- * record, because a daemon that is refused access to the repository rewrites its own record.
+ * Returns the writer record of the daemon that wrote the newest timeline. That is not always the most recently modified record, because a
+ * daemon that is refused access to the repository rewrites its own record.
  */
 export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undefined {
   return entries
@@ -219,8 +216,7 @@ export async function otherWriters(
 }
 
 /**
- * The number of writer records that are kept regardless of their age. `ensure` uses them to find out which cluster a timeline (backup
- * history) belongs to.
+ * The number of writer records that are kept regardless of their age. `ensure` uses them to find out which cluster a timeline belongs to.
  */
 const RECORDS_KEPT = 16;
 const RECORD_AGE_MS_MAX = 7 * 86_400_000;

@@ -43,7 +43,7 @@ export async function readRecordedCluster(
   return recordedCluster(await readWriters(store, cluster, await listWriters(store, cluster, options), options));
 }
 
-/** Returns the most recently recorded member list. It comes from the newest timeline (backup history) that has one. */
+/** Returns the most recently recorded member list. It comes from the newest timeline that has one. */
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
   // A daemon in the state `claims` has not started writing yet, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');

@@ -73,12 +73,9 @@ export const writerRecordSchema = lazily(() =>
     auth: z
       .object({ authRevision: countField().optional(), authEnabled: z.boolean().optional(), since: timeField() })
       .exactOptional(),
-    /** The number of the backup history (timeline) to which the daemon uploads. */
+    /** The number of the timeline to which the daemon uploads. */
     timeline: timelineField(),
-    /**
-     * The first timeline (backup history) that this daemon wrote. Two daemons that began with different timelines back up different
-     * clusters.
-     */
+    /** The first timeline that this daemon wrote. Two daemons that began with different timelines back up different clusters. */
     firstTimeline: timelineField().exactOptional(),
     /** The time at which the daemon started writing to this repository. */
     since: timeField(),
@@ -91,8 +88,8 @@ export const writerRecordSchema = lazily(() =>
     /** An etcd revision that should have been uploaded by now, and when it was seen. Later revisions may still be in the backlog. */
     due: z.object({ revision: countField(), at: timeField() }).exactOptional(),
     /**
-     * Set if etcd came back with a lower revision, for example after losing its data. It holds the previous timeline (backup history), and
-     * the revision that etcd had reached in it.
+     * Set if etcd came back with a lower revision, for example after losing its data. It holds the previous timeline, and the revision that
+     * etcd had reached in it.
      */
     former: z.object({ timeline: timelineField(), revision: countField(), at: timeField() }).exactOptional(),
     /** The interval between deltas, which is how long a change usually waits for its upload. It is 0 if deltas are disabled. */
@@ -115,7 +112,7 @@ export const writerRecordSchema = lazily(() =>
     isRemoved: z.boolean().exactOptional(),
     /**
      * Set together with `isRemoved` if the cluster's EtcdBackup resource still exists, so that the backups are only suspended. A fenced
-     * daemon (one that is barred from writing) may then not take over the repository.
+     * daemon may then not take over the repository.
      */
     isSuspended: z.boolean().exactOptional(),
     /** The record expires this long after the store last wrote it. */

@@ -1,9 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
 /**
- * How long reads are retried during an outage of the store. A restore protects its objects from garbage collection with a `hold` record,
- * but cannot renew that record during an outage. The objects are then safe only for the grace period of garbage collection. This deadline
- * is therefore shorter than the default grace period.
+ * How long reads are retried during an outage of the store. A restore has a hold on its objects, but cannot renew it during an outage. The
+ * objects are then safe only for the grace period of garbage collection. This deadline is therefore shorter than the default grace period.
  */
 export const OUTAGE_RETRIES = { deadlineMs: 10 * 60_000, delayMsMax: 4_000 };
 /** The progress phase that is reported before each retry. */

@@ -19,8 +19,8 @@ const DOUBTFUL_ATTEMPTS_MAX = 3;
 /** The minimum time for which requests must fail before an outage is reported. */
 const OUTAGE_MS_MIN = 2_000;
 /**
- * The requests that keep retrying during an outage of the store. Writes are not among them. The only object that a restore writes is the
- * `hold` record that protects its backups from deletion, and it can continue without that record.
+ * The requests that keep retrying during an outage of the store. Writes are not among them. The only object that a restore writes is its
+ * hold, and it can continue without the hold.
  */
 const READS = new Set<RequestName>(['read', 'stat', 'list', 'listVersions']);
 

@@ -27,10 +27,7 @@ export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
   });
 }
 
-/**
- * A range [from, to) of key versions (rows) in a block of a delta. Each row has a "position", a number that increases through the full
- * snapshot and all its deltas. The row with the index `row` has the position `first + row`.
- */
+/** A range [from, to) of rows in a block of a delta. The row with the index `row` has the position `first + row`. */
 export interface ChainBlock {
   block: RowBlock;
   from: number;
@@ -40,16 +37,15 @@ export interface ChainBlock {
 }
 
 /**
- * Decides whether to read a delta or one of its blocks. It receives the sequence numbers (positions) [first, end) of the changes in it, and
- * its last revision.
+ * Decides whether to read a delta or one of its blocks. It receives the positions [first, end) of the rows in it, and its last revision.
  */
 export type IsWanted = (first: number, end: number, lastRevision: Revision) => boolean;
 
 type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;
 
 /**
- * Reads the key changes (rows) in the deltas of a restore plan, in any number of passes. The first time that a delta is read, it is
- * verified completely and its lease records are collected.
+ * Reads the rows in the deltas of a restore plan, in any number of passes. The first time that a delta is read, it is verified completely
+ * and its lease records are collected.
  */
 export class ChainDeltas {
   /** Receives the lease records. Set it before the first pass. */
@@ -59,16 +55,14 @@ export class ChainDeltas {
   readonly #fetching: Fetching;
   readonly #onBytes: ((bytes: number) => void) | undefined;
   /**
-   * For each delta that was opened, the sequence number (position) of its first change. A last element holds the position at which the next
-   * delta will start.
+   * For each delta that was opened, the position of its first row. A last element holds the position at which the next delta will start.
    */
   readonly #startPositions: number[];
   #bytesOpened = 0;
 
   /**
-   * The changes (rows) in the full snapshot and the deltas are numbered in ascending order. `first` is the number (position) at which the
-   * deltas begin, and must be higher than every position in the full snapshot. `onBytes` receives the total size of the deltas that were
-   * opened so far.
+   * `first` is the position at which the deltas begin, and must be higher than every position in the full snapshot. `onBytes` receives the
+   * total size of the deltas that were opened so far.
    */
   constructor(plan: RestorePlan, first: number, fetching: Fetching, onBytes?: (bytes: number) => void) {
     this.#plan = plan;

@@ -6,16 +6,16 @@ import { targetBytes, toleratedForLiveKeys, type HistoryLimits } from './history
 import type { KeptBy } from './keep-history.ts';
 
 /**
- * Describes how a restored database is compacted: the compact revision, and the key versions (rows) at or below that revision that are
- * kept. All later versions are kept too. Sizes are the bytes that the entries take in bbolt leaf pages.
+ * Describes how a restored database is compacted: the compact revision, and the rows at or below that revision that are kept. All later
+ * rows are kept too. Sizes are the bytes that the entries take in bbolt leaf pages.
  */
 export interface Compaction {
   revision: Revision;
   /** What determined the revision, such as the quota or the cluster's own compaction. */
   keptBy: KeptBy;
   /**
-   * Identifies the newest version of each key that exists at the compact revision. The values are the versions' sequence numbers
-   * (positions) in the backups, in ascending order.
+   * Identifies the newest row of each key that exists at the compact revision. The values are the rows' positions in the backups, in
+   * ascending order.
    */
   survivors: Float64Array;
   /** Whether the tombstones of the compact revision itself are kept. */
@@ -29,8 +29,8 @@ export interface Compaction {
 
 export interface ChainSizes {
   /**
-   * The total size of the key versions (rows) that have not been read yet and could be kept as history. These are all changes in the
-   * deltas, and the full snapshot's changes after the lowest allowed compact revision.
+   * The total size of the rows that have not been read yet and could be kept as history. These are all rows in the deltas, and the full
+   * snapshot's rows after the lowest allowed compact revision.
    */
   unreadBytes: number;
   /** The size of all buckets other than `key`. */
@@ -38,8 +38,8 @@ export interface ChainSizes {
 }
 
 /**
- * The result of a survey, which is a first pass over the full snapshot. It measures the key versions, and finds out whether the compact
- * revision lies in the snapshot or in the deltas.
+ * The result of a survey, which is a first pass over the full snapshot. It measures the rows, and finds out whether the compact revision
+ * lies in the snapshot or in the deltas.
  */
 export type SurveyOutcome =
   /** The database fits its size limits when it is compacted at the lowest allowed revision. */
@@ -55,8 +55,8 @@ export type SurveyOutcome =
 interface ChooserOptions {
   keepsTombstones: boolean;
   /**
-   * True if the total size of the key versions in the full snapshot is not known yet. `CompactionChooser` then only measures them, and
-   * chooses no revision until `endSurvey` is called.
+   * True if the total size of the rows in the full snapshot is not known yet. `CompactionChooser` then only measures them, and chooses no
+   * revision until `endSurvey` is called.
    */
   isSurvey?: boolean;
   /**
@@ -70,9 +70,9 @@ interface ChooserOptions {
  * Chooses the compact revision of a restored database. It picks the lowest revision at which the file fits its size limits, but no revision
  * below `limits.lowest`.
  *
- * The caller passes in the key versions (rows) of the full snapshot and the deltas in order. A database that is compacted at revision C
- * holds the keys that exist at C, plus all later versions. The total size of the later versions is known in advance, so the file's size can
- * be computed at each revision that is read. Reading stops as soon as the file would fit. Only the keys that exist at C are held in memory.
+ * The caller passes in the rows of the full snapshot and the deltas in order. A database that is compacted at revision C holds the keys
+ * that exist at C, plus all later rows. The total size of the later rows is known in advance, so the file's size can be computed at each
+ * revision that is read. Reading stops as soon as the file would fit. Only the keys that exist at C are held in memory.
  */
 export class CompactionChooser {
   readonly #limits: HistoryLimits;
@@ -108,8 +108,8 @@ export class CompactionChooser {
   }
 
   /**
-   * Call this before adding each key version (row), with that version's revision. Returns the chosen compaction as soon as it is known. The
-   * caller can then stop reading.
+   * Call this before adding each row, with that row's revision. Returns the chosen compaction as soon as it is known. The caller can then
+   * stop reading.
    */
   beginRevision(main: Revision): Compaction | undefined {
     if (main === this.#revision) return undefined;
@@ -126,7 +126,7 @@ export class CompactionChooser {
     return undefined;
   }
 
-  /** Adds one key version (row), whose stored KeyValue is at [start, end) in `buffer`. For a deletion, `position` is undefined. */
+  /** Adds one row, whose stored KeyValue is at [start, end) in `buffer`. For a deletion, `position` is undefined. */
   addRow(buffer: Buffer, start: number, end: number, entryBytes: number, position: number | undefined): void {
     this.#key.find(buffer, start, end);
     this.#read.rows++;
@@ -139,15 +139,15 @@ export class CompactionChooser {
     this.#tombstones.bytes += entryBytes;
   }
 
-  /** Subtracts a key version's size from the total that is still unread. Call this for each version above `limits.lowest`. */
+  /** Subtracts a row's size from the total that is still unread. Call this for each row above `limits.lowest`. */
   countAsRead(entryBytes: number): void {
     if (this.#isSurvey) this.#surveyedBytes += entryBytes;
     else this.#sizes.unreadBytes -= entryBytes;
   }
 
   /**
-   * Ends the first pass, and must be called after the last key version of the full snapshot. A higher compact revision never makes the
-   * database larger, so the measured sizes show whether the compact revision lies in the full snapshot or in the deltas.
+   * Ends the first pass, and must be called after the last row of the full snapshot. A higher compact revision never makes the database
+   * larger, so the measured sizes show whether the compact revision lies in the full snapshot or in the deltas.
    */
   endSurvey(): SurveyOutcome {
     const atLowest = this.#atLowest;
@@ -163,7 +163,7 @@ export class CompactionChooser {
     return { kind: 'in-full', sizes: { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes } };
   }
 
-  /** Returns the chosen compaction. Call this after the last key version (row) has been added. */
+  /** Returns the chosen compaction. Call this after the last row has been added. */
   finish(): Compaction {
     const revision = Math.max(this.#revision, this.#limits.lowest);
     this.#sizes.unreadBytes = 0;

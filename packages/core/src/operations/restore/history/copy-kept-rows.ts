@@ -19,10 +19,9 @@ export interface RowTarget {
 }
 
 /**
- * Reads a full snapshot and its deltas, and copies each key version that a compaction would keep into the empty `key` bucket of a new
- * database. This is the second pass of a restore that drops history. The first pass (`scanChain`) has listed the surviving versions by
- * their position, which is a sequence number that runs through the snapshot and the deltas. Leaf pages, deltas and blocks without a
- * surviving version are skipped.
+ * Reads a chain, and copies each row that a compaction would keep into the empty `key` bucket of a new database. This is the second pass of
+ * a restore that drops history. The first pass (`scanChain`) has listed the surviving rows by their position. Leaf pages, deltas and blocks
+ * without a surviving row are skipped.
  * @throws DamagedObjectError naming the full snapshot or the delta.
  */
 export async function copyKeptRows(
@@ -51,7 +50,7 @@ export async function copyKeptRows(
   return appended;
 }
 
-/** Decides which key versions (rows) survive the compaction. The versions must be passed in revision order. */
+/** Decides which rows survive the compaction. They must be passed in revision order. */
 class KeptRows {
   readonly compaction: Compaction;
   #next = 0;
@@ -65,8 +64,8 @@ class KeptRows {
   }
 
   /**
-   * Returns whether a range of key versions may include one that survives the compaction. The range has the sequence numbers (positions)
-   * [first, end), and ends at `lastRevision`.
+   * Returns whether a range of rows may include one that survives the compaction. The range has the positions [first, end), and ends at
+   * `lastRevision`.
    */
   hasAny(first: number, end: number, lastRevision: Revision): boolean {
     const { survivors, revision } = this.compaction;

@@ -4,19 +4,17 @@ import { Page, type LeafView } from '../../../formats/bolt/page.ts';
 import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../../formats/rows/revision.ts';
 
-/**
- * Each key version in a full snapshot gets a sequence number (position), which is `leaf number * LEAF_POSITIONS + index in its bbolt leaf`.
- */
+/** The position of a row in a full snapshot is `leaf number * LEAF_POSITIONS + index in its bbolt leaf`. */
 const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
 
 /**
- * Iterates over the bbolt leaf pages that hold the key versions of a full snapshot. A restore that drops history reads them in two passes.
- * The first pass records the page numbers, so that the second pass can read only the leaves that it needs.
+ * Iterates over the bbolt leaf pages that hold the rows of a full snapshot. A restore that drops history reads them in two passes. The
+ * first pass records the page numbers, so that the second pass can read only the leaves that it needs.
  */
 export class FullLeaves {
-  /** The sequence number (position) of the first key version in the most recently yielded leaf. */
+  /** The position of the first row in the most recently yielded leaf. */
   first = 0;
-  /** A sequence number (position) that is higher than that of every key version in the full snapshot. */
+  /** A position that is higher than that of every row in the full snapshot. */
   readonly end: number;
   readonly file: BoltFile;
   readonly #pages: number[] = [];
@@ -36,8 +34,8 @@ export class FullLeaves {
   }
 
   /**
-   * Yields the leaves that the second pass needs: those that contain one of the key versions listed in `positions`, and those with changes
-   * at or above `revision`. `positions` must be in ascending order. The first pass (`all`) must have reached `revision`.
+   * Yields the leaves that the second pass needs: those that contain one of the rows listed in `positions`, and those with rows at or above
+   * `revision`. `positions` must be in ascending order. The first pass (`all`) must have reached `revision`.
    */
   *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
     const bucket = this.file.bucket(ROW_BUCKET)!;

@@ -154,8 +154,7 @@ type SizeLimits = Omit<HistoryLimits, keyof Quota | 'lowest' | 'lowestBy' | 'hig
 
 function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: ClusterFacts, quota: Quota): SizeLimits {
   // If no database size was recorded, use the size of the full snapshot. A snapshot that is later than the restored revision says nothing
-  // about the size at that revision, so 0 is used instead. The exception is an overlay (a file of changed pages on top of the snapshot),
-  // for which the snapshot takes no extra disk space.
+  // about the size at that revision, so 0 is used instead. The exception is an overlay, for which the snapshot takes no extra disk space.
   const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
   const usableQuotaBytes = usableQuota(quota);
   const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';

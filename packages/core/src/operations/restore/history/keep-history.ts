@@ -45,7 +45,7 @@ export interface DatabaseOutcome extends Quota {
   /** The compact revision, or -1 if the database was never compacted. */
   compactRevision: Revision;
   keptBy: KeptBy;
-  /** The rows (key versions) in the backups that the restored database does not contain. */
+  /** The rows in the backups that the restored database does not contain. */
   dropped?: { rows: number; bytes: number };
   /** The size that the file would have without any history. It is known only if the rows were read up to the restored revision. */
   liveBytes?: number;

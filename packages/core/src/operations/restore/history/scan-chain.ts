@@ -24,7 +24,7 @@ export interface Chain {
   full: BoltFile;
   leaves: FullLeaves;
   deltas: ChainDeltas;
-  /** The total size of the key changes that are restored from the deltas. */
+  /** The total size of the rows that are restored from the deltas. */
   deltaBytes: number;
   /** Waits until the background verification of the full snapshot has finished. Only large snapshots are verified in the background. */
   checkRead(): Promise<void>;
