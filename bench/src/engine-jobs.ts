@@ -107,7 +107,7 @@ export function fullJobs(data: BenchData, tools: Tools): Job[] {
   ];
 }
 
-/** Returns the benchmark jobs that use a full snapshot and its deltas. */
+/** Returns the benchmark jobs that use a chain. */
 export function chainJobs(data: BenchData, tools: Tools): Job[] {
   const dir = join(tools.scratch, 'data');
   const copy = join(tools.scratch, 'copy');

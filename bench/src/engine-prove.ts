@@ -1,5 +1,5 @@
 /**
- * Runs the consistency check of a full snapshot against all deltas of a repository, and prints its throughput:
+ * Runs the edge proof of a full snapshot against all deltas of a repository, and prints its throughput:
  *
  *     node bench/src/engine-prove.ts BUCKET CLUSTER DATABASE SCRATCH
  *

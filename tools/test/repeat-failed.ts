@@ -10,7 +10,7 @@ export interface Attempt extends TestTotals {
   readonly exitCode: number;
 }
 
-/** The outcome of retrying a failed file of the slow tier. An unsteady (flaky) file has the result of its last retry. */
+/** The outcome of retrying a failed file of the slow tier. A flaky file has the result of its last retry. */
 export type Repeated =
   | { readonly verdict: 'unsteady'; readonly result: FileResult }
   | { readonly verdict: 'failed'; readonly why: string; readonly again?: Attempt };

@@ -37,8 +37,8 @@ export interface ForkResult {
  * received new writes. The replacement has the same IDs, and a higher revision than the last captured revision. So a watch that simply
  * continued from the next revision would silently join two histories.
  *
- * The services restart with only their stored state. They must detect the divergence, and leave the existing backup history (timeline)
- * unchanged. They must then begin a second timeline, from which the newest state can be restored.
+ * The services restart with only their stored state. They must detect the divergence, and leave the existing timeline unchanged. They must
+ * then begin a second timeline, from which the newest state can be restored.
  */
 export async function proveFork(scene: {
   stage: Stage;
@@ -116,10 +116,7 @@ async function writeBeyond(stage: Stage, dataDir: string, captured: number): Pro
   return revision;
 }
 
-/**
- * Waits until the watch has resumed. If the services have started a second backup history (timeline), also waits for its first full
- * snapshot.
- */
+/** Waits until the watch has resumed. If the services have started a second timeline, also waits for its first full snapshot. */
 async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
   const store = new LocalStore(stage.backups);
   const read = async (): Promise<number[]> => {

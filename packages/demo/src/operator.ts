@@ -55,8 +55,8 @@ export class Operator {
   }
 
   /**
-   * Requests deltas until `revision` is uploaded in the given backup history (`timeline`). One request may not be enough, because the
-   * watcher service may not have captured the revision yet.
+   * Requests deltas until `revision` is uploaded in the given `timeline`. One request may not be enough, because the watcher service may
+   * not have captured the revision yet.
    */
   async storeUpTo(timeline: number, revision: number): Promise<void> {
     const flush = async (): Promise<boolean> => {

@@ -1,7 +1,7 @@
 const MINUTE_MS = 60_000;
 const DAY_MS = 24 * 60 * MINUTE_MS;
 
-/** Age at which the report of a watcher (the service that captures changes) is stale. It reports at least every half minute. */
+/** Age at which the report of a watcher is stale. It reports at least every half minute. */
 export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
 /** Age at which the reported member health is stale. A large fleet polls every one to two minutes, and reports within half a minute. */
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
@@ -16,13 +16,13 @@ export const HANDOVER_MS = MINUTE_MS;
 export const CHANGING_MS = MINUTE_MS;
 /** NATS is assumed to accept writes as long as the captured changes lag behind etcd by less than this. */
 export const CAPTURE_LAG_MS = MINUTE_MS;
-/** Delay at which a full snapshot is overdue. It may start an hour after its scheduled time, and take another hour. */
+/** Delay at which a full snapshot is overdue. It may start an hour after its tick, and take another hour. */
 export const FULL_LATE_MS = 120 * MINUTE_MS;
 /** Maximum age of the last successful test restore, which runs once a day by default. */
 export const UNPROVEN_MS = 3 * DAY_MS;
 /** How long a new installation may run without the decryption key. After this time, a test restore records that the key is missing. */
 export const KEYLESS_MS = 15 * MINUTE_MS;
-/** How long the alarm about a suspicious deletion is reported. The revision before the deletion is protected from retention for longer. */
+/** How long the alarm about a suspicious deletion is reported. The revision before the deletion is pinned for longer. */
 export const DELETION_ALARM_MS = DAY_MS;
 /**
  * How long a warning is shown after objects have vanished from the store. The time is short for metadata files (`records`), because those

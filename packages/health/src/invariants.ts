@@ -34,7 +34,7 @@ const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number)
     report?.undelivered === undefined ? 'unknown' : report.undelivered.length === 0 ? 'yes' : 'no',
 };
 
-/** Returns whether each invariant (health check) holds. A problem can make it false or unknown. It is true only with positive evidence. */
+/** Returns whether each invariant holds. A problem can make it false or unknown. It is true only with positive evidence. */
 export function judgeInvariants(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): Invariants {
   const rules = problems.map(ruleOf);
   const judge = (id: InvariantId): Truth => {
@@ -48,7 +48,7 @@ export function judgeInvariants(facts: HealthFacts, problems: readonly HealthPro
     : invariants;
 }
 
-/** Returns the health checks (invariants) whose feature is not configured. JSON reports them as true, and text output shows them as off. */
+/** Returns the invariants whose feature is not configured. JSON reports them as true, and text output shows them as off. */
 export function unconfigured(facts: HealthFacts): InvariantId[] {
   const chain = readBackups(facts)?.chain;
   const isPlain = chain === undefined ? facts.report?.repository?.isPlainText : chain.recipients.length === 0;
@@ -59,7 +59,7 @@ export function unconfigured(facts: HealthFacts): InvariantId[] {
   return INVARIANT_IDS.filter((id) => isOff[id]);
 }
 
-/** Returns an additional problem for each failed health check (invariant) that the existing problems do not explain. */
+/** Returns an additional problem for each failed invariant that the existing problems do not explain. */
 export function unexplained(invariants: Invariants, problems: readonly HealthProblem[]): HealthProblem[] {
   const explained = new Set(problems.map(ruleOf).map(({ breaks, explains }) => breaks ?? explains));
   return INVARIANT_IDS.filter((id) => invariants[id] === 'no' && !explained.has(id)).map((invariant) => ({
@@ -69,8 +69,8 @@ export function unexplained(invariants: Invariants, problems: readonly HealthPro
 }
 
 /**
- * Returns whether a recent state of this etcd is known to be restorable, and no health check (invariant) has failed. The heartbeat to an
- * external monitor is sent only if this is true.
+ * Returns whether a recent state of this etcd is known to be restorable, and no invariant has failed. The heartbeat to an external monitor
+ * is sent only if this is true.
  */
 export function isProtected(invariants: Invariants): boolean {
   return invariants.chain === 'yes' && invariants.history === 'yes' && !Object.values(invariants).includes('no');
@@ -103,8 +103,8 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
 }
 
 /**
- * Returns the result of one health check, from both the caller's scan of the repository and the services' scan. The services' scan is
- * needed to notice backups that have gone missing.
+ * Returns the result of one invariant, from both the caller's scan of the repository and the services' scan. The services' scan is needed
+ * to notice backups that have gone missing.
  */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
   const backups = readBackups(facts);

@@ -21,9 +21,9 @@ import { wasReached } from './members/was-reached.ts';
 import { withRecovery } from './recovery/unfinished-recovery.ts';
 
 export interface Health {
-  /** The result of each health check, such as "the newest state can be restored": yes, no or unknown. */
+  /** The result of each invariant, such as "the newest state can be restored": yes, no or unknown. */
   invariants: Invariants;
-  /** The problems, most urgent first. Each failed health check has at least one problem. */
+  /** The problems, most urgent first. Each failed invariant has at least one problem. */
   problems: HealthProblem[];
 }
 
@@ -188,8 +188,8 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
   }
-  // Each deletion alarm leaves a record (pin) in the repository. Decide which of these records to report as alarms. The services know which
-  // of their own alarms are still active. Alarms that another daemon raised are taken from the services' repository scan.
+  // Each deletion alarm leaves a pin in the repository. Decide which of these pins to report as alarms. The services know which of their
+  // own alarms are still active. Alarms that another daemon raised are taken from the services' repository scan.
   const inherited = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>

@@ -11,7 +11,7 @@ export type Verdict =
   | { id: 'behind'; ahead: number };
 
 /**
- * Returns the verdict on a cluster without problems, for `status` and the console. It is `well` only if the health checks are known to have
+ * Returns the verdict on a cluster without problems, for `status` and the console. It is `well` only if the invariants are known to have
  * passed.
  * @param lacksNewest Whether the writer records show changes that should have been uploaded by now.
  */

@@ -33,8 +33,8 @@ const { skipsTerminating, holders, missingReferences } = undeleteSummarySchema.s
 const { volumes, keepCommands, keepPlan, pendingDeletions, emptyClaims, manualSteps } = undeleteSummarySchema.shape;
 
 /**
- * The planned rollback, as shown for confirmation. Before the rollback writes anything, the backup of the current state is protected from
- * deletion (pinned), so that the rollback can be undone.
+ * The planned rollback, as shown for confirmation. Before the rollback writes anything, the backup of the current state is pinned, so that
+ * the rollback can be undone.
  */
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),

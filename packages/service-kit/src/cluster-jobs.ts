@@ -11,8 +11,8 @@ export interface ClusterJobsOptions {
   logger: Logger;
   signal: AbortSignal;
   /**
-   * The job for one cluster. It receives the cluster's configuration (spec), which stays fixed while the job runs. When the configuration
-   * changes, the job is aborted. Once it has ended, it is started again with the new configuration.
+   * The job for one cluster. It receives the cluster's spec, which stays fixed while the job runs. When the spec changes, the job is
+   * aborted. Once it has ended, it is started again with the new spec.
    */
   job: (spec: ClusterSpec, signal: AbortSignal) => Promise<void>;
   /** Selects the clusters for this process. By default, all clusters are selected. */

@@ -6,7 +6,7 @@ import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import { retry } from './retry.ts';
 
-/** The source of the cluster specs (configurations). It is the clusters bucket in NATS, or a list in a test. */
+/** The source of the cluster specs. It is the clusters bucket in NATS, or a list in a test. */
 export interface SpecSource {
   /** Returns all current specs. An unreadable spec is returned as an error. */
   list(): Promise<Map<string, ClusterSpec | EtcdOpsError>>;

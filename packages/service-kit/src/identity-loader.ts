@@ -2,8 +2,8 @@ import { Identities } from '@etcd-ops/core';
 import type { ServiceContext } from './service-context.ts';
 
 /**
- * Loads the private age keys (identities) that decrypt a cluster's backups. It loads the keys that were given to this process, and the key
- * that is named in the cluster's configuration.
+ * Loads the identities that decrypt a cluster's backups. It loads the keys that were given to this process, and the key that is named in
+ * the cluster's configuration.
  * @throws EtcdOpsError CONFIG_INVALID or SECRET_UNREADABLE for an unreadable key file, so that this mistake is not reported as a missing
  * key.
  */

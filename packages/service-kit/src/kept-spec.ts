@@ -66,9 +66,9 @@ export interface KeptSpec {
 }
 
 /**
- * Saves a cluster's configuration (spec) beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the
- * backup store. The store is not contacted if the previous task of this kind saved the same configuration. This function never throws,
- * because the task itself has succeeded.
+ * Saves a cluster's spec beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the backup store. The
+ * store is not contacted if the previous task of this kind saved the same spec. This function never throws, because the task itself has
+ * succeeded.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const {

@@ -18,9 +18,8 @@ export class RepositoryPresence {
   }
 
   /**
-   * Throws if the cluster's backup folder once held backups, and now has neither a full snapshot nor a timeline record (the metadata of a
-   * backup history). The backups may have disappeared before this process started. To detect that too, the check reads the result of the
-   * last full snapshot task from NATS.
+   * Throws if the cluster's backup folder once held backups, and now has neither a full snapshot nor a timeline record. The backups may
+   * have disappeared before this process started. To detect that too, the check reads the result of the last full snapshot task from NATS.
    * @throws EtcdOpsError REPOSITORY_GONE; STORE_....
    */
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
@@ -65,9 +64,8 @@ function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): stri
 }
 
 /**
- * Finds an object whose presence shows that the repository's disk is mounted. The object may be a full snapshot, or a timeline record (the
- * metadata of a backup history). If only full snapshots were accepted, deleting them all would make the disk look unmounted, and no new
- * snapshot could be uploaded.
+ * Finds an object whose presence shows that the repository's disk is mounted. The object may be a full snapshot, or a timeline record. If
+ * only full snapshots were accepted, deleting them all would make the disk look unmounted, and no new snapshot could be uploaded.
  */
 async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;

@@ -2,7 +2,7 @@ import type { RunTasksOptions, TaskKind } from '@etcd-ops/bus';
 
 /**
  * The limits of one worker for one kind of task.
- * - `concurrencyMax` is the number of tasks that may run at once (slots), of which `reserved` are kept free for other clusters or stores.
+ * - `concurrencyMax` is the number of slots, of which `reserved` are kept free for other clusters or stores.
  * - `sizeLimits` cap large tasks. For example, `above(16, 8)` allows 8 tasks of more than 16 MiB.
  * - `intake` limits how fast the worker accepts tasks: it takes `tasks` at a time, and takes more once those have run for `patienceMs`.
  * - `bulk` does the same for the start of the tasks above a size, so that a quiet cluster's delta passes the backlogs of others.

@@ -120,8 +120,8 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
 }
 
 /**
- * Returns the `Purpose` of a task that is part of a disaster recovery, or undefined for a routine task. An immediate upload of captured
- * changes (a flush) counts as part of a recovery too, because a restore begins with a flush.
+ * Returns the `Purpose` of a task that is part of a disaster recovery, or undefined for a routine task. A flush counts as part of a
+ * recovery too, because a restore begins with a flush.
  */
 function recoveryOf(task: Task): Purpose | undefined {
   if (task.kind === 'restore') return 'restore';

@@ -26,8 +26,8 @@ export function schedulesOf(spec: ClusterSpec, before: ClusterSpec): Schedules {
 
 /**
  * Compares a new spec with the spec stored in the repository, and returns the ways in which the new spec protects the backups less:
- * encryption was turned off, a recipient (a public key) or a copy destination was removed, or the retention is shorter. A weakening that
- * was found earlier stays in the result until its setting is restored, so that a second change cannot hide the first.
+ * encryption was turned off, a recipient or a copy destination was removed, or the retention is shorter. A weakening that was found earlier
+ * stays in the result until its setting is restored, so that a second change cannot hide the first.
  */
 export function findWeakenings(
   record: ClusterRecord,

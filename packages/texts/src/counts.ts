@@ -26,7 +26,7 @@ export function fullsAndDeltas(fulls: number, deltas: number): LocalizedText {
   return { en: `${first.en} and ${second.en}`, zh: `${first.zh}和 ${second.zh}` };
 }
 
-/** Returns a text that names a revision and its backup history (timeline), such as `1,200 of timeline 2`. */
+/** Returns a text that names a revision and its timeline, such as `1,200 of timeline 2`. */
 export function revisionOfTimeline(revision: number, timeline: number): LocalizedText {
   const count = formatCount(revision);
   return { en: `${count} of timeline ${timeline}`, zh: `${count}（时间线 ${timeline}）` };

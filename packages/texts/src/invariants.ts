@@ -1,4 +1,4 @@
-/** The ids of the health checks (invariants), which all pass for a healthy, backed-up cluster. Programs depend on these ids. */
+/** The ids of the invariants, which all pass for a healthy, backed-up cluster. Programs depend on these ids. */
 export const INVARIANT_IDS = ['chain', 'history', 'keys', 'records', 'etcd', 'alerts'] as const;
 export type InvariantId = (typeof INVARIANT_IDS)[number];
 

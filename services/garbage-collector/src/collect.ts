@@ -97,7 +97,7 @@ export async function collectGarbage(options: CollectOptions): Promise<CollectRe
   const { onRemoved, sweep } = options;
   const watched = onRemoved === undefined ? {} : { onRemoved };
   const done = await applyCollection(collection, { ...settings, sweep, ...watched });
-  // Also removes the test restore results and recorded hashes of removed snapshots. They are small, and not part of any backup.
+  // Also removes the test restore results and witnesses of removed snapshots. They are small, and not part of any backup.
   await Promise.all([
     removeObsoleteEvidence(store, collection.inventory, { nowMs: now(), signal }),
     removeOldWriters(store, writers, now()),

@@ -19,11 +19,10 @@ export interface CopyTaskOptions {
 const KEYS_MAX = 8;
 
 /**
- * Copies missing backups to a destination (a secondary store), and then applies the destination's retention policy. Objects that this
- * policy would remove are not copied.
+ * Copies missing backups to a destination, and then applies the destination's retention policy. Objects that this policy would remove are
+ * not copied.
  *
- * A pin protects a backup from deletion, so a copied pin can make the destination keep a lot of data. Pins are therefore copied only if the
- * destination is an off-site copy (`replica`).
+ * A copied pin can make the destination keep a lot of data. Pins are therefore copied only if the destination is a replica.
  * @throws EtcdOpsError from `copyRepository` or `collectGarbage`. Objects that were copied before the error stay in the destination.
  */
 export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {

@@ -83,9 +83,8 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
     context,
     kind: 'copy',
     concurrencyMax: settings.copyConcurrencyMax,
-    // The first copy task that keeps failing gives up, and is recorded as permanently failed (a dead letter). The next copy task is retried
-    // without limit, and the status shows its newest failure. If every task gave up, an outage of the destination would add a dead letter
-    // every 15 minutes.
+    // The first copy task that keeps failing gives up, and is recorded as a dead letter. The next copy task is retried without limit, and
+    // the status shows its newest failure. If every task gave up, an outage of the destination would add a dead letter every 15 minutes.
     attemptsMax: (lastDone) => (lastDone?.ok === false ? Infinity : COPY_ATTEMPTS_MAX),
     async handler({ cluster, destination: name }, taskContext) {
       const spec = context.clusters.get(cluster);

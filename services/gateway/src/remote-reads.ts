@@ -46,8 +46,8 @@ export interface RemoteReadsOptions {
 }
 
 /**
- * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. The type `Moment` is a
- * point in time, that is, one backed-up revision. The type `MomentPlace` names a cluster and a point in time.
+ * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. The type `MomentPlace`
+ * names a cluster and a point in time.
  */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
@@ -117,8 +117,8 @@ export class RemoteReads implements Reads {
   }
 
   /**
-   * Returns the backup history (timeline) that the running cluster is continuing, according to the watcher service. Returns undefined if
-   * the cluster is behind its backups, as a restored copy would be.
+   * Returns the timeline that the running cluster is continuing, according to the watcher service. Returns undefined if the cluster is
+   * behind its backups, as a restored copy would be.
    */
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
     const { clusters } = await this.#options.lines.read();

@@ -15,7 +15,7 @@ type Compaction = NonNullable<ClusterSpec['compaction']>;
 export interface HistoryFacts {
   /** The newest revision. */
   head: number;
-  /** The newest revision that is backed up. It is undefined if no backup belongs to the cluster's current history, as after a restore. */
+  /** The newest revision that is backed up. It is undefined if no backup belongs to the cluster's current timeline, as after a restore. */
   stored: number | undefined;
   /** The newest revision known to be older than `keepMs`; undefined when none is. */
   aged?: number | undefined;
@@ -87,8 +87,8 @@ export async function compactHistory(
 }
 
 /**
- * Returns the newest backed-up revision that belongs to the cluster's current history. Right after a restore, the backups belong to the
- * previous history, so nothing is compacted until the restored cluster is being backed up.
+ * Returns the newest backed-up revision that belongs to the cluster's current timeline. Right after a restore, the backups belong to the
+ * previous timeline, so nothing is compacted until the restored cluster is being backed up.
  *
  * If deltas are disabled, a restore is detected by comparing the cluster with the newest full snapshot. A restored cluster has a different
  * cluster id, or a lower revision.

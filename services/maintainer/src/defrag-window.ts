@@ -7,14 +7,14 @@ export const FIRST_PAUSE_MS = 30_000;
 const PAUSE_MS_MAX = 600_000;
 /**
  * A scheduled defragmentation without a maintenance window expires if the maintainer process started more than this many milliseconds after
- * the scheduled time (`tick`).
+ * the `tick`.
  */
 const RESTART_MS_MAX = 600_000;
 
 /**
  * Returns the end of the maintenance window, after which no further member is defragmented. A task that a user requested has no such
  * deadline. A scheduled task without a window may wait in the queue for any length of time. It expires only if the maintainer process
- * started long after the task's scheduled time.
+ * started long after the task's tick.
  */
 export function windowEndOf(
   { tick }: { tick?: string },

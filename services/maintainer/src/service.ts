@@ -27,7 +27,7 @@ export function createMaintainerService(
   );
 }
 
-/** Processes `witness` tasks. A witness is a member's HashKV result, which is stored so that backups can later be verified against it. */
+/** Processes `witness` tasks. */
 function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings): Service {
   const metrics = createWitnessMetrics(context.metrics);
   const { bus, clock, logger } = context;

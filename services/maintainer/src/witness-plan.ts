@@ -11,7 +11,7 @@ export type WitnessPlan =
 export interface WitnessPlanInput {
   members: readonly MemberView[];
   compactRevision: number;
-  /** The compact revision of the newest recorded hash, or -1 if there is none. */
+  /** The compact revision of the newest witness, or -1 if there is none. */
   lastCompactRevision: number;
   /** When a member last computed a hash by reading all its data, or undefined if that never happened. */
   lastScanMs: number | undefined;
@@ -33,9 +33,9 @@ const SCAN_EVERY_MS = 3_600_000;
 const MEMBERS_MIN = 3;
 
 /**
- * Decides which members to ask for a *witness*: a HashKV result with which backups are later compared. Without a cached hash, a member must
- * scan all its data, and is blocked meanwhile. This full scan is therefore used only if no hash from a compaction is available. It runs at
- * most once an hour, on a follower of a healthy cluster with at least three members.
+ * Decides which members to ask for a witness. Without a cached hash, a member must scan all its data, and is blocked meanwhile. This full
+ * scan is therefore used only if no hash from a compaction is available. It runs at most once an hour, on a follower of a healthy cluster
+ * with at least three members.
  */
 export function planWitness(input: WitnessPlanInput): WitnessPlan {
   const { members, compactRevision, lastCompactRevision, lastScanMs, nowMs, mode } = input;

@@ -58,10 +58,7 @@ export function createWitnessMetrics(metrics: Metrics) {
  */
 const COMPACTION_MS = 60_000;
 
-/**
- * Stores *witnesses*: the HashKV results of members, with which backups are later compared. A member is asked only if it has cached the
- * hash during a compaction, or if the cluster's spec allows a full scan.
- */
+/** Stores witnesses. A member is asked only if it has cached the hash during a compaction, or if the cluster's spec allows a full scan. */
 export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskOutcome> {
   const { spec, store, etcd, logger, clock, signal } = options;
   const cluster = spec.name;
@@ -113,7 +110,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     });
     if (record !== undefined) collected.push(record);
   }
-  // The cluster's history has diverged in the meantime, which began a new timeline. The hashes could belong to the old or the new history.
+  // The cluster's history has diverged in the meantime, which began a new timeline. The hashes could belong to the old or the new timeline.
   if ((await readPosition(options))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
   const distinct = distinctOf(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
@@ -199,9 +196,9 @@ const HISTORY_MISMATCH: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>
 };
 
 /**
- * Checks whether a member's history continues the history that is being backed up (the current timeline). A restore can keep the cluster
- * and member ids, so the watcher service may not yet have noticed that the history has diverged. Storing the member's hashes under the old
- * timeline would then cause a false report of corruption.
+ * Checks whether a member's history continues the current timeline. A restore can keep the cluster and member ids, so the watcher service
+ * may not yet have noticed that the history has diverged. Storing the member's hashes under the old timeline would then cause a false
+ * report of corruption.
  */
 async function checkHistory(
   member: EtcdMember,
@@ -213,12 +210,12 @@ async function checkHistory(
 }
 
 interface LastWitnesses {
-  /** The compact revision of the newest recorded hash, or -1 if there is none. */
+  /** The compact revision of the newest witness, or -1 if there is none. */
   compactRevision: number;
   scanMs: number | undefined;
 }
 
-/** Lists the recorded hashes by their object names, and reads the newest record. */
+/** Lists the witnesses by their object names, and reads the newest record. */
 async function readLastWitnesses(
   store: ObjectStore,
   cluster: string,
@@ -250,10 +247,7 @@ function nothing(reason: string, known?: LastWitnesses & { timeline: number }): 
   return { changed: false, summary: { reason, ...(known === undefined ? {} : { known }) } };
 }
 
-/**
- * Returns the information about recorded hashes that the previous task saved. Information about another backup history (timeline) is
- * ignored.
- */
+/** Returns the information about witnesses that the previous task saved. Information about another timeline is ignored. */
 function knownWitnesses(done: LastDone | undefined, timeline: number): LastWitnesses {
   const known = done?.ok === true ? done.summary['known'] : undefined;
   const none = { compactRevision: -1, scanMs: undefined };

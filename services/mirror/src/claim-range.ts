@@ -24,7 +24,7 @@ export interface ClaimOptions {
 
 /**
  * Checks that this mirror may write to its key range in the target cluster. Writing is allowed if the range is unused, or if the target
- * already has this mirror's checkpoint (its record of progress). Returns whether the whole range must first be compared with the source.
+ * already has this mirror's checkpoint. Returns whether the whole range must first be compared with the source.
  *
  * `orders` are the user's commands, such as repair or promote. `checkpoint.changedKey` records a write by another client.
  * @throws EtcdOpsError MIRROR_RANGE_OCCUPIED, MIRROR_RANGE_CHANGED, MIRROR_PROMOTED

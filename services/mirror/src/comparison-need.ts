@@ -4,8 +4,8 @@ import type { RangeGuard } from './range-guard.ts';
 import { OrdersChanged } from './state-copier.ts';
 
 /**
- * How long a promotion (the failover to the target) waits for a pending resync, which makes the target equal to the source. A resync reads
- * the backups, which usually lag some seconds behind the changes that the mirror has applied.
+ * How long a promotion waits for a pending resync, which makes the target equal to the source. A resync reads the backups, which usually
+ * lag some seconds behind the changes that the mirror has applied.
  */
 const PROMOTION_WAIT_MS = 2 * 60_000;
 
@@ -27,9 +27,8 @@ export class ComparisonNeed {
   }
 
   /**
-   * Returns whether a promotion (the failover to the target) has waited long enough for the resync. It is called repeatedly during the
-   * wait. The resync needs backups up to the mirror's current revision. If the source is lost, those backups may never arrive, so the wait
-   * is limited.
+   * Returns whether a promotion has waited long enough for the resync. It is called repeatedly during the wait. The resync needs backups up
+   * to the mirror's current revision. If the source is lost, those backups may never arrive, so the wait is limited.
    */
   isOverdue(nowMs: number): boolean {
     this.#awaitedMs ??= nowMs;

@@ -13,8 +13,8 @@ import type { StateCopier } from './state-copier.ts';
 
 export interface CopyWholeOptions {
   /**
-   * The source's state at the last revision that the mirror applied (its checkpoint). If this state is given, the copy leaves out the
-   * changes up to that revision that the user told the mirror to skip.
+   * The source's state at the mirror's checkpoint. If this state is given, the copy leaves out the changes up to that revision that the
+   * user told the mirror to skip.
    */
   base?: SourceState | undefined;
   target: MirrorTarget;
@@ -36,8 +36,8 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   metrics.state('copying');
   const reason = reasonFor(state, options) ?? lacking;
   logger.info('mirror-compared', { timeline, revision, reason });
-  // Restoring the source begins a new history of revisions (a timeline). The new timeline may contain changes that the user asked to skip
-  // on the old timeline, so use the skip requests of both.
+  // Restoring the source begins a new timeline. The new timeline may contain changes that the user asked to skip on the old timeline, so
+  // use the skip requests of both.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
     skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );

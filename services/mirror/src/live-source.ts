@@ -54,7 +54,7 @@ export class LiveSource implements ChangeFeed {
 
   /**
    * Returns the newest state of the source. If the source was restored from a backup, its history has diverged from the history that the
-   * mirror has applied. The state then gets a new timeline number, which identifies the new history.
+   * mirror has applied. The state then gets a new timeline number.
    */
   async newest(known: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;

@@ -112,8 +112,7 @@ export class Mirror implements Disposable {
    * Sets the target to the backed-up state that `restoreTo` selects, which may be earlier or later than the target's current state. Returns
    * false if the target already has that state.
    *
-   * If `restoreTo` selects the newest backup and the user has requested a promotion (the failover to the target), this method promotes the
-   * target instead.
+   * If `restoreTo` selects the newest backup and the user has requested a promotion, this method promotes the target instead.
    * @throws EtcdOpsError USAGE if the mirror is paused and `restoreTo` selects the newest backup.
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
@@ -191,8 +190,8 @@ export class Mirror implements Disposable {
     if (orders.promotedMs !== undefined) return 'promoted';
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
     const hasEnded = position !== undefined && hasReachedEnd(orders, position);
-    // Check for writes by other clients only while the mirror has not reached the revision of the failover (promotion). From that revision
-    // on, clients are allowed to write to the target.
+    // Check for writes by other clients only while the mirror has not reached the revision of the promotion. From that revision on, clients
+    // are allowed to write to the target.
     if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
     metrics.state(orders.paused === true ? 'paused' : 'following');

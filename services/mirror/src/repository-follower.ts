@@ -16,7 +16,7 @@ import { OrdersChanged } from './state-copier.ts';
 
 /**
  * The maximum total size of deltas that are replayed revision by revision. Above this size, the mirror compares the target with the backup
- * and writes only the differences. That is faster than writing millions of old key versions.
+ * and writes only the differences. That is faster than writing millions of old rows.
  */
 const REPLAY_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -42,8 +42,7 @@ interface Changes {
  * Updates a mirror's target from the source's backups. Where possible, it replays the deltas. Otherwise it copies the keys that differ
  * between a backup and the target.
  *
- * A *skip* is a change that the user told the mirror to leave out. Only a replay can leave changes out. A *timeline* is one continuous
- * history of the source's revisions. Restoring the source begins a new timeline.
+ * A *skip* is a change that the user told the mirror to leave out. Only a replay can leave changes out.
  */
 export class RepositoryFollower {
   readonly #options: RepositoryFollowerOptions;
@@ -129,9 +128,9 @@ export class RepositoryFollower {
   }
 
   /**
-   * Prepares for the switch to a new timeline, which is the source's history after a restore. The new timeline may contain changes that the
-   * user asked to skip, and a copy from it could not leave them out. This method therefore first replays the old timeline until the mirror
-   * has passed all of those changes.
+   * Prepares for the switch to a new timeline after a restore of the source. The new timeline may contain changes that the user asked to
+   * skip, and a copy from it could not leave them out. This method therefore first replays the old timeline until the mirror has passed all
+   * of those changes.
    */
   async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {
     const { checkpoint, orders } = this.#target;

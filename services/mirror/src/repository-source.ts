@@ -83,10 +83,7 @@ export class RepositorySource {
     return await openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
   }
 
-  /**
-   * Returns the deltas from `revision` to `to`, in the backup history (timeline) of the given state. Returns undefined if some deltas are
-   * missing.
-   */
+  /** Returns the deltas from `revision` to `to`, in the timeline of the given state. Returns undefined if some deltas are missing. */
   deltasFrom(revision: number, to: number, { plan, inventory }: SourcePoint): DeltaEntry[] | undefined {
     const timeline = inventory.timelines.find((one) => one.timeline === plan.timeline);
     return chooseDeltas(timeline?.deltas ?? [], revision, to);

@@ -28,7 +28,7 @@ export interface SourceRevision {
 const SUB_OFFSET = 13;
 const REVISION_KEY_BYTES = 17;
 
-/** Groups rows (versions of keys) by revision. The rows arrive in blocks, and a revision can begin in one block and end in the next. */
+/** Groups rows by revision. The rows arrive in blocks, and a revision can begin in one block and end in the next. */
 export class RevisionReader {
   readonly #mapping: KeyMapping;
   readonly #target: Pick<MirrorTarget, 'isOwnCheckpoint'> | undefined;
@@ -43,8 +43,8 @@ export class RevisionReader {
   }
 
   /**
-   * Adds a block of rows (key versions), and returns the revisions that are complete. The newest revision is held back, because it may
-   * continue in the next block. The reader copies any bytes that it keeps.
+   * Adds a block of rows, and returns the revisions that are complete. The newest revision is held back, because it may continue in the
+   * next block. The reader copies any bytes that it keeps.
    * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the source is the target itself.
    */
   add(block: RowBlock, first: number, end: number, observedMs: number): SourceRevision[] {

@@ -119,8 +119,8 @@ export class StateCopier {
   }
 
   /**
-   * Refuses a source whose cluster id has changed within one backup history (timeline). A restore may change the cluster id, but it also
-   * begins a new timeline. A change without a new timeline therefore means that the repository holds the backups of a different cluster.
+   * Refuses a source whose cluster id has changed within one timeline. A restore may change the cluster id, but it also begins a new
+   * timeline. A change without a new timeline therefore means that the repository holds the backups of a different cluster.
    */
   #refuseOtherCluster({ timeline, clusterId }: SourceState): void {
     const source = this.#options.target.checkpoint?.source;

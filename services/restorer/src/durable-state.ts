@@ -7,8 +7,7 @@ type DurableState = NonNullable<ClusterReport['durable']>;
  * Returns the newest revision that has been uploaded to the repository. It comes from the uploader's `position` or from the last full
  * snapshot, whichever is newer. `position` advances only with deltas, so it falls behind if deltas are disabled.
  *
- * A restore of etcd can lower the revision, and then begins a new numbered history (a timeline). Timeline numbers are therefore compared
- * before revisions.
+ * A restore of etcd can lower the revision, and then begins a new timeline. Timeline numbers are therefore compared before revisions.
  */
 export function durableState(position: Position | undefined, lastFull: LastDone | undefined): DurableState | undefined {
   const full = stateOfFull(lastFull);

@@ -26,8 +26,8 @@ export interface InterimTaskOptions {
 }
 
 /**
- * Speeds up restores when many deltas have accumulated. It merges the newest full snapshot and its deltas into a new, interim full
- * snapshot, without contacting etcd. The task's summary contains the new snapshot as `base`, or the `reason` why none was created.
+ * Speeds up restores when many deltas have accumulated. It merges the newest chain into a new, interim full snapshot, without contacting
+ * etcd. The task's summary contains the new snapshot as `base`, or the `reason` why none was created.
  *
  * The task succeeds even if it creates no snapshot. The scheduler then requests a full snapshot from etcd, which is faster than retrying
  * this task.
@@ -50,7 +50,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   const cluster = spec.name;
   // The recommended set-up gives the services no decryption keys, so a missing key does not cause a warning.
   if (packing.recipients !== undefined && identities === undefined) return { reason: 'the backups are encrypted' };
-  // Protect the backups from deletion (a hold) before listing them, so that retention cannot remove objects that are about to be read.
+  // Write a hold on the backups before listing them, so that retention cannot remove objects that are about to be read.
   await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
   const inventory = await readInventory(store, cluster, { signal });
   const plan = planRestore(inventory, { kind: 'latest' });

@@ -28,8 +28,8 @@ export interface MergeTaskOptions {
   store: ObjectStore;
   scratchDir: string;
   /**
-   * The private keys for decryption. Merging encrypted deltas needs both these keys and the public keys (`recipients`), because the deltas
-   * are decrypted, joined and encrypted again.
+   * The private keys for decryption. Merging encrypted deltas needs both these keys and the `recipients`, because the deltas are decrypted,
+   * joined and encrypted again.
    */
   identities?: Identities | undefined;
   recipients?: Recipients | undefined;
@@ -53,8 +53,7 @@ const WINDOW_ERROR_CODES = [
   'LIMIT_EXCEEDED',
 ] as const;
 /**
- * The maximum age of the cached list of the repository's timelines (backup histories). The periodic repository inspections usually refresh
- * the list sooner.
+ * The maximum age of the cached list of the repository's timelines. The periodic repository inspections usually refresh the list sooner.
  */
 const TIMELINE_AGE_MS = 15 * 60_000;
 /** The maximum number of object keys in an entry of the task history. */

@@ -136,8 +136,8 @@ export async function preflightRestore(
 }
 
 /**
- * Returns the warnings for the first reply. It omits the warning about changes that are not uploaded yet, because the worker waits longer
- * for their upload. It also omits the note about the raft term, which the worker's result contains.
+ * Returns the warnings for the first reply. It omits the warning about the backlog, because the worker waits longer for its upload. It also
+ * omits the note about the raft term, which the worker's result contains.
  */
 function settled(warnings: readonly Warning[]): string[] {
   return warnings

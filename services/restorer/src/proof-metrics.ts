@@ -5,10 +5,7 @@ export type ProofMetrics = ReturnType<typeof createProofMetrics>;
 
 const VERDICTS = ['sound', 'partial', 'failed', 'damaged'] as const;
 
-/**
- * Creates the metrics for verifications and delta merges. In the metric names, "chain proof" means a test restore. A test restore restores
- * a full snapshot and its deltas, and compares the result with hashes recorded from etcd.
- */
+/** Creates the metrics for verifications and delta merges. In the metric names, "chain proof" means a test restore. */
 export function createProofMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const reports = metrics.counter({

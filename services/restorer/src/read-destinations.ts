@@ -54,7 +54,7 @@ type Stored = readonly (LastDone | undefined)[];
 
 /**
  * Returns how much newer the last backup is than the last copy to the secondary store. A copy task includes everything that was uploaded
- * before the task's scheduled time (`tick`).
+ * before the task's `tick`.
  */
 function copyLagMs(copy: LastDone | undefined, stored: Stored): number | undefined {
   if (copy?.tick === undefined) return undefined;

@@ -37,9 +37,9 @@ export function notQueued(): EtcdOpsError {
 }
 
 /**
- * Returns the state of a job, which is a client's request for a restore, snapshot or verification. The state is derived from the task
- * history, the queue, the record of attempts and the progress messages. `unknown` means that the task is neither queued nor recorded as
- * finished. Restores are queued in the clients' NATS account (`ops`), and other tasks in the services' account (`bus`).
+ * Returns the state of a job. The state is derived from the task history, the queue, the record of attempts and the progress messages.
+ * `unknown` means that the task is neither queued nor recorded as finished. Restores are queued in the clients' NATS account (`ops`), and
+ * other tasks in the services' account (`bus`).
  * @throws EtcdOpsError STORE_NOT_FOUND for an unknown or expired id.
  */
 export async function readJob(

@@ -4,9 +4,8 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from './accept-request.ts';
 
 /**
- * Refuses to create a pin, which protects backups from deletion, while a daemon of another installation writes to the repository. The
- * repository's revisions then belong to another cluster. A pin would keep none of this cluster's data, and would change what the other
- * cluster's retention deletes.
+ * Refuses to create a pin while a daemon of another installation writes to the repository. The repository's revisions then belong to
+ * another cluster. A pin would keep none of this cluster's data, and would change what the other cluster's retention deletes.
  *
  * The check reads the record that each active daemon keeps in the repository. The watcher service's last error would also reveal the other
  * daemon, but is not used, because it changes when etcd is stopped for a restore.

@@ -33,7 +33,7 @@ export const SNAPSHOT_NAME = 'snapshot.db';
 export interface RestoreSource {
   store: ObjectStore;
   identities?: Identities | undefined;
-  /** The NATS connection, through which changes that are not yet uploaded can be flushed to the store. */
+  /** The NATS connection, through which the backlog can be flushed. */
   bus?: Bus;
 }
 
@@ -80,9 +80,9 @@ export async function planMoment(
 }
 
 /**
- * Completes a restore plan with the same checks, warnings and member configuration files (start files) as `etcd-ops restore`. It is used
- * for the first reply to a restore request, for `etcdops.plan`, and by the worker. `isPreview` marks a dry run, which checks neither the
- * decryption key nor the revision bump.
+ * Completes a restore plan with the same checks, warnings and start files as `etcd-ops restore`. It is used for the first reply to a
+ * restore request, for `etcdops.plan`, and by the worker. `isPreview` marks a dry run, which checks neither the decryption key nor the
+ * revision bump.
  * @param isHere True if the restore uses the directories and decryption keys of this process, so that they can be checked.
  */
 export async function planTask(

@@ -7,15 +7,15 @@ import type { LocalizedText } from '@etcd-ops/texts';
 
 /** The path of a restore target, with symbolic links resolved. */
 export interface PlaceBelowRoot {
-  /** The real path of the configured restore directory (root) that contains the target. */
+  /** The real path of the restore root that contains the target. */
   root: string;
   /** The path of the target, with symbolic links resolved in the part that already exists. */
   path: string;
 }
 
 /**
- * Refuses a target outside the directories that are configured for restores (the restore roots). The check first resolves symbolic links in
- * the part of the path that exists. A link may be changed after this check, so code that writes to the target must use `withPinnedTargets`.
+ * Refuses a target outside the restore roots. The check first resolves symbolic links in the part of the path that exists. A link may be
+ * changed after this check, so code that writes to the target must use `withPinnedTargets`.
  * @throws EtcdOpsError TARGET_REFUSED
  */
 export async function assertBelowRoots(target: string, roots: readonly string[]): Promise<PlaceBelowRoot> {
@@ -56,8 +56,8 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
 }
 
 /**
- * Moves a task's default target directory below one of the directories in which this worker may restore (its roots). The instance that
- * accepted the request could not do that, because it does not know this worker's roots.
+ * Moves a task's default target directory below one of this worker's restore roots. The instance that accepted the request could not do
+ * that, because it does not know this worker's roots.
  */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;

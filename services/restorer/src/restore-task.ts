@@ -29,8 +29,8 @@ import {
 } from './restore-plan.ts';
 
 /**
- * The schema of the members' configuration files (start files), as saved in a restore's receipt file. Other users may be able to edit the
- * receipt, so the file names in it must not allow path traversal.
+ * The schema of the members' start files, as saved in a restore's receipt file. Other users may be able to edit the receipt, so the file
+ * names in it must not allow path traversal.
  */
 const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 

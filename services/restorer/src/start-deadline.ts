@@ -20,7 +20,7 @@ export function assertStillExpected(
   throw new EtcdOpsError('REQUEST_EXPIRED', { message: expiredMessage(pool, startBefore) });
 }
 
-/** Returns the failure REQUEST_EXPIRED if a queued restore is past its deadline, and no worker takes tasks from its queue (pool). */
+/** Returns the failure REQUEST_EXPIRED if a queued restore is past its deadline, and no worker takes tasks from its pool. */
 export async function checkExpiry(
   bus: Bus,
   { pool, startBefore }: { pool: string; startBefore?: string },
@@ -32,7 +32,7 @@ export async function checkExpiry(
 }
 
 /**
- * Checks that a restorer takes tasks from this pool, which is a named queue of restores.
+ * Checks that a restorer takes tasks from this pool.
  * @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool.
  */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {

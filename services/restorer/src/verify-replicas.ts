@@ -19,7 +19,7 @@ const summarySchema = z.object({
   isUnreadable: z.boolean().optional(),
 });
 
-/** Runs a test restore from each off-site copy (replica), and returns the results for the summary of the cluster's verification. */
+/** Runs a test restore from each replica, and returns the results for the summary of the cluster's verification. */
 export async function verifyReplicas(
   task: VerifyTask,
   options: VerifyTaskOptions,

@@ -38,9 +38,8 @@ const FINDINGS_MAX = 20;
 const KEYLESS_RECORD_MS = 12 * 3_600_000;
 
 /**
- * Verifies a repository, and uploads the result of each test restore (a proof record) to it. A test restore restores a backup chain, and
- * compares the result with hashes recorded from etcd. Damage is logged as an error but does not fail the task, because a retry would find
- * the same damage.
+ * Verifies a repository, and uploads the proof of each test restore to it. Damage is logged as an error but does not fail the task, because
+ * a retry would find the same damage.
  */
 export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions): Promise<TaskOutcome> {
   const { spec, store, scratchDir, identities, logger, metrics, clock, context } = options;

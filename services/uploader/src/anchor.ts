@@ -8,8 +8,8 @@ export interface HistoryAnchor {
   /** The last captured revision, which the full snapshot must contain. */
   revision: Revision;
   /**
-   * The RevisionDigest of the changes in `revision`, or null if it is unknown. A digest that was read from an encrypted backup is in its
-   * protected (sealed) form.
+   * The RevisionDigest of the rows in `revision`, or null if it is unknown. A digest that was read from an encrypted backup is in its
+   * sealed form.
    */
   digest: string | null;
   clusterId: bigint | undefined;

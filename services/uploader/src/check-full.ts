@@ -37,8 +37,8 @@ export interface CheckedFull {
 }
 
 /**
- * Verifies that a downloaded snapshot is an intact database, and is recent enough. Also verifies that it belongs to the backup history
- * (timeline) under which it will be uploaded.
+ * Verifies that a downloaded snapshot is an intact database, and is recent enough. Also verifies that it belongs to the timeline under
+ * which it will be uploaded.
  * @throws EtcdOpsError SPOOL_DAMAGED, BOLT_DAMAGED, MVCC_DAMAGED, SNAPSHOT_INCOMPLETE (the snapshot is too old and must be taken again),
  * CLUSTER_FORKED.
  */

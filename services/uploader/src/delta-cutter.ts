@@ -19,8 +19,8 @@ export interface CutPosition {
   timeline: number;
   revision: Revision;
   /**
-   * The RevisionDigest of the changes in `revision`, or null if it is unknown. A digest that was read from an encrypted delta is in its
-   * protected (sealed) form.
+   * The RevisionDigest of the rows in `revision`, or null if it is unknown. A digest that was read from an encrypted delta is in its sealed
+   * form.
    */
   digest: string | null;
   /** The sequence of the last stream message that has been uploaded. */
@@ -36,10 +36,7 @@ export type CutStep =
       key: string;
       delta: FinishedDelta;
       position: CutPosition;
-      /**
-       * The sequence of the last stream message that has key changes (rows). Any later messages up to `position.sequence` hold only lease
-       * records.
-       */
+      /** The sequence of the last stream message that has rows. Any later messages up to `position.sequence` hold only lease records. */
       rowsSequence: number;
     }
   /** Lease records that arrived after the last key change. They are uploaded in the same way as a delta. */
@@ -67,10 +64,10 @@ export interface CutOptions {
   signal?: AbortSignal;
   /**
    * Called for each event that is ignored because it does not continue the recorded history. An event is ignored if no `start` event
-   * precedes it, if revisions are missing before it, or if it belongs to a diverged history (another timeline).
+   * precedes it, if revisions are missing before it, or if it belongs to another timeline.
    */
   onUnanchored: (event: EventRead) => void;
-  /** Called for the key changes (rows) that go into the next delta. The buffer of the rows is valid only during the call. */
+  /** Called for the rows that go into the next delta. The buffer of the rows is valid only during the call. */
   onRows?: (rows: RowBlock, fromRow: number, event: RowsRead) => void;
 }
 
@@ -86,7 +83,7 @@ export async function* cutDeltas(options: CutOptions): AsyncGenerator<CutStep> {
     if (event.kind === 'start') yield* cutter.start(event);
     else yield* cutter.rows(event);
     const bytes = event.kind === 'rows' ? event.rowBlock.length : 0;
-    // The event's memory can be freed, because the delta object contains copies of the event's key changes.
+    // The event's memory can be freed, because the delta object contains copies of the event's rows.
     event.free?.();
     await yielder.tick(bytes);
   }
@@ -102,7 +99,7 @@ class DeltaCutter {
   #position: CutPosition | undefined;
   #encoder: DeltaEncoder | undefined;
   #rowsSequence = 0;
-  /** Lease records that arrived without key changes. They go into the next delta, or into a separate object if no key change follows. */
+  /** Lease records that arrived without rows. They go into the next delta, or into a separate object if no key change follows. */
   readonly #leases: RowsRead[] = [];
 
   constructor(options: CutOptions) {

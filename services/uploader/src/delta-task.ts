@@ -162,8 +162,8 @@ async function cutOnce(
       const durable = await makeDurable(step, cluster, options);
       if (step.kind === 'delta') await review?.review(step.delta.facts);
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
-      // Forget the cluster id when a new backup history (timeline) begins, so that the next task reads the id from the repository. Another
-      // uploader may already have recorded the start of that timeline there, and the earliest record is authoritative.
+      // Forget the cluster id when a new timeline begins, so that the next task reads the id from the repository. Another uploader may
+      // already have recorded the start of that timeline there, and the earliest record is authoritative.
       if (durable.step.position.timeline !== position?.timeline) clusterId = undefined;
       revision = await savePosition(durable.step, { cluster, clusterId, revision, deltaKey }, options);
       if (revision === undefined) return 'overtaken';
@@ -221,9 +221,9 @@ async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => 
 }
 
 /**
- * Makes sure that `timeline.json` is written when etcd's history diverges and a new backup history (timeline) begins. A full snapshot may
- * begin the timeline before the timeline's first delta exists. Without this function, the timeline's `start` event would then be skipped as
- * already handled, although the file is still missing.
+ * Makes sure that `timeline.json` is written when etcd's history diverges and a new timeline begins. A full snapshot may begin the timeline
+ * before the timeline's first delta exists. Without this function, the timeline's `start` event would then be skipped as already handled,
+ * although the file is still missing.
  */
 async function* withTimelineRecorded(
   events: AsyncIterable<EventRead>,
@@ -263,8 +263,7 @@ async function expectedNextEvent(
 ): Promise<Expectation | undefined> {
   if (position === undefined) return undefined;
   // Read the cluster id from the store only if necessary, because this code runs for every delta of every cluster. It is necessary if the
-  // upload position was recovered from the repository, and belongs to a later backup history (timeline) than the position that NATS has
-  // recorded.
+  // upload position was recovered from the repository, and belongs to a later timeline than the position that NATS has recorded.
   const known = position.timeline === recorded.position?.timeline ? recorded.clusterId : undefined;
   const clusterId = known ?? (await clusterIdOfTimeline(store, cluster, position.timeline));
   return clusterId === undefined

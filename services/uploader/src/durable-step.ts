@@ -13,7 +13,7 @@ export interface StepOptions {
 
 const RELEASED_BYTES = Buffer.alloc(0);
 
-/** Returns whether a start event begins a new backup history (timeline). That happens at the first backup, and after etcd was restored. */
+/** Returns whether a start event begins a new timeline. That happens at the first backup, and after etcd was restored. */
 export function beginsTimeline({ cause }: StartEvent): boolean {
   return cause === 'first' || cause === 'fork';
 }
@@ -39,7 +39,7 @@ export async function makeDurable(step: CutStep, cluster: string, options: StepO
 }
 
 /**
- * Uploads a delta. If an object with the same name and key changes already exists, it is accepted, even if it has fewer lease records. This
+ * Uploads a delta. If an object with the same name and rows already exists, it is accepted, even if it has fewer lease records. This
  * happens when an uploader crashes after the upload but before saving its position. Rejecting the object would block an idle cluster's
  * backups until the next write to etcd.
  */
@@ -61,8 +61,8 @@ async function storeDelta(
     logger.error('delta-displaced', { cluster, unreadable: step.key, key });
     return { step: { ...step, key }, storedBytes };
   }
-  // `same-rows` means that the store already had an object with the same key changes, which may be missing later lease records. The upload
-  // position then advances only to the last stream message with key changes.
+  // `same-rows` means that the store already had an object with the same rows, which may be missing later lease records. The upload
+  // position then advances only to the last stream message with rows.
   if (outcome !== 'same-rows') return { step, storedBytes };
   return { step: { ...step, position: { ...step.position, sequence: step.rowsSequence } }, storedBytes };
 }
@@ -88,7 +88,7 @@ async function recordStart(
   if (pin !== undefined) reportPin(logger, pin);
 }
 
-/** Logs that a history of the cluster (a timeline) has ended, and that its final state was pinned to protect it from deletion. */
+/** Logs that a timeline has ended, and that its final state was pinned. */
 export function reportPin(logger: Logger, { cluster, id, timeline, revision }: PinRecord): void {
   logger.warn('last-state-pinned', { cluster, pin: id, timeline, revision });
 }

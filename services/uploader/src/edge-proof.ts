@@ -31,7 +31,7 @@ export interface EdgeProofOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** The result of a consistency check, for the task history and for the scheduler, which requests another full snapshot after a failure. */
+/** The result of an edge proof, for the task history and for the scheduler, which requests another full snapshot after a failure. */
 export interface EdgeSummary {
   verdict: ProofRecord['verdict'];
   from: number;
@@ -41,9 +41,9 @@ export interface EdgeSummary {
 }
 
 /**
- * Runs the consistency check (called an edge proof in the code), which verifies that a new full snapshot has the same key versions as the
- * deltas before it. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that restores take it into
- * account. The verdict `open` means that data for the comparison was missing, so the comparison is left to the next full snapshot.
+ * Runs the edge proof of a new full snapshot. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that
+ * restores take it into account. The verdict `open` means that data for the comparison was missing, so the comparison is left to the next
+ * full snapshot.
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,

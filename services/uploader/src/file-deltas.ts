@@ -23,7 +23,7 @@ export interface FileDeltasOptions {
   path: string;
   /**
    * The file's hash in lower-case hex. Each delta records an id for the source of its changes, and this hash provides that id. For deltas
-   * from the event stream, the watcher service provides the id (its epoch).
+   * from the event stream, the watcher service provides its epoch.
    */
   fileSha256: string;
   cluster: string;
@@ -75,8 +75,8 @@ export async function storeFileDeltas(options: FileDeltasOptions): Promise<Store
     review?.addRows(block, { from, to }, { last: encoder.lastRevision, observedMs: options.beganMs });
   };
   const isEncrypted = options.packing.recipients !== undefined;
-  // The epoch is an id for the source of a delta's changes. It is derived from the file's hash, so that a retry writes the same objects.
-  // Encrypted deltas need an epoch that cannot be guessed. They get a random epoch, because the manifest shows the file's hash unencrypted.
+  // The epoch is derived from the file's hash, so that a retry writes the same objects. Encrypted deltas need an epoch that cannot be
+  // guessed. They get a random epoch, because the manifest shows the file's hash unencrypted.
   const epoch = isEncrypted ? randomBytes(16).toString('hex') : options.fileSha256.slice(0, 32);
   let encoder = newEncoder({ ...options, epoch });
   for (const block of rowsAbove(file, after)) {

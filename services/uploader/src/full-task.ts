@@ -58,8 +58,8 @@ export interface FullTaskOptions extends SpoolFullOptions {
  * Takes a full snapshot: downloads it to the local spool directory, verifies it, and then uploads it. The manifest is written last, because
  * a snapshot without a manifest is not treated as a backup.
  *
- * The snapshot must contain the last revision that was backed up (the anchor). If it does not, the cluster's history has diverged, as after
- * a restore, and the backups must begin a new numbered history (timeline). Two uploaders that run at the same time create two snapshots.
+ * The snapshot must contain the anchor. If it does not, the cluster's history has diverged, as after a restore, and the backups must begin
+ * a new timeline. Two uploaders that run at the same time create two snapshots.
  */
 export async function runFullTask(task: FullTask, options: FullTaskOptions): Promise<TaskOutcome> {
   const { spec, bus, store, logger } = options;
@@ -92,8 +92,7 @@ interface FullHistory {
   /** The last captured revision, which the snapshot must contain. */
   anchor?: HistoryAnchor | undefined;
   /**
-   * The last backed-up revision of the old history. It is set if etcd's history has diverged, so that the snapshot begins a new history
-   * (timeline).
+   * The last backed-up revision of the old timeline. It is set if etcd's history has diverged, so that the snapshot begins a new timeline.
    */
   forkedFrom?: HistoryAnchor;
 }
@@ -131,7 +130,7 @@ async function storeFull(
   const { anchor, source, spooled, checked } = full;
   const { clusterId, stale } = source;
   progress({ phase: 'store', bytesDone: 0, bytesTotal: (full.packed ?? spooled).bytes });
-  // If etcd's history diverged during the download (a new timeline began), the snapshot could hold either the old or the new history.
+  // If a new timeline began during the download, the snapshot could belong to either the old or the new timeline.
   const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
   if (anchor !== undefined && now?.timeline !== anchor.timeline) {
     throw forked(cluster, anchor, 'A new backup history (timeline) began while the snapshot was being taken');
@@ -215,8 +214,8 @@ function noteStored(
 }
 
 /**
- * Writes `cluster.json`, and the record of a new backup history (timeline). A delta task usually writes the timeline's record, but no delta
- * task runs if deltas are disabled.
+ * Writes `cluster.json`, and the record of a new timeline. A delta task usually writes the timeline's record, but no delta task runs if
+ * deltas are disabled.
  */
 async function recordBeginning(
   store: ObjectStore,
@@ -269,7 +268,7 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
 
 /**
  * Extracts the revisions that the watcher service missed from the snapshot, and uploads them as deltas. This happens only if the task was
- * requested for that purpose (a catch-up), and if the snapshot contains all of those revisions.
+ * requested for a catch-up, and if the snapshot contains all of those revisions.
  */
 async function catchUp(
   { after }: FullTask,

@@ -17,8 +17,8 @@ import type { Logger } from '@etcd-ops/service-kit';
 import type { FullBefore } from './lost-keys.ts';
 
 /**
- * After a restore of the cluster, the uploader searches for the backed-up state that was restored (the origin). This time limit keeps the
- * search from delaying the first snapshot for long. If the manifest records no origin, the commands that need one do their own search.
+ * After a restore of the cluster, the uploader searches for the origin. This time limit keeps the search from delaying the first snapshot
+ * for long. If the manifest records no origin, the commands that need one do their own search.
  */
 const TRACE_MS_MAX = 30_000;
 
@@ -27,10 +27,7 @@ export interface FoundOrigins {
   origins: Origin[] | undefined;
   /** The state from which the cluster was restored. It is set if this is the first full snapshot after the restore. */
   restored?: Origin | undefined;
-  /**
-   * The bumped revision at which the restored cluster began. It is set if the backups continue in the same history (timeline) after the
-   * restore.
-   */
+  /** The bumped revision at which the restored cluster began. It is set if the backups continue in the same timeline after the restore. */
   raisedTo?: number | undefined;
 }
 
@@ -45,11 +42,10 @@ interface OriginOptions {
 }
 
 /**
- * Detects from a new full snapshot that the cluster was restored, and finds the *origin*, which is the backed-up state that was restored.
- * An origin consists of a backup history (timeline) and a revision.
+ * Detects from a new full snapshot that the cluster was restored, and finds the origin.
  *
- * The search runs only on a new timeline or after a revision bump. It first compares the snapshot's key versions with the backups, within a
- * time limit, and then falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when
+ * The search runs only on a new timeline or after a revision bump. It first compares the snapshot's rows with the backups, within a time
+ * limit, and then falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when
  * retention deletes the timeline's first snapshot.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */

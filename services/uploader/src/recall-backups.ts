@@ -3,7 +3,7 @@ import { isOfCluster, listProofs, readInventory, withFreshEnd, type FullEntry, t
 
 /** What the repository shows about earlier backups when NATS has no record of them. */
 export interface RecalledBackups {
-  /** A full snapshot that was taken since the task's scheduled time (`tick`), which makes the task unnecessary. */
+  /** A full snapshot that was taken since the task's `tick`, which makes the task unnecessary. */
   full?: FullEntry;
   /**
    * The time of the newest test restore, or of the oldest full snapshot if no test restore has run. The scheduler uses this time to detect

@@ -13,7 +13,7 @@ import {
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 
-/** The start of a timeline. A new timeline begins when the cluster's history diverges, because etcd was restored or replaced. */
+/** The start of a timeline. */
 export interface TimelineStart {
   cluster: string;
   timeline: number;
@@ -35,11 +35,11 @@ export async function recordCluster(
 }
 
 /**
- * Writes `cluster.json` and `timeline.json`, the record of a backup history (timeline), unless they exist. An existing file is kept,
- * because the earliest record of a timeline's start is authoritative.
+ * Writes `cluster.json` and `timeline.json`, unless they exist. An existing file is kept, because the earliest record of a timeline's start
+ * is authoritative.
  *
- * Before it writes the files, the function pins the last restorable state of the earlier timelines, which protects that state from
- * deletion. A new timeline is therefore never recorded without that pin.
+ * Before it writes the files, the function pins the last restorable state of the earlier timelines. A new timeline is therefore never
+ * recorded without that pin.
  * @returns The pin, if this call created it.
  */
 export async function recordTimeline(store: ObjectStore, start: TimelineStart): Promise<PinRecord | undefined> {
@@ -61,7 +61,7 @@ export async function recordTimeline(store: ObjectStore, start: TimelineStart): 
   return pin;
 }
 
-/** Returns the etcd cluster id from `timeline.json`, the record of one backup history. Returns undefined if there is no readable record. */
+/** Returns the etcd cluster id from `timeline.json`. Returns undefined if there is no readable record. */
 export async function clusterIdOfTimeline(
   store: ObjectStore,
   cluster: string,

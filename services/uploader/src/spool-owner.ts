@@ -14,7 +14,7 @@ export interface SpoolOwner {
   startedMs: number;
 }
 
-/** How often a process updates the modification time of (touches) its spool directory. */
+/** How often a process touches its spool directory. */
 export const TOUCH_EVERY_MS = 20_000;
 /**
  * A process in another PID namespace is considered dead if it has not touched its directory for this long. The limit is generous because

@@ -37,7 +37,7 @@ export interface SpoolFullOptions extends TakeSnapshotOptions {
 export interface SpooledFull extends AsyncDisposable {
   /** The id of the task that last tried to upload the snapshot. */
   taskId: string;
-  /** Identifies the cluster history (timeline) and the settings for which the snapshot was prepared. */
+  /** Identifies the cluster timeline and the settings for which the snapshot was prepared. */
   madeFor: string;
   /** The time at which the download finished, on the monotonic clock. */
   spooledAtMs: number;

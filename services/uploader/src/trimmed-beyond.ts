@@ -13,8 +13,8 @@ export function isTrimmedBeyond(position: CutPosition, firstSequence: number): b
 
 /**
  * Reconstructs how far the events have been uploaded (the position) from the repository, after NATS has lost that record. This is possible
- * because events are uploaded before they are removed from the stream. Returns the end of the contiguous deltas in the backup history
- * (timeline) of the given position, or in a later timeline. If there are no such deltas, it returns the given position.
+ * because events are uploaded before they are removed from the stream. Returns the end of the contiguous deltas in the timeline of the
+ * given position, or in a later timeline. If there are no such deltas, it returns the given position.
  */
 export async function readPositionFromDeltas(
   store: ObjectStore,

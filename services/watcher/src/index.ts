@@ -3,7 +3,7 @@
  *
  * - `fleet/` balances the clusters across the watcher replicas.
  * - `session/` runs the capture of one cluster. A *session* watches one member. After any failure, a new session starts.
- * - `resume/` decides at which revision a session resumes, and detects diverged histories (forks) and gaps.
+ * - `resume/` decides at which revision a session resumes, and detects forks and gaps.
  * - `capture/` batches watch events into *frames*, which are NATS messages that contain complete revisions.
  * - `leases/` fetches the TTLs of leases, because watch events do not contain them.
  *

@@ -48,9 +48,8 @@ const UNOWNED_MS_MAX = 8_000;
 const OPENING_MAX = 24;
 const OPENING_MS_MAX = 1_000;
 /**
- * For each cluster, the watcher regularly renews a record in the store that shows this daemon or fleet as active (the writer record). This
- * is the minimum interval between two renewals, across all clusters of the watcher. With 333 clusters, each record is renewed every 5.6
- * minutes.
+ * For each cluster, the watcher regularly renews the writer record. This is the minimum interval between two renewals, across all clusters
+ * of the watcher. With 333 clusters, each record is renewed every 5.6 minutes.
  */
 const RENEWAL_PACE_MS = 1_000;
 /** Minimum interval between low-priority jobs, which can wait until all captures have started. */
@@ -66,8 +65,8 @@ const POLL_PACE_MS = 8;
 /**
  * Creates the watcher service. For each cluster that this process owns, it captures every change into the cluster's event stream. Any
  * number of replicas can run.
- * @param fence How this process is prevented from writing (fenced) if etcd has diverged from the backups. The kind `file` uses a marker
- * file. Only a daemon maintains that file, as part of the election between active and standby daemons.
+ * @param fence How this process is fenced if etcd has diverged from the backups. The kind `file` uses a marker file. Only a daemon
+ * maintains that file, as part of the election between active and standby daemons.
  */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
   return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
@@ -205,9 +204,8 @@ function repositoryLeasesOf(options: {
 }
 
 /**
- * Manages a cluster whose deltas are disabled. With the first full snapshot, the uploader creates the writer record, an object in the store
- * that names the active daemon or fleet. This function then keeps renewing that record, because nothing else shows that this daemon or
- * fleet is running.
+ * Manages a cluster whose deltas are disabled. With the first full snapshot, the uploader creates the writer record. This function then
+ * keeps renewing that record, because nothing else shows that this daemon or fleet is running.
  */
 async function manageWithoutDeltas(
   job: {

@@ -9,9 +9,9 @@ import { AGE_KEY } from '../fixture/age-keys.ts';
 import { range, SteadyCluster } from './steady-cluster.ts';
 import { DAY_MS, PLACE, survivingBackups, type BackupSettings } from './surviving-backups.ts';
 
-/** Kubernetes compacts etcd this often. Each compaction leaves a hash recorded from etcd, and a `facts` record, in the repository. */
+/** Kubernetes compacts etcd this often. Each compaction leaves a witness, and a `facts` record, in the repository. */
 const COMPACTION_MS = 300_000;
-/** Retention keeps this many hashes recorded from etcd. */
+/** Retention keeps this many witnesses. */
 const WITNESSES_MAX = 10_000;
 /** The time of day at which the backups end. It gives the newest chain deltas of an hour, of five minutes and of ten seconds. */
 const END_OF_DAY_MS = (14 * 60 + 39) * 60_000;
@@ -63,9 +63,7 @@ interface WriterOptions {
   write: Write;
 }
 
-/**
- * Writes the objects. Recorded hashes and sealed digests have dummy values, because real ones would take minutes. `verify` rejects them.
- */
+/** Writes the objects. Witnesses and sealed digests have dummy values, because real ones would take minutes. `verify` rejects them. */
 class ObjectWriter {
   readonly #options: WriterOptions;
   readonly #member: { clusterId: string; memberId: string; etcdVersion: string };

@@ -45,7 +45,7 @@ const USAGES_KEPT = 32;
 
 /**
  * Answers the console's queries by reading backup repositories and snapshot files in this process. Most queries are about a cluster's
- * keyspace at one point in time (a `Moment`). A `place` identifies the cluster and that point in time.
+ * keyspace at one moment. A `place` identifies the cluster and that moment.
  */
 export class LocalReads implements Reads {
   readonly #sources: Map<string, ClusterSource>;

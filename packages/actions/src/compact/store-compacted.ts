@@ -19,8 +19,8 @@ export interface CompactedFull extends Pick<BuiltStore, 'plan' | 'report'> {
 }
 
 /**
- * Combines a chain into a new full snapshot. It restores them in a temporary directory, compacts the database, writes a file without free
- * pages, verifies that file and uploads it. Nothing is deleted.
+ * Combines a chain into a new full snapshot. It restores the chain in a temporary directory, compacts the database, writes a file without
+ * free pages, verifies that file and uploads it. Nothing is deleted.
  * @throws EtcdOpsError of restore, compaction and the store; PROOF_FAILED if a source object has failed verification; USAGE if encrypted
  * backups would be stored unencrypted.
  */

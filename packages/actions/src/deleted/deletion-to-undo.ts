@@ -63,8 +63,8 @@ async function mayHaveContinued(request: UndeleteRequest, { deletion, located, h
 }
 
 /**
- * Returns whether an accident may be incomplete in the backups. That is the case if the newest backup ends shortly after the group's last
- * known deletion.
+ * Returns whether an accident may be incomplete in the backups. That is the case if the newest backup ends shortly after its last known
+ * deletion.
  */
 export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: BackupHistory): Promise<boolean> {
   const [{ endMs }, newest] = [joinParts(accident), await history.timeOf(history.newest)];

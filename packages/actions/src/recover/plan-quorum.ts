@@ -78,10 +78,7 @@ export type QuorumStep =
    * Old members may still be running. This step backs up their last state, and then throws `obstacle`, which asks the user to stop them.
    */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
-  /**
-   * A restorer service on each member's host restores the data. `pools` gives, for each member, the pool under which that service receives
-   * requests.
-   */
+  /** A restorer service on each member's host restores the data. `pools` gives, for each member, that service's pool. */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   /** This machine restores the data directories of all members. */
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);

@@ -1,5 +1,5 @@
 /**
- * Decides whether a call (one invocation of a command) uses the default configuration file, which `init` writes.
+ * Decides whether a call uses the default configuration file, which `init` writes.
  *
  * `choose-cluster/known-cluster.ts` checks whether the call is for the cluster that the file describes. That module also checks whether the
  * call is for a cluster that a running daemon or fleet backs up. The two kinds of match have different effects. A matching daemon or fleet

@@ -2,7 +2,7 @@ import { MAINTAINS_BACKUPS } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { compactFlags } from './compact-flags.ts';
 
-/** `etcd-ops compact`: combines the newest full snapshot and its deltas into a new full snapshot. */
+/** `etcd-ops compact`: combines the newest chain into a new full snapshot. */
 export const compactCommand = defineCommand({
   name: 'compact',
   task: 'maintain',

@@ -14,7 +14,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import type { CompactOptions } from './compact-flags.ts';
 
 /**
- * Combines the newest full snapshot and its deltas into a new full snapshot, and prints the report.
+ * Combines the newest chain into a new full snapshot, and prints the report.
  * @throws EtcdOpsError NO_BACKUP, NEWEST_NOT_RESTORABLE; NOTHING_TO_DO if the newest full snapshot is already compacted at the newest
  * revision; REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE or USAGE if the revision to compact at is invalid; PROOF_FAILED if one of the
  * input backups has failed a verification.

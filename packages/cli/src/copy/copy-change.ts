@@ -12,7 +12,7 @@ import { storeSpec } from '../store/store-spec.ts';
 
 /**
  * Copies what a command has just changed in the backup store to the off-site store. This is done immediately, because there may be no
- * daemon to do it later. The change is a new backup, or the addition or removal of a pin (a marker that protects a backup from deletion).
+ * daemon to do it later. The change is a new backup, or the addition or removal of a pin.
  * @throws EtcdOpsError if copying a backup fails. A failure to copy a pin causes only a warning. After an error, the user might repeat the
  * command, which would create a second pin.
  */

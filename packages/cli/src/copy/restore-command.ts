@@ -26,8 +26,7 @@ export function restoreCommand(
   environment: Readonly<Record<string, string | undefined>>,
 ): string {
   const store = optionsOfStore(target);
-  // Even a restore writes to the bucket: it adds a marker that protects the backups being read from deletion. The bucket may require
-  // server-side encryption for every write.
+  // Even a restore writes to the bucket: it adds a hold. The bucket may require server-side encryption for every write.
   const sse = target.provider === 'Local' ? undefined : target.sse;
   const options = { ...store, storeSse: sse?.mode, storeSseKmsKeyId: sse?.kmsKeyId, identityFile };
   const unset = flagsOf({ flags: { ...repositoryFlags, ...asOfFlags, ...destinationFlags } })

@@ -3,9 +3,9 @@ import type { Logger } from '@etcd-ops/service-kit';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 
 /**
- * Reads a daemon's age identities (private keys), so that a mistake is reported at startup. If the program in --identity-command fails, the
- * failure is only logged, because backups need no private key and must continue while a key service is down. That program is run again when
- * a restore, a verification or a merge needs the key.
+ * Reads a daemon's age identities, so that a mistake is reported at startup. If the program in --identity-command fails, the failure is
+ * only logged, because backups need no private key and must continue while a key service is down. That program is run again when a restore,
+ * a verification or a merge needs the key.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 export async function identitiesAtStart(options: IdentityOptions, logger: Logger): Promise<Identities | undefined> {

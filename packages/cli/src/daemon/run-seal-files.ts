@@ -3,9 +3,9 @@ import { renewSealedFiles, sealControlPlaneFiles } from '@etcd-ops/daemon';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 
 /**
- * Runs `snapshot --seal-files`: encrypts ("seals") the certificates, keys and manifests of the Kubernetes control plane into the file
- * --sealed-files. Root runs this, because the daemon's user may not read the originals; the daemon then uploads the result. It connects to
- * neither etcd nor the store.
+ * Runs `snapshot --seal-files`: seals the certificates, keys and manifests of the Kubernetes control plane into the file --sealed-files.
+ * Root runs this, because the daemon's user may not read the originals; the daemon then uploads the result. It connects to neither etcd nor
+ * the store.
  */
 export async function runSealFiles(options: WithFilesOptions): Promise<void> {
   const { sealedFiles, filesRecipients: recipients, filesRecipientsFile: recipientsFile } = options;

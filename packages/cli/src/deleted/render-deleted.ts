@@ -12,8 +12,8 @@ import {
 import { reachFlags } from '../output/reach-flags.ts';
 
 /**
- * The maximum number of deletions that are listed for one accident (a group of related deletions). A group can be large, for example if a
- * script deletes many namespaces in a loop.
+ * The maximum number of deletions that are listed for one accident. An accident can be large, for example if a script deletes many
+ * namespaces in a loop.
  */
 const PARTS_MAX = 8;
 
@@ -87,7 +87,7 @@ export function renderDeleted(
   ].join('\n');
 }
 
-/** Returns the table row for a single deletion. For a group of related deletions, returns a summary row and then the deletions' rows. */
+/** Returns the table row for a single deletion. For an accident, returns a summary row and then the deletions' rows. */
 function rowsOf(
   parts: readonly ListedDeletionFacts[],
   { language, showAll }: { language: Language; showAll: boolean },

@@ -15,10 +15,9 @@ export function completeSuggestedCommands(error: EtcdOpsError, { command, args }
   const given = failureTexts(error).remedy;
   const remedy = { ...failureTexts(error, TERMINAL).remedy };
   const { code, message, facts, cause, retriable } = error;
-  // LOSS_OPEN means that etcd lost data which still exists in an earlier timeline (an earlier history of the cluster in the backups).
-  // Suggest running the failed command again on that timeline, except in two cases. The first is a command line that contains a secret
-  // (`withoutSecrets` returns undefined if there is no secret). The second is that two hosts have diverged histories, because only the user
-  // can choose between those histories.
+  // LOSS_OPEN means that etcd lost data which still exists in an earlier timeline. Suggest running the failed command again on that
+  // timeline, except in two cases. The first is a command line that contains a secret (`withoutSecrets` returns undefined if there is no
+  // secret). The second is that two hosts have diverged histories, because only the user can choose between those histories.
   if (code === 'LOSS_OPEN' && facts['rival'] === undefined && withoutSecrets(args, command) === undefined) {
     const again = shellLine(['etcd-ops', command.name, ...args, '--timeline', String(facts['timeline'])]);
     remedy.en += ` To get the lost data back: \`${again}\`.`;

@@ -7,8 +7,8 @@ import { TERMINAL } from '../output/reach-flags.ts';
 type KeyOptions = IdentityOptions & SavedOptions & { config?: string };
 
 /**
- * Adds advice to a decryption error, telling the user to pass the recovery key. The recovery key is the private key that `init` gives to
- * the user to keep. The daemon has a separate key file, which stays on the etcd hosts.
+ * Adds advice to a decryption error, telling the user to pass the recovery key. The daemon has a separate key file, which stays on the etcd
+ * hosts.
  */
 export function withRecoveryKey(error: EtcdOpsError, options: KeyOptions): EtcdOpsError {
   if (error.facts['encryptedTo'] === undefined || !hasSavedKey(options)) return error;

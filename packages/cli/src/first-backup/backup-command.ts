@@ -10,8 +10,7 @@ import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.
 import { pinFlags } from '../options/pin-options.ts';
 
 /**
- * `etcd-ops backup`: finds the cluster in the same way as `status`, and runs `snapshot --once`. On request, it also pins the new snapshot,
- * which protects it from deletion.
+ * `etcd-ops backup`: finds the cluster in the same way as `status`, and runs `snapshot --once`. On request, it also pins the new snapshot.
  */
 export const backupCommand = defineCommand({
   name: 'backup',

@@ -21,7 +21,7 @@ import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryp
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & EncryptionOptions;
 
 export interface ClusterToChange<Options> extends AsyncDisposable {
-  /** The cluster's settings. Their public keys (recipients) are not verified, so a backup MUST use `forBackup` instead. */
+  /** The cluster's settings. Their recipients are not verified, so a backup MUST use `forBackup` instead. */
   readonly cluster: ClusterSpec;
   forBackup(urgency?: Pick<EncryptionOptions, 'isEmergency'>): Promise<ClusterSpec>;
   /** False if neither a fleet nor the repository has the cluster's settings. */

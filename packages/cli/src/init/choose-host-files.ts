@@ -110,8 +110,8 @@ export function planSealedFiles(draft: SettingsDraft): void {
 }
 
 /**
- * Returns the public keys with which the files are encrypted. These are the user's --files-recipients, or else the recovery keys. A
- * recovery key is a recipient of the backups whose private key no daemon has.
+ * Returns the recipients with which the files are encrypted. These are the user's --files-recipients, or else the recovery keys. A recovery
+ * key is a recipient of the backups whose private key no daemon has.
  */
 async function chooseRecipients(
   { given, draft }: InitContext,

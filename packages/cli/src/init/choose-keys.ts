@@ -46,9 +46,8 @@ export interface RecoveryKey {
 }
 
 /**
- * Chooses the age keys of a new cluster during `init`. Backups are encrypted to two recipients (public keys): the daemon's encryption key,
- * which stays on the hosts for test restores, and a recovery key, which the user keeps elsewhere. If the user provides a key, it becomes
- * the recovery key.
+ * Chooses the age keys of a new cluster during `init`. Backups are encrypted to two recipients: the daemon's encryption key, which stays on
+ * the hosts for test restores, and a recovery key, which the user keeps elsewhere. If the user provides a key, it becomes the recovery key.
  * @throws EtcdOpsError CONFIG_INVALID if the provided key is invalid.
  */
 export async function createKeys({ given, draft }: InitContext, cluster: string): Promise<RecoveryKey | undefined> {

@@ -39,7 +39,7 @@ export class ClaimLost extends EtcdOpsError {
 }
 
 /**
- * Claims a new cluster for this run of `init`, by creating its record in the bucket with the public keys and shared secrets. If several
+ * Claims a new cluster for this run of `init`, by creating its record in the bucket with the recipients and shared secrets. If several
  * hosts run `init` at once, only one succeeds, so that all hosts end up with the same keys.
  * @throws ClaimLost, after deleting this run's unused recovery key; EtcdOpsError of the store.
  */

@@ -24,8 +24,8 @@ import type { ReachedStore } from './reach-store.ts';
 import { missingAnswer } from './questions.ts';
 
 /**
- * The age at which a copy receipt (the record of the last off-site copy) counts as abandoned. A running daemon renews the receipt every
- * five minutes, so this age means two missed renewals.
+ * The age at which a copy receipt counts as abandoned. A running daemon renews the receipt every five minutes, so this age means two missed
+ * renewals.
  */
 const ABANDONED_MS = 11 * 60_000;
 
@@ -35,8 +35,8 @@ interface OffsitePlan extends ChosenCluster, ReachedStore {
 
 /**
  * Protects production's off-site copy during `init`. A host that only runs a recovery drill must not write to that copy, neither as its
- * primary store nor as its off-site store. A host that really replaces production takes over the off-site copy by writing copy receipts,
- * which record the most recent copy operation. Returns the receipts to write, as a map from object key in the primary store to receipt.
+ * primary store nor as its off-site store. A host that really replaces production takes over the off-site copy by writing copy receipts.
+ * Returns the receipts to write, as a map from object key in the primary store to receipt.
  * @throws EtcdOpsError REPOSITORY_IN_USE, STORE_EXISTS, or an error of either store.
  */
 export async function planTakeover(
@@ -71,8 +71,8 @@ export async function planTakeover(
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
   } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
   if (!followsOther(found, ownHost)) {
-    // A matching copy receipt (the record of the most recent off-site copy) does not prove that this is production's primary store. A
-    // duplicate of that store holds an identical receipt until production makes its next off-site copy.
+    // A matching copy receipt does not prove that this is production's primary store. A duplicate of that store holds an identical receipt
+    // until production makes its next off-site copy.
     const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {

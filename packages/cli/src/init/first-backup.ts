@@ -6,7 +6,7 @@ import type { InitContext } from './init-context.ts';
 const FIRST_BACKUP_MS = 180_000;
 const POLL_MS = 2_000;
 
-/** Returns whether the cluster was ever backed up: it has a full snapshot, or a second timeline (history). Only object names are read. */
+/** Returns whether the cluster was ever backed up: it has a full snapshot, or a second timeline. Only object names are read. */
 export async function hasBackup(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<boolean> {
   const { newestTimeline, fullsTo } = await readRepositoryNames(store, cluster, { signal });
   return newestTimeline > 1 || fullsTo > 0;

@@ -7,7 +7,7 @@ export interface KeyFileUpdate {
   cluster: string;
   added?: readonly (Identities | undefined)[];
   /**
-   * The public keys that are verified, and may be used to encrypt. The key file may contain other keys, which date from before a key
+   * The recipients that are verified, and may be used to encrypt. The key file may contain other keys, which date from before a key
    * rotation or come from an unauthenticated record in the bucket. Those other keys are used only to decrypt.
    */
   confirmed: readonly string[];

@@ -31,7 +31,7 @@ export async function planMove(
 
   const stateDir = draft.get('stateDir') ?? stateDirectory(former, SERVICE_FOLDERS.state);
   // Keep using the old state directory, although the default path of the state directory depends on the bucket. While the new bucket is
-  // empty, only the state directory records which backup history (timeline) the daemon is writing.
+  // empty, only the state directory records which timeline the daemon is writing.
   if (hasService && stored === undefined && former.storageProvider !== 'Local') draft.setDefault('stateDir', stateDir);
   const running = given.plan || (hasService && given.startService) ? undefined : await readConnectionFile(stateDir);
   if (running !== undefined) {

@@ -87,8 +87,8 @@ async function findDatabase(path: string, signal: AbortSignal): Promise<string> 
 }
 
 /**
- * Refuses a revision or compact revision if the file is missing key versions that etcd would include in the hash. Without those versions,
- * the hash would be misleading.
+ * Refuses a revision or compact revision if the file is missing rows that etcd would include in the hash. Without those rows, the hash
+ * would be misleading.
  * @throws EtcdOpsError USAGE for a compact revision that the file cannot reproduce, REVISION_NOT_RESTORABLE.
  */
 export function checkHashRange(

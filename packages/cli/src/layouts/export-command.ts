@@ -3,7 +3,7 @@ import { defineCommand } from '../options/define-command.ts';
 import { valueFor } from '../options/near-misses.ts';
 import { exportFlags } from './export-flags.ts';
 
-/** `etcd-ops export`: writes one history of backups (a timeline) in the format of another tool. */
+/** `etcd-ops export`: writes one timeline in the format of another tool. */
 export const exportCommand = defineCommand({
   name: 'export',
   task: 'maintain',

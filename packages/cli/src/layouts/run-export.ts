@@ -22,7 +22,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import type { ExportOptions } from './export-flags.ts';
 
 /**
- * Runs `etcd-ops export`: writes one history of backups (a timeline) in the format of another tool.
+ * Runs `etcd-ops export`: writes one timeline in the format of another tool.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, NOTHING_TO_DO, TARGET_OCCUPIED; DamagedObjectError.
  */
 export async function runExport(options: ExportOptions): Promise<void> {

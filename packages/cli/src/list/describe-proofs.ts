@@ -124,7 +124,7 @@ export function describeProofs(proofs: Proofs, { timelines }: Inventory): unknow
   };
 }
 
-/** Returns the failed verifications. `chains` are test restores, and `edges` are consistency checks between adjacent backups. */
+/** Returns the failed verifications. `chains` are test restores, and `edges` are edge proofs. */
 function failedOf({ chains: records, edges }: Proofs): ProofRecord[] {
   return [...records, ...edges].map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
 }

@@ -282,7 +282,7 @@ function describePin({ id, name, timeline, revision, full, time, reason, created
   return { id, name, timeline, revision, full, time, reason, createdAt, until };
 }
 
-/** Returns the pins (markers that protect backups from deletion) that have not expired. */
+/** Returns the pins that have not expired. */
 function pinsOf({ retention }: Inventory): PinRecord[] {
   const nowMs = Date.now();
   const pins = (retention?.pins ?? []).map(({ record }) => record);
@@ -310,8 +310,8 @@ function markedLines({ retention }: Inventory): string[] {
 }
 
 /**
- * Returns a line that explains why a new backup history (timeline) began. Either the cluster was restored, or etcd's history diverged from
- * the captured changes.
+ * Returns a line that explains why a new timeline began. Either the cluster was restored, or etcd's history diverged from the captured
+ * changes.
  */
 function forkLine(found: TimelineInventory): string[] {
   const { timeline, record } = found;

@@ -21,7 +21,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import type { MergeOptions } from './merge-flags.ts';
 
 /**
- * Runs `etcd-ops merge`: combines the small incremental backups (deltas) of each completed time window, such as an hour, into one.
+ * Runs `etcd-ops merge`: combines the small deltas of each completed time window, such as an hour, into one.
  * @throws EtcdOpsError NOTHING_TO_DO; DamagedObjectError naming a delta that prevents the merge of its window.
  */
 export async function runMerge(options: MergeOptions): Promise<void> {
@@ -29,7 +29,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
   const cluster = options.clusterName;
-  // The hold is a marker that prevents garbage collection from deleting the deltas while they are read.
+  // The hold prevents garbage collection from deleting the deltas while they are read.
   await using _hold = options.dryRun ? undefined : await holdObjects(store, { cluster, purpose: 'merge' });
   const inventory = await readInventory(store, cluster, { signal });
   const { summaries } = inventory;

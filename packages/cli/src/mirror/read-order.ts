@@ -11,7 +11,7 @@ type OrderFlags = Pick<
 
 /** A number with thousands separators, such as `184,467`, as users copy it from our tables. */
 const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
-/** Matches a revision or a range of revisions: `47`, `47-50` or `47..50`. A suffix, as in `47@2`, selects a backup history (timeline). */
+/** Matches a revision or a range of revisions: `47`, `47-50` or `47..50`. A suffix, as in `47@2`, selects a timeline. */
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
 
 /**

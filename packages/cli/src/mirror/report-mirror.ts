@@ -89,7 +89,7 @@ export class MirrorReporter {
 
   /**
    * Returns how many revisions the mirror is behind the newest captured revision. Returns undefined if the mirror's revision and the
-   * captured revision belong to different histories (timelines), for example after a restore.
+   * captured revision belong to different timelines, for example after a restore.
    */
   async #revisionsBehind(bus: Bus, position: Checkpoint | undefined): Promise<number | undefined> {
     if (position === undefined) return undefined;

@@ -5,8 +5,8 @@ import { systemFolderFor, type MomentCacheOptions } from '@etcd-ops/core';
 import type { CacheOptions } from '../options/keys-options.ts';
 
 /**
- * Returns the settings of the cache in which commands such as `get` keep databases restored to a past revision ("moments"). The default
- * directory follows the XDG Base Directory Specification, so a relative path in XDG_CACHE_HOME is ignored.
+ * Returns the settings of the cache in which commands such as `get` keep databases restored to a past revision. The default directory
+ * follows the XDG Base Directory Specification, so a relative path in XDG_CACHE_HOME is ignored.
  */
 export function momentCacheOf({ cacheDir, cacheSize, cacheAge }: CacheOptions): MomentCacheOptions {
   return {

@@ -3,8 +3,8 @@ import { accessFromFlags } from '../daemon/etcd-access.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 
 /**
- * Opens a read-only view of the live cluster at its current revision. It has the interface of a state restored from the backups (a
- * "moment"), so that `get --live` and `diff` treat both alike.
+ * Opens a read-only view of the live cluster at its current revision. It has the interface of a moment, so that `get --live` and `diff`
+ * treat both alike.
  * @throws EtcdOpsError ETCD_...
  */
 export async function openLiveMoment(options: Partial<EtcdOptions>, signal: AbortSignal): Promise<LiveMoment> {

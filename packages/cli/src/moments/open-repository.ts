@@ -22,8 +22,8 @@ export interface ReadableRepository extends Omit<ReadLayout, 'foreign'>, AsyncDi
 }
 
 /**
- * Opens a cluster's backups for reading. If another tool wrote them, one timeline (an unbroken history of revisions) is first converted
- * into our format, in a temporary folder that is removed on disposal.
+ * Opens a cluster's backups for reading. If another tool wrote them, one timeline is first converted into our format, in a temporary folder
+ * that is removed on disposal.
  * @param layout The list of backups, if the command has already read it.
  */
 export async function openRepository(

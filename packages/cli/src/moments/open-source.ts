@@ -37,9 +37,8 @@ export interface SourceOptions
 }
 
 /**
- * Opens a point in time ("moment") for reading: the keys of etcd at the revision or time that the flags specify. The data comes from a
- * repository, a snapshot file or a data directory. Progress is shown while the state is restored, and warnings are printed to standard
- * error.
+ * Opens a point in time for reading: the keys of etcd at the revision or time that the flags specify. The data comes from a repository, a
+ * snapshot file or a data directory. Progress is shown while the state is restored, and warnings are printed to standard error.
  * @param layout Returns the list of backups. A command that opens several points in time reads this list only once.
  */
 export async function openSource(

@@ -11,7 +11,7 @@ interface TableJob {
   request: KeysRequest;
   /** The point in time as the user specified it, such as --time or --revision. */
   asked: ReturnType<typeof momentFields>;
-  /** The revision and the backup history (timeline) that the user's point in time resolved to. */
+  /** The revision and the timeline that the user's point in time resolved to. */
   facts: KeysResult['moment']['facts'];
   context: ReadContext;
   decrypt: (pair: KeyValue) => KeyValue;

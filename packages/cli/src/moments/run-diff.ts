@@ -60,8 +60,8 @@ async function splitArguments(
   if (second === undefined || second.startsWith('/')) return ['latest', more];
   const mayBeKind = (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second);
   if (!mayBeKind || (kindOfMoment(second) ?? 'snapshot') !== 'snapshot') return [second, rest];
-  // Decide whether the second argument can be the name of a pin (a named, protected backup). A pin may have the same name as a Kubernetes
-  // kind, such as `deploy`. Even if such a pin exists, `deploy` in `diff 10m deploy -A` must still mean the kind.
+  // Decide whether the second argument can be the name of a pin. A pin may have the same name as a Kubernetes kind, such as `deploy`. Even
+  // if such a pin exists, `deploy` in `diff 10m deploy -A` must still mean the kind.
   const mayBePin = kindOfMoment(first) === 'snapshot' || /^[^.]*[-_\d]/.test(second);
   return mayBePin && findPin(await readPins(options), second) !== undefined ? [second, rest] : ['latest', more];
 }

@@ -18,8 +18,8 @@ import type { GetOptions } from './get-flags.ts';
 const EMPTY_VALUE = new Uint8Array(0);
 
 /**
- * Runs `etcd-ops get`: prints keys and values as `etcdctl get` does, from a past state in the backups (a "moment") or from the live
- * cluster. `words` are the positional arguments: keys, or Kubernetes objects such as `deploy/web`.
+ * Runs `etcd-ops get`: prints keys and values as `etcdctl get` does, from a past state in the backups or from the live cluster. `words` are
+ * the positional arguments: keys, or Kubernetes objects such as `deploy/web`.
  */
 export async function runGet(options: GetOptions, words: readonly string[]): Promise<void> {
   const decryption = await openDecryption(options);

@@ -2,9 +2,8 @@ import { formatCount, localize, terminalLanguage, type LocalizedText } from '@et
 import { writeStderr } from '../output/say.ts';
 
 /**
- * Prints a note about changes in the output of `diff` that are not in the latest state. A timeline is one unbroken history of revisions,
- * and restoring the cluster to an earlier state starts a new one. If a change exists only in an earlier timeline, `diff` prints the number
- * of that timeline next to the change.
+ * Prints a note about changes in the output of `diff` that are not in the latest state. If a change exists only in an earlier timeline,
+ * `diff` prints the number of that timeline next to the change.
  */
 export function noteDroppedChanges(count: number, timeline: number): void {
   const number = formatCount(count);
@@ -15,8 +14,8 @@ export function noteDroppedChanges(count: number, timeline: number): void {
 }
 
 /**
- * Prints a note that suggests running `history` on an earlier timeline (the cluster's history before a restore). Revisions that the restore
- * discarded are omitted from the output, and exist only in the earlier timeline.
+ * Prints a note that suggests running `history` on an earlier timeline. Revisions that the restore discarded are omitted from the output,
+ * and exist only in the earlier timeline.
  */
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;

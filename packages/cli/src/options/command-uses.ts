@@ -107,8 +107,8 @@ export interface Uses {
    */
   savesSettings?: boolean;
   /**
-   * After the command succeeds, the backup or the pins (protections from deletion) that it wrote are copied to the off-site store. There
-   * may be no daemon to copy them later.
+   * After the command succeeds, the backup or the pins that it wrote are copied to the off-site store. There may be no daemon to copy them
+   * later.
    */
   copiesOffsite?: 'backup' | 'pins' | undefined;
   /** The command may write to the off-site store, so its error messages do not suggest reading from that store. */

@@ -86,7 +86,7 @@ export const pairOutputFlags = {
   },
 };
 
-/** The flags for the cache of databases that were restored to a past revision ("moments" in the code), which later commands can reuse. */
+/** The flags for the cache of databases that were restored to a past revision, which later commands can reuse. */
 export const cacheFlags = {
   cacheDir: directory({
     section: 'source',

@@ -121,7 +121,7 @@ export type TargetEtcdOptions = OptionsOf<typeof targetEtcdFlags>;
 export type MirrorFlags = OptionsOf<typeof mirrorFlags>;
 
 /**
- * Matches an argument of `promote` that is the name of a pin (a named, protected backup). The name must begin with a letter. To select a
- * pin by any other name or by its ID, the user must pass --snapshot.
+ * Matches an argument of `promote` that is the name of a pin. The name must begin with a letter. To select a pin by any other name or by
+ * its ID, the user must pass --snapshot.
  */
 export const PIN_WORD = /^(?!latest$)\p{L}/u;

@@ -9,7 +9,7 @@ const name = text({
   zh: '以该名称保留；--snapshot、at 与 diff 可用该名称指定时间点',
 });
 
-/** The flags that describe a new pin, which protects a backup from automatic deletion. */
+/** The flags that describe a new pin. */
 export const pinFlags = {
   name: { ...name, parse: (given: string): string | undefined => parsePinName(given) },
   reason: text({
@@ -24,10 +24,7 @@ export const pinFlags = {
   }),
 };
 
-/**
- * The --snapshot flag of commands that read a range of revisions. In these commands, the flag can name a pin (a named, protected backup),
- * but not a full snapshot.
- */
+/** The --snapshot flag of commands that read a range of revisions. In these commands, the flag can name a pin, but not a full snapshot. */
 export const upToPinFlags = {
   snapshot: text({
     section: 'point',

@@ -106,8 +106,7 @@ export const repositoryFlags = {
     en: 'checksum for uploads to S3; `auto` uses crc32 for Amazon, and a widely supported method for other servers',
     zh: '上传到 S3 时附带的校验和；auto 对 Amazon 使用 crc32，其他服务使用通用方式',
   }),
-  // Read-only commands need this flag too. They write a marker that protects the backups in use, and a bucket policy may require encryption
-  // for every write.
+  // Read-only commands need this flag too. They write a hold, and a bucket policy may require encryption for every write.
   storeSse: choice(['AES256', 'KMS'], {
     section: 'upload',
     en: "server-side encryption, with the store's own keys (AES256) or its key management service (KMS)",

@@ -7,7 +7,7 @@ export interface PinWords {
 }
 
 /**
- * Checks the flags that describe a new pin, which protects a backup from automatic deletion.
+ * Checks the flags that describe a new pin.
  * @throws EtcdOpsError USAGE
  */
 export function wantedPin({ name, reason = name, until }: PinWords) {

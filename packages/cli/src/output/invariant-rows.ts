@@ -12,8 +12,8 @@ import {
 const WHETHER = { en: 'whether ', zh: '' };
 
 /**
- * Returns a table row for each health check (invariant), with its state and description. If `only` is given, only the checks in that state
- * are included.
+ * Returns a table row for each invariant, with its state and description. If `only` is given, only the invariants in that state are
+ * included.
  */
 export function invariantRows(
   invariants: Invariants,

@@ -1,8 +1,6 @@
 import { asText } from '@etcd-ops/core';
 
-/**
- * Control characters, which can move the cursor or change the terminal's state, and marks that change the text direction.
- */
+/** Control characters, which can move the cursor or change the terminal's state, and marks that change the text direction. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cn}\p{Cs}]/u;
 /** Number of bytes that a terminal shows of a binary value. */
 const ESCAPED_BYTES_MAX = 256;

@@ -15,9 +15,8 @@ const QUESTION = {
 };
 
 /**
- * Obtains the recovery key: the private age key that the user keeps outside the cluster. A recovery needs it to decrypt the certificates
- * and manifests for a freshly installed host. It tries the file that `init` linked to, and then asks on the terminal until `opens` accepts
- * a key. An empty answer returns undefined.
+ * Obtains the recovery key. A recovery needs it to decrypt the certificates and manifests for a freshly installed host. It tries the file
+ * that `init` linked to, and then asks on the terminal until `opens` accepts a key. An empty answer returns undefined.
  */
 export async function obtainRecoveryKey(
   { identityFile = [] }: { identityFile?: string[] },

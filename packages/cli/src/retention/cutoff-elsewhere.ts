@@ -1,6 +1,6 @@
-// `gc --before` deletes the backups from before a given time (the cutoff), also in the other stores of a cluster. The time is resolved to a
-// revision separately in each store. This is needed because a copy may still hold backups from after the cutoff, even though the primary
-// store has deleted or lost them.
+// `gc --before` deletes the backups from before the cutoff, also in the other stores of a cluster. The time is resolved to a revision
+// separately in each store. This is needed because a copy may still hold backups from after the cutoff, even though the primary store has
+// deleted or lost them.
 import { resolveCutoff, type ResolvedCutoff } from '@etcd-ops/actions/compact';
 import {
   isEtcdOpsError,

@@ -117,8 +117,8 @@ function inRepository(
 
 /**
  * Lists the separate repositories that hosts write to when their etcd history has diverged. `gc --before` cannot delete from those
- * repositories. Its cutoff refers to a numbered history (timeline), and each repository numbers its timelines independently. In addition,
- * each of those repositories may be the only backup of its host.
+ * repositories. Its cutoff refers to a timeline, and each repository numbers its timelines independently. In addition, each of those
+ * repositories may be the only backup of its host.
  */
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
   return displaced.map((folder) =>

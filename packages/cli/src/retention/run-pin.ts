@@ -23,7 +23,7 @@ interface PinOptions extends ChosenStoreOptions, IdentityOptions, PinWords {
 }
 
 /**
- * Runs `etcd-ops pin`: exempts a restore point from retention.
+ * Runs `etcd-ops pin`: pins a restore point.
  * @throws EtcdOpsError USAGE; errors of planning a restore to this point.
  */
 export async function runPin(options: PinOptions, point: string): Promise<void> {
@@ -60,7 +60,7 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
 }
 
 /**
- * Runs `etcd-ops unpin`: removes the protection (pin) from restore points, so that the retention policy can delete them again.
+ * Runs `etcd-ops unpin`: removes the pin from restore points, so that the retention policy can delete them again.
  * @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins.
  */
 export async function runUnpin(

@@ -25,8 +25,8 @@ const ACTIONS = ['create', 'revert', 'delete'] as const;
 
 /**
  * Renders the plan of `etcd-ops rollback`: the keys that it would create, revert and delete, with diffs and warnings. `continues` is set
- * when an interrupted rollback is resumed. A rollback normally protects (pins) a backup of the current state from deletion, so that it can
- * be undone later. `unpinnable` means that this is not possible.
+ * when an interrupted rollback is resumed. A rollback normally pins a backup of the current state, so that it can be undone later.
+ * `unpinnable` means that this is not possible.
  */
 export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
   const report = rollbackReportOf(result, style);
@@ -128,7 +128,7 @@ function diffLines(changes: readonly RollbackChange[], { fullNameOf, language, s
   return [texts.diffs, ...lines, ...others];
 }
 
-/** Lists the risky ("guarded") deletions, such as those of volumes and namespaces, which need their own confirmation or --allow-delete. */
+/** Lists the guarded deletions, such as those of volumes and namespaces, which need their own confirmation or --allow-delete. */
 function guardLines({ confirm = [], changes }: RollbackResult, { fullNameOf, language }: Report): string[] {
   if (confirm.length === 0) return [];
   const texts = ROLLBACK_TEXTS[language];

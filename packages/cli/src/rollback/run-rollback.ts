@@ -88,7 +88,7 @@ async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSigna
 
 /**
  * Asks for confirmation, and returns the request with the permissions that the user gave. A separate question is asked for each kind of
- * risky ("guarded") deletion, such as deleting volumes or namespaces. --yes does not answer those questions.
+ * guarded deletion, such as deleting volumes or namespaces. --yes does not answer those questions.
  */
 async function askToWrite(
   result: RollbackResult,

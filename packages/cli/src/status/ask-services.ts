@@ -77,8 +77,7 @@ function stoppedMeanwhile(stateDir: string): EtcdOpsError {
 
 /**
  * Merges the status of one cluster with the restorer service's report on its backups. A mass deletion of keys raises an alarm, and the
- * backup from before the deletion is then protected by a marker in the repository (a pin). The alarm is cleared when that pin is removed,
- * which can be seen only in the repository.
+ * backup from before the deletion is then pinned. The alarm is cleared when that pin is removed, which can be seen only in the repository.
  * @param pins The ids of the pins, if the repository was read. Otherwise the open alarms are taken from the restorer service's report.
  */
 export function reportOf(

@@ -35,8 +35,8 @@ export async function findHostProblems(
 /**
  * Returns the problems that `status` can find on a host whose daemon is a standby or is down. `localSpec` is that daemon's configuration.
  * There are three kinds of problem:
- * - The daemon is fenced, which means that it has stopped writing to the repository. The problems below are then not reported.
- * - The daemon would not encrypt to all public keys (recipients) that the backups use.
+ * - The daemon is fenced. The problems below are then not reported.
+ * - The daemon would not encrypt to all recipients that the backups use.
  * - The backup of this host's files, such as certificates, has a problem.
  */
 async function findInactiveDaemonProblems(

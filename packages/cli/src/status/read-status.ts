@@ -6,8 +6,8 @@
  * - This host's daemon, or a fleet, reports on the capture, the tasks and the open alarms (`ask-services.ts`).
  * - The etcd members are queried with the daemon's settings, or else with those recorded in the repository (`members-from-here.ts`).
  *
- * `judgeCluster` derives the health checks (invariants) and problems from these sources. If a source is unreachable, the values that depend
- * on it are shown as unknown. A cluster that appears in no source is not shown.
+ * `judgeCluster` derives the invariants and problems from these sources. If a source is unreachable, the values that depend on it are shown
+ * as unknown. A cluster that appears in no source is not shown.
  */
 import { askMembers, databaseBytes, describeEtcd, describeMembers } from '@etcd-ops/health/members';
 import {

@@ -136,8 +136,8 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { status, facts } = cluster;
   const details = new DetailRows(status, options);
   const { restorable, others } = summarize(cluster, options);
-  // If there is a critical problem, do not list the health checks whose result is unknown. The critical problem explains most of the
-  // unknown results, and must not scroll off the screen.
+  // If there is a critical problem, do not list the invariants whose result is unknown. The critical problem explains most of the unknown
+  // results, and must not scroll off the screen.
   const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
   const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];

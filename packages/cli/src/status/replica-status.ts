@@ -47,8 +47,8 @@ export async function readReplicas(
 }
 
 /**
- * Updates the daemon's report on secondary stores with the copy receipts, which record the most recent copy to each store. Commands also
- * make copies, so a receipt may be newer than the daemon's report.
+ * Updates the daemon's report on secondary stores with the copy receipts. Commands also make copies, so a receipt may be newer than the
+ * daemon's report.
  */
 export function withReceipts(reported: Destinations, stored: ReplicaStatus | undefined): Destinations {
   return reported.map((one) => {

@@ -97,7 +97,7 @@ export interface RepositoryReading {
   /** What the active daemon has recorded in the repository, so that `status` on other hosts can show it. */
   remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
   replicas?: ReplicaStatus | undefined;
-  /** The ids of the repository's pins (markers that protect backups from deletion). It is set if the repository contains backups. */
+  /** The ids of the repository's pins. It is set if the repository contains backups. */
   pins?: string[] | undefined;
 }
 

@@ -11,8 +11,8 @@ import { storeSpec } from './store-spec.ts';
 export type EncryptionOptions = KeyOptions & { stateDir?: string };
 
 /**
- * Returns the encryption for a backup that a command adds to a daemon's backups. The recipients (public keys) come from the first of these
- * sources that is available:
+ * Returns the encryption for a backup that a command adds to a daemon's backups. The recipients come from the first of these sources that
+ * is available:
  * 1. The command's settings.
  * 2. This host's daemon.
  * 3. The recipients recorded in the store that the user's key can verify.
@@ -34,7 +34,7 @@ export async function chooseEncryption(
     for (const warning of ignoredRecipients(listed, ofLocal?.texts ?? listed)) say(warning);
     return local;
   }
-  // A read error is ignored, because the daemon's file of public keys may be on another host.
+  // A read error is ignored, because the daemon's file of recipients may be on another host.
   const ofFile = await readRecipients({ recipientsFile }).catch(() => undefined);
   const recorded = [...listed, ...(ofFile?.texts ?? [])];
   const key = await identitiesOf(options);

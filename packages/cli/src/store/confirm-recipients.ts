@@ -1,8 +1,8 @@
 /**
- * Decides which of the recipients (public keys) in the store's `cluster.json` a command uses if it has no encryption settings of its own.
- * Anyone who can write to the store can forge that file. A recipient is therefore used only if it is "confirmed", that is, verified with
- * the user's private key or with the fingerprint that `init` printed. The choice of check depends on the user's key or fingerprint, and not
- * on the file. An attacker therefore cannot bypass the check by removing a MAC from the file.
+ * Decides which of the recipients in the store's `cluster.json` a command uses if it has no encryption settings of its own. Anyone who can
+ * write to the store can forge that file. A recipient is therefore used only if it is "confirmed", that is, verified with the user's
+ * private key or with the fingerprint that `init` printed. The choice of check depends on the user's key or fingerprint, and not on the
+ * file. An attacker therefore cannot bypass the check by removing a MAC from the file.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -21,7 +21,7 @@ export interface ConfirmOptions {
   cluster: string;
   recorded: readonly string[];
   key?: Identities | undefined;
-  /** Public keys that the user specified. Backups are always encrypted to these keys. */
+  /** Recipients that the user specified. Backups are always encrypted to them. */
   named?: readonly string[] | undefined;
   fingerprint?: string | undefined;
 }

@@ -47,7 +47,7 @@ export function withMacs(fields: Fields, cluster: string, keys: Identities): Fie
 }
 
 /**
- * Decrypts the secrets, and checks their MACs. `trusted` are the public keys that the user has confirmed. Returns undefined if the key
+ * Decrypts the secrets, and checks their MACs. `trusted` are the recipients that the user has confirmed. Returns undefined if the key
  * cannot decrypt any secrets, which is normal after a manual key rotation.
  */
 export async function openHostSecrets(

@@ -31,7 +31,7 @@ export type KeyOptions = RepositoryOptions &
     isEmergency?: boolean;
   };
 
-/** Fingerprints of public keys. */
+/** Fingerprints of recipients. */
 interface MachineKeys {
   /** The keys to which the backup would be encrypted. */
   used: readonly string[];

@@ -14,9 +14,9 @@ interface MomentWordOptions extends ChosenStoreOptions {
 }
 
 /**
- * Parses an argument that names a point in time: a time (`10m`), a revision (`184467`), the name of a protected backup (a pin), `latest` or
- * `live`. For a time, it prints the exact time that it uses. A large number may be a revision or a Unix time, so it is compared with the
- * latest revision in the backups.
+ * Parses an argument that names a point in time: a time (`10m`), a revision (`184467`), the name of a pin, `latest` or `live`. For a time,
+ * it prints the exact time that it uses. A large number may be a revision or a Unix time, so it is compared with the latest revision in the
+ * backups.
  * @throws UsageError
  */
 export async function readMomentWord(typed: string, options: MomentWordOptions): Promise<MomentWord> {
@@ -45,7 +45,7 @@ function parseWord(typed: string): MomentWord {
   }
 }
 
-/** If --snapshot names a protected backup (a pin), replaces that option with the backup's revision and history number (timeline). */
+/** If --snapshot names a pin, replaces that option with the backup's revision and timeline. */
 export async function withPinnedRevision<Options extends MomentWordOptions & { snapshot?: string }>(
   options: Options,
 ): Promise<Options> {
@@ -54,7 +54,7 @@ export async function withPinnedRevision<Options extends MomentWordOptions & { s
   return { ...options, snapshot: undefined, revision, timeline };
 }
 
-/** Reads the repository's pins, the markers that protect backups from deletion. Returns an empty list if there is no repository to read. */
+/** Reads the repository's pins. Returns an empty list if there is no repository to read. */
 export async function readPins(options: MomentWordOptions): Promise<{ record: PinRecord }[]> {
   if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return [];
   await using store = await openChosenStore(options);

@@ -34,8 +34,8 @@ export interface Style {
 }
 
 /**
- * Returns lines that say whether an undelete reverses a whole accident (a group of related deletions), or only part of it. `left` describes
- * the keys that stay deleted. `isCutOff` means that more deletions may have followed after the end of the readable backups.
+ * Returns lines that say whether an undelete reverses a whole accident, or only part of it. `left` describes the keys that stay deleted.
+ * `isCutOff` means that more deletions may have followed after the end of the readable backups.
  */
 export function accidentLines({ accidents = [] }: ChosenMoment, { language, fullNameOf }: Style): string[] {
   const texts = TEXTS[language];

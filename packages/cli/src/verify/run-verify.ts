@@ -52,15 +52,14 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const identities = await identitiesOf(options);
   await using adopted = await adoptedFor(read, options, signal);
   const { store } = adopted ?? read;
-  // A hold is a marker that keeps garbage collection from deleting backups while they are read. A hold cannot be written to a read-only
-  // store. In a read-only store, the backups are protected only by the grace period before deletion. The backups of another tool
-  // (`foreign`) get no hold, because that tool would ignore it.
+  // A hold cannot be written to a read-only store. In a read-only store, the backups are protected only by the grace period before
+  // deletion. The backups of another tool (`foreign`) get no hold, because that tool would ignore it.
   const isHeld = depth !== 'quick' && read.foreign === undefined;
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
     : undefined;
-  // Garbage collection may have marked objects for deletion before the marker that protects them (the hold) was written. If one of those
-  // objects disappears, the verification lists the store again.
+  // Garbage collection may have marked objects for deletion before the hold was written. If one of those objects disappears, the
+  // verification lists the store again.
   const { inventory } = isHeld
     ? {
         inventory: { ...read.inventory, retention: await readRetentionRecords(store, options.clusterName, { signal }) },
@@ -95,10 +94,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   }
 }
 
-/**
- * Sets the options that --boot and --then imply. By default only the newest full snapshot and its deltas are restored, because restoring
- * all backups is slow.
- */
+/** Sets the options that --boot and --then imply. By default only the newest chain is restored, because restoring all backups is slow. */
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {

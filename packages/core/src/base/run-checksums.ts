@@ -46,7 +46,7 @@ export class RunSummer {
     return { runBytes: this.#runBytes, runs: sums.map(crc32Hex).join('') };
   }
 
-  /** Starts a new run. It is called when the current block is full and more bytes follow. */
+  /** Starts a new run. It is called when the current run is full and more bytes follow. */
   #endRun(): void {
     this.#sums.push(this.#sum);
     this.#sum = 0;

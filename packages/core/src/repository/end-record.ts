@@ -2,8 +2,8 @@ import { isEtcdOpsError } from '../base/errors.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 
 /**
- * The placeholder that overwrites a retention record (pin, hold or mark) when an object lock prevents deleting the record. The placeholder
- * is shorter than every real record, so it can be recognised by its size in a listing.
+ * The placeholder that overwrites a retention record when an object lock prevents deleting the record. The placeholder is shorter than
+ * every real record, so it can be recognised by its size in a listing.
  */
 export const ENDED_RECORD = Buffer.from('{"version":1,"kind":"ended"}\n');
 

@@ -5,9 +5,9 @@ import { drainBacklog, type DrainOptions } from './drain-backlog.ts';
 type Options = Omit<DrainOptions, 'wroteLast'>;
 
 /**
- * The pauses between attempts to upload the backlog (captured changes that are not uploaded yet). Attempts are expensive, because each has
- * to start nats-server, so the pause doubles every time. If an attempt failed, the cause may be temporary, and the pause grows only up to
- * `afterFailure`. If an attempt decided not to upload, that decision seldom changes, and the pause grows up to `afterVerdict`.
+ * The pauses between attempts to upload the backlog. Attempts are expensive, because each has to start nats-server, so the pause doubles
+ * every time. If an attempt failed, the cause may be temporary, and the pause grows only up to `afterFailure`. If an attempt decided not to
+ * upload, that decision seldom changes, and the pause grows up to `afterVerdict`.
  */
 const PAUSE_MS = { first: 5_000, afterFailure: 30_000, afterVerdict: 900_000 };
 
@@ -32,8 +32,8 @@ export class Backlog {
   }
 
   /**
-   * Returns whether it is time to try to upload leftover changes. Normally an attempt needs an `UnflushedMark`, with which a daemon records
-   * that it may have changes that are not uploaded. Versions up to 0.8 did not write that mark. So the host that last wrote to the backups
+   * Returns whether it is time to try to upload a leftover backlog. Normally an attempt needs an `UnflushedMark`, with which a daemon
+   * records that it may have a backlog. Versions up to 0.8 did not write that mark. So the host that last wrote to the backups
    * (`wroteLast`) tries even without the mark.
    */
   isDue({ wroteLast }: { wroteLast: boolean }): boolean {
@@ -41,8 +41,8 @@ export class Backlog {
   }
 
   /**
-   * Starts an upload attempt in the background, unless one is running. The attempt may spend a minute on checking that no other daemon is
-   * writing to the backups (fencing). The caller must not wait for that, because etcd may become reachable again in the meantime.
+   * Starts an upload attempt in the background, unless one is running. The attempt may spend a minute on the fencing check. The caller must
+   * not wait for that, because etcd may become reachable again in the meantime.
    */
   startDraining({ wroteLast }: { wroteLast: boolean }): void {
     if (this.#attempt !== undefined) return;

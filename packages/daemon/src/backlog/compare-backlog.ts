@@ -96,8 +96,8 @@ async function compareRows(own: AsyncIterable<Row>, stored: AsyncGenerator<Row>)
 }
 
 /**
- * Yields the key changes in the backups, from the first revision of the run up to the first missing revision. A full snapshot is read only
- * for revisions that no delta has, as after `recover quorum`.
+ * Yields the rows in the backups, from the first revision of the run up to the first missing revision. A full snapshot is read only for
+ * revisions that no delta has, as after `recover quorum`.
  */
 async function* readStoredRows(
   store: ObjectStore,

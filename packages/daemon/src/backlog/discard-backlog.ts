@@ -1,6 +1,5 @@
 /**
- * Discards a backlog (captured changes that are not yet uploaded) from a daemon's private NATS. No other code in the daemon removes the
- * event stream that holds a backlog.
+ * Discards a backlog from a daemon's private NATS. No other code in the daemon removes the event stream that holds a backlog.
  *
  * The stream may contain the only copy of writes that etcd has acknowledged. So the changes in the stream are deleted only if the backups
  * contain the same changes, byte for byte. In every other case, the changes are moved to a separate directory ("set aside"). A matching
@@ -45,9 +44,9 @@ export async function discardBacklog(bus: Bus, options: DiscardOptions): Promise
 }
 
 /**
- * Discards the changes that are not uploaded yet, if the daemon's state directory was found to be older than the backups. This happens when
- * a host is reverted to an old disk image. If the store was unreachable afterwards, the host may have captured different changes for
- * revisions that are already backed up.
+ * Discards the backlog, if the daemon's state directory was found to be older than the backups. This happens when a host is reverted to an
+ * old disk image. If the store was unreachable afterwards, the host may have captured different changes for revisions that are already
+ * backed up.
  */
 export async function discardOutdatedBacklog(bus: Bus, options: DiscardOptions): Promise<void> {
   const files = new FenceFiles(options.stateDir, options.cluster);

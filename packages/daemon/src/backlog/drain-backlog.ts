@@ -18,8 +18,8 @@ export interface DrainOptions extends DiscardOptions {
 }
 
 /**
- * Uploads the changes that are left in the private NATS server (the backlog) while no daemon is using that server. This does not need etcd,
- * and does not change the records in the store that say which daemon is active. Returns whether the backlog is empty afterwards.
+ * Uploads the backlog of the private NATS server while no daemon is using that server. This does not need etcd, and does not change the
+ * records in the store that say which daemon is active. Returns whether the backlog is empty afterwards.
  * @throws EtcdOpsError STATE_DIR_LOCKED, REPOSITORY_IN_USE, BUS_..., STORE_..., CANCELLED.
  */
 export async function drainBacklog(options: DrainOptions): Promise<boolean> {
@@ -38,8 +38,8 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
     return true;
   }
   if (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options))) return false;
-  // Register the cluster's configuration in NATS again, because it may have changed since the daemon last started. The check against
-  // concurrent uploads by other daemons (fencing) covers only the stores in the registered configuration.
+  // Register the cluster's configuration in NATS again, because it may have changed since the daemon last started. Fencing covers only the
+  // stores in the registered configuration.
   await applyClusters(bus, [spec], () => false);
   const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
   const metrics = createMetrics('etcd-ops');
@@ -55,7 +55,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
 }
 
 export interface Evidence {
-  /** Whether this host captured the backlog. The repository records which host used each daemon ID (writer ID). */
+  /** Whether this host captured the backlog. The repository records which host used each writer ID. */
   isSameHost: boolean;
   isOtherActive: boolean;
   /** How this host's etcd compares with the end of the backups. */

@@ -4,12 +4,11 @@ import { checkRecordedDigests } from './compare-digests.ts';
 import { readStream } from './read-backlog.ts';
 
 /**
- * How a daemon's backlog (captured changes that are not uploaded yet) relates to the backups. Another host may have written to the backups
- * since those changes were captured.
+ * How a daemon's backlog relates to the backups. Another host may have written to the backups since it was captured.
  *
  * - `covered`: the backups already have these revision numbers, with the same or with different changes.
  * - `contradicts`: the backups have different changes at one of these revisions.
- * - `fills`: the backlog belongs in a gap in the backups, or at the end of an earlier backup history (timeline).
+ * - `fills`: the backlog belongs in a gap in the backups, or at the end of an earlier timeline.
  * - `extends`: the backlog continues the newest state of the backups.
  * - `unknown`: the state before the backlog is not restorable, or the comparison is impossible.
  */

@@ -5,7 +5,7 @@ import { createLogger, type Logger } from '@etcd-ops/service-kit';
 export interface AuditLogOptions {
   /** Whether the console requires a sign-in. */
   hasUsers: boolean;
-  /** The NATS connection of a multi-cluster deployment (a fleet). If it is set, audit entries are stored in NATS as well as logged. */
+  /** The NATS connection of a fleet. If it is set, audit entries are stored in NATS as well as logged. */
   bus?: Bus | undefined;
   /** Default: a logger on standard error. */
   logger?: Logger;

@@ -26,8 +26,8 @@ export interface ClusterAccess {
 export interface DaemonClustersOptions extends ClusterAccess {
   bus: Bus;
   /**
-   * Returns a cluster's spec (its configuration). The spec decides where certificates and passwords are sent, so it must come from a daemon
-   * that runs as the same OS user.
+   * Returns a cluster's spec. The spec decides where certificates and passwords are sent, so it must come from a daemon that runs as the
+   * same OS user.
    */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
   /** Whether the console connects to this cluster's live etcd. Otherwise it shows only the backups. */

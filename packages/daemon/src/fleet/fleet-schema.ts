@@ -9,7 +9,7 @@ const clustersSchema = z.array(z.record(z.string(), z.unknown())).max(10_000);
 /** Schema of the fleet file that `up` and `apply` read. `clusterSpecSchema` describes each cluster in it. */
 export const fleetFileSchema = z.strictObject({
   version: z.literal(1).default(1),
-  /** The state directory, which contains the data of the private NATS server, and the snapshots that are waiting for upload (the spool). */
+  /** The state directory, which contains the data of the private NATS server, and the spool. */
   stateDir: pathSchema.exactOptional(),
   /** host:port that serves /livez, /readyz and /metrics. */
   http: z.string().min(3).max(256).exactOptional(),

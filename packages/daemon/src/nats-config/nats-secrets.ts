@@ -4,7 +4,7 @@ import { EtcdOpsError, makeDirectories } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 export interface WantedSecret {
-  /** The NATS user (role) that the secret belongs to, such as `uploader`, or `routes` for the connections between NATS servers. */
+  /** The NATS role that the secret belongs to, such as `uploader`, or `routes` for the connections between NATS servers. */
   owner: string;
   name: 'user.nk' | 'password';
   create: () => string;

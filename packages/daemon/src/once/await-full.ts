@@ -12,7 +12,7 @@ const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
 /**
  * A snapshot fails with CLUSTER_FORKED if etcd's history no longer continues the backups, for example after a restore. The watcher then
- * starts a new backup history (timeline), and requests a snapshot itself. This is how long to wait for that request.
+ * starts a new timeline, and requests a snapshot itself. This is how long to wait for that request.
  */
 const FORK_GRACE_MS = 15_000;
 const FORKS_MAX = 2;
@@ -67,7 +67,7 @@ export async function awaitFull(
       if (done.ok && reaches(done, head, cluster)) return done;
       const failure = done.ok ? undefined : asFailure(cluster.name, done.summary['failure']);
       // Keep waiting if the snapshot failed because etcd's history has diverged from the backups. The watcher detects the divergence too.
-      // It then begins a new backup history (timeline), and requests a full snapshot for that history.
+      // It then begins a new timeline, and requests a full snapshot for it.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this function requests the snapshot itself, at most `FORKS_MAX` times.
         const failedMs = forked.get(done.taskId) ?? monotonicMs(clock);

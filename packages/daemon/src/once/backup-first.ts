@@ -42,8 +42,7 @@ export async function backupFirst(
   };
   const { progress } = options;
   try {
-    // The background services cannot take a full snapshot of a cluster without quorum, so this process takes such a (stale) snapshot
-    // itself.
+    // The background services cannot take a full snapshot of a cluster without quorum, so this process takes a stale snapshot itself.
     const { stateDir } = options;
     const healthyEndpoints = isStale ? undefined : endpoints;
     if (options.nats !== undefined && !isStale && healthyEndpoints === undefined) {

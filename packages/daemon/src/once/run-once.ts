@@ -39,10 +39,7 @@ import { unlessBusy } from '../run/unless-busy.ts';
 import { awaitFull } from './await-full.ts';
 import { followProgress, type FullProgress } from './follow-progress.ts';
 
-/**
- * Timeout for releasing this process's lease on the backup repository (the writer record). If the store is unreachable, the lease expires
- * by itself.
- */
+/** Timeout for releasing this process's lease on the backup repository. If the store is unreachable, the lease expires by itself. */
 const LEAVE_TIMEOUT_MS = 3_000;
 
 const POLL_MS = 50;
@@ -274,9 +271,9 @@ async function caughtUp(bus: Bus, cluster: string, revision: number, options: On
 }
 
 /**
- * Releases this process's lease on the backup repository, after a one-off backup without deltas. The lease is a file in the store (the
- * writer record), which the uploader writes and which is valid for a few minutes. Normally the watcher releases the lease, but no watcher
- * runs without deltas. An unreleased lease would block backups from other hosts or containers until it expires.
+ * Releases this process's lease on the backup repository, after a one-off backup without deltas. The uploader writes the lease, which is
+ * valid for a few minutes. Normally the watcher releases the lease, but no watcher runs without deltas. An unreleased lease would block
+ * backups from other hosts or containers until it expires.
  */
 async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, logger: Logger): Promise<void> {
   const signal = responseTimeout(LEAVE_TIMEOUT_MS);

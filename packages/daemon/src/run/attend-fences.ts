@@ -10,15 +10,13 @@ type Options = Pick<DaemonOptions, 'stateDir' | 'logger'> & { pollPeriodMs?: num
 
 const POLL_MS = 5_000;
 /**
- * How often a daemon that is barred from writing to its repository (fenced) checks whether it may write again. The interval is long,
- * because each check has to list the repository.
+ * How often a daemon that is fenced checks whether it may write again. The interval is long, because each check has to list the repository.
  */
 const REVIEW_PERIOD_MS = 30_000;
 
 /**
- * Regularly checks whether this process must stay fenced (barred from writing to the repository), until the signal is aborted. While two
- * hosts have diverged histories, a second set of services backs up the fenced host's etcd to a separate directory. So neither host loses
- * changes before an operator chooses one of the two histories.
+ * Regularly checks whether this process must stay fenced, until the signal is aborted. During a dispute, a second set of services backs up
+ * the fenced host's etcd to a separate directory. So neither host loses changes before an operator chooses one of the two histories.
  */
 export async function attendFences(
   clusters: () => readonly ClusterSpec[],
@@ -68,8 +66,8 @@ export async function attendFences(
 }
 
 /**
- * Starts the services that back up a cluster to a separate directory, while this daemon is barred from writing to the usual repository.
- * These services send no notifications, make no copies, and do not defragment or compact etcd.
+ * Starts the services that back up a cluster to a separate directory, while this daemon is fenced. These services send no notifications,
+ * make no copies, and do not defragment or compact etcd.
  */
 async function startApart(spec: ClusterSpec, timeline: number, { stateDir, logger }: Options): Promise<Daemon> {
   const { destinations: _destinations, defrag: _defrag, compaction: _compaction, ...kept } = spec;

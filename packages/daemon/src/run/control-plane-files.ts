@@ -4,8 +4,8 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 import { sealFiles, type SealedFiles } from './sealed-files.ts';
 
 /**
- * Reads and encrypts (seals) the Kubernetes control-plane files of this host. The list of files is rebuilt each time, because a static pod
- * manifest may refer to a new file. While a recovery is in progress on this host, the `previous` result is kept.
+ * Reads and seals the Kubernetes control-plane files of this host. The list of files is rebuilt each time, because a static pod manifest
+ * may refer to a new file. While a recovery is in progress on this host, the `previous` result is kept.
  * @throws EtcdOpsError HOST_FILES_REFUSED, for example if the host has lost its static pod manifests. Otherwise an incomplete set of files
  * would become the newest backup.
  */

@@ -57,8 +57,7 @@ const MEMBER_POLL_MS = { min: 10_000, each: 500 };
  */
 export class DaemonMonitor implements AsyncDisposable {
   /**
-   * Cached readers of the files that say which daemon is active (writer records), and which daemon is barred from writing (fence files).
-   * The election of the active daemon shares them. Undefined without a `cluster`.
+   * Cached readers of the writer records and the fence files. The election of the active daemon shares them. Undefined without a `cluster`.
    */
   readonly shared: { writers: WriterPoll; fenceFiles: FenceFiles } | undefined;
   readonly #options: DaemonMonitorOptions;
@@ -127,8 +126,8 @@ export class DaemonMonitor implements AsyncDisposable {
   }
 
   /**
-   * Serves the metrics for problems, health checks and the latest backups while no scheduler is running. Normally the scheduler serves
-   * these metrics.
+   * Serves the metrics for problems, invariants and the latest backups while no scheduler is running. Normally the scheduler serves these
+   * metrics.
    */
   addTo(metrics: Metrics): void {
     // A standby runs no scheduler, but exports the same series.

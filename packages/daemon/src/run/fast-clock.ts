@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { writeFileAtomic } from '@etcd-ops/core';
 
 const FILE = 'fast-clock.json';
-/**
- * The smallest clock error that is recorded. With a smaller error, the active daemon's lease (writer record) cannot wrongly appear expired.
- */
+/** The smallest clock error that is recorded. With a smaller error, the active daemon's lease cannot wrongly appear expired. */
 const AHEAD_MS_MIN = 60_000;
 /** The maximum age of a recorded clock error. A running standby records the error again at each poll, so an older value is outdated. */
 const AGE_MS_MAX = 60_000;

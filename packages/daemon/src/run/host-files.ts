@@ -38,7 +38,7 @@ const HOST_BYTES_MAX = 64;
 /** The options for backing up host files, named after the flags of `snapshot`. */
 export interface HostFilesOptions {
   controlPlaneFiles?: boolean;
-  /** Path of the control-plane files that root has already read and encrypted (sealed) for this daemon. */
+  /** Path of the control-plane files that root has already read and sealed for this daemon. */
   sealedFiles?: string;
   withFiles?: string[];
   filesExclude?: string[];
@@ -190,8 +190,8 @@ export class HostFilesBackup {
     const { clusterId } = decodeManifest(await store.get(manifestKey(fullKey)));
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal: this.#stopping.signal });
     if (etcd.clusterId.toString(16) !== clusterId) return false;
-    // Compare this host's etcd with the backups, because this host may be a clone that has not been detected and blocked (fenced) yet. The
-    // comparison fails if etcd has no quorum. That failure is ignored, because the host files are needed most when the cluster is down.
+    // Compare this host's etcd with the backups, because this host may be a clone that has not been detected and fenced yet. The comparison
+    // fails if etcd has no quorum. That failure is ignored, because the host files are needed most when the cluster is down.
     const end = await compareStoredEnd(store, cluster, { signal: this.#stopping.signal }).catch(() => undefined);
     return end?.rows !== 'other';
   }
@@ -206,9 +206,9 @@ export class HostFilesBackup {
 }
 
 /**
- * Reads the public keys (recipients) for which the host files are encrypted. These must differ from the recipients of the etcd backups. The
- * restore service has the private keys for the etcd backups, and must not be able to decrypt the host files, which give access to the whole
- * control plane.
+ * Reads the recipients for which the host files are encrypted. These must differ from the recipients of the etcd backups. The restore
+ * service has the private keys for the etcd backups, and must not be able to decrypt the host files, which give access to the whole control
+ * plane.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(

@@ -77,8 +77,8 @@ export class HostProblems {
   }
 
   /**
-   * Adds this host's problems to the result of a health check. If the host is barred from writing backups (fenced), only these problems are
-   * reported, because its etcd may be a clone of the real cluster.
+   * Adds this host's problems to the result of a health check. If the host is fenced, only these problems are reported, because its etcd
+   * may be a clone of the real cluster.
    */
   async addTo(observe: () => Promise<Observation>, { isStandby }: { isStandby: boolean }): Promise<Observation> {
     const { cluster, fenceFiles, clock } = this.#options;
@@ -108,8 +108,8 @@ export class HostProblems {
   }
 
   /**
-   * Checks that this host encrypts backups for exactly the public keys (recipients) that are recorded in the repository. While the store is
-   * unreachable, the result of the previous check is returned.
+   * Checks that this host encrypts backups for exactly the recipients that are recorded in the repository. While the store is unreachable,
+   * the result of the previous check is returned.
    */
   async #compareRecipients(): Promise<HealthProblem[]> {
     const { cluster, writers, clock } = this.#options;

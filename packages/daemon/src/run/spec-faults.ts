@@ -19,8 +19,8 @@ export type ReadSpec =
   | { spec?: never; issues: readonly z.core.$ZodIssue[]; schedules: readonly SpecFault[] };
 
 /**
- * Reads a cluster's configuration (spec), and reports all of its mistakes at once. The schedules and the conflicts between fields are
- * checked even if another field is invalid.
+ * Reads a cluster's spec, and reports all of its mistakes at once. The schedules and the conflicts between fields are checked even if
+ * another field is invalid.
  */
 export function readSpecOrFaults(schema: z.ZodType<ClusterSpec>, value: unknown): ReadSpec {
   const parsed = schema.safeParse(value);

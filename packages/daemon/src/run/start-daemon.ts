@@ -45,8 +45,8 @@ const DRAIN_TIMEOUT_MS = 30_000;
 const STORE_WAIT_MS = 20_000;
 const REVIEW_TIMEOUT_MS = 30_000;
 /**
- * At startup, the daemon compares its changes that are not uploaded yet with the backups. The timeout for this comparison is short, because
- * capturing new changes starts only afterwards. After a timeout, the comparison is repeated before the first upload.
+ * At startup, the daemon compares its backlog with the backups. The timeout for this comparison is short, because capturing new changes
+ * starts only afterwards. After a timeout, the comparison is repeated before the first upload.
  */
 const BACKLOG_TIMEOUT_MS = 5_000;
 const ONCE_ATTEMPTS_MAX = 2;
@@ -71,7 +71,7 @@ export interface DaemonOptions {
   services?: ServiceSet;
   /** Restores requested over NATS write only below these directories. */
   restoreRoots: readonly string[];
-  /** Files with age identities (private keys) that decrypt backups for restores, test restores and merges. */
+  /** Files with age identities that decrypt backups for restores, test restores and merges. */
   identityFiles?: readonly string[] | undefined;
   /** A program that prints further private keys for decrypting backups. */
   identityCommand?: string | undefined;
@@ -149,8 +149,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       ? starting.use(await startPrivateBus({ stateDir, once: isSingleBackup }))
       : { server: undefined, bus: await connectExisting(options.nats, starting) };
   const nats = options.nats ?? server!;
-  // If this host is barred from writing backups (fenced), check now whether it may write again. A one-off backup never repeats this check.
-  // A daemon does repeat it, but its first tasks would fail in the meantime.
+  // If this host is fenced, check now whether it may write again. A one-off backup never repeats this check. A daemon does repeat it, but
+  // its first tasks would fail in the meantime.
   const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
   for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
   const leavingStores = new AbortController();
@@ -199,8 +199,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   const isBacklogReplaced = async (cluster: string): Promise<boolean> =>
     (await backlogs?.get(cluster)?.isReplaced(leavingStores.signal, context.clusters.get(cluster))) === true;
   const fenceOptions = { signal: stopping.signal, ...(!isSingleBackup && { onOutdated, isBacklogReplaced }) };
-  // Check for cloned hosts only if the daemon has a private NATS server. A clone is detected by two processes using the same daemon ID
-  // (writer ID). All processes on an external NATS share one ID by design, so they would look like clones.
+  // Check for cloned hosts only if the daemon has a private NATS server. A clone is detected by two processes using the same writer ID. All
+  // processes on an external NATS share one ID by design, so they would look like clones.
   const fenced =
     server === undefined
       ? context
@@ -310,8 +310,8 @@ async function createServices(
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
   const renewal = loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true }));
-  // Choose how the daemon is barred from writing backups (fenced) if its etcd has diverged from them. One way is a fence file, which only
-  // the standby election creates, so it needs a private NATS and --standby. All other daemons use a fence record in the repository.
+  // Choose how the daemon is fenced if its etcd has diverged from the backups. One way is a fence file, which only the standby election
+  // creates, so it needs a private NATS and --standby. All other daemons use a fence record in the repository.
   const fence = options.isElected === true && options.nats === undefined ? 'file' : 'record';
   const watcher = createWatcherService(context, { ...watcherSettings.parse({}), ...renewal }, fence);
   if (services === 'capture') return [uploader, finalDelta, watcher];

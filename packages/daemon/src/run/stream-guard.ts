@@ -1,6 +1,5 @@
 /**
- * Prevents the backlog (captured changes that are not yet uploaded) in the private NATS from filling a disk that etcd may also use. As the
- * disk fills, these steps are taken in turn:
+ * Prevents the backlog in the private NATS from filling a disk that etcd may also use. As the disk fills, these steps are taken in turn:
  *
  * 1. Caches are deleted.
  * 2. When only the reserved disk space is left, capture pauses. Capture continues for a cluster whose event stream is short, because such a
@@ -75,7 +74,7 @@ export class StreamGuard {
   readonly #context: ServiceContext;
   readonly #readFreeSpace: (directory: string, bytes: number) => Promise<FreeSpace>;
   readonly #holdsEtcd: typeof holdsEtcd;
-  /** For each cluster whose capture is paused, the size of the batch of changes (frame) that could not be written. */
+  /** For each cluster whose capture is paused, the size of the frame that could not be written. */
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
@@ -129,7 +128,7 @@ export class StreamGuard {
     logger.warn('disk-guard-failed', { error });
   }
 
-  /** Drops the changes that are not uploaded yet, one cluster after another, for as long as etcd needs the disk space. */
+  /** Drops the backlog, one cluster after another, for as long as etcd needs the disk space. */
   async relieveDisk(signal: AbortSignal): Promise<void> {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readFreeSpace(stateDir, 0)).freeBytes;
@@ -149,7 +148,7 @@ export class StreamGuard {
     }
   }
 
-  /** Returns a cluster's backlog (its captured changes that are not uploaded yet), provided that it is safe to drop. */
+  /** Returns a cluster's backlog, provided that it is safe to drop. */
   async #findBacklog(spec: ClusterSpec, signal: AbortSignal): Promise<Backlog[]> {
     const { bus, etcd, clock } = this.#context;
     const facts = await streamFacts(bus, spec.name);

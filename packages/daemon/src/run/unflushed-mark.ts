@@ -4,9 +4,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /**
- * An empty marker file in the state directory. It shows that the directory may contain captured changes that are not uploaded. The file is
- * created at startup and removed after the last upload. It therefore remains after a crash, or after a shutdown on a full disk. No method
- * of this class throws.
+ * An empty marker file in the state directory. It shows that the directory may contain a backlog. The file is created at startup and
+ * removed after the last upload. It therefore remains after a crash, or after a shutdown on a full disk. No method of this class throws.
  */
 export class UnflushedMark {
   readonly #path: string;

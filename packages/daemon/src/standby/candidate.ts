@@ -12,8 +12,8 @@ export interface CandidateOptions extends TakeoverOptions, Pick<DiscardOptions, 
   stateDir: string;
   logger: Logger;
   /**
-   * Whether the daemon uses an external NATS server. In that setup, nothing blocks the uploads of a second daemon (there is no fencing).
-   * The daemon therefore neither captures nor uploads until it becomes the active daemon.
+   * Whether the daemon uses an external NATS server. In that setup, there is no fencing. The daemon therefore neither captures nor uploads
+   * until it becomes the active daemon.
    */
   hasExternalNats?: boolean;
   /** Whether this process has already been active, and handed over to a standby because it could not capture changes. */

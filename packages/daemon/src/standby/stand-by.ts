@@ -97,7 +97,7 @@ async function standByWithHealth(term: Term): Promise<{ role: Role; candidate: C
 }
 
 /**
- * Waits in the roles that need no running services: `standby`, and `draining` (uploading leftover changes). Returns the next role, which
+ * Waits in the roles that need no running services: `standby`, and `draining` (uploading a leftover backlog). Returns the next role, which
  * does need the services.
  */
 async function standBy(candidate: Candidate, term: Term): Promise<Role> {

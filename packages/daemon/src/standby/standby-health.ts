@@ -34,8 +34,8 @@ interface StandbyView {
 }
 
 /**
- * Supplies a standby daemon's Prometheus metrics. It evaluates the cluster's health checks (invariants) and latest backups in the same way
- * as `etcd-ops status`. The store and etcd are read only during a scrape, and the result is cached.
+ * Supplies a standby daemon's Prometheus metrics. It evaluates the cluster's invariants and latest backups in the same way as
+ * `etcd-ops status`. The store and etcd are read only during a scrape, and the result is cached.
  */
 export class StandbyHealth {
   readonly #readFacts: () => Promise<HealthFacts>;

@@ -13,10 +13,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { partialObservation, type Observation } from '@etcd-ops/alerting';
 import type { WriterPoll } from '@etcd-ops/writer';
 
-/**
- * How often a standby reads the daemons' leases (writer records) in the store. A clean stop of the active daemon is noticed within this
- * time.
- */
+/** How often a standby reads the daemons' leases in the store. A clean stop of the active daemon is noticed within this time. */
 const READ_EVERY_MS = 20_000;
 const PROBE_EVERY_MS = 10_000;
 const TIMEOUT_MS = 5_000;
@@ -93,7 +90,7 @@ export class StandbyObserver {
 
   /**
    * Checks etcd's quorum even while another daemon seems to be active. That daemon may have failed together with the majority of the
-   * members. Its lease in the store (its writer record) reveals that failure only after a minute.
+   * members. Its lease in the store reveals that failure only after a minute.
    */
   async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = monotonicMs(this.#clock);

@@ -21,8 +21,8 @@ interface Host extends DiscardOptions {
 }
 
 /**
- * Returns the ID under which this host's daemon most recently wrote to the repository (its writer ID), or an empty string. If the host is
- * barred from writing backups (fenced), the ID and the captured changes are discarded, because both may have been cloned from another host.
+ * Returns the most recent writer ID of this host's daemon, or an empty string. If the host is fenced, the ID and the captured changes are
+ * discarded, because both may have been cloned from another host.
  * @throws EtcdOpsError FENCE_UNREADABLE, before anything is discarded.
  */
 export async function recallWriterId(host: Host): Promise<string> {

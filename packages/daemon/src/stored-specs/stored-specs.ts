@@ -88,7 +88,7 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
 
 /**
  * Returns whether the repository has a full snapshot. The folder may belong to another program and be huge, so it is not listed as a whole.
- * Only the subfolders that are named like a backup history (timeline) are listed.
+ * Only the subfolders that are named like a timeline are listed.
  */
 async function hasFull(store: ObjectStore, cluster: string): Promise<boolean> {
   const prefix = clusterPrefix(cluster);

@@ -1,8 +1,8 @@
 import type { LocalizedText, PinRecord } from '@etcd-ops/core';
 
 /**
- * A pin is a record that keeps retention from deleting a revision. The alarm about a large deletion creates one for the revision before
- * that deletion. `id` and `at` are the id and the time of the deletion.
+ * The alarm about a large deletion creates a pin for the revision before that deletion. `id` and `at` are the id and the time of the
+ * deletion.
  */
 export interface AlarmPin {
   id: string;
@@ -13,10 +13,7 @@ export interface AlarmPin {
   subject?: LocalizedText;
 }
 
-/**
- * Returns the unexpired pins (protected revisions) that deletion alarms have created. A pin is omitted if the deleted keys have been
- * restored.
- */
+/** Returns the unexpired pins that deletion alarms have created. A pin is omitted if the deleted keys have been restored. */
 export function alarmPins(pins: readonly { record: PinRecord }[], nowMs: number): AlarmPin[] {
   return pins.flatMap(({ record: { id, deletion, createdAt, until = '' } }) =>
     deletion !== undefined && Date.parse(until) > nowMs && !pins.some(({ record }) => record.undone === deletion)

@@ -47,7 +47,7 @@ export interface BackupFacts {
   lastStored?: LastStored;
   /**
    * The revisions that are recorded as restorable, but are missing from the backups, oldest first. `timeline` is set only for a gap in one
-   * of the cluster's earlier histories (timelines).
+   * of the cluster's earlier timelines.
    */
   gaps: { timeline?: number; after: number; before?: number | undefined; since?: string | undefined }[];
   /** Describes changes that were captured after `end` but cannot be restored. */
@@ -76,7 +76,7 @@ export interface BackupFacts {
   deadStandbys?: string[];
   differingStandbys?: { host: string; settings: string[] }[];
   clockSkew?: ClockSkew | undefined;
-  /** The backup files of the cluster's newest history (timeline) whose timestamps are in the future. */
+  /** The backup files of the cluster's newest timeline whose timestamps are in the future. */
   future: { key: string; timeMs: number }[];
   /** The number of expired objects that the store refused to delete. */
   refusedDeletions: number;
@@ -84,7 +84,7 @@ export interface BackupFacts {
   chain?: NewestChain | undefined;
   /** The content of `cluster.json`. It is absent if the file does not exist and no daemon writes to the repository, as after an import. */
   record?: FoundRecord | undefined;
-  /** The fingerprints of the public keys (recipients) that backups are configured to be encrypted to. It is absent if they are unknown. */
+  /** The fingerprints of the recipients that backups are configured to be encrypted to. It is absent if they are unknown. */
   recipients?: readonly string[] | undefined;
   /**
    * The name of the host that writes these backups. It is set only if that host's configured encryption recipients differ from those in
@@ -177,9 +177,8 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
 }
 
 /**
- * Returns whether a gap in an earlier backup history (timeline) lies within the range that is recorded as restorable. Gaps outside that
- * range are not reported. Versions up to 0.6 reported no gaps in earlier timelines, so reporting every gap would cause new alerts after an
- * upgrade.
+ * Returns whether a gap in an earlier timeline lies within the range that is recorded as restorable. Gaps outside that range are not
+ * reported. Versions up to 0.6 reported no gaps in earlier timelines, so reporting every gap would cause new alerts after an upgrade.
  */
 function isRecorded({ timeline, after, before = Infinity }: Gap, { promise, retention }: Inventory): boolean {
   const isPinned = retention?.pins.some(

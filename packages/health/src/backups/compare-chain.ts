@@ -19,9 +19,9 @@ export interface ChainComparison {
 }
 
 /**
- * Checks that the running etcd has the same history as the backups, by comparing the changes (`rows`) of the newest backed-up revision.
- * Comparing cluster ids is not enough, because a clone has the same ids. Returns undefined if there are no backups, if etcd does not
- * respond, or in a split brain.
+ * Checks that the running etcd has the same history as the backups, by comparing the rows of the newest backed-up revision. Comparing
+ * cluster ids is not enough, because a clone has the same ids. Returns undefined if there are no backups, if etcd does not respond, or in a
+ * split brain.
  */
 export async function compareChain(
   spec: ClusterSpec,

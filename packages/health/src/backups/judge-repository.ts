@@ -90,8 +90,8 @@ export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chai
 }
 
 /**
- * Returns the public keys (recipients) whose owners could not restore the newest state, because the full snapshot or one of its deltas is
- * not encrypted to them. If the configured recipients are unknown, the function checks the recipients of the newest file instead.
+ * Returns the recipients whose owners could not restore the newest state, because the full snapshot or one of its deltas is not encrypted
+ * to them. If the configured recipients are unknown, the function checks the recipients of the newest file instead.
  */
 function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
   return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));

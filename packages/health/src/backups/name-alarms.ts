@@ -7,9 +7,8 @@ import type { AlarmPin } from './alarm-pins.ts';
 const NAMING_MS_MAX = 5_000;
 
 /**
- * Adds to each deletion alarm a description of the deleted keys, if this host can read their names. The alarm's pin (the record that
- * protects the earlier state from retention) is not encrypted, so it contains no key names. The names come from the stored indexes of
- * deletions (summaries) instead.
+ * Adds to each deletion alarm a description of the deleted keys, if this host can read their names. The alarm's pin is not encrypted, so it
+ * contains no key names. The names come from the summaries instead.
  */
 export async function nameAlarms(
   alarms: readonly AlarmPin[],

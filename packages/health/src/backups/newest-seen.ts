@@ -22,7 +22,7 @@ export function newestSeen(timelines: readonly TimelineInventory[], nowMs: numbe
   return fulls.findLast(({ timeMs }) => !isInFuture(timeMs, nowMs)) ?? fulls.at(-1);
 }
 
-/** Splits the backup files of one history (timeline) into those with plausible dates and those that are dated in the future. */
+/** Splits the backup files of one timeline into those with plausible dates and those that are dated in the future. */
 export function splitByDate(
   timeline: TimelineInventory,
   nowMs: number,

@@ -46,8 +46,8 @@ export function recordedSettings(record: FoundRecord | undefined): Settings {
 }
 
 /**
- * Returns the fingerprints of the public keys that backups are encrypted to. The list is empty if backups are not encrypted. Returns
- * undefined if this host cannot read the keys.
+ * Returns the fingerprints of the recipients that backups are encrypted to. The list is empty if backups are not encrypted. Returns
+ * undefined if this host cannot read them.
  */
 export async function readFingerprints({
   encryption,

@@ -66,8 +66,8 @@ export async function readRepositoryProblems(
     if (backups.hasUnreadableProof === true) found.hasUnreadableProof = true;
     if (backups.lastStored !== undefined) found.lastStored = backups.lastStored;
     const { proven } = proofs;
-    // Count a test restore only if it tested the cluster's newest history (timeline). After a restore, the same revision number means
-    // different data in the old and the new timeline.
+    // Count a test restore only if it tested the cluster's newest timeline. After a restore, the same revision number means different data
+    // in the old and the new timeline.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {
       found.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
     }
@@ -91,8 +91,7 @@ export async function readRepositoryProblems(
 
 /**
  * Removes duplicate deletion alarms from a report. An alarm can be reported by two sources: the running services, and a repository scan.
- * The scan finds the alarm's pin, a record in the store that protects the revision before the deletion. The services' version is preferred,
- * because it shows whether the keys were restored.
+ * The scan finds the alarm's pin. The services' version is preferred, because it shows whether the keys were restored.
  *
  * An alarm from the scan is kept only if it is not in `known`, and was raised before the current watcher service started. Such alarms exist
  * after a failover, or after NATS has lost its data.

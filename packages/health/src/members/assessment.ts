@@ -83,7 +83,7 @@ export interface Votes {
 
 /**
  * The problems of an etcd cluster, in the order in which they are to be solved. The less obvious ones:
- * - `split`: the members form several clusters (split brain)
+ * - `split`: split brain
  * - `access`: a certificate or login is refused
  * - `not-listed`: the member list cannot be read
  * - `member-removed`: a removed member still runs

@@ -21,9 +21,8 @@ export interface BackupMembers {
 
 /**
  * Chooses the members to back up from, so that no backup comes from a diverged member. If the members hold different data, it returns the
- * majority's endpoints. In a split brain, the members form separate clusters (sides), and it returns the endpoints of the side that was
- * being backed up. In all other cases it returns undefined. That includes an unreachable cluster, because the backup itself reports that
- * error.
+ * majority's endpoints. In a split brain, it returns the endpoints of the side that was being backed up. In all other cases it returns
+ * undefined. That includes an unreachable cluster, because the backup itself reports that error.
  * @param options.captured The last revision that a watcher has captured.
  * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER in a split brain, unless a watcher follows one side.
  */
@@ -47,8 +46,8 @@ export async function chooseBackupMembers(
 }
 
 /**
- * In a split brain, guesses which of the separate clusters (sides) was being backed up. Among the sides that have reached the last captured
- * revision, it chooses the one with the lowest revision. A wrong guess is detected later, when the snapshot's consistency check fails.
+ * In a split brain, guesses which of the sides was being backed up. Among the sides that have reached the last captured revision, it
+ * chooses the one with the lowest revision. A wrong guess is detected later, when the snapshot's edge proof fails.
  */
 function capturedSide(sides: readonly Side[], captured = Infinity): BackupMembers {
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);

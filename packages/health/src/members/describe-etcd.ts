@@ -4,9 +4,8 @@ import { lowestQuota } from '../health-result.ts';
 import { memberName } from './member-facts.ts';
 
 /**
- * Converts a cluster's assessment to the message that a watcher (the service that captures changes) publishes. A member is left out if it
- * is only unreachable from this host. Its version is then unknown, and older releases of the console's server show a member without a
- * version as down.
+ * Converts a cluster's assessment to the message that a watcher publishes. A member is left out if it is only unreachable from this host.
+ * Its version is then unknown, and older releases of the console's server show a member without a version as down.
  *
  * `sides` are the groups of a split brain, and `elsewhere` is a majority that runs but cannot be queried from here. In `verdict`, `equal`
  * says whether the members hold the same data, and `room` whether they are well below their quota.

@@ -65,10 +65,7 @@ export async function findSides(
   return sidesOf(confirmed);
 }
 
-/**
- * Groups the members into separate clusters (sides). Members that have each other in their member lists form one side. This function sends
- * no requests.
- */
+/** Groups the members into sides. Members that have each other in their member lists form one side. This function sends no requests. */
 export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const groups: ListingLink[][] = [];
   for (const link of mostCurrentFirst(links)) {
@@ -105,10 +102,7 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   return { sides: [], removed: [...new Map(removed.map((one) => [one.id, one])).values()].toSorted(byName) };
 }
 
-/**
- * Describes one side (separate cluster) of a split brain. A member that this side still lists is left out if it responds as part of another
- * side.
- */
+/** Describes one side of a split brain. A member that this side still lists is left out if it responds as part of another side. */
 function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLink[])[]): Side {
   const [link] = group as [ListingLink];
   const others = all.filter((other) => other !== group).flat();

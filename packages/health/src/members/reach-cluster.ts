@@ -95,7 +95,7 @@ export async function followMajority(
   const cluster = await surveyCluster(access, signal, 'auto');
   const { elsewhere, failure } = cluster.facts;
   // Fail if the majority still runs but cannot be queried from here (`elsewhere`). The configured endpoint has left that majority, so a
-  // snapshot of it would start a new backup history from the wrong etcd.
+  // snapshot of it would start a new timeline from the wrong etcd.
   if (elsewhere !== undefined && failure !== undefined) throw failure;
   context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }

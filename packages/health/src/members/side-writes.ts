@@ -10,7 +10,7 @@ const COMPARED_REVISIONS_MAX = 10_000;
 const READ_BYTES_MAX = 64 * 1024 * 1024;
 const KEYS_NAMED_MAX = 5;
 
-/** The key changes (rows) of one revision. */
+/** The rows of one revision. */
 export interface RevisionRows {
   digest: string;
   keys: string[];
@@ -42,7 +42,7 @@ export async function readSideWrites(
 }
 
 /**
- * Finds the first revision at which the separate clusters (sides) of a split brain differ. This function sends no requests.
+ * Finds the first revision at which the sides of a split brain differ. This function sends no requests.
  * @param after The given changes of each side begin after this revision. They may end before that side's newest revision.
  */
 export function compareSides(

@@ -15,9 +15,8 @@ import type { AlarmPin } from '../backups/alarm-pins.ts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /**
- * An alarm about a suspicious deletion. `pin` names the record that protects the revision before the deletion from retention. If the alarm
- * was read from the repository, it has few fields besides `id` and `pin`. Earlier versions of the restorer service omit `pin` and
- * `command`.
+ * An alarm about a suspicious deletion. `pin` names the pin on the revision before the deletion. If the alarm was read from the repository,
+ * it has few fields besides `id` and `pin`. Earlier versions of the restorer service omit `pin` and `command`.
  */
 export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 
@@ -25,7 +24,7 @@ export type DeletionFacts = Partial<DeletionAlarm> & Pick<AlarmPin, 'subject'>;
 interface Before {
   before?: Pick<LostState['before'], 'revision' | 'timeline'>;
   pin?: string;
-  /** True if the loss did not start a new backup history (timeline). The state before the loss is then not protected from retention. */
+  /** True if the loss did not start a new timeline. The state before the loss is then not pinned. */
   isSameTimeline?: boolean;
   /** Whether the loss is unresolved, which means that etcd restarted without the data that it had before the loss. */
   isOpen?: boolean;

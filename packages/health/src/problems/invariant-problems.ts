@@ -113,12 +113,9 @@ function describeHeldRetention({ host, destination, retentions, isEdit }: Weaken
   };
 }
 
-/**
- * The message and advice for problems in which the backups or notifications are not as configured. An invariant is a condition that must
- * always hold, such as `chain` (the newest state is restorable) or `history` (the backups are of this etcd).
- */
+/** The message and advice for problems in which the backups or notifications are not as configured. */
 export const INVARIANT_PROBLEMS = {
-  /** Reports a failed health check (invariant) that no other problem explains. */
+  /** Reports a failed invariant that no other problem explains. */
   'invariant-broken': problemKind<{ invariant: InvariantId }>({
     severity: 'critical',
     page: INVARIANTS_PAGE,

@@ -3,18 +3,18 @@ import { NATS_NODE_MS } from '../health-limits.ts';
 import type { HealthProblem, ProblemId } from './problem.ts';
 
 /**
- * How a kind of health problem becomes an alert, and how it affects the invariants. Those are the conditions that must hold for a cluster,
- * such as `etcd` (it serves), `chain` (the newest backup is restorable) and `history` (the backups follow this etcd).
+ * How a kind of health problem becomes an alert, and how it affects the invariants. Examples of invariants are `etcd` (it serves), `chain`
+ * (the newest backup is restorable) and `history` (the backups follow this etcd).
  */
 export interface ProblemRule {
-  /** The health check (invariant) that fails as long as this problem lasts. */
+  /** The invariant that fails as long as this problem lasts. */
   breaks?: InvariantId;
   /**
-   * A health check (invariant) that this problem fails only in some cases. For example, damage may affect just the old backups. If the
-   * check has failed, this problem is reported as the reason.
+   * An invariant that this problem fails only in some cases. For example, damage may affect just the old backups. If the invariant has
+   * failed, this problem is reported as the reason.
    */
   explains?: InvariantId;
-  /** The health checks (invariants) that cannot be reported as passed as long as the problem lasts. */
+  /** The invariants that cannot be reported as passed as long as the problem lasts. */
   obscures?: readonly InvariantId[];
   /** How long the alert is pending before it fires. */
   delayMs: number;

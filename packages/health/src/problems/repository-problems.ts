@@ -188,7 +188,7 @@ export const REPOSITORY_PROBLEMS = {
 
   /**
    * Revisions are missing from the backups. `after` and `before` are the revisions on either side of the newest gap. `timeline` is set only
-   * if that gap is in one of the cluster's earlier histories.
+   * if that gap is in one of the cluster's earlier timelines.
    */
   gap: problemKind<{ count: number; timeline?: number; after: number; before?: number | undefined }>({
     severity: 'warning',

@@ -34,8 +34,8 @@ const recordSchema = z.object({
   /** The members that were left out. */
   absent: members,
   /**
-   * The revision and history (timeline) being restored. They are saved because `--time 10m` would select a later revision when the recovery
-   * is resumed.
+   * The revision and timeline being restored. They are saved because `--time 10m` would select a later revision when the recovery is
+   * resumed.
    */
   state: z.object({ timeline: z.int(), revision: z.int() }).optional(),
   /** The bumped revision at which the new cluster starts. */

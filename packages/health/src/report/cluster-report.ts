@@ -18,7 +18,7 @@ const ALARMS_MAX = 5;
 
 /**
  * Extracts a cluster's health report from the response to an `etcdops.status` request.
- * @param pins The ids of the pins (revisions protected from deletion) in the cluster's repository, if the repository was read.
+ * @param pins The ids of the pins in the cluster's repository, if the repository was read.
  */
 export function reportFromStatus(
   status: StatusAnswer['clusters'][number],
@@ -72,7 +72,7 @@ export function buildReport(parts: ReportParts): ClusterReport {
 
 /**
  * Returns the deletion alarms that are still active. An alarm clears when the deleted keys exist again. It also clears when its pin
- * expires, which is the record that protects the revision before the deletion from retention.
+ * expires.
  */
 export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
@@ -167,7 +167,7 @@ export function lastProof(
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', problem } = worst;
   // The newest backups often cannot be compared with etcd yet. In that case, report the newest revision that was verified by the test
-  // restore of an earlier full snapshot and its deltas.
+  // restore of an earlier chain.
   const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
   const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
   return {

@@ -8,7 +8,7 @@ const BACKUP_KINDS = ['full', 'delta'];
 /**
  * Returns the problems of a cluster's capture and tasks, based on what the services report. The capture is the watch that records etcd's
  * changes. In the report, `durable` is the position up to which those changes are uploaded, and `last` has the most recently finished task
- * of each kind. A `tick` is a task's scheduled time.
+ * of each kind.
  */
 export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [
@@ -73,8 +73,8 @@ export function restorableMs(report: ClusterReport): number | undefined {
 function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
   if (durable === undefined) {
     const { ok = false, at, tick } = last['full'] ?? {};
-    // If the latest full snapshot failed, the report has only the scheduled time (`tick`) of the latest successful snapshot. That snapshot
-    // contains all changes before its scheduled time.
+    // If the latest full snapshot failed, the report has only the `tick` of the latest successful snapshot. That snapshot contains all
+    // changes before its tick.
     const storedAt = ok ? at : tick;
     return storedAt === undefined ? undefined : Date.parse(storedAt);
   }
@@ -172,8 +172,8 @@ export function failedTaskProblem(failure: StandingFailure): HealthProblem {
 }
 
 /**
- * Returns whether a scheduled full snapshot is overdue. A snapshot is taken at every scheduled time, even if nothing has changed. A
- * snapshot that has failed permanently is reported as a failure instead.
+ * Returns whether a scheduled full snapshot is overdue. A snapshot is taken at every tick, even if nothing has changed. A snapshot that has
+ * failed permanently is reported as a failure instead.
  */
 function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterReport, nowMs: number): boolean {
   const full = last['full'];

@@ -92,7 +92,7 @@ function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: 
 function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
-  // A delta that contains only lease records and no key changes means that etcd is still idle.
+  // A delta that contains only lease records and no rows means that etcd is still idle.
   if (delta.plainBytes === 0) return msOf(delta.at);
   return Math.min(msOf(delta.at), Math.max(msOf(time), msOf(capture.idle?.until)) + schedules.deltaPeriodMs);
 }

@@ -31,7 +31,7 @@ export interface PeersOptions extends AccessChecksOptions {
   machine: string;
   records: Pick<ReturnType<typeof instances>, 'put' | 'few' | 'delete'>;
   specs: () => readonly ClusterSpec[];
-  /** Whether the service writes backups, for which it needs the current public keys. */
+  /** Whether the service writes backups, for which it needs the current recipients. */
   encrypts?: boolean | undefined;
 }
 

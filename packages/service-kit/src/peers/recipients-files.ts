@@ -6,10 +6,7 @@ import { EtcdOpsError, readRecipients } from '@etcd-ops/core';
 type Spec = Pick<ClusterSpec, 'encryption'>;
 type Peer = Pick<Instance, 'machine' | 'recipients'>;
 
-/**
- * Compares this instance's recipients files (public keys) with those of other instances. If two files differ, the newer file is taken as
- * correct.
- */
+/** Compares this instance's recipients files with those of other instances. If two files differ, the newer file is taken as correct. */
 export class RecipientsFiles {
   readonly #versions = new Map<string, Instance['recipients'][number]>();
 
@@ -17,12 +14,12 @@ export class RecipientsFiles {
     return [...this.#versions.values()];
   }
 
-  /** Returns whether this machine's file with the cluster's public keys was outdated when it was last read. */
+  /** Returns whether this machine's file with the cluster's recipients was outdated when it was last read. */
   isOutdated({ encryption }: Spec, others: readonly Peer[]): boolean {
     return this.#findNewer(encryption?.recipientsFile ?? '', others) !== undefined;
   }
 
-  /** @throws EtcdOpsError CONFIG_INVALID if this machine's file with the cluster's public keys is unusable or outdated. */
+  /** @throws EtcdOpsError CONFIG_INVALID if this machine's file with the cluster's recipients is unusable or outdated. */
   async check({ encryption = {} }: Spec, others: readonly Peer[]): Promise<void> {
     const path = encryption.recipientsFile;
     if (path === undefined) return;

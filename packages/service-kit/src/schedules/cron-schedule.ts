@@ -29,8 +29,8 @@ interface TimeOfDay {
 
 /**
  * Creates a schedule from a cron expression in the given time zone. The expression has five fields, or six with seconds first. node-cron
- * parses it and decides which times match. node-cron's timers are not used, because they identify a scheduled run (a tick) by the time at
- * which the timer fired, instead of the scheduled time.
+ * parses it and decides which times match. node-cron's timers are not used, because they identify a tick by the time at which the timer
+ * fired, instead of the scheduled time.
  * - If both the day of the month and the day of the week are restricted, either may match, as in crond. (node-cron requires both.)
  * - A local time that daylight saving time skips has no tick, and a repeated local time has two.
  * @throws EtcdOpsError CONFIG_INVALID naming the invalid field.

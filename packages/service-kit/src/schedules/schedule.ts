@@ -39,7 +39,7 @@ export function partOfPeriod(periodMs: number, msMin: number): number {
   return periodMs / parts;
 }
 
-/** Returns the latest scheduled time (tick) in (after, at]. If several scheduled times were missed, only the latest matters. */
+/** Returns the latest tick in (after, at]. If several ticks were missed, only the latest matters. */
 export function dueTick(schedule: Schedule, afterMs: number, atMs: number): number | undefined {
   const tick = schedule.last(atMs);
   return tick !== undefined && tick > afterMs ? tick : undefined;

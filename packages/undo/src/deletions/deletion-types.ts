@@ -13,10 +13,7 @@ export interface DeletionScope {
    * removed along with another object, such as their namespace.
    */
   range: KeyRange;
-  /**
-   * Returns which selected key, prefix, object or namespace (target) a key belongs to, or undefined if the key is not selected. Deletions
-   * are searched for each target separately.
-   */
+  /** Returns which target a key belongs to, or undefined if the key is not selected. Deletions are searched for each target separately. */
   targetOf: (key: string) => string | undefined;
   /** The search ends once it has found a deletion for this many of the selected keys, prefixes, objects or namespaces. */
   targetCount: number;

@@ -25,7 +25,7 @@ import { ChangeScanner } from './change-scanner.ts';
 import type { ChangeSummary } from './change-summary.ts';
 import { readSummary } from './stored-summaries.ts';
 
-/** The maximum number of events to read. This many take about 400 MB of memory. */
+/** The maximum number of tombstones and related writes to read. This many take about 400 MB of memory. */
 const EVENTS_MAX = 1_000_000;
 
 /** The revisions from `first` to `last`. */

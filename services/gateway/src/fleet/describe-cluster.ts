@@ -109,7 +109,7 @@ function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
 
 /**
  * Returns why a completed `verify` task did not verify the backups: the check `failed`, there was `no-key` to decrypt them, or the result
- * was inconclusive (`open`).
+ * was `open`.
  */
 function whyUnproven({ last, proven }: ClusterReport): ClusterTask['unproven'] {
   if (proven?.verdict === 'failed') return 'failed';

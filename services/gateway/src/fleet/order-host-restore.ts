@@ -31,8 +31,8 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
   const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
-  // etcd derives the cluster ID from the cluster token. Include the restored revision and its timeline (the number of the backup history)
-  // in the token. A member that is restored to a different point in time then gets a different cluster ID, and the other members reject it.
+  // etcd derives the cluster ID from the cluster token. Include the restored revision and its timeline in the token. A member that is
+  // restored to a different point in time then gets a different cluster ID, and the other members reject it.
   const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, {
     initialCluster,

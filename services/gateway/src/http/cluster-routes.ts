@@ -122,8 +122,8 @@ export function clusterRoutes(
 
 function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsyncZod {
   return async (app) => {
-    // Keep waiting for the snapshot even if the browser disconnects, so that it still gets pinned (protected from deletion) under the
-    // requested name. Only a server shutdown cancels the wait.
+    // Keep waiting for the snapshot even if the browser disconnects, so that it still gets pinned under the requested name. Only a server
+    // shutdown cancels the wait.
     const closing = new AbortController();
     app.addHook('preClose', async () => closing.abort());
     app.post(

@@ -80,8 +80,8 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
           const request = rollbackRequestAt(params, body);
           const confirmation = openConfirmation(seal, body.plan);
-          // Start the response and write its audit entry immediately, because the rollback may be slow to begin. It first protects the
-          // current state from deletion with a pin, and may have to wait until the next delta has backed up that state.
+          // Start the response and write its audit entry immediately, because the rollback may be slow to begin. It first pins the current
+          // state, and may have to wait until the next delta has backed up that state.
           send({ state: 'opening' });
           const onProgress = progressLines(send);
           const { result } = await applyRollback({ request, confirmation }, { ...context, onProgress });

@@ -52,7 +52,7 @@ interface Observed {
   storedUntilMs?: number | undefined;
   /**
    * The most recent listing of the backup store. `mark` is its cache key, which changes with the spec, with each new full snapshot, and
-   * with each new backup history (timeline).
+   * with each new timeline.
    */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The cache key of the listing that is queued, running or being retried. */

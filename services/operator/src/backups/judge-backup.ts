@@ -69,8 +69,8 @@ interface Judgement {
 
 /**
  * Derives an EtcdBackup's warnings and two conditions. Ready means that the backups are current, and Healthy means that there is no problem
- * at all. The input is what `etcd-ops status` shows: a list of problems, and health checks (`invariants`). Each check is true, false or
- * unknown. This function does no I/O.
+ * at all. The input is what `etcd-ops status` shows: a list of problems, and `invariants`. Each invariant is true, false or unknown. This
+ * function does no I/O.
  */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
   const { line, listed, repair, operatorNamespace } = facts;
@@ -138,7 +138,7 @@ function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts):
 }
 
 /**
- * Derives the condition Ready from the cluster's state, and then from two health checks of the repository:
+ * Derives the condition Ready from the cluster's state, and then from two invariants of the repository:
  * - `chain` passes if the store has a full snapshot, and the deltas after it have no gap.
  * - `history` passes if the backups end near this etcd's current revision.
  *
@@ -196,8 +196,8 @@ function missingEvidence(
       message: 'The store contains no full snapshot for this EtcdBackup.',
     };
   }
-  // A new backup history (timeline) may have begun because etcd lost data. Whether data was lost is known only after the new timeline has
-  // been read from the store.
+  // A new timeline may have begun because etcd lost data. Whether data was lost is known only after the new timeline has been read from the
+  // store.
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
   return isUnread
     ? starting(

@@ -115,8 +115,8 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
 }
 
 /**
- * Returns the advice for a repository that another daemon or fleet writes to. Until this EtcdBackup is fenced (blocked from writing
- * backups), it is unknown whether the other daemon or fleet is still running.
+ * Returns the advice for a repository that another daemon or fleet writes to. Until this EtcdBackup is fenced, it is unknown whether the
+ * other daemon or fleet is still running.
  */
 function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): string {
   const rehearsal =
@@ -164,8 +164,8 @@ function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly stri
 }
 
 /**
- * Returns the advice for a user who caused a mass-deletion alarm on purpose. The alarm comes with a pin, which keeps the state before the
- * deletion restorable. The user clears the alarm by removing that pin.
+ * Returns the advice for a user who caused a mass-deletion alarm on purpose. The alarm comes with a pin on the state before the deletion.
+ * The user clears the alarm by removing that pin.
  */
 function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
   return pin === undefined

@@ -26,8 +26,8 @@ import {
 /** This annotation confirms that backups go to a different location than `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
 /**
- * An EtcdBackup is fenced (blocked from writing) when a cluster with a diverged history writes to its repository. This annotation lets the
- * EtcdBackup take the repository over. Its value is the id of the fence.
+ * An EtcdBackup is fenced when a cluster with a diverged history writes to its repository. This annotation lets the EtcdBackup take the
+ * repository over. Its value is the id of the fence.
  */
 export const TAKE_OVER = `${GROUP}/take-over`;
 /**

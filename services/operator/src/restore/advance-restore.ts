@@ -437,8 +437,8 @@ function memberCount({ status }: TaskRun): number {
 }
 
 /**
- * Pins a revision for this task, so that retention does not delete its backups. Returns undefined if another cluster writes to the
- * repository. No pin is created in that case, and the restore reads the backups without protection from retention.
+ * Pins a revision for this task. Returns undefined if another cluster writes to the repository. No pin is created in that case, and the
+ * restore reads the backups without protection from retention.
  */
 async function pin(
   run: TaskRun,

@@ -11,8 +11,8 @@ const PINS_NAMED_MAX = 10;
 type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
 
 /**
- * Converts a task's point in time into request fields for the restorer service. That service accepts neither time zones nor pins (named,
- * protected revisions). So a time is converted to UTC, and a pin to its revision and timeline number.
+ * Converts a task's point in time into request fields for the restorer service. That service accepts neither time zones nor pins. So a time
+ * is converted to UTC, and a pin to its revision and timeline number.
  */
 export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
   if (pin !== undefined) {
@@ -50,9 +50,8 @@ export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, 
 }
 
 /**
- * Requests a restore plan like `planMoment`, and also handles a data loss in etcd. A data loss starts a new backup history (timeline),
- * after which the restorer service refuses requests that specify no timeline. This function then repeats the request with the newest
- * timeline.
+ * Requests a restore plan like `planMoment`, and also handles a data loss in etcd. A data loss starts a new timeline, after which the
+ * restorer service refuses requests that specify no timeline. This function then repeats the request with the newest timeline.
  */
 export async function planDespiteLoss(
   run: TaskRun,
@@ -86,10 +85,7 @@ export async function planWantedState<Plan>(
   }
 }
 
-/**
- * Asks the restorer service for a restore plan, which resolves a point in time to a backup history (timeline) and a revision. Nothing is
- * restored.
- */
+/** Asks the restorer service for a restore plan, which resolves a point in time to a timeline and a revision. Nothing is restored. */
 export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'cluster' | 'token'>): Promise<PlanAnswer> {
   const options = { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS };
   const plan = await callApi(run.operator.context.ops, 'plan', { cluster: run.cluster().name, ...request }, options);

@@ -61,8 +61,8 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
   if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
   if (proofs.length === 0) throw new TaskFailure('There is no backup to test.');
-  // Consider only the newest timeline (the backup history since etcd was last restored or replaced), because earlier timelines reuse
-  // revision numbers for different data. The object key of a full snapshot begins with its cluster and timeline.
+  // Consider only the newest timeline, because earlier timelines reuse revision numbers for different data. The object key of a full
+  // snapshot begins with its cluster and timeline.
   const present = dirname(proofs.at(-1)!.full ?? '');
   const revision = proofs.findLast(
     ({ full = '', verdict: own }) => own === 'ok' && dirname(full) === present,

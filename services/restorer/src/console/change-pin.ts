@@ -24,8 +24,8 @@ interface PinContext {
 }
 
 /**
- * Pins a point in time, which protects its backups from deletion by retention, or releases a pin. The request's `tag` is an idempotency
- * key: if a pin with that tag already exists, the function returns the existing pin.
+ * Pins a point in time, or releases a pin. The request's `tag` is an idempotency key: if a pin with that tag already exists, the function
+ * returns the existing pin.
  * @throws EtcdOpsError USAGE; REPOSITORY_IN_USE; STORE_NOT_FOUND with a list of the existing pins; errors from planning a restore to this
  * point in time.
  */

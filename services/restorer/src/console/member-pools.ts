@@ -3,7 +3,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 
 /**
  * Returns the voting members that can be restored directly on their own hosts. For that, an instance of the restorer service must run on
- * the member's host. That instance takes restore tasks from a queue (a pool) that is named after the member.
+ * the member's host. That instance takes restore tasks from a pool that is named after the member.
  */
 export async function memberPools(
   { bus, ops }: Pick<ServiceContext, 'bus' | 'ops'>,
@@ -19,8 +19,8 @@ export async function memberPools(
 }
 
 /**
- * Returns the members that have a running instance of the restorer service on their task queue (pool). If there are fewer than two such
- * members, the result is empty.
+ * Returns the members that have a running instance of the restorer service on their pool. If there are fewer than two such members, the
+ * result is empty.
  */
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];

@@ -3,8 +3,8 @@ import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/health';
 import { monotonicMs, stretched, withTimeout, type PinRecord } from '@etcd-ops/core';
 
 /**
- * The minimum interval between two reads of a cluster's pins, which protect backups from deletion. The limit is needed because each read
- * lists a folder in the store, and the Kubernetes operator polls constantly.
+ * The minimum interval between two reads of a cluster's pins. The limit is needed because each read lists a folder in the store, and the
+ * Kubernetes operator polls constantly.
  */
 const READ_EVERY_MS = 15_000;
 const CONCURRENT_READS_MAX = 8;

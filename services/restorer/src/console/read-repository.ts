@@ -47,10 +47,7 @@ export class RepositoryReader implements RepositorySource {
   readonly #orderedMs = new Map<boolean, number>();
   readonly #alarms = new InheritedAlarms();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
-  /**
-   * The state of the repository that the cheap checks (probes) compare against. It is set only if the last inspection left nothing to
-   * repair.
-   */
+  /** The state of the repository that the probes compare against. It is set only if the last inspection left nothing to repair. */
   #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
   /**
    * True if repairs were not allowed during the last inspection. That inspection may have found lost backups without being able to record
@@ -168,7 +165,7 @@ export class RepositoryReader implements RepositorySource {
       () => undefined,
     );
     const sinceMs = Date.parse(at) - PROOF_DELAY_MS;
-    // An `edge` record is only a consistency check of a full snapshot against the deltas before it, and is not a test restore.
+    // An `edge` record is not a test restore.
     return proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true;
   }
 

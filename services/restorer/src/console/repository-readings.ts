@@ -14,11 +14,11 @@ const PERIOD_MS_PER_CLUSTER = 3_600;
 const TROUBLED_PERIOD_MS = 60_000;
 /** The problems that only the passing of time resolves. They do not shorten the inspection interval. */
 export const LASTING = new Set(['gap', 'backups-lost']);
-/** A repository that has received new deltas gets this many cheap checks (probes) per inspection interval. */
+/** A repository that has received new deltas gets this many probes per inspection interval. */
 const PROBES_IN_PERIOD = 12;
 /**
- * The pause between two inspections. The pause `short` applies to the cheap checks (probes), and to the first inspection of each
- * repository. First inspections are urgent, because no heartbeat is sent to external monitoring until every repository has been inspected.
+ * The pause between two inspections. The pause `short` applies to the probes, and to the first inspection of each repository. First
+ * inspections are urgent, because no heartbeat is sent to external monitoring until every repository has been inspected.
  */
 const PAUSE_MS = { usual: 250, short: 25 };
 /**
@@ -42,10 +42,7 @@ export interface RepositorySource {
    * inspecting again early.
    */
   read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
-  /**
-   * Runs a cheap check of the repository. Returns true if the last inspection found nothing to repair, and the result of that inspection is
-   * still valid.
-   */
+  /** Runs a probe. Returns true if the last inspection found nothing to repair, and the result of that inspection is still valid. */
   confirm(report: ClusterReport): Promise<boolean>;
 }
 
@@ -55,7 +52,7 @@ interface RepositoryState {
   /** The `taskFingerprint` at the last inspection. When the fingerprint changes, a new inspection is due. */
   tasks?: string | undefined;
   readMs: number;
-  /** When an inspection or a cheap check (probe) last listed the store. `revision` is the newest revision uploaded by then. */
+  /** When an inspection or a probe last listed the store. `revision` is the newest revision uploaded by then. */
   checkedMs: number;
   revision?: number | undefined;
   /** True if the store did not respond to `confirm` in time. The cached inspection result is not trusted until the store responds. */
@@ -69,10 +66,7 @@ interface RepositoryState {
  */
 type Work = 'read' | 'repeat' | 'probe';
 
-/**
- * Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. A *reading* is
- * the result of inspecting a whole repository. A *probe* is a cheap check that the last reading is still valid.
- */
+/** Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. */
 export class RepositoryReadings {
   readonly #open: () => RepositorySource;
   readonly #signal: AbortSignal;
@@ -89,15 +83,15 @@ export class RepositoryReadings {
     this.#signal = signal;
   }
 
-  /** The interval at which `refresh` runs a cheap check (probe) on the repository of a busy cluster. */
+  /** The interval at which `refresh` runs a probe on the repository of a busy cluster. */
   get probePeriodMs(): number {
     return this.#periodMs / PROBES_IN_PERIOD;
   }
 
   /**
    * Starts the repository inspections that are due, given the reports of all clusters.
-   * @param isShown False if no client has requested the reports, and only the background repairs need them. A cheap check (probe) then
-   * replaces the periodic inspection.
+   * @param isShown False if no client has requested the reports, and only the background repairs need them. A probe then replaces the
+   * periodic inspection.
    */
   async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(reports.map(({ cluster }) => cluster));
@@ -184,8 +178,8 @@ export class RepositoryReadings {
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
-    // Also run the cheap check if the clock has jumped forwards or backwards. After a jump, the expiry time of the cached inspection result
-    // is wrong, and the check renews it.
+    // Also run the probe if the clock has jumped forwards or backwards. After a jump, the expiry time of the cached inspection result is
+    // wrong, and the probe renews it.
     return Math.abs(nowMs - checkedMs) >= pauseMs ? 'probe' : undefined;
   }
 

@@ -6,7 +6,7 @@ interface Outcome {
   verified?: number;
   /** The keys that were skipped, because another client changed them after the writes had been planned. */
   changedMeanwhile?: string[];
-  /** The cluster's revision before this request wrote anything, and the pin that protects that revision's backups from deletion. */
+  /** The cluster's revision before this request wrote anything, and the pin on that revision. */
   undo?: { revision: number; timeline: number; pin: string };
 }
 

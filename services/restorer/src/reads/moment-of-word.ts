@@ -4,8 +4,7 @@ import { usage } from '../request-errors.ts';
 
 /**
  * Parses a point in the backups, as a user types it for `etcd-ops diff`. It can be `latest`, a time, or a revision. `184467@2` means
- * revision 184467 in the cluster's second history (timeline 2). A time without a zone is in this host's zone. This function refuses `live`,
- * which means the running etcd.
+ * revision 184467 in timeline 2. A time without a zone is in this host's zone. This function refuses `live`, which means the running etcd.
  * @throws EtcdOpsError USAGE
  */
 export function parseBackupMoment(typed: string): BackupWord {

@@ -38,8 +38,7 @@ interface Opened {
 }
 
 /**
- * A reference-counted cache of open points in time, which the code calls moments. An open point in time is etcd's key space at one past
- * revision, rebuilt from the backups. Opening one is expensive, so only a few are opened at a time.
+ * A reference-counted cache of open moments. Opening one rebuilds it from the backups and is expensive, so only a few are opened at a time.
  *
  * A point in time stays open for `idleMs` after its last read. Data from encrypted backups is not cached on disk, so the next read would
  * otherwise have to rebuild the key space.

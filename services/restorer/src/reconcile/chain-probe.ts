@@ -10,9 +10,8 @@ import {
 } from '@etcd-ops/core';
 
 /**
- * The minimum interval between two listings of the newest deltas by a probe, which is a cheap check of the repository. If a heartbeat is
- * configured, a probe runs every 30 seconds, so every second probe lists the deltas. Without a heartbeat, probes are rarer, and every probe
- * lists them.
+ * The minimum interval between two listings of the newest deltas by a probe. If a heartbeat is configured, a probe runs every 30 seconds,
+ * so every second probe lists the deltas. Without a heartbeat, probes are rarer, and every probe lists them.
  */
 const DELTAS_PAUSE_MS = 45_000;
 

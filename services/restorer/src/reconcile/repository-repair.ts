@@ -145,8 +145,8 @@ export class RepositoryRepair {
 
   async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {
     const current = line.durable?.timeline;
-    // Consider only the timelines (backup histories) that still have a full snapshot. When retention deletes the last full snapshot of an
-    // old timeline, it also deletes the timeline's record.
+    // Consider only the timelines that still have a full snapshot. When retention deletes the last full snapshot of an old timeline, it
+    // also deletes the timeline's record.
     const kept = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
     const records = new Map<number, TimelineRecord>();
     let loss: Loss | undefined;
@@ -168,9 +168,9 @@ export class RepositoryRepair {
   }
 
   /**
-   * Rebuilds a missing `timeline.json`, the record of one backup history (timeline), from the backups. It does so only after the uploader
-   * service has reached that timeline, for the following reason. When the uploader begins a timeline, it pins the last state of the
-   * previous timeline against deletion. If the file already exists, the uploader skips that step.
+   * Rebuilds a missing `timeline.json` from the backups. It does so only after the uploader service has reached that timeline, for the
+   * following reason. When the uploader begins a timeline, it pins the last state of the previous timeline. If the file already exists, the
+   * uploader skips that step.
    */
   async #inferTimeline(
     cluster: string,

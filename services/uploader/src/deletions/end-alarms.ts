@@ -108,7 +108,7 @@ export function noteUndeleted(
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline > timeline) return one;
-    // Ignore the deletion's revision if the history has diverged since then (another timeline). Revisions may be lower after a restore.
+    // Ignore the deletion's revision if a new timeline has begun since then. Revisions may be lower after a restore.
     const deletedAfter = one.alarm.timeline === timeline ? one.alarm.revision : 0;
     const isBack = (hash: string): boolean =>
       created.has(hash) && createdAmong([hash], changes, removed.get(hash) ?? deletedAfter).size > 0;

@@ -107,8 +107,8 @@ function folderOf(key: string): string {
 }
 
 /**
- * Picks up to `KEYS_ASKED_MAX` deleted keys whose previous values are to be read. It takes them from each key prefix (folder) in turn,
- * starting with the revisions that deleted the most keys.
+ * Picks up to `KEYS_ASKED_MAX` deleted keys whose previous values are to be read. It takes them from each folder in turn, starting with the
+ * revisions that deleted the most keys.
  */
 function sample(all: readonly Unexplained[]): Unexplained[] {
   const folders = [...Map.groupBy(all, ({ folder }) => folder).values()]
@@ -173,7 +173,7 @@ async function forgetLiveLeases(
   for (const { write } of writes.values()) if (live.has(write!.lease)) write!.lease = 0n;
 }
 
-/** Assumes that the deleted keys outside the sample have expired, if all sampled keys under the same prefix (folder) had a lease. */
+/** Assumes that the deleted keys outside the sample have expired, if all sampled keys under the same folder had a lease. */
 function likelyExpiries(plain: readonly Unexplained[], writes: ReadonlyMap<KeyEvent, KeyEvent>): KeyEvent[] {
   return [...Map.groupBy(plain, ({ folder }) => folder).values()].flatMap((own) => {
     const read = own.flatMap((one) => leaseOf(one, writes) ?? []);

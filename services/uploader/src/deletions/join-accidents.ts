@@ -15,9 +15,9 @@ import { joinDisks } from './alarm-disks.ts';
 export const AWAITED_MAX = 512;
 
 /**
- * Returns whether a new suspicious deletion (accident) belongs to an open alarm, so that one `undelete` command can reverse both. The
- * deletion must have gone through the same API server (`scope`), and must closely follow the alarm's `last` deletion. That command groups
- * deletions with `groupAccidents`. This function is stricter than `groupAccidents`, because it sees only the deletions that raise alarms.
+ * Returns whether a new accident belongs to an open alarm, so that one `undelete` command can reverse both. The deletion must have gone
+ * through the same API server (`scope`), and must closely follow the alarm's `last` deletion. That command groups deletions with
+ * `groupAccidents`. This function is stricter than `groupAccidents`, because it sees only the deletions that raise alarms.
  */
 export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Accident, timeline: number): boolean {
   if (last === undefined || span === undefined || alarm.backAt !== undefined) return false;
@@ -31,8 +31,8 @@ export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'la
 }
 
 /**
- * Adds another deletion that belongs to the same mistake to an alarm. The alarm is named after the deletion with the highest severity
- * (weight). A deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as an additional deletion.
+ * Adds another deletion that belongs to the same mistake to an alarm. The alarm is named after the deletion with the highest weight. A
+ * deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as an additional deletion.
  */
 export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
   if (tracked.last?.id === accident.id) return tracked;
@@ -47,9 +47,9 @@ export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlar
 }
 
 /**
- * Returns the open alarm to which a suspicious deletion (accident) is added as part of a *series*. A series is a sequence of deletions
- * whose names match one pattern, as from a CI pipeline. With the severity `light`, two deletions already form a series. With any other
- * severity, three are needed, because two deletions may be separate mistakes.
+ * Returns the open alarm to which an accident is added as part of a *series*. A series is a sequence of deletions whose names match one
+ * pattern, as from a CI pipeline. With the severity `light`, two deletions already form a series. With any other severity, three are
+ * needed, because two deletions may be separate mistakes.
  */
 export function seriesOf(alarms: readonly TrackedAlarm[], accident: Accident): TrackedAlarm | undefined {
   const alike = alarms.filter((one) => one.alarm.backAt === undefined && isAlike(one, accident));

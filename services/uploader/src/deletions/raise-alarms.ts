@@ -38,10 +38,9 @@ export interface RaiseContext {
 type Alarms = Pick<DeletionWatch, 'alarms' | 'unreported'>;
 
 /**
- * Raises an alarm for each accident, which is a deletion that may be a mistake. It also pins the revision before the deletion, so that
- * retention keeps that revision's backups. An accident is added to an open alarm instead if it closely follows that alarm's deletion, or
- * continues a series of similar names such as `ci-*`. Accidents beyond the hourly limit of alarms are only counted, in `unreported`. The
- * weight of an accident (light, usual or heavy) is its severity.
+ * Raises an alarm for each accident. It also pins the revision before the deletion. An accident is added to an open alarm instead if it
+ * closely follows that alarm's deletion, or continues a series of similar names such as `ci-*`. Accidents beyond the hourly limit of alarms
+ * are only counted, in `unreported`. The weight of an accident is light, usual or heavy.
  * @param watch The detection state that is carried from delta to delta.
  */
 export async function raiseAlarms(
@@ -85,9 +84,8 @@ export async function raiseAlarms(
 }
 
 /**
- * Returns the alarm for a series of similar deletions, if this suspicious deletion (accident) continues that series. A user can hide an
- * alarm by releasing its pin, which protects the backup from before the deletion. Only accidents with the severity `light` may be added to
- * a hidden alarm.
+ * Returns the alarm for a series of similar deletions, if this accident continues that series. A user can hide an alarm by releasing its
+ * pin. Only accidents with the severity `light` may be added to a hidden alarm.
  */
 async function findVisibleSeries(
   alarms: readonly TrackedAlarm[],
@@ -125,8 +123,8 @@ function addToExisting(
 
 /**
  * Returns two limits for a new alarm: how many more alarms may be raised in this hour (`alarmsLeft`), and how many revisions all alarms may
- * protect from retention with pins. Earlier alarms do not count towards the hourly limit if they are less severe than the new alarm. Alarms
- * with the severity `heavy` have no hourly limit.
+ * pin. Earlier alarms do not count towards the hourly limit if they are less severe than the new alarm. Alarms with the severity `heavy`
+ * have no hourly limit.
  */
 function limitsFor(
   accident: Accident,

@@ -21,7 +21,7 @@ const WRITES_MAX = 5;
 export interface RestoredFull {
   cluster: string;
   timeline: number;
-  /** The revision at which the last restore of etcd within this backup history (timeline) began, or 0 if there was no such restore. */
+  /** The revision at which the last restore of etcd within this timeline began, or 0 if there was no such restore. */
   restoredAt: number;
   /** The path of the uncompressed and unencrypted snapshot file. */
   path: string;
@@ -29,9 +29,9 @@ export interface RestoredFull {
 }
 
 /**
- * Resolves the deletion alarms whose keys came back through a restore of the cluster. A restore begins a new history (timeline) or bumps
- * the revision, and brings keys back without any watch event. This function therefore takes the alarms from before the restore, and
- * searches a full snapshot for their deleted keys. An error in this function never fails the backup.
+ * Resolves the deletion alarms whose keys came back through a restore of the cluster. A restore begins a new timeline or bumps the
+ * revision, and brings keys back without any watch event. This function therefore takes the alarms from before the restore, and searches a
+ * full snapshot for their deleted keys. An error in this function never fails the backup.
  *
  * An alarm's field `awaited` has the hashes of its deleted keys. An alarm is open as long as it has no `backAt`.
  * @throws EtcdOpsError CANCELLED.

@@ -24,9 +24,8 @@ import { noteEnds } from './join-accidents.ts';
 import { YOUNG_MS } from './read-objects.ts';
 
 /**
- * Limits on how many consecutive deltas without deletions share one summary. A summary is an index that lets commands list deletions
- * without scanning the deltas. The shared summary is uploaded when one of these limits is reached. Until then, commands have to scan those
- * deltas.
+ * Limits on how many consecutive deltas without deletions share one summary. A summary lets commands list deletions without scanning the
+ * deltas. The shared summary is uploaded when one of these limits is reached. Until then, commands have to scan those deltas.
  */
 const PENDING_DELTAS_MAX = 30;
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
@@ -68,8 +67,8 @@ export interface Review {
 }
 
 /**
- * Returns the state of deletion detection at the start of a delta. The state is reset after missed revisions (a gap) or a diverged history
- * (a new timeline). Only the alarms and the key prefixes of Kubernetes API servers are then kept.
+ * Returns the state of deletion detection at the start of a delta. The state is reset after a gap or a new timeline. Only the alarms and
+ * the key prefixes of Kubernetes API servers are then kept.
  */
 export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
   if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
@@ -190,10 +189,7 @@ interface Kept {
   needsSummary: boolean;
 }
 
-/**
- * Chooses the events for the index of deletions (the summary). Routine deletions are dropped, unless a deletion in an earlier delta may
- * have caused them.
- */
+/** Chooses the events for the summary. Routine deletions are dropped, unless a deletion in an earlier delta may have caused them. */
 function keptEvents(
   events: readonly KeyEvent[],
   deletions: readonly ListedDeletion[],

@@ -7,9 +7,9 @@ import { raiseAlarms, type RaiseContext } from './raise-alarms.ts';
 import type { Review, ReviewedDelta } from './review-changes.ts';
 
 /**
- * Updates a cluster's deletion alarms after a delta. It raises alarms for suspicious deletions (`accidents`), and records which deleted
- * objects each alarm waits for. It also resolves the alarms whose objects, disks and nodes exist again. `watch` is the detection state,
- * which contains the earlier alarms.
+ * Updates a cluster's deletion alarms after a delta. It raises alarms for `accidents`, and records which deleted objects each alarm waits
+ * for. It also resolves the alarms whose objects, disks and nodes exist again. `watch` is the detection state, which contains the earlier
+ * alarms.
  */
 export async function updateAlarms(
   { watch, accidents, deletions }: Review,

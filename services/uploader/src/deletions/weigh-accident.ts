@@ -20,9 +20,9 @@ interface Lost {
 }
 
 /**
- * Rates the severity (weight) of a suspicious deletion in Kubernetes, and adds the disks and nodes that it affects. The weight is `heavy`
- * if disks, vital objects or workloads are deleted. In a recently created namespace with a generated name, the weight is `light`, unless
- * disks or vital objects are deleted. A `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
+ * Rates the weight of a suspicious deletion in Kubernetes, and adds the disks and nodes that it affects. The weight is `heavy` if disks,
+ * vital objects or workloads are deleted. In a recently created namespace with a generated name, the weight is `light`, unless disks or
+ * vital objects are deleted. A `pattern` such as `ci-*` lets the repeated deletions of a CI pipeline share one alarm.
  */
 export async function weighAccident(
   accident: Accident,

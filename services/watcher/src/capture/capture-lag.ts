@@ -23,8 +23,8 @@ export class CaptureLag {
   #head = 0;
 
   /**
-   * Records the last captured revision. If the history has diverged (a new timeline), the remembered revisions are discarded, because they
-   * belong to the old history.
+   * Records the last captured revision. If a new timeline has begun, the remembered revisions are discarded, because they belong to the old
+   * one.
    */
   noteCaptured(timeline: number, revision: number): void {
     if (this.#captured !== undefined && this.#captured.timeline !== timeline) {

@@ -24,12 +24,12 @@ export interface CaptureWatchOptions {
    * etcd's history has diverged.
    */
   anchor: Revision;
-  /** The digest that was recorded for the changes in the last captured revision (`anchor`). */
+  /** The digest that was recorded for the rows in the `anchor`. */
   recorded: string | null;
   limits: FrameLimits;
   budget: MemoryBudget;
   memory: Pick<CaptureMemory, 'needsFragments'>;
-  /** If set, past revisions are fetched with several short watches (segments), which causes less load on etcd than one long watch. */
+  /** If set, past revisions are fetched with segments, which causes less load on etcd than one long watch. */
   segments?: { headRevision: Revision; limits: SegmentLimits };
   /** A watch that is paused for this long is cancelled. */
   stalledMsMax: number;
@@ -50,11 +50,10 @@ export interface CaptureWatchOptions {
 export type CancelReason = 'stalled' | 'behind' | 'memory' | 'hole' | 'fragments';
 
 /**
- * One etcd watch on all keys. Each event becomes a row, which is one version of a key as etcd stores it. The rows pass through three
- * stages:
+ * One etcd watch on all keys. Each event becomes a row. The rows pass through three stages:
  * 1. `overlap` compares the first rows with the last captured revision.
  * 2. `assembler` groups the rows into complete revisions.
- * 3. `gatherer` batches the revisions into frames, which are the messages that are published to NATS.
+ * 3. `gatherer` batches the revisions into frames.
  */
 export class CaptureWatch implements WatchSink, Disposable {
   readonly member: EtcdMember;
@@ -159,7 +158,7 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.#buffers[Symbol.dispose]();
   }
 
-  /** Records that NATS has acknowledged the most recently published frame (a message with a batch of revisions). */
+  /** Records that NATS has acknowledged the most recently published frame. */
   acknowledged(): void {
     this.gatherer.acknowledged();
     this.#buffers.release();

@@ -17,7 +17,7 @@ export interface Frame {
 }
 
 export interface FrameLimits {
-  /** The target size of one NATS message (a frame). A message ends with the first revision that brings it to this size. */
+  /** The target size of one frame. A frame ends with the first revision that brings it to this size. */
   frameBytesTarget: number;
   /** The watch is paused when the buffered changes exceed this size, and resumes below half of it. A single revision may be larger. */
   gatheredBytesMax: number;
@@ -25,7 +25,7 @@ export interface FrameLimits {
 
 /**
  * Buffers complete revisions while the previous NATS message is waiting for its acknowledgement. When no message is in flight, even a
- * single key change (row) is sent immediately. Under load, changes are sent in batches of hundreds of kilobytes.
+ * single row is sent immediately. Under load, changes are sent in batches of hundreds of kilobytes.
  */
 export class FrameGatherer implements RevisionTarget {
   readonly #limits: FrameLimits;

@@ -82,9 +82,8 @@ export interface PublishedPoint {
 }
 
 /**
- * Publishes the changes (rows) of a watch to NATS in frames. A frame is one message with a batch of complete revisions, together with the
- * lease TTLs that were fetched since the previous frame. Only one frame is in flight at a time, and revisions that arrive meanwhile go into
- * the next frame.
+ * Publishes the rows of a watch to NATS in frames. A frame also carries the lease TTLs that were fetched since the previous frame. Only one
+ * frame is in flight at a time, and revisions that arrive meanwhile go into the next frame.
  *
  * The first change after an idle period is sent immediately. Under steady load, each frame waits briefly for more changes, because one
  * message costs the sender and the receiver as much as a hundred changes.

@@ -26,8 +26,7 @@ export type OverlapOutcome = 'same' | 'other' | 'missing' | 'uncompared';
 /**
  * Detects that a cluster was restored since the last capture. A restore with the same cluster token keeps the cluster and member ids. A
  * watch from the next revision would therefore append the diverged history to the old history without any error. To prevent this, each
- * watch starts at the last captured revision, called the anchor. The changes (rows) of that revision are compared with the recorded digest,
- * and are not published again.
+ * watch starts at the anchor. The rows of that revision are compared with the recorded digest, and are not published again.
  */
 export class OverlapCheck {
   readonly anchor: Revision;
@@ -39,8 +38,8 @@ export class OverlapCheck {
   #seen: RevisionMark | null = null;
 
   /**
-   * `recorded` is the RevisionDigest of the last captured revision (`anchor`). It may be plain, or in the protected (sealed) form that
-   * encrypted backups store. It is null if no digest was recorded.
+   * `recorded` is the RevisionDigest of the `anchor`. It may be plain, or in the sealed form that encrypted backups store. It is null if no
+   * digest was recorded.
    */
   constructor(anchor: Revision, recorded: string | null) {
     this.anchor = anchor;

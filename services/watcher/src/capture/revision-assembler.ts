@@ -1,6 +1,6 @@
 import type { ByteSlice, Revision } from '@etcd-ops/core';
 
-/** Receives the changes (rows) of each revision. `abandon` discards the changes of a revision that was never completed. */
+/** Receives the rows of each revision. `abandon` discards the rows of a revision that was never completed. */
 export interface RevisionTarget {
   row(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void;
   completed(main: Revision): void;

@@ -16,10 +16,7 @@ export interface WatchMemoryOptions {
   budget: MemoryBudget;
   gatherer: FrameGatherer;
   gatheredBytesMax: number;
-  /**
-   * Returns the memory limit for buffered responses while past revisions are fetched with several parallel watches (segments). At other
-   * times it returns 0.
-   */
+  /** Returns the memory limit for buffered responses while past revisions are fetched with segments. At other times it returns 0. */
   segmentsBytes: () => number;
   /** Called with true when the watch pauses until NATS has acknowledged its buffered changes, and with false when it resumes. */
   onPressure: (paused: boolean) => void;
@@ -121,8 +118,8 @@ export class WatchMemory implements Disposable {
 
   #neededBytes(): number {
     const { gatherer, gatheredBytesMax, segmentsBytes } = this.#options;
-    // When past revisions are fetched with parallel watches (segments), the responses arrive in any order. The memory for all of them is
-    // therefore reserved at once.
+    // When past revisions are fetched with segments, the responses arrive in any order. The memory for all of them is therefore reserved at
+    // once.
     if (segmentsBytes() > 0) return segmentsBytes() + gatheredBytesMax + COPIES_BYTES_MAX;
     const rowBytes = gatherer.unpublishedBytes + this.#responseBytes;
     if (rowBytes <= UNRESERVED_BYTES) return 0;

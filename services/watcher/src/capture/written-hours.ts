@@ -19,8 +19,8 @@ export class WrittenHours {
       last.to = Math.max(last.to, revision);
       return;
     }
-    // Revisions that were written between two observations are counted in the hour of the second observation. The count restarts when the
-    // history diverges (a new timeline), because revision numbers of different histories cannot be compared.
+    // Revisions that were written between two observations are counted in the hour of the second observation. The count restarts when a new
+    // timeline begins, because revision numbers of different timelines cannot be compared.
     const from = last?.timeline === timeline && last.hour === hour - 1 ? last.to : revision;
     this.#hours = [...this.#hours.filter((one) => one.hour > hour - HOURS), { hour, timeline, from, to: revision }];
   }

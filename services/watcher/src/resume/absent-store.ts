@@ -13,8 +13,8 @@ import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { Tools } from './session-tools.ts';
 
 /**
- * If a listing of the store takes longer than this, a small test request (a probe) is sent to the store. The same time is the timeout of
- * the probe. Waiting for the store client's own retries instead would take half a minute.
+ * If a listing of the store takes longer than this, a probe is sent to the store. The same time is the timeout of the probe. Waiting for
+ * the store client's own retries instead would take half a minute.
  */
 const PROBE_WAIT_MS = 4_000;
 

@@ -7,8 +7,8 @@ const BEGIN_TRIES_MAX = 10;
 
 /**
  * Starts capturing at etcd's current revision, when no earlier capture can be continued. The cause is `first` (there is no backup yet),
- * `gap` (revisions were missed) or `fork` (etcd was restored or replaced). The function publishes a `start` event with a digest of that
- * revision's changes. It also requests a full snapshot as the base for the following deltas. Earlier backups are kept.
+ * `gap` or `fork`. The function publishes a `start` event with a digest of that revision's changes. It also requests a full snapshot as the
+ * base for the following deltas. Earlier backups are kept.
  */
 export async function beginHistory(
   history: NewHistory,

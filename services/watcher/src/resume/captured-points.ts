@@ -23,9 +23,7 @@ export async function readDurablePoint(
   return { timeline, revision, digest, clusterId, sequence };
 }
 
-/**
- * Reads the last revision of the repository's newest backup chain, which is a full snapshot and the deltas that follow it without a gap.
- */
+/** Reads the last revision of the repository's newest backup chain. */
 export async function readRepositoryPoint(
   context: ServiceContext,
   spec: ClusterSpec,

@@ -1,7 +1,4 @@
-/**
- * The settings that choose how missed revisions are fetched: with one watch, with several parallel watches (segments), or from a full
- * snapshot.
- */
+/** The settings that choose how missed revisions are fetched: with one watch, with segments, or from a full snapshot. */
 export interface CatchUpLimits {
   plainRevisionsMax: number;
   plainBytesMax: number;
@@ -31,7 +28,7 @@ export interface BacklogFacts {
 
 export type CatchUpStrategy =
   | { way: 'plain' }
-  /** `segmentsMax` is the number of parallel watches, each of which fetches one range of revisions (a segment). */
+  /** `segmentsMax` is the number of parallel segments. */
   | { way: 'segments'; segmentsMax: number }
   | { way: 'snapshot'; reason: 'bytes' | 'revisions' };
 
@@ -49,8 +46,7 @@ export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits
   const bytesBehind = bytesOfBacklog(facts, limits);
   if (facts.isCompacted) return PLAIN;
   if (revisionsBehind <= limits.plainRevisionsMax && bytesBehind <= limits.plainBytesMax) return PLAIN;
-  // Use one watch if etcd can send all missing revisions in a single batch. Several parallel watches (segments) would then not save etcd
-  // any reads.
+  // Use one watch if etcd can send all missing revisions in a single batch. Several segments would then not save etcd any reads.
   if (revisionsBehind <= limits.segmentRevisions && bytesBehind <= limits.segmentsBytesMax) return PLAIN;
   if (bytesBehind <= limits.segmentsBytesMax && revisionsBehind <= limits.segmentsRevisionsMax) {
     return segments(bytesBehind / revisionsBehind, limits);
@@ -70,7 +66,7 @@ function bytesOfBacklog(
   return Math.min(Math.max(0, revisionsBehind) * (revisionBytes ?? revisionBytesGuess), dbBytes ?? Infinity);
 }
 
-/** Chooses as many parallel watches (segments) as fit into the memory limit. */
+/** Chooses as many segments as fit into the memory limit. */
 function segments(revisionBytes: number, limits: CatchUpLimits): CatchUpStrategy {
   const segmentBytes = Math.max(1, revisionBytes * limits.segmentRevisions);
   const fitting = Math.floor(limits.segmentsWaitingBytesMax / segmentBytes);

@@ -46,9 +46,8 @@ export function createRecordedRepositoryLease(
 }
 
 /**
- * Keeps etcd's member list, auth revision and newest revision up to date in the writer record, which is the object that an active daemon
- * keeps in the store. If the cluster is lost, a restore reads these values to rebuild the same members, and to warn about changes that are
- * missing from the backups.
+ * Keeps etcd's member list, auth revision and newest revision up to date in the writer record. If the cluster is lost, a restore reads
+ * these values to rebuild the same members, and to warn about changes that are missing from the backups.
  */
 export class ClusterRecorder implements RecordContent {
   readonly #options: Options;
@@ -63,7 +62,7 @@ export class ClusterRecorder implements RecordContent {
   #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   /** True once the watcher has connected to etcd and compared it with the backups. */
   #hasCompared = false;
-  /** True once the record that the previous daemon process left in the store (its writer record) has been loaded. */
+  /** True once the writer record of the previous daemon process has been loaded. */
   #hasLoaded = false;
   /** The monotonic time before which `noteStalled` writes no record. */
   #nextStalledWriteMs = -Infinity;
@@ -234,8 +233,8 @@ export class ClusterRecorder implements RecordContent {
   }
 
   /**
-   * Returns the cluster id and the backup history (timeline) for the writer record in the store. Until the watcher has compared etcd with
-   * the backups, the values that are already in the repository are kept.
+   * Returns the cluster id and the timeline for the writer record in the store. Until the watcher has compared etcd with the backups, the
+   * values that are already in the repository are kept.
    */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
     const own = this.#cluster ?? { clusterId: '0', timeline: 1 };

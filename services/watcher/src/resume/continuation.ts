@@ -2,8 +2,8 @@ import type { OverlapOutcome } from '../capture/overlap-check.ts';
 
 /**
  * Two decision tables determine whether the cluster's history continues from the last captured revision. They are applied in order each
- * time the watcher connects. Wrongly assuming a diverged history (fork) or a gap costs only one full snapshot, but overlooking a fork
- * corrupts the backups permanently. In every uncertain case, the tables therefore decide that the history does not continue.
+ * time the watcher connects. Wrongly assuming a fork or a gap costs only one full snapshot, but overlooking a fork corrupts the backups
+ * permanently. In every uncertain case, the tables therefore decide that the history does not continue.
  */
 
 /** How the cluster id in the response to a linearizable read compares with the recorded cluster id. */
@@ -14,8 +14,8 @@ export type HeadPosition = 'reached' | 'below';
 export type RaftProgress = 'not-lower' | 'lower' | 'unknown';
 
 /**
- * The kinds of evidence that etcd's history has diverged from the backups (a fork). `timeline-begun` means that a newer backup history
- * (timeline) already exists, and that the revisions from which it continues were lost.
+ * The kinds of evidence of a fork. `timeline-begun` means that a newer timeline already exists, and that the revisions from which it
+ * continues were lost.
  */
 export type ForkEvidence =
   | 'timeline-begun'
@@ -31,10 +31,7 @@ const OTHER_CLUSTER: BeforeWatch = { decision: 'fork', evidence: 'cluster-id' };
 const HEAD_BELOW: BeforeWatch = { decision: 'fork', evidence: 'head-below' };
 const RAFT_BACK: BeforeWatch = { decision: 'fork', evidence: 'raft-index' };
 
-/**
- * The first decision table, which is used before the watch opens. A fork means that etcd's history has diverged from the captured history,
- * for example after a restore.
- */
+/** The first decision table, which is used before the watch opens. */
 export const BEFORE_WATCH: Record<ClusterIdentity, Record<HeadPosition, Record<RaftProgress, BeforeWatch>>> = {
   same: {
     reached: { 'not-lower': WATCH, lower: RAFT_BACK, unknown: WATCH },
@@ -70,8 +67,7 @@ const GAP: AtFirstAnswer = { decision: 'gap' };
 
 /**
  * The second decision table, which is used when the watch delivers the last captured revision again. That revision's changes are the `same`
- * as recorded, different (`other`), `missing`, or `uncompared` because no digest was recorded. A gap means that etcd has compacted
- * revisions that were not captured yet.
+ * as recorded, different (`other`), `missing`, or `uncompared` because no digest was recorded.
  */
 export const AT_FIRST_ANSWER: Record<FirstAnswer, Record<CompactionPosition, AtFirstAnswer>> = {
   same: { below: CONTINUE, reached: CONTINUE },

@@ -34,7 +34,7 @@ export interface CaptureEnd {
   repository: RepositoryPoint | 'as-named' | undefined;
   /** The mean size of a revision in the store, or undefined if it is unknown. */
   revisionBytes: number | undefined;
-  /** The records that daemons and fleets keep in the repository to show that they write to it (writer records). */
+  /** The writer records in the repository. */
   writers: readonly ListedWriter[];
   /** The error if the store could not be read. `resume` is then based only on NATS, and the state of the repository is unknown. */
   storeFailure?: EtcdOpsError;

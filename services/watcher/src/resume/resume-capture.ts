@@ -8,8 +8,8 @@ import type { NewHistory, OpenWatch, SessionTools, Tools } from './session-tools
 import { settleAnchor } from './settle-anchor.ts';
 
 /**
- * The diverged histories (forks) that were already logged. While another daemon uses the repository, the watcher detects the same fork each
- * time it reconnects to etcd, but one warning is enough.
+ * The forks that were already logged. While another daemon uses the repository, the watcher detects the same fork each time it reconnects
+ * to etcd, but one warning is enough.
  */
 const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 

@@ -2,26 +2,23 @@ import type { Revision } from '@etcd-ops/core';
 
 /** The last captured revision, and the information that was recorded with it. */
 export interface CapturedPoint {
-  /**
-   * The number of the cluster's backup history (timeline). It increases whenever etcd's history diverges, because etcd was restored or
-   * replaced.
-   */
+  /** The number of the cluster's timeline. */
   timeline: number;
   revision: Revision;
   /**
-   * The RevisionDigest of the changes in `revision`, or null if it is unknown. If the digest was read from an encrypted object, it is still
-   * in the protected (sealed) form in which it was stored.
+   * The RevisionDigest of the rows in `revision`, or null if it is unknown. If the digest was read from an encrypted object, it is still in
+   * the sealed form in which it was stored.
    */
   digest: string | null;
   /** The id of the etcd cluster, or undefined if the source does not record it. */
   clusterId: bigint | undefined;
 }
 
-/** The end of the repository's newest backup chain, which is a full snapshot and its deltas. */
+/** The end of the repository's newest backup chain. */
 export interface RepositoryPoint extends CapturedPoint {
-  /** The highest number of a backup history (timeline) in the repository. */
+  /** The highest number of a timeline in the repository. */
   newestTimeline: number;
-  /** True if this backup history (timeline) has a full snapshot. Without a full snapshot, its deltas cannot be restored. */
+  /** True if this timeline has a full snapshot. Without a full snapshot, its deltas cannot be restored. */
   hasFull: boolean;
   /** True if a delta ends at `revision`. That delta may come from the event stream, or may have been extracted from a full snapshot. */
   endsInDelta: boolean;
@@ -33,10 +30,7 @@ export type ResumeSource = 'stream' | 'state' | 'repository';
 
 export interface ResumePoint extends CapturedPoint {
   source: ResumeSource;
-  /**
-   * The highest known number of a backup history (timeline). If etcd's history has diverged, capture begins a timeline with the next
-   * number.
-   */
+  /** The highest known number of a timeline. If etcd's history has diverged, capture begins a timeline with the next number. */
   newestTimeline: number;
 }
 
@@ -86,8 +80,7 @@ export function isNewer(one: CapturedPoint, other: CapturedPoint): boolean {
 /**
  * Returns whether the history at `point` has no full snapshot to which its deltas could be applied. That happens right after a new history
  * begins, or if a watcher crashed before it requested the snapshot. `head` is the last revision that can be restored from the repository's
- * newest full snapshot and its deltas. If the snapshot is missing, `head` lies before the uploaded deltas, or before the start of the
- * history.
+ * newest chain. If the snapshot is missing, `head` lies before the uploaded deltas, or before the start of the history.
  */
 export function isBaseMissing(
   point: Pick<CapturedPoint, 'timeline' | 'revision'>,

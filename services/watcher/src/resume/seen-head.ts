@@ -63,10 +63,7 @@ export class SeenHead {
     if (seen !== undefined && !this.#hasCompared) this.#inherited = { timeline, seen, isOwn };
   }
 
-  /**
-   * Returns the revision fields for the writer record in the store, for the given backup history (timeline). `seenAtMs` is 0 if no
-   * revision is known.
-   */
+  /** Returns the revision fields for the writer record in the store, for the given timeline. `seenAtMs` is 0 if no revision is known. */
   fields(timeline: number): HeadFields & { seenAtMs: number } {
     const inherited = this.#inherited?.timeline === timeline ? this.#inherited : undefined;
     const seen = this.last ?? (inherited?.isOwn === true ? inherited.seen : undefined);

@@ -85,7 +85,7 @@ export interface OpenWatch {
  */
 export interface NewHistory {
   cause: 'first' | 'fork' | 'gap';
-  /** The number (timeline) under which the new history is backed up. */
+  /** The timeline under which the new history is backed up. */
   timeline: number;
   /** The last revision that was captured before the new history. */
   after?: Revision;

@@ -30,9 +30,8 @@ export type SettledAnchor = Exclude<AtFirstAnswer, { decision: 'wait' }> & {
 };
 
 /**
- * Decides whether etcd still has the history that was captured. The watch starts at the last captured revision (the anchor), so its first
- * events must match the `recorded` digest. The decision is `continue`, `fork` (etcd was restored or replaced) or `gap` (etcd has compacted
- * that revision).
+ * Decides whether etcd still has the history that was captured. The watch starts at the anchor, so its first events must match the
+ * `recorded` digest. The decision is `continue`, `fork` or `gap` if etcd has compacted that revision.
  * @throws EtcdOpsError ETCD_TIMEOUT if a required response does not arrive, or the error that ended the watch.
  */
 export async function settleAnchor(

@@ -49,8 +49,8 @@ export interface SessionOptions {
   /** Rate-limits low-priority work, which can wait until the captures of other clusters have started. */
   later: Pace;
   /**
-   * Called if the member's history does not continue the captured history. It can throw to stop the watcher from beginning a new backup
-   * history on this connection.
+   * Called if the member's history does not continue the captured history. It can throw to stop the watcher from beginning a new timeline
+   * on this connection.
    */
   beforeNewHistory: () => Promise<void>;
   /** Called when etcd's changes are being captured. */
@@ -163,8 +163,8 @@ async function planResume(
 /**
  * Keeps capturing into NATS while the store is unreachable, because etcd might otherwise compact the revisions before they are captured.
  * When the store is reachable again, the watch is cancelled, so that the watcher reconnects and checks the repository.
- * @throws the store's error if a new history must begin. That needs the repository, both to number the new history (timeline) and to store
- * its first full snapshot.
+ * @throws the store's error if a new history must begin. That needs the repository, both to number the new timeline and to store its first
+ * full snapshot.
  */
 function withoutStore(
   next: OpenWatch | NewHistory,
@@ -228,7 +228,7 @@ async function capture(
     telemetry,
     clock,
     memory,
-    // A catch-up that uses several parallel watches (segments) is expected to start far behind, so it is allowed a larger lag.
+    // A catch-up that uses several segments is expected to start far behind, so it is allowed a larger lag.
     revisionsBehindMax: 2 * (open.inSegments === true ? settings.segmentsRevisionsMax : settings.plainRevisionsMax),
   });
   const periodMs = settings.durabilityCheckMs;

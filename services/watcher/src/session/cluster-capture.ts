@@ -252,7 +252,7 @@ export class ClusterCapture {
   }
 
   /**
-   * Ensures that a new backup history begins only if no other member continues the captured history. The first member that responded may be
+   * Ensures that a new timeline begins only if no other member continues the captured history. The first member that responded may be
    * damaged, or on the wrong side of a split brain.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER if one side of a split brain has not been tried yet, and the errors of `requireMajority`.
    */

@@ -17,7 +17,7 @@ export class IdleTimes {
   /** The last long idle period: etcd stayed at `revision` until the time `until`. */
   #ended: CaptureFacts['idle'];
 
-  /** Records how far capture has got. Returns the most recent long idle period in the cluster's current history (timeline). */
+  /** Records how far capture has got. Returns the most recent long idle period in the cluster's current timeline. */
   note(position: Position, nowMs: number, deltaPeriodMs: number): CaptureFacts['idle'] {
     const { timeline, revision, headRevision = revision } = position;
     const unchanged = this.#unchanged;

@@ -125,7 +125,7 @@ export class MemberTracker implements Disposable {
 
   /**
    * Checks that a member belongs to the majority of its cluster. The check is used when a member's history differs from the captured
-   * history. It runs before the watcher accepts the difference and begins a new backup history.
+   * history. It runs before the watcher accepts the difference and begins a new timeline.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED if a majority may still continue the captured history.
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {

@@ -19,7 +19,7 @@ async function readHistory(world: ChaosWorld, after: number): Promise<{ results:
 }
 
 /**
- * Checks that each scheduled time has one task, and that no single uploader stores two full snapshots for that task.
+ * Checks that each tick has one task, and that no single uploader stores two full snapshots for that task.
  *
  * Two different uploaders may each store one, because tasks are delivered at least once. If NATS is down for longer than the
  * acknowledgement timeout, a second uploader receives a task that the first is still running (docs/internals/MESSAGES.md). An attempt that

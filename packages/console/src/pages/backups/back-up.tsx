@@ -10,7 +10,7 @@ import { Failure } from '../parts/failure.tsx';
 import { Form } from '../parts/form.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 
-/** The form that takes a full snapshot. A named snapshot is also pinned (protected from deletion), as with `etcd-ops backup --name`. */
+/** The form that takes a full snapshot. A named snapshot is also pinned, as with `etcd-ops backup --name`. */
 export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pins'] }): ReactNode {
   const texts = useBackupTexts();
   const { language } = usePreferences();
@@ -35,8 +35,8 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
     setMistake(found);
     if (found === undefined) backup.mutate(name);
   };
-  // Detect whether a proxy timed out the request for a named backup. The server still finishes the backup, and records its name in a marker
-  // (a pin). The page therefore reports success once a pin with that name appears.
+  // Detect whether a proxy timed out the request for a named backup. The server still finishes the backup, and records its name in a pin.
+  // The page therefore reports success once a pin with that name appears.
   const isCutOff = backup.isError && !(backup.error instanceof ApiProblem) && backup.variables !== '';
   const isDone = backup.isSuccess || (isCutOff && pins.some(({ name }) => name === backup.variables));
   const done = backup.variables ? texts.backedUp(backup.variables) : texts.started;

@@ -18,8 +18,8 @@ interface ListProps {
 }
 
 /**
- * Lists the full snapshots, newest first. Each row shows whether the snapshot is protected from deletion (pinned), and its verification
- * results. It also has links to restore the snapshot and to browse its keys.
+ * Lists the full snapshots, newest first. Each row shows whether the snapshot is pinned, and its verification results. It also has links to
+ * restore the snapshot and to browse its keys.
  */
 export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   const texts = useBackupTexts();

@@ -8,12 +8,12 @@ import { BackupList } from './backup-list.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 import { Pins } from './pins.tsx';
 
-/** The page that lists a cluster's full snapshots, its retention policy, and its pins (restore points that are protected from deletion). */
+/** The page that lists a cluster's full snapshots, its retention policy, and its pins. */
 export function BackupsPage(props: {
   place: ClusterPlace;
   timeline: Timeline;
   moment: Moment | undefined;
-  /** Whether a daemon or a fleet is available to take backups and to protect (pin) them from deletion. */
+  /** Whether a daemon or a fleet is available to take backups and to pin them. */
   hasServices: boolean;
 }): ReactNode {
   const { place, timeline, moment, hasServices } = props;

@@ -95,8 +95,8 @@ export function Pins(props: {
 }
 
 /**
- * Scrolls to the form that protects (pins) a revision from deletion. The form is below the list of backups. If the page is opened with a
- * point in time already chosen, the user has come to pin that point in time, and needs to see the form.
+ * Scrolls to the form that pins a revision. The form is below the list of backups. If the page is opened with a point in time already
+ * chosen, the user has come to pin that point in time, and needs to see the form.
  */
 function reveal(field: HTMLElement | null): void {
   field?.scrollIntoView({ block: 'nearest' });

@@ -56,8 +56,8 @@ interface ReleaseProps {
   cluster: string;
   pin: { id: string; revision: number };
   /**
-   * The text by which the confirmation dialog refers to the pin (the protection of a backup). If a mass deletion of keys caused the pin,
-   * the text may describe that deletion instead.
+   * The text by which the confirmation dialog refers to the pin. If a mass deletion of keys caused the pin, the text may describe that
+   * deletion instead.
    */
   subject: string;
   /** The `unpin` command to show. The default command finds the backups by the cluster name. */
@@ -66,8 +66,8 @@ interface ReleaseProps {
 }
 
 /**
- * A button that asks for confirmation and then removes a backup's protection from deletion (its pin), like `etcd-ops unpin`. If a
- * mass-deletion alarm created the pin, removing the pin also acknowledges the alarm.
+ * A button that asks for confirmation and then removes a pin, like `etcd-ops unpin`. If a mass-deletion alarm created the pin, removing the
+ * pin also acknowledges the alarm.
  */
 export function ReleasePin(props: ReleaseProps): ReactNode {
   const { cluster, pin, purpose } = props;

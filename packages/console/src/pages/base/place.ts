@@ -24,10 +24,7 @@ export type Page = (typeof PAGES)[number];
 export interface Place {
   page: Page;
   cluster?: string | undefined;
-  /**
-   * The chosen point in time as `revision@timeline`, such as `48210377@2`. The timeline is the number of the backup history. Without this
-   * field, the page shows the current state.
-   */
+  /** The chosen point in time as `revision@timeline`, such as `48210377@2`. Without this field, the page shows the current state. */
   at?: string | undefined;
   key?: string | undefined;
   /** The selected keys as JSON, such as `{"namespace":"shop"}` or `{"prefix":"/config/"}`. */

@@ -127,7 +127,7 @@ export function ClusterPage(props: {
   );
 }
 
-/** Changes a passed health check to unknown if the console's own requests suggest that it would now fail. */
+/** Changes a passed invariant to unknown if the console's own requests suggest that it would now fail. */
 function withDoubts(report: FleetCluster, doubts: Record<string, boolean>): FleetCluster {
   const invariants = { ...report.invariants };
   for (const id of INVARIANT_IDS) if (doubts[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';

@@ -6,7 +6,7 @@ import { useSafetyTexts } from './safety-texts.ts';
 
 const LEVELS = { yes: 'fine', no: 'bad', unknown: 'unknown', off: 'unknown' } as const;
 
-/** Shows each health check with its result. Without data, such as when the server is down, all results are unknown. */
+/** Shows each invariant with its result. Without data, such as when the server is down, all results are unknown. */
 export function Invariants({ cluster }: { cluster: FleetCluster | undefined }): ReactNode {
   const texts = useSafetyTexts();
   return (

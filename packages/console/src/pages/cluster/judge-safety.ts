@@ -5,7 +5,7 @@ export type Safety = Exclude<ClusterVerdict['verdict'], 'critical' | 'warning'> 
 
 /** The inputs from which the headline of a cluster is chosen. */
 export interface SafetyFacts {
-  /** The results of the health checks. They are undefined while there is no current response. */
+  /** The results of the invariants. They are undefined while there is no current response. */
   invariants: FleetCluster['invariants'];
   problems: number;
   /** Whether the first response is still pending. */
@@ -20,8 +20,8 @@ export function backupLevel(invariants: FleetCluster['invariants'] = {}): Level 
 }
 
 /**
- * Chooses the headline of a cluster's page. As in `etcd-ops status`, the result is `well` (healthy) only if the health checks have passed.
- * An empty list of problems is not enough.
+ * Chooses the headline of a cluster's page. As in `etcd-ops status`, the result is `well` (healthy) only if the invariants have passed. An
+ * empty list of problems is not enough.
  */
 export function judgeSafety({ invariants = {}, problems, isAsking }: SafetyFacts): Safety {
   if (Object.values(invariants).includes('no')) return 'at-risk';

@@ -68,7 +68,7 @@ export function Evidence(props: {
   timeline: Timeline;
   /** The report of the services. It is undefined if there is no current report. */
   report?: FleetCluster | undefined;
-  /** The results of the health checks, if they do not come from `report`. */
+  /** The results of the invariants, if they do not come from `report`. */
   invariants?: FleetCluster['invariants'];
   seen?: SeenMembers;
 }): ReactNode {

@@ -22,9 +22,8 @@ const MINUTE_MS = 60_000;
 const VOLUMES_MS = 60 * MINUTE_MS;
 
 /**
- * A banner for deletions that raised an alarm and have not been undone. An alarm can have a pin, a marker that keeps the state before the
- * deletion restorable. Removing that pin removes the alarm from the banner. Related deletions are grouped on one line, and the code calls
- * that group an accident.
+ * A banner for deletions that raised an alarm and have not been undone. An alarm can have a pin on the state before the deletion. Removing
+ * that pin removes the alarm from the banner. Related deletions are grouped on one line as an accident.
  */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();

@@ -94,7 +94,7 @@ export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPl
   );
 }
 
-/** Inserts a summary row above each accident, which is a group of related deletions. */
+/** Inserts a summary row above each accident. */
 function withAccidents(deletions: readonly Deletion[]): Deletion[] {
   return [...Map.groupBy(deletions, (one) => accidentOrDeletion(one).id).values()].flatMap((parts) => {
     const first = parts.at(-1)!;

@@ -9,10 +9,7 @@ const MINUTE_MS = 60_000;
 
 export type PinLabel = (pin: Pick<Timeline['pins'][number], 'name' | 'reason' | 'alarm'>) => string;
 
-/**
- * Fetches the deletions since the oldest deletion alarm whose revision is still pinned (protected from retention). If no alarm has a pin,
- * it sends no request.
- */
+/** Fetches the deletions since the oldest deletion alarm whose revision is still pinned. If no alarm has a pin, it sends no request. */
 export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQueryResult<Deleted> {
   const times = timeline.pins.flatMap(({ alarm }) => (alarm === undefined ? [] : [Date.parse(alarm.time)]));
   const query =
@@ -21,9 +18,9 @@ export function useAlarmDeletions(cluster: string, timeline: Timeline): UseQuery
 }
 
 /**
- * Returns a function that labels a pin (a revision protected from retention). If a deletion alarm created the pin, the label says what was
- * deleted. The pin's stored reason is not used, because it is in English only and contains just the deletion's id. If the deleted keys are
- * unknown, for example because the private key is missing, the label gives the time of the deletion.
+ * Returns a function that labels a pin. If a deletion alarm created the pin, the label says what was deleted. The pin's stored reason is
+ * not used, because it is in English only and contains just the deletion's id. If the deleted keys are unknown, for example because the
+ * private key is missing, the label gives the time of the deletion.
  */
 export function usePinLabel(cluster: string, timeline: Timeline): PinLabel {
   const texts = useTexts();

@@ -9,7 +9,7 @@ import type { Burst } from '../timeline/use-activity.ts';
 const DEFAULT_REGISTRY = '/registry';
 
 export type Deletion = Deleted['deletions'][number] & {
-  /** For a group of related deletions (an accident), the deletion that gives the group its name. */
+  /** For an accident, the deletion that gives it its name. */
   part?: NamedDeletion;
 };
 
@@ -40,10 +40,7 @@ export function wordsOf(deletion: Deletion, language: Language): string {
   );
 }
 
-/**
- * Returns the accident (group of related deletions) that a deletion belongs to, as a single `Deletion`. Other deletions are returned as
- * they are.
- */
+/** Returns the accident that a deletion belongs to, as a single `Deletion`. Other deletions are returned as they are. */
 export function accidentOrDeletion(deletion: Deletion): Deletion {
   const { before: _, accident, ...rest } = deletion;
   return accident === undefined
@@ -51,20 +48,18 @@ export function accidentOrDeletion(deletion: Deletion): Deletion {
     : { ...rest, ...accident, accident, part: { ...deletion, moreDeletions: accident.parts - 1 } };
 }
 
-/**
- * Returns the URL of the page that previews undoing a deletion. `present` is the number of the cluster's current backup history (timeline).
- */
+/** Returns the URL of the page that previews undoing a deletion. `present` is the number of the cluster's current timeline. */
 export function undoHref(cluster: string, present: number, { id, revision, timeline = present }: Deletion): string {
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }
 
 /**
- * The chart of writes shows a mass deletion as a spike (a burst). This is how long before the spike to search for the matching deletion. A
- * deletion is dated by its first deleted key, which may be shortly before the spike.
+ * The chart of writes shows a mass deletion as a burst. This is how long before the burst to search for the matching deletion. A deletion
+ * is dated by its first deleted key, which may be shortly before the burst.
  */
 const EARLIER_MS = 60_000;
 
-/** Returns a function that checks whether the keys of a burst (a spike of deletions on the chart) exist again. */
+/** Returns a function that checks whether the keys of a burst exist again. */
 export function useIsBack(cluster: string, timeline: Timeline, bursts: readonly Burst[]): (burst: Burst) => boolean {
   const sinceMs = Math.min(...bursts.map(({ time }) => Date.parse(time))) - EARLIER_MS;
   const query = bursts.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };

@@ -11,8 +11,8 @@ export function placesOfDeletion(
 ): { keys: Place; undelete: Place } {
   const before = { cluster, at: `${revision}@${timeline}` };
   const where: Selection = what === 'namespace' ? { namespace: name } : { prefix: name };
-  // If the deletion belongs to a group of related deletions (an accident), the link undoes the whole group. If the deletion stands alone
-  // and removed a namespace, the link selects that namespace by name instead of using the deletion's id.
+  // If the deletion belongs to an accident, the link undoes the whole accident. If the deletion stands alone and removed a namespace, the
+  // link selects that namespace by name instead of using the deletion's id.
   const deletion = accident ?? (what === 'namespace' ? undefined : id);
   const undone: Selection = deletion === undefined ? where : { deletion };
   // For a deleted CRD such as `widgets.example.com`, search for `/widgets`. That matches both the CRD and the key prefix of its objects.

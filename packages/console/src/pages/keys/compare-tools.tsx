@@ -9,8 +9,8 @@ import { useFoundMoment } from '../parts/use-found-moment.ts';
 import { useMomentName } from '../parts/when-strip.tsx';
 
 /**
- * Lets the user compare two points in time (revisions in the backups). The page shows the keys of the earlier point (`at` in the URL), and
- * compares them with the later point (`since`).
+ * Lets the user compare two points in time. The page shows the keys of the earlier point (`at` in the URL), and compares them with the
+ * later point (`since`).
  */
 export function CompareTools(props: { place: ClusterPlace; at: string; since: Moment | undefined }): ReactNode {
   const { place, at, since } = props;

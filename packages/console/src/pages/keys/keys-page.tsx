@@ -22,8 +22,8 @@ import { ValuePane } from './value-pane.tsx';
 
 /**
  * The key browser for backups. It shows the tree of keys at one point in time, and the value and history of the selected key. A point in
- * time is a revision in the backups, written `revision@timeline`, where the timeline is the number of the backup history. The page shows
- * the point `at`, and compares it with the later point `since`. Both default to `now`, the newest backup.
+ * time is written `revision@timeline`. The page shows the point `at`, and compares it with the later point `since`. Both default to `now`,
+ * the newest backup.
  */
 export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { place, timeline, browsing } = props;

@@ -11,10 +11,7 @@ import { LastChangeLink } from '../rollback/rollback-link.tsx';
 import { useLiveTexts } from './live-texts.ts';
 import { livePath } from './use-live.ts';
 
-/**
- * How often the page checks which backup history (timeline) the cluster is on. The interval can be long, because only a restore starts a
- * new timeline.
- */
+/** How often the page checks which timeline the cluster is on. The interval can be long, because only a restore starts a new timeline. */
 const TIMELINE_MS = 30_000;
 
 interface LiveHistoryProps {
@@ -92,14 +89,11 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
 }
 
 interface StoredHistory extends StoredVersions {
-  /**
-   * Whether the backups belong to a different history (timeline) than the running cluster. Equal revision numbers then refer to different
-   * data.
-   */
+  /** Whether the backups belong to a different timeline than the running cluster. Equal revision numbers then refer to different data. */
   isOther: boolean;
 }
 
-/** Reads the versions of a key from the backups, provided that the backups and the running cluster share the same history (timeline). */
+/** Reads the versions of a key from the backups, provided that the backups and the running cluster share the same timeline. */
 function useStoredHistory(
   cluster: string,
   { name, hasBackups, reveals }: Pick<LiveHistoryProps, 'name' | 'hasBackups' | 'reveals'>,

@@ -76,7 +76,7 @@ export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey
         const isLead = leads && index === 0;
         const buttons = buttonsOf?.(problem, isLead);
         const needsCommand = buttons === undefined || lacksKey;
-        // A deletion is not urgent if the state before it is pinned (protected from retention) and no PersistentVolume is at risk.
+        // A deletion is not urgent if the state before it is pinned and no PersistentVolume is at risk.
         const isUrgent =
           index === 0 && problem.severity === 'critical' && (needsCommand || problem.unpin === undefined);
         const isOpen = toggled[key] ?? (isUrgent || problem.hasVolumes === true);

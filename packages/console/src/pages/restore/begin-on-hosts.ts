@@ -55,7 +55,7 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
 
 /**
  * Updates a member's host settings from the form, because the user may have corrected them after a failure. The settings are the data
- * directory and the pool, which is the name under which the host's restorer service takes requests.
+ * directory and the pool.
  */
 export function correctedHost({ hosts }: Pick<HostRestoreOrder, 'hosts'>, host: RestoreHost): RestoreHost {
   return hosts.find(({ member }) => member === host.member) ?? host;

@@ -8,7 +8,7 @@ export function Directories(props: {
   order: RestoreOrder;
   root: string;
   onRoot: (root: string) => void;
-  /** Set if each member is restored on its own host. A pool is the name under which the restorer service of that host takes requests. */
+  /** Set if each member is restored on its own host. */
   hosts?: Pick<HostRestores, 'pools' | 'setPool'> | undefined;
 }): ReactNode {
   const { order, root, onRoot, hosts } = props;

@@ -22,7 +22,7 @@ import { hostOrderOf } from './restore-order.ts';
 
 export interface HostRestores {
   order: HostRestoreOrder;
-  /** The pool that the user entered for each member. A pool is the name under which the restorer service of a host takes requests. */
+  /** The pool that the user entered for each member. */
   pools: ReadonlyMap<string, string>;
   setPool: (member: string, pool: string) => void;
   plan: UseQueryResult<HostRestorePlan>;

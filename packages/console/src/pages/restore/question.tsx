@@ -35,9 +35,7 @@ export function Choice(props: {
   );
 }
 
-/**
- * Offers the points in time to restore: the newest one, the one chosen on the chart of the backups, and the named restore points (pins).
- */
+/** Offers the points in time to restore: the newest one, the one chosen on the chart of the backups, and the pins. */
 export function WhichMoment(props: {
   place: ClusterPlace;
   moment: Moment | undefined;

@@ -87,8 +87,8 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
     staleTime: 0,
     gcTime: 0,
   });
-  // Before a rollback writes, it protects (pins) the backup of the current state from deletion, so that the rollback can be undone. If that
-  // is not possible, the page offers only the CLI command.
+  // Before a rollback writes, it pins the backup of the current state, so that the rollback can be undone. If that is not possible, the
+  // page offers only the CLI command.
   const canApplyHere = live?.state === 'live' && live.canWrite && !isLimited && plan?.unpinnable === false;
   return (
     <main className="undelete rollback">

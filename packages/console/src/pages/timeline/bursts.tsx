@@ -10,7 +10,7 @@ import { groupMarks, isInView, type View } from './view.ts';
 /** The width of a mark with a range of numbers, such as `2–4`. */
 const NUMBERS_PX = 40;
 
-/** Numbers the spikes of deletions (bursts) in the view, oldest first. The number links a bar to its label below the chart. */
+/** Numbers the bursts in the view, oldest first. The number links a bar to its label below the chart. */
 function numbered(view: View, bursts: readonly Burst[]): { burst: Burst; timeMs: number; number: number }[] {
   return bursts
     .map((burst) => ({ burst, timeMs: Date.parse(burst.time) }))
@@ -19,7 +19,7 @@ function numbered(view: View, bursts: readonly Burst[]): { burst: Burst; timeMs:
     .map((one, index) => ({ ...one, number: index + 1 }));
 }
 
-/** Shows the number of each spike of deletions below its bar. */
+/** Shows the number of each burst below its bar. */
 export function BurstNumbers(props: {
   view: View;
   bursts: readonly Burst[];

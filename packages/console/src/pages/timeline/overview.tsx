@@ -15,8 +15,8 @@ const ICON_PX = 18;
 const GAPS_NAMED = 2;
 
 /**
- * A minimap of the whole backup history, with a slider that moves the chart's window. It marks pins (revisions protected from retention),
- * forks (restores), gaps, and the full snapshots that retention removes next (`isLeaving`).
+ * A minimap of the whole history, with a slider that moves the chart's window. It marks pins, forks, gaps, and the full snapshots that
+ * retention removes next (`isLeaving`).
  */
 export function Overview(props: {
   cluster: string;

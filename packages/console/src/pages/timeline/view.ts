@@ -116,8 +116,7 @@ export interface TimelineEvent {
 }
 
 /**
- * Returns the events that the keyboard shortcuts `[` and `]` step through, oldest first: deletions, gaps in the backups, restores (`forks`)
- * and revisions that are protected from deletion (`pins`).
+ * Returns the events that the keyboard shortcuts `[` and `]` step through, oldest first: deletions, gaps in the backups, forks and pins.
  */
 export function eventsOf({ gaps, forks, pins }: Timeline, bursts: Activity['bursts']): TimelineEvent[] {
   const points = [
@@ -149,8 +148,8 @@ export function barsPath(
 }
 
 /**
- * Returns the number of deletes to highlight in each bar of the chart. It is the bar's delete count if a labelled spike of deletions began
- * in that bar, and 0 otherwise.
+ * Returns the number of deletes to highlight in each bar of the chart. It is the bar's delete count if a labelled burst began in that bar,
+ * and 0 otherwise.
  */
 export function barsOfBursts(view: View, deletes: readonly number[], bursts: Activity['bursts']): number[] {
   const steps = new Set(bursts.map(({ time }) => Math.floor(shareOf(view, Date.parse(time)) * deletes.length)));

@@ -75,7 +75,7 @@ export class LowerReader implements Disposable {
   }
 
   /**
-   * Reads a run of the file and verifies its checksum. Returns false if the block was already verified.
+   * Reads a run of the file and verifies its checksum. Returns false if the run was already verified.
    * @throws EtcdOpsError as `read`.
    */
   check(run: number): boolean {

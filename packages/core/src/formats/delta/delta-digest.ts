@@ -21,8 +21,8 @@ export async function digestOfRevisionIn(
 }
 
 /**
- * Hashes the rows in a range of revisions, in order to compare two deltas. The hash does not depend on how the changes are divided into
- * blocks. This is faster than using `RevisionDigest`, because many changes are hashed per call. The result is never stored.
+ * Hashes the rows in a range of revisions, in order to compare two deltas. The hash does not depend on how the rows are divided into
+ * blocks. This is faster than using `RevisionDigest`, because many rows are hashed per call. The result is never stored.
  */
 export async function digestOfSpan(
   reader: DeltaReader,

@@ -39,7 +39,7 @@ export interface StoreInfo extends StoreRevisions {
   /** The version of the storage format. Only etcd 3.6 and newer store it. */
   storageVersion: string | undefined;
   clusterVersion: string | undefined;
-  /** The hash of the rows in the current revision. It is null if that revision is compacted, or has no changes in the file. */
+  /** The hash of the rows in the current revision. It is null if that revision is compacted, or has no rows in the file. */
   lastRevisionDigest: string | null;
   lastRevisionRows: number;
   authRevision: bigint;

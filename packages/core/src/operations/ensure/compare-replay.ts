@@ -37,7 +37,7 @@ export async function findRowDifference(
   const yielder = new Yielder({ signal });
   let hasMore = replayed.first();
   for (let found = stored.first(); found; found = stored.next(), hasMore = replayed.next()) {
-    // The rebuilt database still has every row, because replaying the log does not run compactions. Skip the versions that a compaction has
+    // The rebuilt database still has every row, because replaying the log does not run compactions. Skip the rows that a compaction has
     // removed from the member's database.
     for (; hasMore && replayed.key.compare(stored.key) < 0; hasMore = replayed.next()) {
       if (decodeRevisionKey(replayed.key).main > compactRevision) return differenceAt(replayed.key);

@@ -61,7 +61,7 @@ export interface MergedDelta {
 const PARTS_PER_WRITE = 12;
 
 /**
- * Merges several deltas into one delta with the same rows, lease records and observation times. The changes are streamed, and the result is
+ * Merges several deltas into one delta with the same rows, lease records and observation times. The rows are streamed, and the result is
  * read back and verified. The input deltas are kept, and only garbage collection deletes them. After a crash at any point, the repository
  * is either unchanged or has one more delta.
  *

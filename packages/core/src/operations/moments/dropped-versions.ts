@@ -5,9 +5,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { keyHistory, type StoredHistoryEntry } from './key-history.ts';
 import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 
-/**
- * The memory limit for the rows that one pass over the backups collects. If older versions are needed later, the backups are read again.
- */
+/** The memory limit for the rows that one pass over the backups collects. If older rows are needed later, the backups are read again. */
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
 /**

@@ -58,8 +58,8 @@ export interface MomentFacts {
 }
 
 /**
- * A read-only view of etcd's keys and values at one point in time (one revision), as `etcdctl get --rev` shows them. The caller owns all
- * returned bytes. Disposing of the view closes its files.
+ * A read-only view of etcd's keys and values at one point in time, as `etcdctl get --rev` shows them. The caller owns all returned bytes.
+ * Disposing of the view closes its files.
  */
 export interface Moment extends AsyncDisposable {
   readonly facts: MomentFacts;

@@ -40,7 +40,7 @@ export class StoreMoment implements StoredMoment {
   readonly #newest: Revision;
   readonly #rootPage: number;
   readonly #page: RowPage;
-  /** Reads old rows from the backups. It is needed for the versions that were compacted away when this file was restored. */
+  /** Reads old rows from the backups. It is needed for the rows that were compacted away when this file was restored. */
   readonly #dropped: DroppedVersions | undefined;
   #leases: Map<bigint, StoredLease> | undefined;
 

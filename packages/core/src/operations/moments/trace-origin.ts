@@ -21,7 +21,7 @@ import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEn
 const SOURCES_MAX = 3;
 /**
  * The search for a row that both the snapshot and the backups contain goes backwards from the newest possible revision. These are the
- * numbers of revisions that its successive attempts cover. Usually the very first version that is checked matches.
+ * numbers of revisions that its successive attempts cover. Usually the very first row that is checked matches.
  */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 /** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */

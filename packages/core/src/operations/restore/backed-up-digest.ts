@@ -17,7 +17,7 @@ export interface BackedUpDigestOptions {
 
 /**
  * Computes the digest of one revision's rows from the backups (see `RevisionDigest`). It reads one delta or one full snapshot. Returns
- * undefined if the backups do not have all changes of that revision, because it is before the first full snapshot, in a gap, or compacted.
+ * undefined if the backups do not have all rows of that revision, because it is before the first full snapshot, in a gap, or compacted.
  * @throws EtcdOpsError STORE_FAILED, IDENTITY_MISSING, CANCELLED, and errors for damage to the object that has the revision.
  */
 export async function backedUpDigest(

@@ -55,7 +55,7 @@ function refuseOverlap(one: Place, other: Place): void {
 }
 
 /**
- * Refuses a target directory that is inside this cluster's backup repository, or inside a timeline's folder of any other cluster. Other
+ * Refuses a target directory that is inside this cluster's backup repository, or inside a timeline folder of any other cluster. Other
  * locations in the store are allowed, because a local store can be any directory and may contain other files.
  */
 function refuseInRepository({ given, real }: Place, root: string, cluster: string): void {

@@ -37,9 +37,7 @@ function pinId(side: Side, timeline: number): string {
   return retentionRecordId(timeline, disputePin(side, timeline));
 }
 
-/**
- * Returns the open dispute, or undefined if there is none. During such a conflict, the newest backups may not come from the real cluster.
- */
+/** Returns the open dispute, or undefined if there is none. During a dispute, the newest backups may not come from the real cluster. */
 export function findDispute({ retention, timelines }: Inventory): Dispute | undefined {
   const pins = (retention?.pins ?? []).map(({ record }) => record);
   const own = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));

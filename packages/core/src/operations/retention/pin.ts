@@ -53,7 +53,7 @@ export interface PinOptions {
 
 export interface CreatedPin {
   record: PinRecord;
-  /** The restore plan for the pinned point in time. The pin protects the plan's objects from deletion. */
+  /** The restore plan for the pinned point in time. The pin keeps the plan's objects. */
   plan: RestorePlan;
   warnings: Warning[];
 }

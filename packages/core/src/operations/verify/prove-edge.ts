@@ -45,7 +45,7 @@ const DELTA_KEYS_MAX = 1_000;
 
 /**
  * Runs the edge proof of a full snapshot against the deltas before it. Both must have the same rows, byte for byte. At or below the
- * snapshot's compact revision, versions may be missing from the snapshot, but the remaining ones must be in the deltas. Each delta is read
+ * snapshot's compact revision, rows may be missing from the snapshot, but the remaining ones must be in the deltas. Each delta is read
  * once.
  *
  * A mismatch is reported as the verdict in the returned record, not as an error. If a delta cannot be read on this host, the verdict is

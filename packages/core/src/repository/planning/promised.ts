@@ -14,8 +14,8 @@ const ENTRIES_MAX = 4_000;
 
 /**
  * Returns the gaps. All code uses this definition. Garbage collection and copies record the restorable range in a `promise` record. A
- * revision should be restorable if it is in that range, was captured after the record was written, or is pinned against deletion. If there
- * is no record, all revisions since the oldest restorable revision should be restorable.
+ * revision should be restorable if it is in that range, was captured after the record was written, or is pinned. If there is no record, all
+ * revisions since the oldest restorable revision should be restorable.
  */
 export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
   const pinned = (inventory.retention?.pins ?? [])

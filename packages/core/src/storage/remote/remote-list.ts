@@ -3,7 +3,7 @@ import { listingCuts } from './listing-cuts.ts';
 import type { ListOptions, ObjectInfo } from '../common/object-store.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
-/** Maximum number of key ranges (stretches) of one listing that are fetched in parallel. */
+/** Maximum number of stretches of one listing that are fetched in parallel. */
 const STRETCHES_MAX = 8;
 /**
  * Limits on the number of pages that have been fetched but not yet read by the caller. One limit applies to the key range that is being
@@ -43,8 +43,8 @@ interface Stretch extends KeyRange {
 
 /**
  * Lists all objects below a prefix in order. Each page takes one round trip, and a large repository has hundreds of pages. The keys after
- * the first pages are therefore split into ranges (stretches) that are listed in parallel. Names that are not valid keys were not written
- * by etcd-ops, and are skipped.
+ * the first pages are therefore split into stretches that are listed in parallel. Names that are not valid keys were not written by
+ * etcd-ops, and are skipped.
  * @throws OutOfOrder
  */
 export async function* listKeys(

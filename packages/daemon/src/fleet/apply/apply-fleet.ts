@@ -49,9 +49,9 @@ const CAPACITY_UNKNOWN = {
 };
 
 /**
- * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file, the configuration of a multi-cluster deployment.
- * `onPlan` is called with the planned changes before anything is changed. If the state in NATS later turns out to differ from what was
- * assumed, `onPlan` is called again with a new plan.
+ * Implements `etcd-ops apply`: makes the clusters and streams in NATS match a fleet file. `onPlan` is called with the planned changes
+ * before anything is changed. If the state in NATS later turns out to differ from what was assumed, `onPlan` is called again with a new
+ * plan.
  * @throws NatsCapacityError, even with the option `plan`; EtcdOpsError of the bus.
  */
 export async function applyFleet(

@@ -283,8 +283,8 @@ async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly s
 }
 
 /**
- * Lists the keys that are needed to decrypt all backups, in the form "A or B, and of C". Each entry of `sets` has the public keys
- * (recipients) for which a group of backups was encrypted. The private key of any one of those recipients decrypts that group.
+ * Lists the keys that are needed to decrypt all backups, in the form "A or B, and of C". Each entry of `sets` has the recipients for which
+ * a group of backups was encrypted. The private key of any one of those recipients decrypts that group.
  */
 function keyNames(sets: readonly (readonly string[])[]): LocalizedText | undefined {
   const used = sets.filter((set) => set.length > 0);

@@ -7,7 +7,7 @@ import { DAY_MS } from './zones.ts';
 export type MomentWord =
   | { kind: 'live' }
   | { kind: 'latest' }
-  /** The name or id of a pin, which is a saved point in time. Whether the pin exists is checked later, in the repository. */
+  /** The name or id of a pin. Whether the pin exists is checked later, in the repository. */
   | { kind: 'snapshot'; key: string }
   | ({ kind: 'time' } & TypedTime)
   | {
@@ -26,8 +26,8 @@ const PIN_ID = /^(?:\d{13}-)?[0-9a-f]{8}$/i;
 const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
 
 /**
- * Parses `live`, `latest`, a revision, a revision in a numbered backup history (`184467@2` is in timeline 2), or a time. Any other text is
- * taken as the name of a pin, which is a saved point in time.
+ * Parses `live`, `latest`, a revision, a revision in a timeline (`184467@2` is in timeline 2), or a time. Any other text is taken as the
+ * name of a pin.
  * @throws TimeError
  */
 export function parseMomentWord(typed: string, context: TimeContext): MomentWord {
@@ -57,8 +57,8 @@ function isName(word: string): boolean {
 }
 
 /**
- * Parses the name of a new pin (a named, protected backup). It rejects a name that would also parse as a point in time, such as a date or a
- * revision. Creating a pin therefore never changes the meaning of an existing command line.
+ * Parses the name of a new pin. It rejects a name that would also parse as a point in time, such as a date or a revision. Creating a pin
+ * therefore never changes the meaning of an existing command line.
  * @throws ValueError
  */
 export function parsePinName(typed: string): string {
