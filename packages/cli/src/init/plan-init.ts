@@ -42,10 +42,7 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
   /** The existing state directory inside the backup directory, if it has to be moved out. */
   earlierStateDir?: string | undefined;
   offsite?: DestinationSpec | undefined;
-  /**
-   * The receipts that this host writes to take over an off-site copy. A receipt records the most recent copy operation. The map's keys are
-   * object keys in the primary store.
-   */
+  /** The receipts that this host writes to take over an off-site copy. The map's keys are object keys in the primary store. */
   takeover?: ReadonlyMap<string, CopyReceipt>;
   recoveryKey?: RecoveryKey | undefined;
   /** The systemd service to configure, and the files that are copied so that it can read them. */

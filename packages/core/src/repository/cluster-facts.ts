@@ -49,8 +49,8 @@ const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry
 
 /**
  * Returns the compact revision, database size and quota that the cluster had at a revision. The values come from the nearest manifests and
- * facts records, which hold periodic samples of a member. Backups of older versions and of other tools have no facts records. A damaged or
- * missing record is skipped, because a restore is exact without it.
+ * facts records. Backups of older versions and of other tools have no facts records. A damaged or missing record is skipped, because a
+ * restore is exact without it.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function readClusterFacts(

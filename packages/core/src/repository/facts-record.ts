@@ -64,7 +64,7 @@ export function decodeFacts(bytes: Uint8Array): FactsRecord {
   return decodeDocument(KIND, bytes);
 }
 
-/** The information in the object name of a facts record, which holds periodic samples of a member. */
+/** The information in the object name of a facts record. */
 export interface FactsEntry {
   key: string;
   timeline: number;

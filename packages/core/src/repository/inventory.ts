@@ -46,7 +46,7 @@ export interface DeltaEntry {
   encryption?: Encryption | undefined;
 }
 
-/** A lease object, described only by its object name and size. It holds the lease TTLs that were captured while no key changed. */
+/** A lease object, described only by its object name and size. */
 export interface LeaseEntry {
   key: string;
   timeline: number;

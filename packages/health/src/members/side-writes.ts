@@ -17,8 +17,8 @@ export interface RevisionRows {
 }
 
 /**
- * Finds what each side of a split brain has written since they diverged, so that the user can choose which to keep. A side is one of the
- * separate clusters. Their recent revisions are replayed with a watch and compared.
+ * Finds what each side of a split brain has written since they diverged, so that the user can choose which to keep. The sides' recent
+ * revisions are replayed with a watch and compared.
  * @returns undefined if a side's history cannot be read, because it has no quorum or the user may not watch all keys.
  */
 export async function readSideWrites(

@@ -4,7 +4,7 @@ import type { Advice, WayOut } from './assessment.ts';
 import { memberName, type Side } from './member-facts.ts';
 import { isAmong } from './member-urls.ts';
 
-/** Describes a split brain in one sentence. Each side is one of the separate clusters that the members now form. */
+/** Describes a split brain in one sentence. */
 export function describeSplit(sides: readonly Side[]): LocalizedText {
   const names = sides.map(({ members }) => members.map(memberName).join('+'));
   const isOneId = new Set(sides.map(({ clusterId }) => clusterId)).size === 1;

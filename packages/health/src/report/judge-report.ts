@@ -6,9 +6,8 @@ import type { HealthProblem } from '../problems/problem.ts';
 const BACKUP_KINDS = ['full', 'delta'];
 
 /**
- * Returns the problems of a cluster's capture and tasks, based on what the services report. The capture is the watch that records etcd's
- * changes. In the report, `durable` is the position up to which those changes are uploaded, and `last` has the most recently finished task
- * of each kind.
+ * Returns the problems of a cluster's capture and tasks, based on what the services report. In the report, `durable` is the position up to
+ * which etcd's changes are uploaded, and `last` has the most recently finished task of each kind.
  */
 export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [

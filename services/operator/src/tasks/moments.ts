@@ -23,7 +23,7 @@ export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment 
 }
 
 /**
- * Finds a pin by its name, its id or the last digits of its id. A pin keeps retention from deleting a revision.
+ * Finds a pin by its name, its id or the last digits of its id.
  * @throws TaskFailure if there is no such pin. The message lists the newest pins.
  */
 export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {

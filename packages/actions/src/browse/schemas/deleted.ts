@@ -22,8 +22,7 @@ export type DeletedQuery = z.infer<typeof deletedQuerySchema>;
 
 /**
  * The fields of `etcd-ops deleted -o json` that the console shows. A deletion is a group of keys that were removed together, such as a
- * namespace with its objects. In `what`, `definition` is a CRD and `release` a Helm release. An `accident` is several deletions in quick
- * succession.
+ * namespace with its objects. In `what`, `definition` is a CRD and `release` a Helm release.
  */
 export const deletedSchema = z.object({
   timeline: z.int(),

@@ -18,11 +18,7 @@ const pointSchema = z.object({
 });
 export type Point = z.infer<typeof pointSchema>;
 
-/**
- * What a cluster's backups can restore, as the console draws it on a time axis. `fulls` are full snapshots, and `gaps` are revisions that
- * are in no backup. `forks` are the points where the history diverged and a new timeline began, for example after a restore. A pin keeps
- * retention from deleting a revision.
- */
+/** What a cluster's backups can restore, as the console draws it on a time axis. */
 export const timelineSchema = z.object({
   asOf: timeSchema,
   newest: pointSchema.exactOptional().describe('The newest state that can be restored; absent if there is none'),

@@ -13,7 +13,7 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 import { ReleasePin } from './release-pin.tsx';
 
-/** Lists, adds and releases pins. A pin keeps one revision restorable, regardless of retention. */
+/** Lists, adds and releases pins. */
 export function Pins(props: {
   cluster: string;
   timeline: Timeline;

@@ -21,9 +21,7 @@ export interface IndexedFiles extends Disposable {
 export interface DatabaseFiles {
   /** The path of the database file. By default, it is the file in the directory of the cache entry. */
   database?: string;
-  /**
-   * Set if the database file is an overlay that holds only changed pages. All other pages are read from the base file that `lower` names.
-   */
+  /** Set if the database file is an overlay. Its unchanged pages are read from the base file that `lower` names. */
   lower?: LowerFile | undefined;
 }
 

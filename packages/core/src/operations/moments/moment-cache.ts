@@ -33,9 +33,7 @@ export interface CachedFacts {
   revision: number;
   /** Ids (decimal) of leases whose TTL is in no backup. */
   leasesUnknown: string[];
-  /**
-   * Set if the cached database is an overlay that holds only changed pages. The others are read from this full snapshot in a local store.
-   */
+  /** Set if the cached database is an overlay. Its unchanged pages are read from this full snapshot in a local store. */
   lower?: CachedLower | undefined;
 }
 

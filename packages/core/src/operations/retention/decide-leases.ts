@@ -9,9 +9,9 @@ export interface LeaseContext {
 }
 
 /**
- * Decides which lease objects of a timeline are kept. A lease object contains the lease TTLs that were captured while the cluster stayed at
- * one revision. It is kept if it is younger than `orphanGraceMs`, if a kept backup ends at its revision, or if it is newer than all
- * backups. A lease object that was merged into a delta is deleted together with the other inputs of that merge.
+ * Decides which lease objects of a timeline are kept. One is kept if it is younger than `orphanGraceMs`, if a kept backup ends at its
+ * revision, or if it is newer than all backups. A lease object that was merged into a delta is deleted together with the other inputs of
+ * that merge.
  */
 export function decideLeases(timeline: TimelineInventory, context: LeaseContext): ObjectDecision[] {
   const { leases = [], fulls, deltas } = timeline;

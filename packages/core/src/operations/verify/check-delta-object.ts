@@ -31,10 +31,7 @@ export interface CheckDeltaOptions {
 /** The digest of one revision's rows, as recorded by another backup object. */
 export interface DigestClaim {
   revision: number;
-  /**
-   * The recorded digest. If the object that recorded it is encrypted, the digest was hashed again with scrypt. `digestFits` can compare
-   * both forms.
-   */
+  /** The recorded digest. If the object that recorded it is encrypted, the digest is sealed. `digestFits` can compare both forms. */
   digest: string;
   /** The key of the backup object that recorded the digest. */
   key: string;

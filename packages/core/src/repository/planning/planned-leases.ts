@@ -3,8 +3,8 @@ import type { DeltaEntry, LeaseEntry, TimelineInventory } from '../inventory.ts'
 type Span = Pick<DeltaEntry, 'first' | 'last'>;
 
 /**
- * Returns whether a delta already contains the records of a lease object. A lease object holds the lease TTLs that were captured while the
- * cluster stayed at `revision`. A merged delta includes the lease objects within its range, but not those at its last revision.
+ * Returns whether a delta already contains the records of a lease object. The lease object was captured at `revision`. A merged delta
+ * includes the lease objects within its range, but not those at its last revision.
  */
 export function foldsIn({ first, last }: Span, { revision }: Pick<LeaseEntry, 'revision'>): boolean {
   return first <= revision && revision < last;
