@@ -8,30 +8,41 @@ import {
 } from '@etcd-ops/core';
 import { isUnattended, judgeLease, type Lease, type LeaseRecords } from './absent-daemon.ts';
 
-type LeaseReading = Omit<LeaseRecords, 'inventory'> & { lease: Lease };
+/** The largest clock skew that is corrected. S3 refuses requests beyond it, so a larger one is more likely the error of a proxy. */
+const SKEW_MS_MAX = 900_000;
+
+interface LeaseOptions {
+  /** How far this host's clock is ahead of the store's clock, by which the records are dated. */
+  clockAheadMs: number;
+  signal?: AbortSignal;
+}
+
+type LeaseReading = Omit<LeaseRecords, 'inventory'> & { lease: Lease; clockAheadMs: number };
 
 /**
- * Reads a repository's lease, and the records from which it follows. The records are dated by the inventory's listing, which a handover may
- * have outdated by now. They are therefore listed again before the result says that a daemon is missing.
- * @param clockAheadMs How far this host's clock is ahead of the store's clock.
+ * Reads a repository's lease, and the records from which it follows. A daemon may only seem to be missing, because a handover has outdated
+ * the inventory's listing, or because this host's clock is fast. That result is therefore checked with a new listing and the store's clock.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readLease(
   store: ObjectStore,
   inventory: Pick<Inventory, 'cluster' | 'timelines' | 'writers' | 'standbys'>,
-  { clockAheadMs, signal }: { clockAheadMs: number; signal?: AbortSignal },
+  { clockAheadMs: assumedMs, signal }: LeaseOptions,
 ): Promise<LeaseReading> {
   const { cluster } = inventory;
-  const read = async (listedWriters: ListedWriter[], listedStandbys?: ListedWriter[]): Promise<LeaseReading> => {
+  const read = async (clockAheadMs: number, ofWriters: ListedWriter[], ofStandbys?: ListedWriter[]) => {
     const nowMs = Date.now() - clockAheadMs;
     const [writers, standbys] = await Promise.all([
-      readWriters(store, cluster, listedWriters, { signal }),
-      readStandbys(store, cluster, { ...(listedStandbys && { listed: listedStandbys }), signal }),
+      readWriters(store, cluster, ofWriters, { signal }),
+      readStandbys(store, cluster, { ...(ofStandbys && { listed: ofStandbys }), signal }),
     ]);
-    return { writers, standbys, lease: judgeLease({ inventory, writers, standbys }, nowMs) };
+    return { writers, standbys, clockAheadMs, lease: judgeLease({ inventory, writers, standbys }, nowMs) };
   };
-  const first = await read(inventory.writers ?? [], inventory.standbys ?? []);
+  const first = await read(assumedMs, inventory.writers ?? [], inventory.standbys ?? []);
   // A copy has no writer records, and a past state of the bucket does not change.
-  const mayBeOutdated = inventory.writers !== undefined && store.asOfMs === undefined;
-  return mayBeOutdated && isUnattended(first.lease) ? await read(await listWriters(store, cluster, { signal })) : first;
+  if (!isUnattended(first.lease) || inventory.writers === undefined || store.asOfMs !== undefined) return first;
+  const bucket = await store.bucketFacts?.(signal && { signal }).catch(() => undefined);
+  const measuredMs = -(bucket?.clockAheadMs ?? 0);
+  const clockAheadMs = measuredMs > SKEW_MS_MAX ? assumedMs : Math.max(assumedMs, measuredMs);
+  return await read(clockAheadMs, await listWriters(store, cluster, { signal }));
 }

@@ -113,19 +113,19 @@ export async function readRepository(
 ): Promise<RepositoryReading> {
   const { clusterName: cluster } = options;
   // Writer records are dated by the store's clock, so a running daemon's record could seem expired on a host whose clock is ahead.
-  const clockAheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
+  const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   await using opened = new AsyncDisposableStack();
   const read = await orError(async () => {
     const place = spec ?? storeSpec(options);
     const store = opened.use(await openGivenStore(place, options));
     const [inventory, proofs] = await Promise.all([readInventory(store, cluster), readProofs(store, cluster)]);
-    return { place, store, inventory, proofs, ...(await readLease(store, inventory, { clockAheadMs })) };
+    return { place, store, inventory, proofs, ...(await readLease(store, inventory, { clockAheadMs: aheadMs })) };
   });
   if (read instanceof EtcdOpsError) {
     const repositoryError = { code: read.code, message: describeError(read) };
     return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
-  const { place, store, inventory, proofs, standbys, lease } = read;
+  const { place, store, inventory, proofs, standbys, lease, clockAheadMs } = read;
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + clockAheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const [missing] = options.storeAsOf === undefined ? unstoredWarnings({ inventory }, { writers, standbys }) : [];
