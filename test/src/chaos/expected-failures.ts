@@ -95,7 +95,9 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
   'rehearsal-during-repeated-waits': {
     drill: 'admin',
     round: /recreate-[a-z-]+,(?:recreate-[a-z-]+|reboot|kill-daemon|pause-daemon|upgrade),rehearse/,
-    finding: /^the round broke off: Error: init has not refused a rehearsal/,
+    // The spare host then stores a full snapshot of its own etcd.
+    finding:
+      /^the round broke off: Error: init has not refused a rehearsal|reports other-cluster \(\d+ times; rehearse;/,
     reason:
       'A renamed host may be a clone, so it writes nothing while it waits, and each restart begins that wait anew. ' +
       'init allows for one wait, because every further one would delay the backups after a real recovery.',

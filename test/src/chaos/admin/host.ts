@@ -177,6 +177,14 @@ export class Host implements AsyncDisposable {
     return last === 'Backing up' ? 'active' : 'standby';
   }
 
+  /** Whether the daemon has a new host name, and uploads nothing yet because it may be a clone. */
+  get isWaitingAsClone(): boolean {
+    const last = this.errors()
+      .match(/awaiting-previous-writer|"task-done".*"kind":"delta"/g)
+      ?.at(-1);
+    return this.container !== undefined && last === 'awaiting-previous-writer';
+  }
+
   log(): string {
     return this.#runs
       .map((run) => run.errors())

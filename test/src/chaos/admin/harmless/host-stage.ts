@@ -101,6 +101,8 @@ function truthsOfHosts(hosts: readonly Host[], members: number): Truth[] {
   return [
     ...(isHandedOver || hosts.some(({ role }) => role === 'active') ? [] : [{ ids: ['no-daemon'] }]),
     ...hosts.filter(({ role }) => role === 'paused').map(({ name }) => ({ ids: ['no-daemon'], machine: name })),
+    // A possible clone writes nothing to the bucket, so the workstation sees only that the uploads have stopped.
+    ...(hosts.some((host) => host.isWaitingAsClone) ? [{ ids: ['no-daemon'], machine: 'workstation' }] : []),
     ...(members === 1 && hosts.some(({ isMemberDown }) => isMemberDown) ? [{ ids: OF_OUTAGE }] : []),
     ...(isSkewed ? [{ ids: ['etcd.clock', 'store.clock', 'backup.clock'] }] : []),
   ];
