@@ -70,7 +70,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'packages/writer/src',
         'fence-rules lease/repository-lease evidence/divergence-check evidence/stored-end evidence/possible-original',
         'fence-file/writer-fence fence-file/fence-review fence-file/fenced-store fence-file/fence-files',
-        'fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
+        'fence-file/apply-fence-rule fence-record/fence-reviewer failover/takeover-check failover/writer-poll',
       ),
       'packages/core/src/operations/retention/disputes.ts',
       ...inFolder('packages/cli/src/init', 'refuse-rehearsal claim-offsite plan-move requested-changes'),

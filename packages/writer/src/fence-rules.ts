@@ -73,7 +73,7 @@ export interface FenceEvidence {
   dispute?: 'open' | 'obsolete' | 'lost' | 'won';
 }
 
-/** Work that the caller must finish before it changes a fence file. A fence record needs none of it. */
+/** Work that `applyFenceRule` must finish before it changes a fence file. A fence record needs none of it. */
 export type FenceStep = 'forget-own-writes' | 'open-dispute' | 'withdraw-dispute' | 'prepare-to-resume';
 
 export interface FenceRule {

@@ -16,6 +16,7 @@ import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { compareStoredEnd } from '../evidence/stored-end.ts';
 import { DivergenceCheck } from '../evidence/divergence-check.ts';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import { applyFenceRule } from '../fence-file/apply-fence-rule.ts';
 import { fenceStateOf, type FenceFiles } from '../fence-file/fence-files.ts';
 import { wasDisplaced } from '../fence-file/fence-review.ts';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '../evidence/possible-original.ts';
@@ -171,24 +172,23 @@ export class TakeoverCheck {
    */
   async #reviewFence(record: WriterRecord, member: EtcdMember, { isActive }: { isActive: boolean }): Promise<void> {
     const { cluster, writers, fenceFiles: files, signal } = this.#options;
-    const end = await compareStoredEnd(await writers.openStore(), cluster, { member, signal });
+    const store = await writers.openStore();
+    const end = await compareStoredEnd(store, cluster, { member, signal });
     this.#checksEndpoints ||= end?.rows === 'other';
     const history = this.#divergence.judge(record, end);
     const fencing = await files.readFencing();
+    const state = fenceStateOf(fencing);
     const hasOtherEtcd = isActive && record.timeline === end?.timeline && isPossibleOriginal(record);
-    const rule = findFenceRule('file', fenceStateOf(fencing), {
+    const rule = findFenceRule('file', state, {
       rows: end?.rows,
       history,
       isDivergenceNew: fencing?.clusterId === undefined,
       isDisplacedByOtherEtcd: hasOtherEtcd && wasDisplaced(await files.readState(), record),
     });
-    if (rule?.first === 'forget-own-writes') await files.forgetOwnWrites();
-    if (rule?.to === 'free') {
-      this.#waitsForOriginalUntilMs = -Infinity;
-      await files.release();
-    } else if (rule?.reason !== undefined) {
-      const found = { reason: rule.reason, host: record.host, isProven: true, clusterId: end?.clusterId };
-      await files.fence({ at: new Date().toISOString(), ...fencing, ...found });
-    }
+    if (rule === undefined) return;
+    if (rule.to === 'free') this.#waitsForOriginalUntilMs = -Infinity;
+    const found = { host: record.host, isProven: true, clusterId: end?.clusterId };
+    const content = { at: new Date().toISOString(), ...fencing, ...found };
+    await applyFenceRule(rule, { store, cluster: cluster.name, files, state, content });
   }
 }

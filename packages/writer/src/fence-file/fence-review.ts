@@ -1,20 +1,18 @@
 import { hostname } from 'node:os';
 import {
-  closeTimeline,
   isLiveWriter,
   lazily,
   listWriters,
-  openDispute,
   readDisplacedHost,
   readWriters,
-  withdrawDispute,
   type ObjectStore,
   type WriterEntry,
   type WriterRecord,
 } from '@etcd-ops/core';
 import { dialsOwnHost } from '@etcd-ops/core/addresses';
 import { isEtcdReplaced, type StoredEnd } from '../evidence/stored-end.ts';
-import { findFenceRule, type FenceEvidence, type FenceStep } from '../fence-rules.ts';
+import { findFenceRule, type FenceEvidence } from '../fence-rules.ts';
+import { applyFenceRule } from './apply-fence-rule.ts';
 import { fenceStateOf, type FenceFiles, type Fencing, type WriterState } from './fence-files.ts';
 
 interface Review {
@@ -38,22 +36,15 @@ type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntr
  * most one rule of `fence-rules.ts`.
  */
 export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
-  const { files, end } = review;
   const state = fenceStateOf(fencing);
   const reviewed = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
   const observe = state === 'disputing' ? observeDispute : observeFence;
   // Read from the store only the evidence that the rules need. Otherwise the failure of an unnecessary request could keep this host
   // blocked.
   const rule =
-    findFenceRule('file', state, { isEtcdReplaced: isEtcdReplaced(fencing, end) }) ??
+    findFenceRule('file', state, { isEtcdReplaced: isEtcdReplaced(fencing, review.end) }) ??
     findFenceRule('file', state, await observe(reviewed));
-  if (rule === undefined) return;
-  const { first, to, reason = fencing.reason } = rule;
-  // Run the rule's preparatory step before changing the fence file. If the step fails, the next review then runs it again.
-  const isReady = first === undefined || (await runStep(first, reviewed));
-  if (!isReady || to === state) return;
-  if (to === 'free') await files.release();
-  else await files.fence({ ...fencing, reason, disputes: to === 'disputing' ? end!.timeline : undefined });
+  if (rule !== undefined) await applyFenceRule(rule, { ...reviewed, state, content: fencing });
 }
 
 /**
@@ -104,36 +95,4 @@ async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }
   if (!displaced.isChosen) return { dispute: 'open' };
   const other = await readOther();
   return { dispute: 'won', isLeaseVacant: other === undefined || !isLiveWriter(other, nowMs) };
-}
-
-/** Runs the preparatory step of a fencing rule. Returns false if the step is impossible, in which case the fence must not change. */
-async function runStep(step: FenceStep, reviewed: Reviewed): Promise<boolean> {
-  const { store, cluster, files, end, fencing } = reviewed;
-  switch (step) {
-    case 'open-dispute':
-      return await joinDispute(reviewed);
-    case 'withdraw-dispute':
-      await withdrawDispute(store, cluster, fencing.disputes!);
-      break;
-    case 'forget-own-writes':
-      await files.forgetOwnWrites();
-      break;
-    case 'prepare-to-resume':
-      if (end?.rows === 'unknown') await closeTimeline(store, cluster, end);
-      await files.updateState({ isOutdated: true });
-  }
-  return true;
-}
-
-/**
- * Records in the repository that this host and the active daemon have diverged histories, so that the user can choose one (a dispute).
- * Returns false if a third host already has such a dispute about the same backups, or if the repository has none of this host's backups
- * left.
- */
-async function joinDispute({ store, cluster, files, end, readOther }: Reviewed): Promise<boolean> {
-  const wrote = (await files.readState())?.wrote;
-  if (wrote === undefined) return false;
-  const parties = { host: wrote.host, rival: (await readOther())!.record.host, timeline: end!.timeline };
-  const displaced = await readDisplacedHost(store, cluster, parties.timeline);
-  return displaced === undefined ? await openDispute(store, cluster, parties, wrote) : displaced.host === wrote.host;
 }

@@ -37,6 +37,7 @@ import {
 } from '@etcd-ops/core';
 import type { StoredEnd } from '../evidence/stored-end.ts';
 import { findFenceRule, type FenceEvidence } from '../fence-rules.ts';
+import { applyFenceRule } from './apply-fence-rule.ts';
 import type { FenceFiles } from './fence-files.ts';
 import { isPossibleOriginal, ORIGINAL_BOOT_MS } from '../evidence/possible-original.ts';
 
@@ -137,14 +138,16 @@ export class WriterFence {
    * `host` is the host of the competing daemon.
    */
   async #applyRules(evidence: FenceEvidence, host: string): Promise<EtcdOpsError | undefined> {
-    const reason = findFenceRule('file', 'free', evidence)?.reason;
-    if (reason === undefined) return undefined;
-    const { files, clock, onFenced, onOutdated } = this.#options;
-    const fencing = { reason, host, at: new Date(clock.now()).toISOString(), isProven: true };
-    const refusal = files.refusal(fencing);
+    const rule = findFenceRule('file', 'free', evidence);
+    if (rule?.reason === undefined) return undefined;
+    const { store, cluster, files, clock, onFenced, onOutdated } = this.#options;
+    const content = { reason: rule.reason, host, at: new Date(clock.now()).toISOString(), isProven: true };
+    const refusal = files.refusal(content);
     // A one-off backup does not save a fence file. The conflicting process may be a daemon that uses the same state directory, and the file
     // would fence that daemon.
-    if (onOutdated !== undefined) await files.fence(fencing).then(() => onFenced(refusal));
+    if (onOutdated === undefined) return refusal;
+    await applyFenceRule(rule, { store, cluster, files, state: 'free', content });
+    onFenced(refusal);
     return refusal;
   }
 
