@@ -1,20 +1,24 @@
 /**
  * Decides who may write to a repository. A *writer* is one installation of etcd-ops: a daemon, or all services of a fleet.
  *
- * **The invariant.** A timeline (one unbroken history of revisions) never receives the changes of two different etcd clusters. Ids cannot
- * ensure that, because a cloned VM has the ids of its original. So writers compare etcd's changes with the backups (`evidence/`).
+ * **The invariant.** A timeline never receives the changes of two different etcd clusters. Ids cannot ensure that, because a cloned VM has
+ * the ids of its original. So writers compare etcd's changes with the backups (`evidence/`).
  *
- * **The lease** (`lease/`). Each writer renews its own record in the repository, which goes from `claims` to `writes` to `ended`. While
- * another writer's record is live, a writer waits, unless both are shown to back up the same etcd. A lease expires after three missed
- * renewals. `core` has the formats of the records, and `otherWriters`, with which other services check for a live lease.
+ * **The lease** (`lease/`). Each writer renews its writer record, which goes from `claims` to `writes` to `ended`. While another writer's
+ * record is live, a writer waits, unless both are shown to back up the same etcd. The renewal interval is 60 s (ETCD_OPS_WRITER_RENEW_MS),
+ * or 1 s for each cluster of a watcher if that is longer. A lease expires three intervals after its last renewal. `core` has the formats
+ * of the records, and `otherWriters`, with which other services check for a live lease.
  *
- * **Failover** (`failover/`). A daemon with --standby polls the records. It takes over when the lease has ended or expired, or when the
- * writer has not reached etcd for five minutes. The active daemon hands over if it cannot capture and a standby can.
- * `daemon-roles.ts` is the table of the roles, which `packages/daemon/src/standby` runs.
+ * Capture and full snapshots check the lease, but the upload of a delta does not, and nothing stops an upload when the lease expires. A
+ * late delta may therefore overlap those of the next writer. A restore compares such deltas, and refuses to go past a difference.
+ *
+ * **Failover** (`failover/`). A daemon with --standby polls the records every 10 s. It takes over at the second poll that finds the lease
+ * ended or expired, or the writer without an answer from etcd for five minutes. By default, that is within 20 s of a clean stop, and 120
+ * to 200 s after a crash. The active daemon hands over if it cannot capture and a standby can. `daemon-roles.ts` is the table of the
+ * roles, which `packages/daemon/src/standby` runs.
  *
  * **Fencing.** An expired lease must not let a clone take over, so a writer with a diverged history is barred from writing. It is `free`,
- * `fenced`, or `disputing`: displaced by a clone, and backed up separately until the user chooses one of the two hosts.
- * `fence-rules.ts` has every transition, and the reasons why the two fences differ.
+ * `fenced` or `disputing`. `fence-rules.ts` has every transition, and the reasons why the two fences differ.
  *
  * |             | fence file (`fence-file/`)                                 | fence record (`fence-record/`)                             |
  * |-------------|------------------------------------------------------------|------------------------------------------------------------|
@@ -28,6 +32,28 @@
  * |             | or a clone's original stays down and no data contradicts   | or is replaced while the other writer is not running       |
  * | by hand     | delete the file, or choose this host with `unpin`          | `cluster edit --set takeOver=ID`, or remove the cluster    |
  * |             |                                                            | from the other writer                                      |
+ *
+ * A daemon with its own NATS server and without --standby needs both. A fence record is named after the writer id, which a clone shares,
+ * so a clone needs the file. A divergence from a writer with another id needs the record, because only a standby's poll writes a file
+ * for that.
+ *
+ * **Disputes.** A displaced daemon with a fence file pins both histories, and backs up its etcd to `<cluster>/displaced-<timeline>` with a
+ * second set of services (`packages/daemon/src/run/attend-fences.ts`). The user removes the pin of the history to give up: the pin `host`
+ * to keep the new writer, or the pin `rival` to return to the displaced host. `status` prints both `unpin` commands.
+ *
+ * **Evidence.** Only the rules for which a caller has evidence can match. `applyFenceRule` applies every rule for the file.
+ *
+ * | caller            | fence  | runs                        | evidence                                                         |
+ * |-------------------|--------|-----------------------------|------------------------------------------------------------------|
+ * | `WriterFence`     | file   | before a write              | isIdInUse                                                        |
+ * |                   |        | at a renewal                | isTimelineRejected, rows                                         |
+ * | `TakeoverCheck`   | file   | in a standby's poll         | rows, history, isDivergenceNew, isDisplacedByOtherEtcd           |
+ * | `reviewFence`     | file   | every 30 s if `fenced`      | isEtcdReplaced, rows, isDisplaced, hasLostEarlierDispute, saved, |
+ * |                   |        |                             | isTimelineRejected                                               |
+ * |                   |        | every 30 s if `disputing`   | isEtcdReplaced, dispute, isLeaseVacant                           |
+ * | `FenceReviewer`   | record | while waiting for the lease | isLiftedByUser, isOtherRemoved, isOtherActive, isEtcdReplaced,   |
+ * |                   |        |                             | rows, history                                                    |
+ * | `RepositoryLease` | record | when acquiring the lease    | isKnownSameCluster                                               |
  */
 export { DivergenceCheck } from './evidence/divergence-check.ts';
 export { ORIGINAL_BOOT_MS, isPossibleOriginal } from './evidence/possible-original.ts';
