@@ -16,7 +16,7 @@ import type { DeletionReview } from './deletions/deletion-review.ts';
 import { cutDeltas, type CutPosition } from './delta-cutter.ts';
 import { beginsTimeline, makeDurable, type DurableStep } from './durable-step.ts';
 import type { UploaderMetrics } from './metrics.ts';
-import { readRecorded, recordCovered, savePosition, type Recorded } from './recorded-position.ts';
+import { readPosition, savePosition, type RecordedPosition } from './recorded-position.ts';
 import { clusterIdOfTimeline, recordTimeline } from './repository-records.ts';
 import { isTrimmedBeyond, readPositionFromDeltas } from './trimmed-beyond.ts';
 
@@ -70,12 +70,12 @@ export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOp
  */
 export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome> {
   const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
-  let before: Recorded | undefined;
+  let before: RecordedPosition | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
-    const recorded = await readRecorded(task.cluster, options);
+    const recorded = await readPosition(task.cluster, options);
     // An uploader always records a new upload position before it removes messages from the stream. If messages disappear while the position
     // is unchanged, NATS must therefore have lost them, and the loss is reported.
-    const alone = before !== undefined && recorded.revision === before.revision;
+    const alone = before !== undefined && recorded.entryVersion === before.entryVersion;
     const outcome = await cutOnce(task, recorded, { summary, alone }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
     before = recorded;
@@ -107,7 +107,7 @@ interface DeltaSummary {
  */
 async function cutOnce(
   task: DeltaTask,
-  recorded: Recorded,
+  recorded: RecordedPosition,
   { summary, alone }: { summary: DeltaSummary; alone: boolean },
   options: DeltaTaskOptions,
 ): Promise<'done' | 'overtaken'> {
@@ -136,7 +136,7 @@ async function cutOnce(
     },
     signal,
   });
-  let { revision, deltaKey } = recorded;
+  let { entryVersion, deltaKey } = recorded;
   let clusterId = expected?.clusterId;
   review?.restart();
   const steps = cutDeltas({
@@ -165,8 +165,9 @@ async function cutOnce(
       // Forget the cluster id when a new timeline begins, so that the next task reads the id from the repository. Another uploader may
       // already have recorded the start of that timeline there, and the earliest record is authoritative.
       if (durable.step.position.timeline !== position?.timeline) clusterId = undefined;
-      revision = await savePosition(durable.step, { cluster, clusterId, revision, deltaKey }, options);
-      if (revision === undefined) return 'overtaken';
+      const next = { position: durable.step.position, clusterId, deltaKey, entryVersion };
+      entryVersion = await savePosition(cluster, next, options);
+      if (entryVersion === undefined) return 'overtaken';
       // If the NATS server was down in the meantime, it may have lost messages that it had already reported.
       const { sequence } = durable.step.position;
       await trimEvents(bus, cluster, sequence, bus.disconnects === disconnects ? facts : undefined);
@@ -175,9 +176,11 @@ async function cutOnce(
       // over the stream, so that the remaining events go into the next object.
       if (durable.step.position.sequence !== step.position.sequence) return 'overtaken';
     }
-    if (revision === recorded.revision && position !== undefined) {
-      const covered = coveredSequence(position.sequence, { cutSequence, lastSequence, isAllKnown });
-      if (covered !== undefined) await recordCovered(position, covered, { cluster, clusterId, revision }, options);
+    if (entryVersion === recorded.entryVersion && position !== undefined) {
+      const sequence = coveredSequence(position.sequence, { cutSequence, lastSequence, isAllKnown });
+      if (sequence === undefined) return 'done';
+      // This also recreates the entry after NATS has lost its data, which nothing else does for an idle cluster.
+      await savePosition(cluster, { position: { ...position, sequence }, clusterId, entryVersion }, options);
     }
     return 'done';
   } catch (error) {
@@ -192,7 +195,7 @@ async function cutOnce(
  * stream's first event.
  */
 async function recoverPosition(
-  { position }: Recorded,
+  { position }: RecordedPosition,
   firstSequence: number,
   cluster: string,
   { store, logger, signal }: DeltaTaskOptions,
@@ -258,7 +261,7 @@ function coveredSequence(
 async function expectedNextEvent(
   cluster: string,
   position: CutPosition | undefined,
-  recorded: Recorded,
+  recorded: RecordedPosition,
   store: ObjectStore,
 ): Promise<Expectation | undefined> {
   if (position === undefined) return undefined;

@@ -1,82 +1,53 @@
 import { positionKey, positions, type Bus, type Position } from '@etcd-ops/bus';
 import type { ObjectStore } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
-import type { CutPosition, CutStep } from './delta-cutter.ts';
+import type { CutPosition } from './delta-cutter.ts';
 import { positionFromRepository } from './position-from-repository.ts';
 
-interface Recorder {
-  bus: Bus;
-  clock: Clock;
-}
-
-/**
- * How far a cluster's events have been uploaded (the position), as recorded in NATS. `revision` is the KV revision of that record, and is
- * undefined if NATS has no record.
- */
-export interface Recorded {
+/** How far a cluster's events have been uploaded, as recorded in a key-value bucket of NATS. */
+export interface RecordedPosition {
   position: CutPosition | undefined;
   /** The id of the etcd cluster that the position belongs to. It is set only if `timeline.json` in the repository has the same id. */
   clusterId?: bigint | undefined;
-  revision: number | undefined;
+  /** The object key of the last uploaded delta, if it is known. */
   deltaKey?: string | undefined;
+  /** The version of the entry in NATS, for a compare-and-set. It is undefined if NATS has no entry. */
+  entryVersion: number | undefined;
 }
 
-/** Reads the position up to which a cluster's events have been uploaded. If NATS has no position, it is derived from the repository. */
-export async function readRecorded(
+/** Reads a cluster's position. If NATS has none, it is derived from the repository. */
+export async function readPosition(
   cluster: string,
   { bus, store, signal }: { bus: Bus; store: ObjectStore; signal: AbortSignal },
-): Promise<Recorded> {
-  const stored = await positions(bus).get(positionKey(cluster));
-  if (stored !== undefined) {
-    const { timeline, revision, digest, sequence, deltaKey } = stored.value;
-    const clusterId = stored.value.clusterId === undefined ? undefined : BigInt(`0x${stored.value.clusterId}`);
-    return { position: { timeline, revision, digest, sequence }, clusterId, revision: stored.revision, deltaKey };
+): Promise<RecordedPosition> {
+  const entry = await positions(bus).get(positionKey(cluster));
+  if (entry === undefined) {
+    return { position: await positionFromRepository({ bus, store, cluster, signal }), entryVersion: undefined };
   }
-  return { position: await positionFromRepository({ bus, store, cluster, signal }), revision: undefined };
+  const { timeline, revision, digest, sequence, clusterId, deltaKey } = entry.value;
+  return {
+    position: { timeline, revision, digest, sequence },
+    clusterId: clusterId === undefined ? undefined : BigInt(`0x${clusterId}`),
+    deltaKey,
+    entryVersion: entry.revision,
+  };
 }
 
-/**
- * Records how far the events have been uploaded, with a compare-and-set. Returns the record's new KV revision, or undefined if another
- * process updated the record first.
- */
+/** Saves a position if the entry still has `entryVersion`. Returns the new version, or undefined if another process was first. */
 export async function savePosition(
-  step: CutStep,
-  stored: {
-    cluster: string;
-    clusterId: bigint | undefined;
-    revision: number | undefined;
-    deltaKey: string | undefined;
-  },
-  { bus, clock }: Recorder,
+  cluster: string,
+  { position, clusterId, deltaKey, entryVersion }: RecordedPosition & { position: CutPosition },
+  { bus, clock }: { bus: Bus; clock: Clock },
 ): Promise<number | undefined> {
   const value: Position = {
     version: 1,
-    ...step.position,
-    ...recordedId(stored.clusterId),
-    ...(stored.deltaKey === undefined ? {} : { deltaKey: stored.deltaKey }),
+    ...position,
+    ...(clusterId === undefined ? {} : { clusterId: clusterId.toString(16) }),
+    ...(deltaKey === undefined ? {} : { deltaKey }),
     updatedAt: new Date(clock.now()).toISOString(),
   };
-  const key = positionKey(stored.cluster);
-  return stored.revision === undefined
+  const key = positionKey(cluster);
+  return entryVersion === undefined
     ? positions(bus).create(key, value)
-    : positions(bus).update(key, value, stored.revision);
-}
-
-/** Records that the stream was read up to this sequence, and contained nothing to upload. */
-export async function recordCovered(
-  position: CutPosition,
-  sequence: number,
-  { cluster, clusterId, revision }: { cluster: string; clusterId: bigint | undefined; revision: number | undefined },
-  { bus, clock }: Recorder,
-): Promise<void> {
-  const updatedAt = new Date(clock.now()).toISOString();
-  const value: Position = { version: 1, ...position, ...recordedId(clusterId), sequence, updatedAt };
-  // Create the record of the upload position if it is missing. After NATS has lost its data, nothing else recreates that record for an idle
-  // cluster.
-  if (revision === undefined) await positions(bus).create(positionKey(cluster), value);
-  else await positions(bus).update(positionKey(cluster), value, revision);
-}
-
-function recordedId(clusterId: bigint | undefined): Pick<Position, 'clusterId'> {
-  return clusterId === undefined ? {} : { clusterId: clusterId.toString(16) };
+    : positions(bus).update(key, value, entryVersion);
 }
