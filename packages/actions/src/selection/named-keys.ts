@@ -71,10 +71,12 @@ export class NamedKeys {
   async explainMissing(sources: KeySources, read: { isEmpty: boolean }): Promise<LocalizedText[]> {
     if (!read.isEmpty && this.selection.isSelected === undefined) return [];
     try {
-      const unknown = await this.findUnknown(sources, read);
+      const { moments } = sources;
+      if (read.isEmpty && this.#objects !== undefined) await requireRegistry(this.#objects.registryPrefixes, moments);
+      const unknown = await findUnknownName(this.#unseen, { searchIn: allOf(sources), suggestFrom: moments[0] });
       if (unknown !== undefined) return [hintFrom(unknown)];
       const prefix = this.#prefix;
-      if (prefix === undefined || (await isInAny(sources.moments, this.selection))) return [];
+      if (prefix === undefined || (await isInAny(moments, this.selection))) return [];
       return [emptyPrefix(prefix)];
     } catch (error) {
       if (!isFailedSearch(error)) throw error;
@@ -86,21 +88,19 @@ export class NamedKeys {
       ];
     }
   }
+}
 
-  /**
-   * Returns the error for the first key, object or namespace that appears in no source.
-   * @throws SelectionError if the registry prefix is wrong.
-   */
-  async findUnknown(sources: KeySources, { isEmpty }: { isEmpty: boolean }): Promise<SelectionError | undefined> {
-    if (isEmpty && this.#objects !== undefined) await requireRegistry(this.#objects.registryPrefixes, sources.moments);
-    for (const one of this.#unseen) {
-      if (await isInAny(allOf(sources), one.selection)) continue;
-      const [moment] = sources.moments;
-      const message = { en: `${one.what.en} was not found`, zh: `找不到${one.what.zh}` };
-      return new SelectionError(message, (moment && (await one.suggest(moment))) ?? CHECK_SPELLING);
-    }
-    return undefined;
+/** Returns the error for the first name that is in none of the sources. It suggests a similar name from `suggestFrom`. */
+export async function findUnknownName(
+  names: Iterable<Named>,
+  { searchIn, suggestFrom }: { searchIn: readonly KeySource[]; suggestFrom: KeySource | undefined },
+): Promise<SelectionError | undefined> {
+  for (const one of names) {
+    if (await isInAny(searchIn, one.selection)) continue;
+    const message = { en: `${one.what.en} was not found`, zh: `找不到${one.what.zh}` };
+    return new SelectionError(message, (suggestFrom && (await one.suggest(suggestFrom))) ?? CHECK_SPELLING);
   }
+  return undefined;
 }
 
 /**
@@ -123,7 +123,7 @@ function emptyPrefix(prefix: string): LocalizedText {
   };
 }
 
-function namedKey(written: string): Named {
+export function namedKey(written: string): Named {
   const key = keyBytes(written);
   const suggest = async (moment: KeySource): Promise<Remedy | undefined> => {
     const prefix = written.replace(/\*$/, '');
@@ -141,7 +141,7 @@ function namedKey(written: string): Named {
   return { what, selection: { ranges: [{ from: key, to: keyAfter(key) }] }, suggest };
 }
 
-async function namedObjects({ namespaces, kinds, names, registryPrefixes }: ObjectSelection): Promise<Named[]> {
+export async function namedObjects({ namespaces, kinds, names, registryPrefixes }: ObjectSelection): Promise<Named[]> {
   const { parseKindWord, selectObjects, describeLocation } = await import('@etcd-ops/kubernetes/objects');
   const selectionOf = (objects: ObjectSelection): KeySelection =>
     selectionOfObjects(selectObjects({ ...objects, registryPrefixes }));
