@@ -94,13 +94,13 @@ async function copyOfFull(
   kept: KeptRows,
   { edge, upTo, progress }: { edge: RightEdge; upTo: Revision; progress: PhaseProgress },
 ): Promise<void> {
-  for (const leaf of leaves.some(kept.compaction.survivors, kept.compaction.revision)) {
+  for (const { leaf, firstPosition } of leaves.secondPass(kept.compaction.survivors, kept.compaction.revision)) {
     requireRowsInOrder(leaf);
     let runStart = 0;
     for (let entry = 0; entry < leaf.count; entry++) {
       const main = rowMain(leaf, entry);
       if (main > upTo) return edge.appendEntries(leaf, runStart, entry);
-      if (kept.takes(leaves.first + entry, main, isTombstoneRow(leaf, entry))) continue;
+      if (kept.takes(firstPosition + entry, main, isTombstoneRow(leaf, entry))) continue;
       edge.appendEntries(leaf, runStart, entry);
       runStart = entry + 1;
     }

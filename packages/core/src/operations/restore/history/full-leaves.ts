@@ -4,60 +4,72 @@ import { Page, type LeafView } from '../../../formats/bolt/page.ts';
 import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../../formats/rows/revision.ts';
 
-/** The position of a row in a full snapshot is `leaf number * LEAF_POSITIONS + index in its bbolt leaf`. */
-const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
+/** Each row of a full snapshot has a position, which is `leaf index * POSITIONS_PER_LEAF + index in the leaf`. */
+const POSITIONS_PER_LEAF = PAGE_COUNT_MAX + 1;
+
+interface PositionedLeaf {
+  leaf: LeafView;
+  /** The position of the leaf's first row. */
+  firstPosition: number;
+}
 
 /**
  * Iterates over the bbolt leaf pages that hold the rows of a full snapshot. A restore that drops history reads them in two passes. The
  * first pass records the page numbers, so that the second pass can read only the leaves that it needs.
  */
 export class FullLeaves {
-  /** The position of the first row in the most recently yielded leaf. */
-  first = 0;
-  /** A position that is higher than that of every row in the full snapshot. */
-  readonly end: number;
+  /** A position that is higher than that of every row. */
+  readonly endPosition: number;
   readonly file: BoltFile;
-  readonly #pages: number[] = [];
+  /** The page number of each leaf, by leaf index. */
+  readonly #pageIds: number[] = [];
 
   constructor(file: BoltFile) {
     this.file = file;
-    this.end = file.meta.highWaterMark * LEAF_POSITIONS;
+    this.endPosition = file.meta.highWaterMark * POSITIONS_PER_LEAF;
   }
 
-  /** Yields all leaves for the first pass, which may stop early or be repeated. */
-  *all(): Generator<LeafView, void, undefined> {
-    this.#pages.length = 0;
+  /** Yields all leaves. This pass may stop early or be repeated. */
+  *firstPass(): Generator<PositionedLeaf, void, undefined> {
+    this.#pageIds.length = 0;
     for (const leaf of this.file.bucket(ROW_BUCKET)!.leaves()) {
-      this.first = (this.#pages.push(leaf.id) - 1) * LEAF_POSITIONS;
-      yield leaf;
+      const index = this.#pageIds.length;
+      this.#pageIds.push(leaf.id);
+      yield positioned(leaf, index);
     }
   }
 
   /**
-   * Yields the leaves that the second pass needs: those that contain one of the rows listed in `positions`, and those with rows at or above
-   * `revision`. `positions` must be in ascending order. The first pass (`all`) must have reached `revision`.
+   * Yields the leaves that contain one of the ascending `positions`, and then the tail: all leaves from the one that contains `revision`.
+   * The first pass must have reached `revision`.
    */
-  *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
+  *secondPass(positions: Float64Array, revision: Revision): Generator<PositionedLeaf, void, undefined> {
     const bucket = this.file.bucket(ROW_BUCKET)!;
-    const fromKey = encodeRevisionKey(Math.max(revision, 0));
-    const [reached] = bucket.leaves({ fromKey });
-    // The only leaf of an inline bucket has no page of its own.
+    // The only leaf of an inline bucket has no page of its own, so it is always read as the tail.
     const isInline = bucket.rootPage === 0;
-    let tail = isInline ? 0 : reached === undefined ? this.#pages.length : this.#pages.lastIndexOf(reached.id);
+    const tail = isInline ? {} : { fromKey: encodeRevisionKey(Math.max(revision, 0)) };
+    const [tailLeaf] = bucket.leaves(tail);
+    const tailIndex = isInline ? 0 : this.#indexOf(tailLeaf);
     const page = new Page();
-    let last = -1;
+    let loadedIndex = -1;
     for (const position of positions) {
-      const index = Math.floor(position / LEAF_POSITIONS);
-      if (index >= tail) break;
-      if (index === last) continue;
-      last = index;
-      this.file.pages.load(this.#pages[index]!, page, false);
-      this.first = index * LEAF_POSITIONS;
-      yield page;
+      const index = Math.floor(position / POSITIONS_PER_LEAF);
+      if (index >= tailIndex) break;
+      if (index === loadedIndex) continue;
+      loadedIndex = index;
+      this.file.pages.load(this.#pageIds[index]!, page, false);
+      yield positioned(page, index);
     }
-    for (const leaf of bucket.leaves(isInline ? {} : { fromKey })) {
-      this.first = tail++ * LEAF_POSITIONS;
-      yield leaf;
-    }
+    let index = tailIndex;
+    for (const leaf of bucket.leaves(tail)) yield positioned(leaf, index++);
   }
+
+  /** Without a leaf, returns the index after the last one. */
+  #indexOf(leaf: LeafView | undefined): number {
+    return leaf === undefined ? this.#pageIds.length : this.#pageIds.lastIndexOf(leaf.id);
+  }
+}
+
+function positioned(leaf: LeafView, index: number): PositionedLeaf {
+  return { leaf, firstPosition: index * POSITIONS_PER_LEAF };
 }

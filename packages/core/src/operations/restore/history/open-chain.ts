@@ -82,7 +82,7 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
   };
   const deltas = new ChainDeltas(
     plan,
-    leaves.end,
+    leaves.endPosition,
     { ...fetching, sha256: sha256 ? 'all' : 'small' },
     options.onDeltaBytes,
   );

@@ -116,7 +116,7 @@ async function scanFull(
   { after, to }: Span,
   yielder: Yielder,
 ): Promise<Compaction | undefined> {
-  for (const leaf of leaves.all()) {
+  for (const { leaf, firstPosition } of leaves.firstPass()) {
     for (let entry = 0; entry < leaf.count; entry++) {
       const main = rowMain(leaf, entry);
       if (main > to) return undefined;
@@ -124,7 +124,7 @@ async function scanFull(
       if (found !== undefined) return found;
       const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
       const bytes = bytesOfEntry(leaf, entry);
-      const kept = isTombstoneRow(leaf, entry) ? undefined : leaves.first + entry;
+      const kept = isTombstoneRow(leaf, entry) ? undefined : firstPosition + entry;
       chooser.addRow(leaf.buffer, start, start + leaf.valueLength(entry), bytes, kept);
       if (main > after) chooser.countAsRead(bytes);
     }
