@@ -41,15 +41,14 @@ export interface ProveEdgeOptions {
 
 /** Turns off the CRC checks of deltas. They would only cost time, because the deltas are compared with the full snapshot byte for byte. */
 const WITHOUT_CRC = { crc: false } as const;
+/** The maximum number of deltas that a failed proof lists. */
 const DELTA_KEYS_MAX = 1_000;
 
 /**
- * Runs the edge proof of a full snapshot against the deltas before it. Both must have the same rows, byte for byte. At or below the
- * snapshot's compact revision, rows may be missing from the snapshot, but the remaining ones must be in the deltas. Each delta is read
- * once.
+ * Proves the edge between a full snapshot and the deltas before it: both must have the same rows, byte for byte. At or below the snapshot's
+ * compact revision, rows may be missing from the snapshot, but the remaining ones must be in the deltas. Each delta is read once.
  *
- * A mismatch is reported as the verdict in the returned record, not as an error. If a delta cannot be read on this host, the verdict is
- * `open`.
+ * The proof's verdict is `ok`, `failed` if the rows differ, or `open` if there is nothing to compare or a delta cannot be read.
  *
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and errors for damage to the snapshot itself.
  */
@@ -60,7 +59,7 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
   const spans = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoredAt);
   const tally: EdgeTally = { deltas: 0, rows: 0, rowBytes: 0, leases: new Map() };
   const outcome = spans.length === 0 ? NOTHING_TO_COMPARE : await compareSpans(spans, tally, options);
-  const leasesDiffering = differingLeases(options.file, tally.leases, full.revision);
+  const leasesDiffering = countDifferingLeases(options.file, tally.leases, full.revision);
   return {
     version: 1,
     kind: 'proof',
@@ -121,8 +120,8 @@ async function compareSpans(
     if (isUnreadableHere(error)) {
       return { verdict: 'open', problem: `Not provable here: ${describeError(error)}`, isUnreadable: true };
     }
-    const isOfFull = !(error instanceof DamagedObjectError) || error.objectKey === options.full.key;
-    if (isOfFull) throw error;
+    const isDeltaDamaged = error instanceof DamagedObjectError && error.objectKey !== options.full.key;
+    if (!isDeltaDamaged) throw error;
     return { verdict: 'open', problem: `A delta is damaged: ${describeError(error)}` };
   }
 }
@@ -137,8 +136,8 @@ async function compareSpan(
   const deltas = chooseDeltas(timeline.deltas, span.from - 1, span.to)!;
   const { compactRevision } = readStoreRevisions(file);
   const rows = new RowComparison(file, { after: span.from - 1, upTo: span.to, compactRevision });
-  let reached = span.from - 1;
-  let differing: DeltaEntry | undefined;
+  let comparedTo = span.from - 1;
+  let differingDelta: DeltaEntry | undefined;
   const bytesBefore = tally.rowBytes;
   const fetched = fetchDeltas({
     store,
@@ -152,22 +151,22 @@ async function compareSpan(
     onBytes: (bytes) => options.onBytes?.(bytesBefore + bytes),
   });
   for await (const { entry, reader } of fetched) {
-    requireSameHistory(entry, reader.facts, full);
+    requireSameTimeline(entry, reader.facts, full);
     tally.deltas++;
-    noteLeases(tally.leases, await reader.leases());
-    const range = { ...WITHOUT_CRC, fromRevision: reached + 1, toRevision: span.to, signal };
-    for await (const block of blamingRows(entry.key, reader.rowBlocks(range))) {
-      if (!rows.compare(block, block.firstRowAbove(reached), block.firstRowAbove(span.to))) break;
+    keepNewestLeases(tally.leases, await reader.leases());
+    const range = { ...WITHOUT_CRC, fromRevision: comparedTo + 1, toRevision: span.to, signal };
+    for await (const block of withObjectKeyInErrors(entry.key, reader.rowBlocks(range))) {
+      if (!rows.compare(block, block.firstRowAbove(comparedTo), block.firstRowAbove(span.to))) break;
     }
-    reached = Math.min(entry.last, span.to);
+    comparedTo = Math.min(entry.last, span.to);
     if (rows.difference === undefined) continue;
-    differing = entry;
+    differingDelta = entry;
     break;
   }
   // Verify the delta's checksums before reporting a difference. A wrong checksum means that the delta is damaged, so the difference does
   // not show that the histories have diverged.
   const check = { store, spoolDir, identities, claims: [], signal };
-  if (differing !== undefined) await checkDeltaObject({ ...check, entry: differing });
+  if (differingDelta !== undefined) await checkDeltaObject({ ...check, entry: differingDelta });
   rows.finish();
   tally.rows += rows.rows;
   tally.rowBytes += rows.rowBytes;
@@ -179,7 +178,7 @@ async function compareSpan(
  * Adds the delta's object name to any error from reading its blocks. The full snapshot is read at the same time, so it would otherwise be
  * unclear which file caused the error.
  */
-async function* blamingRows(key: string, blocks: AsyncIterable<RowBlock>): AsyncGenerator<RowBlock> {
+async function* withObjectKeyInErrors(key: string, blocks: AsyncIterable<RowBlock>): AsyncGenerator<RowBlock> {
   try {
     yield* blocks;
   } catch (error) {
@@ -187,7 +186,7 @@ async function* blamingRows(key: string, blocks: AsyncIterable<RowBlock>): Async
   }
 }
 
-function requireSameHistory(
+function requireSameTimeline(
   entry: DeltaEntry,
   facts: { clusterId: bigint; timeline: number },
   { timeline, manifest }: FullEntry,
@@ -201,19 +200,20 @@ async function describeDifference(
   deltas: readonly DeltaEntry[],
   options: ProveEdgeOptions,
 ): Promise<EdgeOutcome> {
-  const from = deltas.findIndex(({ last }) => last >= revision);
-  const concerned = deltas.slice(Math.max(0, from), Math.max(0, from) + DELTA_KEYS_MAX);
+  const index = deltas.findIndex(({ last }) => last >= revision);
+  const fromDifference = deltas.slice(Math.max(0, index)).slice(0, DELTA_KEYS_MAX);
+  const [delta] = fromDifference;
   const difference: ProofDifference = {
     revision,
     rule,
-    ...(concerned[0] === undefined ? {} : { delta: concerned[0].key }),
+    ...(delta === undefined ? {} : { delta: delta.key }),
     fullDigest: digestOfRevision(options.file, revision)?.digest ?? null,
-    deltaDigest: concerned[0] === undefined ? null : await digestInDelta(concerned[0], revision, options),
+    deltaDigest: delta === undefined ? null : await digestInDelta(delta, revision, options),
   };
   return {
     verdict: 'failed',
     difference,
-    deltaKeys: concerned.map(({ key }) => key),
+    deltaKeys: fromDifference.map(({ key }) => key),
     problem: `At revision ${revision}, ${rule}`,
   };
 }
@@ -237,7 +237,7 @@ async function digestInDelta(
   return null;
 }
 
-function noteLeases(newest: Map<bigint, LeaseRecord>, records: readonly LeaseRecord[]): void {
+function keepNewestLeases(newest: Map<bigint, LeaseRecord>, records: readonly LeaseRecord[]): void {
   for (const record of records) {
     const known = newest.get(record.id);
     if (known === undefined || known.askedAtRevision <= record.askedAtRevision) newest.set(record.id, record);
@@ -245,10 +245,10 @@ function noteLeases(newest: Map<bigint, LeaseRecord>, records: readonly LeaseRec
 }
 
 /**
- * Counts the leases whose TTL in the full snapshot differs from the TTL that the deltas recorded. A difference does not fail the check,
+ * Counts the leases whose TTL in the full snapshot differs from the TTL that the deltas recorded. A difference does not fail the proof,
  * because a lease ID may be reused with another TTL.
  */
-function differingLeases(file: BoltFile, newest: ReadonlyMap<bigint, LeaseRecord>, revision: number): number {
+function countDifferingLeases(file: BoltFile, newest: ReadonlyMap<bigint, LeaseRecord>, revision: number): number {
   let differing = 0;
   for (const [id, { ttlSeconds }] of readLeases(file)) {
     const record = newest.get(id);
