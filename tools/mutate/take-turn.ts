@@ -20,7 +20,7 @@ const switches: Switches = Reflect.get(globalThis, '__stryker__') ?? {};
 Reflect.set(globalThis, '__stryker__', switches);
 
 const socket = connect(process.env['ETCD_OPS_MUTATE_SOCKET']!);
-const orders = createInterface({ input: socket });
+const commands = createInterface({ input: socket });
 // If the parent process exits, kill this worker and its servers, because nothing else would.
 socket.once('close', () => process.kill(0, 'SIGKILL'));
 
@@ -43,7 +43,7 @@ Reflect.set(globalThis, 'noteValue', (constants: [id: string, value: boolean][])
 export async function takeTurn(): Promise<void> {
   // Send the result of the previous test file only now, when that file has finished its clean-up.
   socket.write(`${JSON.stringify(outcome)}\n`);
-  const [line] = (await once(orders, 'line')) as [string];
+  const [line] = (await once(commands, 'line')) as [string];
   const { file, sources, tests, fault } = JSON.parse(line) as Turn;
   // Load the sources first. A module is loaded only once, so the code that runs at load time must not be attributed to any test.
   for (const source of sources) await import(pathToFileURL(source).href);

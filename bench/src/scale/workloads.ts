@@ -149,14 +149,14 @@ async function runJob(
   const results = bus.nc.subscribe(doneSubject(kind, cluster), { timeout: WAIT_MS_MAX });
   using _ = addAbortListener(signal, () => results.unsubscribe());
   const request = { cluster, ...fields };
-  const order = async (): Promise<string> => {
+  const submit = async (): Promise<string> => {
     if (kind === 'restore') return (await callApi(bus, kind, request, { answer: restoreAnswerSchema })).id;
     for (; ; await delay(50, undefined, { signal })) {
       const { id, outcome } = await callApi(bus, 'snapshot', request, { answer: snapshotAnswerSchema });
       if (outcome !== 'busy') return id;
     }
   };
-  const id = await order();
+  const id = await submit();
   for await (const message of results) {
     const result = taskResultSchema.parse(message.json());
     if (result.taskId !== id) continue;

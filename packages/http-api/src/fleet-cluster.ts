@@ -103,7 +103,7 @@ export const pinAnsweredSchema = z.object({ id: z.string(), ...warningsShape });
 export const clusterTokenSchema = z.string().min(1).max(128);
 
 /** Request to restore a backup into the data directories of new members. */
-export const restoreOrderSchema = z.strictObject({
+export const restoreBodySchema = z.strictObject({
   changes: z
     .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(z.string())]))
     .exactOptional()
@@ -135,7 +135,7 @@ export const restoreOrderSchema = z.strictObject({
       'Bumps the revision of the restored cluster above every revision that clients have seen. Set this field if clients remember revisions, as Kubernetes does',
     ),
 });
-export type RestoreOrder = z.infer<typeof restoreOrderSchema>;
+export type RestoreBody = z.infer<typeof restoreBodySchema>;
 
 /** Preview of a restore, which the user sees before starting it. */
 export const restorePlanSchema = z.object({

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { revisionSchema } from '@etcd-ops/actions/browse/schemas';
-import { clusterTokenSchema, restoreOrderSchema, restorePlanSchema } from './fleet-cluster.ts';
+import { clusterTokenSchema, restoreBodySchema, restorePlanSchema } from './fleet-cluster.ts';
 
 const hostSchema = z.strictObject({
   member: z.string().min(1).max(200),
@@ -23,10 +23,10 @@ const initialClusterSchema = z
  * Request to plan a restore in which each member's data directory is written by the restorer service on that member's own host. The
  * response is a `HostRestorePlan`. The client then sends one `HostRestoreStart` for each member.
  */
-export const hostRestoreOrderSchema = restoreOrderSchema
+export const hostRestoreBodySchema = restoreBodySchema
   .pick({ revision: true, timeline: true, isWatched: true, changes: true })
   .extend({ initialCluster: initialClusterSchema, hosts: z.array(hostSchema).min(1).max(64) });
-export type HostRestoreOrder = z.infer<typeof hostRestoreOrderSchema>;
+export type HostRestoreBody = z.infer<typeof hostRestoreBodySchema>;
 
 export const hostRestorePlanSchema = restorePlanSchema.omit({ command: true }).extend({
   commands: z.array(z.array(z.string())).describe('The equivalent command for each host, as a list of arguments'),
@@ -46,7 +46,7 @@ export const hostRestoreStartSchema = z
       ),
     initialCluster: initialClusterSchema,
     host: hostSchema,
-    changes: restoreOrderSchema.shape.changes,
+    changes: restoreBodySchema.shape.changes,
   })
   .describe(
     'A request to restore one member. Copy `revision`, `timeline`, `continuesAt` and `token` from the restore plan, and use the same plan for all members',

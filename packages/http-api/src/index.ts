@@ -22,8 +22,8 @@ export {
   newPinSchema,
   pinAnsweredSchema,
   pinPathSchema,
-  restoreOrderSchema,
-  type RestoreOrder,
+  restoreBodySchema,
+  type RestoreBody,
   restorePlanSchema,
   type RestorePlan,
   taskPathSchema,
@@ -44,8 +44,8 @@ export {
   type Urgency,
 } from './fleet.ts';
 export {
-  hostRestoreOrderSchema,
-  type HostRestoreOrder,
+  hostRestoreBodySchema,
+  type HostRestoreBody,
   hostRestorePlanSchema,
   type HostRestorePlan,
   hostRestoreStartSchema,
@@ -63,15 +63,15 @@ export {
   type FleetTasks,
 } from './records.ts';
 export {
-  rollbackOrderSchema,
+  rollbackBodySchema,
   rollbackPlanRequestSchema,
   rollbackSummarySchema,
   type GuardedDeletion,
-  type RollbackOrder,
+  type RollbackBody,
   type RollbackPlanRequest,
   type RollbackSummary,
 } from './rollback.ts';
-export { undeleteOrderSchema, type UndeleteOrder, type UndeleteDone, type UndeleteLine } from './undelete.ts';
+export { undeleteBodySchema, type UndeleteBody, type UndeleteDone, type UndeleteLine } from './undelete.ts';
 export { clusterVerdictSchema, type ClusterVerdict } from './verdict.ts';
 
 // These types are defined by the actions, and are re-exported so that the console's pages can import them from this package.

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { rollbackOptionsShape, rollbackRequestSchema } from '@etcd-ops/bus';
 import { planRequestSchema, undeleteSummarySchema } from '@etcd-ops/actions/browse/schemas';
-import { undeleteOrderSchema } from './undelete.ts';
+import { undeleteBodySchema } from './undelete.ts';
 
 const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
 /** A kind of object that a rollback deletes only with explicit consent, because deleting such an object may also destroy data. */
@@ -25,8 +25,8 @@ export const rollbackPlanRequestSchema = z.strictObject({
 export type RollbackPlanRequest = z.infer<typeof rollbackPlanRequestSchema>;
 
 /** Request to execute a rollback. `plan` is the token from the summary that the user confirmed. */
-export const rollbackOrderSchema = rollbackPlanRequestSchema.extend({ plan: undeleteOrderSchema.shape.plan });
-export type RollbackOrder = z.infer<typeof rollbackOrderSchema>;
+export const rollbackBodySchema = rollbackPlanRequestSchema.extend({ plan: undeleteBodySchema.shape.plan });
+export type RollbackBody = z.infer<typeof rollbackBodySchema>;
 
 const { equal, leftOut, command, plan, terminating, notFound, otherCluster } = undeleteSummarySchema.shape;
 const { skipsTerminating, holders, missingReferences } = undeleteSummarySchema.shape;

@@ -6,7 +6,7 @@ import { problemSchema } from './common.ts';
  * Request to execute an undelete, which writes deleted keys from a backup back into the live cluster. `plan` is the token of the plan that
  * the user confirmed.
  */
-export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend({
+export const undeleteBodySchema = planRequestSchema.omit({ now: true }).extend({
   plan: z
     .string()
     .regex(/^[\w-]{64,100}$/)
@@ -14,7 +14,7 @@ export const undeleteOrderSchema = planRequestSchema.omit({ now: true }).extend(
       'The token of the confirmed plan. Nothing is written if the keys to write have changed since that plan was made',
     ),
 });
-export type UndeleteOrder = z.infer<typeof undeleteOrderSchema>;
+export type UndeleteBody = z.infer<typeof undeleteBodySchema>;
 
 /** One line of the streamed response of an undelete or rollback. The last line is `done` or `failed`. */
 const undeleteLineSchema = z.discriminatedUnion('state', [

@@ -128,7 +128,7 @@ test.for<[string, Change[], number]>([
     4,
   ],
   [
-    'an order and then an edit that keeps more',
+    'a confirmation and then an edit that keeps more',
     [
       ['a', 9],
       ['b', 4],

@@ -78,7 +78,7 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
     hold: 'stays',
   },
-  shorterWithoutOrder: {
+  shorterUnconfirmed: {
     applies: ({ arriving, inForce, isEdit }) => !isEdit && isShorter(arriving, inForce),
     hold: 'begins',
   },
@@ -96,7 +96,7 @@ const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begin
     applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
     hold: 'stays',
   },
-  shorterByOrder: {
+  shorterConfirmed: {
     applies: () => true,
     hold: 'ends',
   },

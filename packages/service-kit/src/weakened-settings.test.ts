@@ -58,11 +58,11 @@ test.for<[string, object[], string[]]>([
 });
 
 test.for<[string, { before: object; now: object; atMs?: number }, string[]]>([
-  ['the ordered key', { before: to(one), now: to(two) }, []],
+  ['the requested key', { before: to(one), now: to(two) }, []],
   ['a host that missed it', { before: to(two), now: to(one) }, ['recipients']],
   ['no key', { before: to(one), now: {} }, ['encryption']],
   [
-    'the ordered key with fewer fulls',
+    'the requested key with fewer fulls',
     { before: to(one), now: { ...to(two), ...keep({ maxBackups: 3 }) } },
     ['retention'],
   ],

@@ -36,7 +36,7 @@ export function findWeakenings(
 ): Weakening[] {
   const standing = standingWeakenings(record, atMs);
   return Object.entries(IS_WEAKER).flatMap(([what, isWeaker]) => {
-    if (what === 'recipients' && isOrderedRotation(record, spec, atMs)) return [];
+    if (what === 'recipients' && isRequestedRotation(record, spec, atMs)) return [];
     const isBelow = (recorded: unknown): boolean => {
       const before = parseRecordedSpec(recorded);
       return before !== undefined && isWeaker(spec, before);
@@ -67,7 +67,7 @@ export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
 }
 
 /** Returns whether `init --rotate-key` has recently requested these recipients. */
-function isOrderedRotation({ rotation }: ClusterRecord, { encryption }: ClusterSpec, atMs: number): boolean {
+function isRequestedRotation({ rotation }: ClusterRecord, { encryption }: ClusterSpec, atMs: number): boolean {
   if (rotation === undefined || atMs - Date.parse(rotation.at) >= ROTATION_MS) return false;
   return isDeepStrictEqual(new Set(rotation.recipients), new Set(encryption?.recipients));
 }

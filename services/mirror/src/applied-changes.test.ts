@@ -16,7 +16,7 @@ const revision: SourceRevision = {
 const left = (...skips: Parameters<typeof withoutSkipped>[1]['skips']): string[] =>
   withoutSkipped(revision, { skips, mapping }).changes.map(({ key }) => key.toString());
 
-test('skips a revision, or deletions below a prefix that were made before the order', () => {
+test('skips a revision, or deletions below a prefix that were made before the request', () => {
   expect(left({ revision: 7 })).toEqual([]);
   expect(left({ revision: 8 })).toHaveLength(3);
   expect(left({ deletionsBelow: '/app/users/', beforeMs: 1_000 })).toEqual(['/copy/users/2', '/copy/jobs/1']);
@@ -25,7 +25,7 @@ test('skips a revision, or deletions below a prefix that were made before the or
   expect(left({ deletionsBelow: '/other/', beforeMs: 1_000 })).toHaveLength(3);
 });
 
-test('skips deletions up to the head at the order, on its timeline, also when they were observed later', () => {
+test('skips deletions up to the head at the request, on its timeline, also when they were observed later', () => {
   const leftWith = (upTo: { timeline: number; revision: number }): string[] =>
     left(...skipsOn(1, { version: 1, skips: [{ deletionsBelow: '/', beforeMs: 999, upTo }] }));
   expect(leftWith({ timeline: 1, revision: 7 })).toEqual(['/copy/users/2']);
@@ -41,7 +41,7 @@ test('maps keys in order, and never those of mirrors', () => {
   expect(new KeyMapping('', '/b/').overlaps(new KeyMapping('', '/c/'))).toBe(false);
 });
 
-test('a skipped revision is that of one timeline, unless older orders name none', () => {
+test('a skipped revision is that of one timeline, unless older requests name none', () => {
   const below = { deletionsBelow: '/', beforeMs: 1 };
   const skips = [{ revision: 7, timeline: 1 }, { revision: 7, timeline: 2 }, { revision: 8 }, below];
   expect(skipsOn(2, { version: 1, skips })).toEqual([{ revision: 7, timeline: 2 }, { revision: 8 }, below]);

@@ -4,7 +4,7 @@ import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import {
   type Checkpoint,
   decodeCheckpoint,
-  isRepairOrdered,
+  isRepairRequested,
   KeyMapping,
   MIRRORS_PREFIX,
   type MirrorTarget,
@@ -26,22 +26,22 @@ export interface ClaimOptions {
  * Checks that this mirror may write to its key range in the target cluster. Writing is allowed if the range is unused, or if the target
  * already has this mirror's checkpoint. Returns whether the whole range must first be compared with the source.
  *
- * `orders` are the user's commands, such as repair or promote. `checkpoint.changedKey` records a write by another client.
+ * `checkpoint.changedKey` records a write by another client.
  * @throws EtcdOpsError MIRROR_RANGE_OCCUPIED, MIRROR_RANGE_CHANGED, MIRROR_PROMOTED
  */
 export async function claimRange(target: MirrorTarget, options: ClaimOptions): Promise<{ mustCompare: boolean }> {
   const { name, foreignWrites, replace } = options;
-  const { checkpoint, orders } = target;
-  if (orders.promotedMs !== undefined) throw mirrorIsPromoted(name);
-  const isOrdered = isRepairOrdered(target);
+  const { checkpoint, requests } = target;
+  if (requests.promotedMs !== undefined) throw mirrorIsPromoted(name);
+  const isRepairDue = isRepairRequested(target);
   if (checkpoint === undefined) {
     await refuseOccupied(options);
     return { mustCompare: false };
   }
   refuseOther(checkpoint, options);
-  const mustCompare = replace || isOrdered || checkpoint.mustCompare === true;
+  const mustCompare = replace || isRepairDue || checkpoint.mustCompare === true;
   if (checkpoint.changedKey === undefined) return { mustCompare };
-  if (foreignWrites === 'refuse' && !replace && !isOrdered) throw rangeChanged(checkpoint.changedKey);
+  if (foreignWrites === 'refuse' && !replace && !isRepairDue) throw rangeChanged(checkpoint.changedKey);
   return { mustCompare: mustCompare || foreignWrites === 'overwrite' };
 }
 

@@ -18,7 +18,7 @@ function world(compactions: number) {
     return Promise.resolve(1);
   };
   const options = {
-    target: { orders: {} },
+    target: { requests: {} },
     copier: { copy },
     need: { isDue: true, judge: () => Promise.resolve() },
     logger: { info: () => {}, warn: (event: string) => said.push(event) } as unknown as Logger,

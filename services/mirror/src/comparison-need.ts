@@ -1,7 +1,7 @@
 import type { Logger } from '@etcd-ops/service-kit';
 import type { MirrorLeases } from './mirror-leases.ts';
 import type { RangeGuard } from './range-guard.ts';
-import { OrdersChanged } from './state-copier.ts';
+import { RequestsChanged } from './state-copier.ts';
 
 /**
  * How long a promotion waits for a pending resync, which makes the target equal to the source. A resync reads the backups, which usually
@@ -44,7 +44,7 @@ export class ComparisonNeed {
       if ((await this.#guard.begin(head, options)) === 'changed') this.isDue = true;
     } catch (error) {
       // Another process runs the same mirror, and has written in the meantime.
-      if (!(error instanceof OrdersChanged)) throw error;
+      if (!(error instanceof RequestsChanged)) throw error;
       await this.reload();
     }
     this.noteLostLeases();

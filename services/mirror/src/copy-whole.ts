@@ -39,7 +39,7 @@ export async function copyWhole(state: SourceState, options: CopyWholeOptions, l
   // Restoring the source begins a new timeline. The new timeline may contain changes that the user asked to skip on the old timeline, so
   // use the skip requests of both.
   const skips = [...new Set([timeline, target.checkpoint?.source.timeline ?? timeline])].flatMap((one) =>
-    skipsOn(one, target.orders).filter((skip) => base === undefined || isBeyond(skip, one, base)),
+    skipsOn(one, target.requests).filter((skip) => base === undefined || isBeyond(skip, one, base)),
   );
   const written = await copier.copy(state, base);
   need.isDue = false;

@@ -2,7 +2,7 @@
 //
 // All state of a mirror is stored in the target, below /etcd-ops/mirror/:
 // - the checkpoint, which is the last source revision that was applied;
-// - the user's commands (pause, skip, promote), called `orders` in the code;
+// - the user's requests (pause, skip, promote);
 // - the mapping from leases of the source to leases of the target;
 // - a heartbeat key with a lease of 10 seconds.
 //

@@ -29,7 +29,7 @@ test.for(['between two runs', 'while the mirror runs', 'just before the promotio
         return await renew(id);
       });
     }
-    await pair.order({ promoteAt: 2 });
+    await pair.writeRequests({ promoteAt: 2 });
     await run.until();
     expect(await run.ended).toBe('promoted');
     expect(pair.foreign.delete('copy/leased')).toBe(true);

@@ -18,7 +18,7 @@ test('looks for writes of other clients before a transaction, which could overwr
     from: { timeline: 1, clusterId: 'a', revision: 1 },
     onTtl: () => {},
     mustEnd: () => Promise.resolve(true),
-    hasNewOrders: () => Promise.resolve(false),
+    hasNewRequests: () => Promise.resolve(false),
     clock: systemClock,
     metrics: {} as MirrorMetrics,
     signal: new AbortController().signal,

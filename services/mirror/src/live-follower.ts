@@ -37,7 +37,7 @@ export interface LiveFollowerOptions {
   /**
    * Checks whether the user has issued a new command, such as pause or promote. It is called about once a second while nothing is written.
    */
-  hasNewOrders: () => Promise<boolean>;
+  hasNewRequests: () => Promise<boolean>;
   /** Called about once a second while the target has all changes. */
   onCaughtUp?: (() => void) | undefined;
   clock: Clock;
@@ -53,7 +53,7 @@ export interface LiveFollowerOptions {
  * - `changed`: the checkpoint, the user's commands or the leases must be checked again.
  */
 export async function followLive(options: LiveFollowerOptions): Promise<'behind' | 'reached' | 'changed'> {
-  const { writer, until, signal, clock, metrics, mustEnd, hasNewOrders, from } = options;
+  const { writer, until, signal, clock, metrics, mustEnd, hasNewRequests, from } = options;
   const last = typeof until === 'number' ? until : Infinity;
   const stop = new AbortController();
   const ended = AbortSignal.any([signal, stop.signal]);
@@ -93,7 +93,7 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
         options.onCaughtUp?.();
       }
       const isIdle = !(await endsWithin(Promise.race([arrival, reading]), IDLE_MS, { clock }));
-      if (isIdle && (await hasNewOrders())) return 'changed';
+      if (isIdle && (await hasNewRequests())) return 'changed';
     }
     return 'changed';
   } finally {

@@ -23,7 +23,7 @@ test('a mirror of a running source is exact at each checkpoint, over restarts, a
       run = follow(pair);
     }
     const promoteAt = pair.source.revision + 1;
-    await pair.order({ promoteAt });
+    await pair.writeRequests({ promoteAt });
     for (const value of ['last', 'too late']) pair.write([{ key: 'app/a/b', value, lease: 0n }]);
     await run.until();
     expect([await run.ended, pair.revision]).toEqual(['promoted', promoteAt]);

@@ -1,6 +1,6 @@
 import { systemClock } from '@etcd-ops/core';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
-import { KeyMapping, MirrorTarget, type Orders, readLeaseRecords } from '@etcd-ops/etcd-client/mirror-records';
+import { KeyMapping, MirrorTarget, readLeaseRecords, type StoredRequests } from '@etcd-ops/etcd-client/mirror-records';
 import { createMetrics, type Logger } from '@etcd-ops/service-kit';
 import { skipFor, eventually, faultProxy, missingServers, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -89,10 +89,10 @@ describe('a mirror between two running clusters', skipFor(reason), () => {
     return records;
   }
 
-  async function order(name: string, orders: Omit<Orders, 'version'>): Promise<void> {
+  async function writeRequests(name: string, requests: Omit<StoredRequests, 'version'>): Promise<void> {
     await eventually(async () => {
       const records = await recordsOf(name);
-      return (await records.order({ ...records.orders, ...orders })) === 'done';
+      return (await records.writeRequests({ ...records.requests, ...requests })) === 'done';
     });
   }
 
@@ -107,7 +107,7 @@ describe('a mirror between two running clusters', skipFor(reason), () => {
 
   async function paused(name: string, options: Partial<MirrorOptions> = {}): Promise<Running> {
     const mirror = await following(name, options);
-    await order(name, { paused: true });
+    await writeRequests(name, { paused: true });
     await eventually(() => mirror.state() === 'paused');
     return mirror;
   }
@@ -175,10 +175,10 @@ describe('a mirror between two running clusters', skipFor(reason), () => {
     expect(await copied()).toBe(1);
   });
 
-  test('skips deletions that were made before the order, although it reads them later', async () => {
+  test('skips deletions that were made before the request, although it reads them later', async () => {
     await using _mirror = await paused('skip');
     await put(source, 'skip/a', undefined);
-    await order('skip', { skips: [{ deletionsBelow: 'skip/', beforeMs: Date.now() - 1 }], paused: false });
+    await writeRequests('skip', { skips: [{ deletionsBelow: 'skip/', beforeMs: Date.now() - 1 }], paused: false });
     await put(source, 'skip/b', 'later');
     await eventually(async () => (await valueOf('skip/b')) === 'later');
     expect(await valueOf('skip/a')).toBe('first');

@@ -18,7 +18,7 @@ import type { MirrorOptions } from './mirror-options.ts';
 import type { MirrorLeases } from './mirror-leases.ts';
 import { RangeGuard } from './range-guard.ts';
 import { RepositorySource } from './repository-source.ts';
-import { OrdersChanged, StateCopier } from './state-copier.ts';
+import { RequestsChanged, StateCopier } from './state-copier.ts';
 
 const CHECKPOINT: NewCheckpoint = {
   source: { cluster: 'prod', clusterId: 'cdf8', timeline: 1 },
@@ -51,7 +51,7 @@ test('what another run of the same mirror wrote is not taken for a write of anot
   guard.watch();
   await other.load();
   await other.advance([writeOf('copy/a')], { ...CHECKPOINT, revision: 6 });
-  await expect(guard.judge()).rejects.toThrow(OrdersChanged);
+  await expect(guard.judge()).rejects.toThrow(RequestsChanged);
   expect(await guard.reload()).toBe('equal');
   expect(await guard.judge()).toBe('equal');
   // Now a refused write shows it first.
@@ -214,7 +214,7 @@ test.each<[string, Skip, boolean]>([
   const { keys } = new MemoryEtcd();
   const target = new MirrorTarget(keys, { name: 'prod' });
   await target.advance([writeOf('copy/a')], CHECKPOINT);
-  await target.order({ version: 1, skips: [skip] });
+  await target.writeRequests({ version: 1, skips: [skip] });
   const said: string[] = [];
   const point = { plan: { timeline: 1, revision: 9 }, clusterId: 'cdf8' };
   const moment = {

@@ -5,7 +5,7 @@ import {
   endNotStored,
   endsOnLaterTimeline,
   hasReachedEnd,
-  isRepairOrdered,
+  isRepairRequested,
   lacksHead,
   MirrorTarget,
   mustUndoPart,
@@ -27,15 +27,15 @@ import { loadTarget } from './restored-target.ts';
 import { RevisionWriter } from './revision-writer.ts';
 import { SourceSurvey } from './source-survey.ts';
 import { SourceTtls } from './source-ttls.ts';
-import { OrdersChanged, StateCopier } from './state-copier.ts';
+import { RequestsChanged, StateCopier } from './state-copier.ts';
 
-const ORDERS_POLL_MS = 1_000;
+const REQUESTS_POLL_MS = 1_000;
 const RETRY_MS = 1_000;
 
 /**
  * Keeps a key range of the target etcd equal to a key range of the source etcd. It reads the source's backups, and the source's event
  * stream if there is one. Two records at the target control the mirror. The *checkpoint* has the last source revision that was applied. In
- * it, `copying` marks an unfinished resync, and `part` marks a half-written revision. The *orders* are the user's commands: pause, skip,
+ * it, `copying` marks an unfinished resync, and `part` marks a half-written revision. The user's *requests* are pause, skip,
  * repair and promote. A promotion ends the mirroring for a failover.
  */
 export class Mirror implements Disposable {
@@ -117,8 +117,8 @@ export class Mirror implements Disposable {
    */
   async bringTo(restoreTo: RestoreTarget, { allowOlder = false } = {}): Promise<boolean> {
     await this.#begin();
-    if (this.#target.orders.paused === true && restoreTo.kind === 'latest') throw paused(this.#options.name);
-    if (this.#target.orders.promoteAt !== undefined && restoreTo.kind === 'latest') {
+    if (this.#target.requests.paused === true && restoreTo.kind === 'latest') throw paused(this.#options.name);
+    if (this.#target.requests.promoteAt !== undefined && restoreTo.kind === 'latest') {
       return await this.#runUntilPromoted();
     }
     const point = await this.#options.repository!.find(restoreTo, { signal: this.#options.signal, allowOlder });
@@ -141,7 +141,7 @@ export class Mirror implements Disposable {
     for (;;) {
       const outcome = await this.#step();
       if (outcome === 'promoted') return this.#target.checkpointRevision !== before;
-      if (outcome === 'wait') throw endNotStored(this.#target.orders);
+      if (outcome === 'wait') throw endNotStored(this.#target.requests);
       await this.#resync.reload();
     }
   }
@@ -158,12 +158,12 @@ export class Mirror implements Disposable {
         try {
           const outcome = await this.#step();
           if (outcome === 'promoted') return outcome;
-          if (outcome === 'wait') await this.#waitForOrders();
+          if (outcome === 'wait') await this.#waitForRequests();
           await this.#resync.reload();
         } catch (thrown) {
           const error = firstFailure(thrown);
           if (signal.aborted) break;
-          if (error instanceof OrdersChanged) {
+          if (error instanceof RequestsChanged) {
             await this.#resync.reload();
             continue;
           }
@@ -182,34 +182,34 @@ export class Mirror implements Disposable {
 
   /** Runs one iteration of `run`. The checkpoint and the user's commands determine what it does. */
   async #step(): Promise<'promoted' | 'wait' | 'again'> {
-    const { orders, checkpoint } = this.#target;
+    const { requests, checkpoint } = this.#target;
     const { metrics, delayMs, clock, signal, heartbeat } = this.#options;
     // Check that the checkpoint at the target belongs to this mirror. A different mirror may have started under the same name at the same
     // time.
     if (checkpoint !== undefined) refuseOther(checkpoint, this.#options);
-    if (orders.promotedMs !== undefined) return 'promoted';
+    if (requests.promotedMs !== undefined) return 'promoted';
     const position = checkpoint !== undefined && checkpoint.copying !== true ? checkpoint : undefined;
-    const hasEnded = position !== undefined && hasReachedEnd(orders, position);
+    const hasEnded = position !== undefined && hasReachedEnd(requests, position);
     // Check for writes by other clients only while the mirror has not reached the revision of the promotion. From that revision on, clients
     // are allowed to write to the target.
     if (!hasEnded) await this.#resync.judge();
     if (!hasEnded && (await this.#boundSkips())) return 'again';
-    metrics.state(orders.paused === true ? 'paused' : 'following');
-    if (orders.paused === true) {
+    metrics.state(requests.paused === true ? 'paused' : 'following');
+    if (requests.paused === true) {
       heartbeat?.progress();
       return 'wait';
     }
     this.#resync.noteLostLeases();
-    if (isRepairOrdered(this.#target) || this.#hasOtherLeaseMode) this.#resync.isDue = true;
+    if (isRepairRequested(this.#target) || this.#hasOtherLeaseMode) this.#resync.isDue = true;
     // A large revision is written in several transactions. Rolling back a partly written revision needs a resync, because only a backup has
     // the earlier values.
-    if (position !== undefined && this.#backups && mustUndoPart(orders, position)) this.#resync.isDue = true;
+    if (position !== undefined && this.#backups && mustUndoPart(requests, position)) this.#resync.isDue = true;
     const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
     if (position !== undefined && mustWait) return await this.#compareAgain(position);
     // The promotion needs neither NATS nor the repository, because the source may be lost.
     if (hasEnded) return await this.#promote();
-    const origin = delayMs === 0 || orders.promoteAt !== undefined ? await this.#origin() : undefined;
-    if (position !== undefined && origin !== undefined && !endsOnLaterTimeline(orders, position)) {
+    const origin = delayMs === 0 || requests.promoteAt !== undefined ? await this.#origin() : undefined;
+    if (position !== undefined && origin !== undefined && !endsOnLaterTimeline(requests, position)) {
       const end = await this.#follow(origin, position);
       if (end === 'reached') return await this.#promote();
       if (end === 'changed') return 'again';
@@ -221,7 +221,7 @@ export class Mirror implements Disposable {
     if (hasMoved) return 'again';
     if (origin !== undefined) await clock.sleep(RETRY_MS, signal);
     // Without an event stream, the newest backup is the latest available state, so the promotion can happen now.
-    else if (position !== undefined && orders.promoteAt === 'latest') return await this.#promote();
+    else if (position !== undefined && requests.promoteAt === 'latest') return await this.#promote();
     return origin === undefined ? 'wait' : 'again';
   }
 
@@ -231,11 +231,11 @@ export class Mirror implements Disposable {
    */
   async #boundSkips(): Promise<boolean> {
     const { live } = this.#options;
-    const { orders, checkpoint } = this.#target;
-    if (live === undefined || orders.skips?.some(lacksHead) !== true) return false;
+    const { requests, checkpoint } = this.#target;
+    if (live === undefined || requests.skips?.some(lacksHead) !== true) return false;
     const { timeline, revision } = await live.newest(checkpoint);
-    const skips = orders.skips.map((skip) => (lacksHead(skip) ? { ...skip, upTo: { timeline, revision } } : skip));
-    await this.#target.order({ ...orders, skips });
+    const skips = requests.skips.map((skip) => (lacksHead(skip) ? { ...skip, upTo: { timeline, revision } } : skip));
+    await this.#target.writeRequests({ ...requests, skips });
     return true;
   }
 
@@ -247,7 +247,7 @@ export class Mirror implements Disposable {
     const { version: _, writer: __, ...rest } = position;
     const isStored = position.mustCompare === true;
     if (!isStored && (await this.#target.advance([], { ...rest, mustCompare: true })) !== 'done') {
-      throw new OrdersChanged();
+      throw new RequestsChanged();
     }
     const outcome = await this.#states.compareAgain(position);
     if (outcome === 'again') this.#options.heartbeat?.progress();
@@ -305,14 +305,14 @@ export class Mirror implements Disposable {
       writer: this.#writer(),
       feed: origin instanceof LiveSource ? origin : eventFeed(origin, this.#target, this.#options),
       from: { ...from.source, revision: from.revision },
-      until: this.#target.orders.promoteAt,
+      until: this.#target.requests.promoteAt,
       onTtl: (lease, ttlSeconds) => this.#ttls.learn(lease, ttlSeconds),
       onCaughtUp: () => this.#options.heartbeat?.progress(),
       mustEnd: async () => {
         await this.#resync.judge();
         return this.#resync.isDue || this.#leases.hasLost;
       },
-      hasNewOrders: async () => (await this.#target.hasChanged()) || (await this.#origin()) !== origin,
+      hasNewRequests: async () => (await this.#target.hasChanged()) || (await this.#origin()) !== origin,
     });
   }
 
@@ -321,9 +321,9 @@ export class Mirror implements Disposable {
     // Renew every lease, so that clients have the whole TTL to reconnect after the failover to the target. If a lease has already expired,
     // etcd has deleted its keys, so the mirror first writes those keys again.
     if (await this.#leases.checkLost()) return 'again';
-    if ((await this.#leases.moveRegranted(this.#target)) === 'changed') throw new OrdersChanged();
-    if ((await this.#target.order({ ...this.#target.orders, promotedMs: clock.now() })) === 'changed') {
-      throw new OrdersChanged();
+    if ((await this.#leases.moveRegranted(this.#target)) === 'changed') throw new RequestsChanged();
+    if ((await this.#target.writeRequests({ ...this.#target.requests, promotedMs: clock.now() })) === 'changed') {
+      throw new RequestsChanged();
     }
     metrics.state('promoted');
     const facts = { revision: this.#target.checkpoint?.revision, isComplete: !this.#resync.isDue };
@@ -338,7 +338,7 @@ export class Mirror implements Disposable {
       leases: this.#leases,
       mapping,
       clock,
-      skips: skipsOn(this.#target.checkpoint!.source.timeline, this.#target.orders),
+      skips: skipsOn(this.#target.checkpoint!.source.timeline, this.#target.requests),
       ttlOf: (lease, arrivedMs) => this.#ttls.of(lease, arrivedMs),
       onPlanned: ({ changes }) => this.#surveyAll(changes),
       onWritten: (transaction) => {
@@ -353,10 +353,10 @@ export class Mirror implements Disposable {
   }
 
   /** Waits, and returns early when the user has given a new command. */
-  async #waitForOrders(): Promise<void> {
+  async #waitForRequests(): Promise<void> {
     const { clock, signal, pollMs } = this.#options;
-    for (let waitedMs = 0; waitedMs < pollMs; waitedMs += ORDERS_POLL_MS) {
-      await clock.sleep(Math.min(ORDERS_POLL_MS, pollMs - waitedMs), signal);
+    for (let waitedMs = 0; waitedMs < pollMs; waitedMs += REQUESTS_POLL_MS) {
+      await clock.sleep(Math.min(REQUESTS_POLL_MS, pollMs - waitedMs), signal);
       if (await this.#target.hasChanged()) return;
     }
   }

@@ -1,14 +1,19 @@
 // The actions of an operator (`@etcd-ops/actions/mirror`), against a mirror that really runs.
 import {
-  applyMirrorOrder,
+  applyMirrorRequest,
   compareMirror,
-  planMirrorOrder,
+  planMirrorRequest,
   readMirrorStatus,
   type MirrorContext,
-  type MirrorOrder,
+  type MirrorRequest,
 } from '@etcd-ops/actions/mirror';
 import { systemClock, type UnstoredChanges } from '@etcd-ops/core';
-import { MirrorTarget, signOfLifePrefix, type Checkpoint, type Orders } from '@etcd-ops/etcd-client/mirror-records';
+import {
+  MirrorTarget,
+  signOfLifePrefix,
+  type Checkpoint,
+  type StoredRequests,
+} from '@etcd-ops/etcd-client/mirror-records';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { resolveMoment } from '@etcd-ops/actions/moment';
 import { follow, Pair } from './testing/mirror-pair.ts';
@@ -65,16 +70,17 @@ async function stoppedMirror({ head = 4, ...facts }: Stopped = {}) {
       }),
     },
   };
-  const order = async (given: MirrorOrder) => await applyMirrorOrder(await planMirrorOrder(given, context), context);
+  const request = async (given: MirrorRequest) =>
+    await applyMirrorRequest(await planMirrorRequest(given, context), context);
   const put = (key: string, value: string | undefined, lease = 0n): void =>
     void pair.target.commit([
       { key: Buffer.from(key), value: value === undefined ? value : Buffer.from(value), lease },
     ]);
-  const orders = async (): Promise<Orders> => {
+  const requests = async (): Promise<StoredRequests> => {
     await target.load();
-    return target.orders;
+    return target.requests;
   };
-  return { pair, context, order, orders, put };
+  return { pair, context, writeRequests: request, requests, put };
 }
 
 test('a comparison names each key that differs from the source at the checkpoint, and no other', async () => {
@@ -130,11 +136,11 @@ test.for<{ end?: number; timeline?: number; facts?: Stopped; outcome: string }>(
   { end: 3, facts: { mustCompare: true }, outcome: 'promoted after the wait' },
   { end: 3, facts: { part: 1 }, outcome: 'promoted after the wait' },
 ])('without a running mirror, a promotion at revision 3: %j', async ({ end, timeline, facts, outcome }) => {
-  const { order, orders } = await stoppedMirror(facts);
-  const promoting = order({ kind: 'promote', at: end === undefined ? end : { revision: end, timeline } });
+  const { writeRequests: request, requests } = await stoppedMirror(facts);
+  const promoting = request({ kind: 'promote', at: end === undefined ? end : { revision: end, timeline } });
   if (outcome.startsWith('promoted')) expect((await promoting).status.state).toBe('promoted');
   else await expect(promoting).rejects.toMatchObject({ facts: { ofMirror: outcome } });
-  const { promotedMs } = await orders();
+  const { promotedMs } = await requests();
   expect(promotedMs !== undefined).toBe(outcome.startsWith('promoted'));
   expect((promotedMs ?? 0) >= BEGAN_MS + WAIT_MS).toBe(outcome === 'promoted after the wait');
 });
@@ -165,35 +171,35 @@ test.for<[string, { arriving?: number[]; head?: number; recordedHead?: number; u
       return await resolveMoment({ store: stored.store, inventory: await stored.inventory(), unstored }, target);
     },
   };
-  const planning = planMirrorOrder({ kind: 'promote', timeMs: timeOf(5) + 1 }, { ...context, waitMs: 5_000 });
+  const planning = planMirrorRequest({ kind: 'promote', timeMs: timeOf(5) + 1 }, { ...context, waitMs: 5_000 });
   if (promoteAt === undefined) await expect(planning).rejects.toMatchObject({ facts: { ofMirror: 'time-not-stored' } });
   else expect(await planning).toMatchObject({ goal: { promoteAt, promoteTimeline: 1 } });
 });
 
-test('an order changes only its own part of the orders, and only --replace takes back a promoted target', async () => {
-  const { order, orders, pair, put } = await stoppedMirror();
-  const after = async (given: MirrorOrder, code?: string): Promise<string> => {
-    if (code === undefined) await order(given);
-    else await expect(order(given)).rejects.toMatchObject({ code });
-    return Object.keys(await orders())
+test('a request changes only its own part of the stored requests, and only --replace takes back a promoted target', async () => {
+  const { writeRequests: request, requests, pair, put } = await stoppedMirror();
+  const after = async (given: MirrorRequest, code?: string): Promise<string> => {
+    if (code === undefined) await request(given);
+    else await expect(request(given)).rejects.toMatchObject({ code });
+    return Object.keys(await requests())
       .toSorted()
       .join(' ');
   };
   expect(await after({ kind: 'skip', revisions: [{ revision: 9 }] })).toBe('skips version');
   expect(await after({ kind: 'pause' })).toBe('paused skips version');
   expect(await after({ kind: 'skip-deletions', prefix: 'app/' })).toBe('paused skips version');
-  expect((await orders()).skips).toMatchObject([{ revision: 9 }, { deletionsBelow: 'app/', upTo: { revision: 4 } }]);
+  expect((await requests()).skips).toMatchObject([{ revision: 9 }, { deletionsBelow: 'app/', upTo: { revision: 4 } }]);
   expect(await after({ kind: 'repair' })).toBe('paused repair skips version');
   expect(await after({ kind: 'promote', at: { revision: 8 } }, 'ETCD_TIMEOUT')).toBe(
     'promoteAt promoteTimeline repair skips version',
   );
   expect(await after({ kind: 'resume', replace: true })).toBe('repair skips version');
 
-  await order({ kind: 'promote', at: { revision: 3 } });
+  await request({ kind: 'promote', at: { revision: 3 } });
   pair.foreign.add('copy/own');
   put('copy/own', 'of a client');
   for (const kind of ['pause', 'resume', 'repair'] as const) {
-    await expect(order({ kind }), kind).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
+    await expect(request({ kind }), kind).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
   }
   expect(await after({ kind: 'resume', replace: true })).toBe('repair version');
   await mirrorAll(pair);

@@ -1,11 +1,11 @@
 import { keyText, type Clock } from '@etcd-ops/core';
 import type { EtcdKeys } from '@etcd-ops/etcd-client';
-import { isRepairOrdered, type KeyMapping, type MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
+import { isRepairRequested, type KeyMapping, type MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 import { checkpointGone, rangeChanged } from './claim-range.ts';
 import { ForeignWrites } from './foreign-writes.ts';
 import type { MirrorMetrics } from './metrics.ts';
-import { OrdersChanged } from './state-copier.ts';
+import { RequestsChanged } from './state-copier.ts';
 
 /** How long to wait for etcd to report earlier writes of other clients. */
 const FOREIGN_WAIT_MS = 3_000;
@@ -119,14 +119,16 @@ export class RangeGuard implements Disposable {
    * Waits until the watch has delivered all events up to a revision, and checks them for writes by other clients. Returns `changed` if the
    * range must be resynced. MUST be called while no transaction is in flight.
    * @param options `isDue` says that a resync is already due.
-   * @throws EtcdOpsError MIRROR_RANGE_CHANGED, or OrdersChanged if another process of this mirror has written.
+   * @throws EtcdOpsError MIRROR_RANGE_CHANGED, or RequestsChanged if another process of this mirror has written.
    */
   async judgeUpTo(revision: number, { isPatient = false, isDue = false } = {}): Promise<'equal' | 'changed'> {
     const { foreignWrites, logger, metrics } = this.#options;
     // Skip the check while the range is being overwritten by `--replace`, a repair or a copy. After an interrupted copy, the mirror cannot
     // tell its own writes from those of other clients, because it does not know which of its transactions succeeded. The next copy starts a
     // new watch.
-    if (this.#isReplacing || isRepairOrdered(this.#target) || this.#target.checkpoint?.copying === true) return 'equal';
+    if (this.#isReplacing || isRepairRequested(this.#target) || this.#target.checkpoint?.copying === true) {
+      return 'equal';
+    }
     await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
     const found = this.#foreign?.take() ?? [];
     if (found.length === 0) return 'equal';
@@ -135,7 +137,7 @@ export class RangeGuard implements Disposable {
     const hasLost = isDue || (await this.#options.hasLostLeases());
     const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => !isDeletion) : found;
     if (first === undefined) return 'changed';
-    if (await this.#target.isTakenOver()) throw new OrdersChanged();
+    if (await this.#target.isTakenOver()) throw new RequestsChanged();
     const key = keyText(first.key);
     metrics.foreign(more.length + 1);
     logger.warn('mirror-foreign-write', { key, revision: first.revision, more: more.length });

@@ -118,12 +118,12 @@ test.for(
         });
         await expectRefused(pair, {}, 'MIRROR_RANGE_CHANGED');
         const remedy = (['repair', 'replace', 'overwrite'] as const)[at];
-        if (remedy === 'repair') await pair.order({ repair: 'once' });
+        if (remedy === 'repair') await pair.writeRequests({ repair: 'once' });
         run = follow(pair, {
           replace: remedy === 'replace',
           foreignWrites: remedy === 'overwrite' ? remedy : 'refuse',
         });
-      } else if (foreignWrites === 'report') await pair.order({ repair: 'once' });
+      } else if (foreignWrites === 'report') await pair.writeRequests({ repair: 'once' });
       await run.until(() => !isKept() && pair.revision === pair.source.revision);
       pair.foreign.clear();
       pair.expectEqual();
@@ -168,7 +168,7 @@ test('a value that the target refuses ends the mirror before its revision, in a 
 test('writes beside the range do not stop a mirror, and a repair does not excuse the next write in it', async () => {
   const { pair, write, run } = await copied();
   pair.target.commit([row('copy', 'own'), row('copy0', 'own')]);
-  await pair.order({ repair: 'once' });
+  await pair.writeRequests({ repair: 'once' });
   await run.clock.advance(5_000);
   write('app/a');
   await run.until(() => pair.revision === pair.source.revision);

@@ -23,7 +23,7 @@ test('replays the deltas that there are before it takes a newer full snapshot: t
   const follower = new RepositoryFollower({
     repository,
     delayMs: 0,
-    target: { checkpoint, orders: {} },
+    target: { checkpoint, requests: {} },
     logger: { info: () => {} },
     need: { isDue: false, judge: () => Promise.resolve() },
     metrics: { state: () => {} },
@@ -52,7 +52,7 @@ test.for([
   const follower = new RepositoryFollower({
     repository,
     delayMs: 0,
-    target: { checkpoint, orders: {} },
+    target: { checkpoint, requests: {} },
     logger: { info: () => {} },
     need: { isDue: true, judge: () => Promise.resolve() },
     metrics: { state: () => {} },

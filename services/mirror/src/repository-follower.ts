@@ -4,7 +4,7 @@ import {
   type KeyMapping,
   liesAhead,
   type MirrorTarget,
-  orderedState,
+  promotionState,
   skipsOn,
 } from '@etcd-ops/etcd-client/mirror-records';
 import type { ComparisonNeed } from './comparison-need.ts';
@@ -12,7 +12,7 @@ import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
 import type { RepositorySource, SourcePoint } from './repository-source.ts';
 import type { RevisionWriter } from './revision-writer.ts';
 import type { SourceTtls } from './source-ttls.ts';
-import { OrdersChanged } from './state-copier.ts';
+import { RequestsChanged } from './state-copier.ts';
 
 /**
  * The maximum total size of deltas that are replayed revision by revision. Above this size, the mirror compares the target with the backup
@@ -91,10 +91,10 @@ export class RepositoryFollower {
 
   #goal(): RestoreTarget {
     const { delayMs, clock } = this.#options;
-    const { orders } = this.#target;
-    const ordered = orderedState(orders);
-    if (ordered !== undefined) return ordered;
-    if (orders.promoteAt === 'latest' || delayMs === 0) return { kind: 'latest' };
+    const { requests } = this.#target;
+    const requestedState = promotionState(requests);
+    if (requestedState !== undefined) return requestedState;
+    if (requests.promoteAt === 'latest' || delayMs === 0) return { kind: 'latest' };
     return { kind: 'time', timeMs: clock.now() - delayMs };
   }
 
@@ -133,11 +133,11 @@ export class RepositoryFollower {
    * of those changes.
    */
   async #passSkipsBeforeFork(point: SourcePoint): Promise<void> {
-    const { checkpoint, orders } = this.#target;
+    const { checkpoint, requests } = this.#target;
     if (checkpoint === undefined || checkpoint.copying === true || this.#need.isDue) return;
     const { revision: from, source } = checkpoint;
     if (point.plan.timeline <= source.timeline || !this.#hasSkips(checkpoint)) return;
-    const ends = skipsOn(source.timeline, orders).map((skip) =>
+    const ends = skipsOn(source.timeline, requests).map((skip) =>
       'revision' in skip ? skip.revision : (skip.upTo?.revision ?? Infinity),
     );
     const old = { ...point, plan: { ...point.plan, timeline: source.timeline, revision: Math.max(...ends) } };
@@ -158,8 +158,8 @@ export class RepositoryFollower {
    * undefined for a repair, and for a rollback to an earlier state, because both make the target exactly equal to the source.
    */
   async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
-    const { checkpoint, orders } = this.#target;
-    if (checkpoint === undefined || this.#need.isDue || (orders.skips ?? []).length === 0) return undefined;
+    const { checkpoint, requests } = this.#target;
+    if (checkpoint === undefined || this.#need.isDue || (requests.skips ?? []).length === 0) return undefined;
     const { copying, skippedUpTo, source, revision } = checkpoint;
     const base = copying === true ? skippedUpTo : { timeline: source.timeline, revision };
     if (base === undefined || (plan.timeline - base.timeline || plan.revision - base.revision) <= 0) return undefined;
@@ -181,9 +181,9 @@ export class RepositoryFollower {
    * just before that change.
    */
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
-    const { checkpoint, orders } = this.#target;
+    const { checkpoint, requests } = this.#target;
     if (checkpoint === undefined) return undefined;
-    const ahead = skipsOn(timeline, orders).flatMap((skip) => {
+    const ahead = skipsOn(timeline, requests).flatMap((skip) => {
       if (!('revision' in skip) || skip.revision > revision) return [];
       const isAhead =
         checkpoint.source.timeline === timeline ? liesAhead(skip, checkpoint) : skip.timeline === timeline;
@@ -197,7 +197,7 @@ export class RepositoryFollower {
     const { timeline } = this.#target.checkpoint!.source;
     const writer = newWriter();
     const drain = async (): Promise<void> => {
-      if ((await writer.drain(() => this.#need.judge())) === 'changed') throw new OrdersChanged();
+      if ((await writer.drain(() => this.#need.judge())) === 'changed') throw new RequestsChanged();
     };
     const span = { from, to, mapping, target: this.#target, signal };
     for await (const { revisions, ttls } of repository.replay(deltas, span)) {
@@ -229,7 +229,7 @@ export class RepositoryFollower {
    * include those changes.
    */
   #hasSkips(checkpoint: Checkpoint): boolean {
-    return skipsOn(checkpoint.source.timeline, this.#target.orders).some((skip) => liesAhead(skip, checkpoint));
+    return skipsOn(checkpoint.source.timeline, this.#target.requests).some((skip) => liesAhead(skip, checkpoint));
   }
 }
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { keysForMirror, loadTarget } from './restored-target.ts';
 import { asRevisions, modelBackups } from './testing/model-backups.ts';
 
-test('a restored target continues at its revision, without the orders and records that the source had as a target', async () => {
+test('a restored target continues at its revision, without the requests and records that the source had as a target', async () => {
   await using backups = modelBackups();
   await backups.of(asRevisions([[]])).addFull(2);
   const { plan } = await backups.options.repository.find({ kind: 'latest' }, { signal: new AbortController().signal });
@@ -17,7 +17,7 @@ test('a restored target continues at its revision, without the orders and record
 
   const target = new MirrorTarget(etcd.keys, { name: 'prod' });
   await target.load();
-  expect(target.orders).toEqual({ version: 1 });
+  expect(target.requests).toEqual({ version: 1 });
   await loadTarget(target, etcd.keys);
   expect(target.checkpoint).toMatchObject({ revision: 2, leases: 'keep', source: { clusterId: '1', timeline: 1 } });
   expect(etcd.pairs().map(({ key }) => String(key))).toEqual([

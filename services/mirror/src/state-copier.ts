@@ -19,8 +19,8 @@ import { LIMITS_DEFAULT, type TransactionLimits } from './plan-transaction.ts';
 import { selfMirrorError, refuseSource, unlessDenied } from './refuse-source.ts';
 import { SkippedChanges } from './skipped-changes.ts';
 
-/** Another process changed the mirror's checkpoint or its orders (the user's commands, such as pause). Both must be read again. */
-export class OrdersChanged extends EtcdOpsError {
+/** Another process changed the mirror's checkpoint or its stored requests. Both must be read again. */
+export class RequestsChanged extends EtcdOpsError {
   constructor() {
     super('MIRROR_RANGE_OCCUPIED', {
       message:
@@ -69,7 +69,7 @@ export class StateCopier {
    * target has a mix of old and new keys. Returns the number of keys written.
    * @param base The state of the source at the checkpoint. If it is given, the copy leaves out the changes that were skipped up to that
    * state.
-   * @throws OrdersChanged
+   * @throws RequestsChanged
    */
   async copy(state: SourceState, base?: SourceState): Promise<number> {
     const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
@@ -84,7 +84,7 @@ export class StateCopier {
       revision,
       ...(observedMs === undefined ? {} : { observedMs }),
     };
-    const { repair } = target.orders;
+    const { repair } = target.requests;
     const before = target.checkpoint;
     const skipped = base && (await this.#skippedUpTo(base));
     await using opened = await state.open(signal);
@@ -92,7 +92,7 @@ export class StateCopier {
     if (!canProbeSource && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
     await beforeBegin(opened);
     const ofBase = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
-    if ((await target.advance([], { ...next, ...ofBase, copying: true })) !== 'done') throw new OrdersChanged();
+    if ((await target.advance([], { ...next, ...ofBase, copying: true })) !== 'done') throw new RequestsChanged();
     onBegun();
     if (canProbeSource) await this.#refuseSelfMirror(opened, before);
     else if (isAtOtherState) await this.#renewTtls(opened);
@@ -108,7 +108,7 @@ export class StateCopier {
     const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };
     // If leases expired during the copy, etcd has deleted their keys at the target, so another resync is needed.
     const last: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
-    if ((await target.advance([], last)) !== 'done') throw new OrdersChanged();
+    if ((await target.advance([], last)) !== 'done') throw new RequestsChanged();
     return written;
   }
 
@@ -158,7 +158,7 @@ export class StateCopier {
       const ttlSeconds = await opened.leaseTtlSeconds(source);
       if (ttlSeconds !== undefined) leases.learn(source, ttlSeconds);
     }
-    if ((await leases.moveRegranted(target)) === 'changed') throw new OrdersChanged();
+    if ((await leases.moveRegranted(target)) === 'changed') throw new RequestsChanged();
   }
 
   /**
@@ -201,7 +201,7 @@ export class StateCopier {
     const pauseMs = pace.answered(revision - leases.grants, performance.now() - sentMs);
     if (pauseMs > 0) await systemClock.sleep(pauseMs, signal);
     if (outcome === 'done') return;
-    if (outcome === 'changed') throw new OrdersChanged();
+    if (outcome === 'changed') throw new RequestsChanged();
     if (outcome === 'no-lease') await leases.checkLost();
     else if (batch.length === 1) throw tooLarge(writes[0]!);
     // Lower the limits for the next copy. The remaining batches of this copy keep their size, and are split if they fail.

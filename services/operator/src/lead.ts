@@ -1,7 +1,7 @@
 import { retry } from '@etcd-ops/service-kit';
 import { BackupObserver } from './backups/backup-observer.ts';
 import { BackupRegistrar } from './backups/backup-registrar.ts';
-import { runRepositoryOrders } from './backups/repository-orders.ts';
+import { runRepositoryUpdates } from './backups/repository-updates.ts';
 import { SecretGrants } from './backups/secret-grants.ts';
 import { runStoreChecks } from './backups/store-checks.ts';
 import { EventRecorder } from './control/event-recorder.ts';
@@ -51,7 +51,7 @@ export async function lead(
       grants.run(),
       registrar.run(),
       observer.run(),
-      runRepositoryOrders(operator),
+      runRepositoryUpdates(operator),
       runStoreChecks(operator),
       runTasks(operator, observer),
     );

@@ -253,8 +253,12 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
   });
 
   test('of two simultaneous requests for one folder, a reply names the other job', async () => {
-    const order = (path: string) => accept({ dataDir: at(path), pool: 'idle' }, hostOf({}, 'idle'));
-    const [first, second, apart] = await Promise.all([order('same'), order('same'), order('apart')]);
+    const requestRestore = (path: string) => accept({ dataDir: at(path), pool: 'idle' }, hostOf({}, 'idle'));
+    const [first, second, apart] = await Promise.all([
+      requestRestore('same'),
+      requestRestore('same'),
+      requestRestore('apart'),
+    ]);
     expect(String(first.warnings).includes(second.id) || String(second.warnings).includes(first.id)).toBe(true);
     expect(String(apart.warnings)).not.toContain('also restores');
   });

@@ -559,7 +559,7 @@ describe('after a disruption', () => {
     await end();
   });
 
-  it('a full is ordered once when NATS returns long after its tick', async () => {
+  it('a full is requested once when NATS returns long after its tick', async () => {
     const { port, clock, end } = await settled({ snapshots: { ...spec.snapshots, schedule: '5 9 * * *' } });
     port.broken = true;
     await clock.advance(20 * 60_000);

@@ -131,7 +131,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       if (tickMs !== undefined) afterMs = tickMs;
       if (isIdle) continue;
       requestedSequence = cutSequence;
-      const order = {
+      const request = {
         kind: 'delta' as const,
         cluster: spec.name,
         cause,
@@ -141,7 +141,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       };
       // If the clock was set back, do not derive the task id from the scheduled time. The id could repeat, and be dropped as a duplicate.
       await dispatcher.dispatch(
-        { ...order, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
+        { ...request, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
         signal,
       );
     } catch (error) {

@@ -16,7 +16,7 @@ import { jitterMs } from './jitter.ts';
 
 const sequence = fc.integer({ min: 0, max: 1_000 });
 
-it("work beyond a pod's limit is ordered again after an hour, or soon after a new scheduler has started", () => {
+it("work beyond a pod's limit is requested again after an hour, or soon after a new scheduler has started", () => {
   const failed = (facts: object) => ({
     finishedAt: new Date(0).toISOString(),
     summary: { failure: { code: 'SPOOL_FULL', facts } },

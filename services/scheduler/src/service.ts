@@ -129,14 +129,14 @@ class SchedulerService implements Service {
     const { cluster, taskId } = result;
     if (!needsTiebreaker(result) || this.#context.clusters.get(cluster) === undefined) return;
     const occasion = `proof-of-${taskId}`;
-    const order = {
+    const request = {
       kind: 'full' as const,
       cluster,
       cause: 'proof' as const,
       occasion,
       deadlineMs: CHAIN_DISPATCH_DEADLINE_MS,
     };
-    void dispatcher.dispatch(order, signal).catch((error: unknown) => {
+    void dispatcher.dispatch(request, signal).catch((error: unknown) => {
       if (isEtcdOpsError(error, 'CANCELLED')) return;
       this.#context.logger.error('proof-full-failed', { error, cluster });
     });
@@ -165,8 +165,8 @@ class SchedulerService implements Service {
       const due = dueBase(growth, { ...limits, mayMerge });
       if (due === undefined) return;
       // The task id names the full snapshot that the deltas follow. Only one task is therefore queued, however many schedulers request it.
-      const order = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
-      void dispatcher.dispatch(order, signal).catch((error: unknown) => {
+      const request = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
+      void dispatcher.dispatch(request, signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) return;
         logger.error('chain-full-failed', { error, cluster });
       });

@@ -8,7 +8,7 @@ import type { SchedulerPort } from './scheduler-port.ts';
 
 type CauseOf<K extends DispatchedKind> = TaskOf<K>['cause'];
 
-export interface TaskOrder<K extends DispatchedKind> {
+export interface DispatchRequest<K extends DispatchedKind> {
   kind: K;
   cluster: string;
   cause: CauseOf<K>;
@@ -53,26 +53,26 @@ export class TickDispatcher {
    * CANCELLED.
    */
   async dispatch<K extends DispatchedKind>(
-    order: TaskOrder<K>,
+    request: DispatchRequest<K>,
     signal: AbortSignal,
   ): Promise<DispatchOutcome | 'failed'> {
-    const { kind, cluster, cause, destination } = order;
-    const name = order.isInterim === true ? INTERIM_TASK_NAME : kind;
+    const { kind, cluster, cause, destination } = request;
+    const name = request.isInterim === true ? INTERIM_TASK_NAME : kind;
     const what = destination === undefined ? name : `${name}-${destination}`;
-    const tick = order.tickMs === undefined ? undefined : new Date(order.tickMs).toISOString();
-    const occasion = tick ?? order.occasion ?? randomUUID();
+    const tick = request.tickMs === undefined ? undefined : new Date(request.tickMs).toISOString();
+    const occasion = tick ?? request.occasion ?? randomUUID();
     const id = `${what}-${tick ?? randomUUID()}`;
     const task = {
       version: 1,
-      id: order.isRepeated === true ? repeatedTaskId(id) : id,
+      id: request.isRepeated === true ? repeatedTaskId(id) : id,
       kind,
       cluster,
       cause,
       createdAt: new Date(this.#clock.now()).toISOString(),
       ...(tick === undefined ? {} : { tick }),
       ...(destination === undefined ? {} : { destination }),
-      ...(order.cutSequence === undefined ? {} : { cutSequence: order.cutSequence }),
-      ...(order.isInterim === true ? { interim: true } : {}),
+      ...(request.cutSequence === undefined ? {} : { cutSequence: request.cutSequence }),
+      ...(request.isInterim === true ? { interim: true } : {}),
       ...(kind === 'verify' ? SCHEDULED_PROOF : {}),
       // The task's fields depend on `kind`, which the compiler cannot verify here. The `bus` package validates the task at runtime.
     } as TaskInput;
@@ -88,7 +88,7 @@ export class TickDispatcher {
       const outcome = await retry(() => this.#queue(task, `${kind}/${place}/${occasion}`), {
         signal,
         clock: this.#clock,
-        deadlineMs: order.deadlineMs,
+        deadlineMs: request.deadlineMs,
         shouldRetry: isRetriable,
       });
       this.#taskCounter.add({ cluster, kind, outcome });

@@ -62,7 +62,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   await tasks.store(await keys.put('key', 'second'));
   await untilRestorable(stores.near, 'prod', 3);
   const before = new Set(await fulls(stores.first));
-  for (let count = 0; count < 2; count++) await tasks.order('full');
+  for (let count = 0; count < 2; count++) await tasks.runTask('full');
   await eventually(async () => (await fulls(stores.near)).every((key) => !before.has(key)), WAIT);
   await tasks.untilStatus(({ failures = [] }) => failures.some(({ of }) => of === 'copy far'));
   const told = JSON.parse((await runCli(['status', '--nats', nats.url, '-o', 'json'])).stdout) as Told;

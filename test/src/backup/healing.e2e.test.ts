@@ -59,13 +59,13 @@ test('a new NATS takes the last full and the position from the repository', asyn
   const { tasks } = daemon;
   const fulls = await repository.fulls();
   const tick = new Date(fulls[0]!.createdAtMs).toISOString();
-  expect(await tasks.order('full', { cause: 'schedule', tick })).toMatchObject({
+  expect(await tasks.runTask('full', { cause: 'schedule', tick })).toMatchObject({
     key: fulls[0]!.key,
     unprovenSince: tick,
   });
   expect((await lastDone(tasks.bus).get(lastDoneKey('full', 'prod')))?.value.finishedAt).toBe(tick);
   expect(await repository.fulls()).toEqual(fulls);
-  await tasks.order('delta');
+  await tasks.runTask('delta');
   expect((await positions(tasks.bus).get(positionKey('prod')))?.value.revision).toBe(revision);
   await expectHealthy({ targets: [daemon], run: (words) => repository.run([...words, '--state-dir', stateDir]) });
 });

@@ -175,21 +175,22 @@ describe('the console of a daemon', skipFor(missingServers()), () => {
     await runOffered((await daemon.ask<SnapshotPlan>(`${moment}/snapshot-plan?watched=false`)).command);
     expect(existsSync(scratch.file(`restored/secured-${parseInt(at)}.db`))).toBe(true);
 
-    const order = {
+    const requestBody = {
       isWatched: false,
       members: [{ name: 'm1', peerUrl: plain.peerUrls[0], dataDir: scratch.file('restored/m1') }],
     };
     let plan: RestorePlan | undefined;
     // The watcher first asks the members some seconds after its start.
     await eventually(
-      async () => (plan = await daemon.ask<RestorePlan>('clusters/plain/restore-plan', order)).answering?.length === 1,
+      async () =>
+        (plan = await daemon.ask<RestorePlan>('clusters/plain/restore-plan', requestBody)).answering?.length === 1,
       WAIT,
     );
-    const asFile = await daemon.ask<RestorePlan>('clusters/plain/restore-plan', { ...order, asFile: true });
+    const asFile = await daemon.ask<RestorePlan>('clusters/plain/restore-plan', { ...requestBody, asFile: true });
     await runOffered(asFile.command);
     expect(existsSync(scratch.file(`restored/plain-${asFile.revision}.db`))).toBe(true);
     await runOffered(plan!.command);
-    expect(await daemon.ask('clusters/plain/restore-plan', order)).toMatchObject({
+    expect(await daemon.ask('clusters/plain/restore-plan', requestBody)).toMatchObject({
       status: expect.any(Number),
       title: expect.stringContaining('restored/m1'),
     });

@@ -376,7 +376,7 @@ describe('the console in a browser', skipFor(reason), () => {
     await page.getByRole('tree').waitFor();
   });
 
-  test('without a daemon, calls nothing safe, takes no order, and has the command that acknowledges a deletion', async () => {
+  test('without a daemon, calls nothing safe, takes no request, and has the command that acknowledges a deletion', async () => {
     const { bucket, cluster, before } = shop;
     const { record } = await createPin(new LocalStore(bucket), {
       cluster,

@@ -265,8 +265,8 @@ describe('the service gateway', skipFor(reason), () => {
       ...['--nats-password-file', scratch.file('nats/users/gateway/password')],
     );
     const dataDir = scratch.file("restored/ada's copy");
-    const order = { isWatched: false, members: [{ name: 'm1', peerUrl: etcd.peerUrls[0], dataDir }] };
-    const { command } = await ui.ask<RestorePlan>('clusters/prod/restore-plan', order);
+    const requestBody = { isWatched: false, members: [{ name: 'm1', peerUrl: etcd.peerUrls[0], dataDir }] };
+    const { command } = await ui.ask<RestorePlan>('clusters/prod/restore-plan', requestBody);
     expect(JSON.parse(await runCopied(command, scratch, { program }))).toHaveProperty('id');
     await eventually(() => existsSync(`${dataDir}/member/snap/db`), WAIT);
   });

@@ -106,7 +106,7 @@ test(
     // The queue deals tasks to both machines in turn.
     for (const round of ['a', 'b']) {
       await tasks.store(await keys.put(round, 'by one'));
-      for (const kind of ['full', 'gc', 'defrag', 'verify'] as const) await tasks.order(kind);
+      for (const kind of ['full', 'gc', 'defrag', 'verify'] as const) await tasks.runTask(kind);
       expect(await restore({ allMembers: true })).toMatchObject({ state: 'done', host: 'one' });
     }
     expect((await runCli(['status', '--nats', nats.url])).stdout).toContain(

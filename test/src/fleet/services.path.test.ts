@@ -56,8 +56,8 @@ describe('the six services as processes', skipFor(missingServers()), () => {
     await keys.delete('/in/the');
     const wanted = await keys.moment();
     await tasks.store(await keys.put('/after/the', 'wanted revision'));
-    await tasks.order('gc');
-    await tasks.order('defrag');
+    await tasks.runTask('gc');
+    await tasks.runTask('defrag');
 
     await eventually(() => callApi(bus, 'status', {}, { answer: statusAnswerSchema }));
     const dataDir = scratch.file('restored', 'm1');

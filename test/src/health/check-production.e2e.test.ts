@@ -44,7 +44,7 @@ describe('`check` and the console, where the daemons have no private key', skipF
   const chainProofs = async () => (await listProofs(production.store, 'prod')).filter(({ proof }) => proof === 'chain');
 
   test('all is well from each shell, and an encrypted full logs no warning', async () => {
-    await production.order('full');
+    await production.runTask('full');
     for (const shell of ['active', 'standby', 'workstation'] as const) {
       expect(await check(shell, '--fail-on-critical'), shell).toMatchObject({ problems: [], exitCode: 0 });
     }
@@ -73,19 +73,19 @@ describe('`check` and the console, where the daemons have no private key', skipF
   });
 
   test('nothing is proven until another host records a proof, which further attempts do not cover', async () => {
-    await production.order('verify');
+    await production.runTask('verify');
     const { stdout } = await production.shell('workstation').run(['check']);
     expect(stdout).toMatch(/WARNING .*: Test restores cannot run/);
     const proof = await production.shell('workstation').paste(printedCommands(stdout).at(-1)!).result;
     expect(proof.exitCode, proof.stderr).toBe(0);
-    await production.order('verify');
+    await production.runTask('verify');
     expect((await check('active')).ids).toEqual([]);
     expect(production.host('active').log()).not.toContain('VERIFY:');
   });
 
   test('a stopped daemon fails the check only with --fail-on-critical; with the key, it proves at once', async () => {
     await production.store.delete((await chainProofs()).map(({ key }) => key));
-    await production.order('verify');
+    await production.runTask('verify');
     for (const host of production.hosts.toReversed()) await host.daemon.stop();
     expect(await check('workstation')).toMatchObject({ ids: ['no-daemon', 'nothing-proven'], exitCode: 0 });
     expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(8);
@@ -106,7 +106,7 @@ describe('`check` and the console, where the daemons have no private key', skipF
   test('the headline and the main button follow the most urgent problem', skipFor(missingBrowser()), async () => {
     const [first, ...others] = production.hosts;
     await first.restartDaemon();
-    await production.order('verify');
+    await production.runTask('verify');
     await using ui = await startUi('--state-dir', first.stateDir);
     await using browser = await openBrowser();
     const page = await ui.open(browser, '', WIDE);

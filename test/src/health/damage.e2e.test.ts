@@ -13,11 +13,11 @@ const WAIT = { timeoutMs: 90_000 };
 test('status, the webhook and the console say what damage leaves restorable', skipFor(missingServers()), async () => {
   await using webhook = await startWebhook();
   await using cluster = await startBackedUpEtcd({ flags: ['--notify-url', webhook.url, '--notify-interval', '1s'] });
-  const { keys, repository, store, order } = cluster;
+  const { keys, repository, store, runTask } = cluster;
   for (const value of ['1', '2']) {
     await keys.put('a', value);
     await store();
-    await order('full');
+    await runTask('full');
   }
   const path = join(repository.bucket, (await repository.fulls())[1]!.key);
   writeFileSync(path, readFileSync(path).fill('flip', 9_000, 9_004));
@@ -29,7 +29,7 @@ test('status, the webhook and the console say what damage leaves restorable', sk
   const status = await repository.json<{ clusters: { problems: DescribedProblem[] }[] }>(['status']);
   expect(status.clusters[0]!.problems).toMatchObject([{ id: 'proof-failed', severity: 'warning', message }]);
 
-  await order('verify', { depth: 'read', scope: { kind: 'all' } });
+  await runTask('verify', { depth: 'read', scope: { kind: 'all' } });
   const sent = () => webhook.calls.flatMap(({ body }) => notificationSchema.parse(JSON.parse(body)).happenings);
   await eventually(() => expect(sent()).toMatchObject([{ what: 'proof', problem: { message } }]), WAIT);
 

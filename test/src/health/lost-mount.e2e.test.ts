@@ -7,7 +7,7 @@ import { Keys, runCli, runCliOk, startDaemon, type Daemon } from '../fixture/ind
 
 /** Requests a task, and waits until an attempt is rejected. Returns a promise that resolves when a later attempt finishes the task. */
 async function refused({ tasks }: Daemon, kind: 'delta' | 'full'): Promise<{ ended: Promise<unknown> }> {
-  const ended = tasks.order(kind, kind === 'full' ? { cause: 'schedule' } : {}).catch(() => undefined);
+  const ended = tasks.runTask(kind, kind === 'full' ? { cause: 'schedule' } : {}).catch(() => undefined);
   await eventually(async () => {
     const { clusters } = await callApi(tasks.bus, 'status', {}, { answer: statusAnswerSchema });
     expect(clusters[0]!.failures).toContainEqual(expect.objectContaining({ of: kind, code: 'REPOSITORY_GONE' }));
@@ -44,8 +44,8 @@ test('a daemon stores nothing in the empty folder that a lost mount leaves', ski
     rmSync(bucket, { recursive: true });
     renameSync(disk, bucket);
     await Promise.all(tasks.map(({ ended }) => ended));
-    await daemon.tasks.order('delta');
-    await daemon.tasks.order('full');
+    await daemon.tasks.runTask('delta');
+    await daemon.tasks.runTask('full');
     expect(await stored('meanwhile')).toContain('waited');
     expect(backupsThere().filter((name) => name.endsWith('.delta'))).toHaveLength(2);
   }

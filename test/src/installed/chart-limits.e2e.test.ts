@@ -17,7 +17,7 @@ describe("an etcd of 300 MB, within the chart's default limits", skipFor(missing
   let keys: Keys;
   let gauge: LimitGauge;
 
-  const order = async (name: string, spec: object): Promise<string> => {
+  const createTask = async (name: string, spec: object): Promise<string> => {
     await chart.apply('shop', manifest('EtcdTask', name, { backupName: 'etcd', ...spec }));
     return `shop/etcdtasks/${name}`;
   };
@@ -50,7 +50,7 @@ describe("an etcd of 300 MB, within the chart's default limits", skipFor(missing
     await chart.apply('shop', manifest('EtcdBackup', 'etcd', { etcd: { endpoints: etcd.endpoints }, encryption }));
     await chart.untilReady(BACKUP);
     await untilStored(await keys.put('/orders/1', 'paid'));
-    await chart.untilPhase(await order('proof', { prove: {} }), 'Succeeded');
+    await chart.untilPhase(await createTask('proof', { prove: {} }), 'Succeeded');
     expect(exceeded()).toEqual([]);
     // The gauge must have seen the work, or it would pass with any limit.
     expect(usedMib('spool of restorer')).toBeGreaterThan(256);
@@ -61,7 +61,7 @@ describe("an etcd of 300 MB, within the chart's default limits", skipFor(missing
     const prefix = kind === 'undelete' ? '/bulk/7/' : '/bulk/8/';
     const [before, revision] = [await keys.values(prefix), await keys.revision()];
     await keys.deletePrefix(prefix);
-    const task = await order(kind, { [kind]: { prefix, ...(kind === 'rollback' && { to: { revision } }) } });
+    const task = await createTask(kind, { [kind]: { prefix, ...(kind === 'rollback' && { to: { revision } }) } });
     await chart.approve(task);
     await chart.untilPhase(task, 'Succeeded');
     expect(await keys.values(prefix)).toEqual(before);

@@ -92,7 +92,7 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     for (const { daemon } of others) daemon.child.kill('SIGSTOP');
     await first.restartDaemon();
     await expectBackups('/after/restart');
-    await production.order('full');
+    await production.runTask('full');
     for (const { daemon } of others) daemon.child.kill('SIGCONT');
     expect(first.log()).not.toContain('capture-forked');
     const rebuild = await first.shell.run(['recover', 'quorum']);

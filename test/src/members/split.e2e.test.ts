@@ -34,7 +34,7 @@ test('a daemon that restarts during a split stays with its side, and status name
   const endpoints = ['--endpoints', [...others.map(({ endpoint }) => endpoint), slow.endpoint].join(',')];
   await using restarted = await startDaemon([...repository.flags, ...endpoints], { stateDir: repository.stateDir });
   await restarted.tasks.store(await new Keys(forced!).put('later', 'v'));
-  await restarted.tasks.order('full');
+  await restarted.tasks.runTask('full');
   expect((await repository.inventory()).timelines).toMatchObject([{ timeline: 1 }]);
 
   const status = await repository.run(['status']);

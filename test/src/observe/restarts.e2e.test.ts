@@ -83,7 +83,7 @@ test('a gap, and an etcd that came back empty, raise their alerts', NEEDS, async
   rmSync(etcd.members[0]!.dataDir, { recursive: true });
   await etcd.restart();
   await daemon.tasks.untilStatus(({ last }) => last['full']?.summary['timeline'] === 2);
-  await daemon.tasks.order('delta');
+  await daemon.tasks.runTask('delta');
   expect(await alertsWith(daemon, 'keys-lost', 'fork')).toEqual(
     expect.arrayContaining(['EtcdOpsFork', 'EtcdOpsKeysLost', 'EtcdOpsProblem']),
   );

@@ -102,7 +102,7 @@ describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
     await storeWrite(copy, 2);
   });
 
-  test('a displaced one takes its repository back on an order', async () => {
+  test('a displaced one takes its repository back on request', async () => {
     await declare();
     const message = await untilHealthSays('take-over');
     expect(message).toContain('originally held the backups of this etcd');
@@ -117,8 +117,8 @@ describe('the safeguards of an EtcdBackup', skipFor(missingForChart()), () => {
     await startRival();
     const { stdout } = await runCli(['status', ...rivalState()]);
     await declare({ suspend: true });
-    const order = await runCli(/etcd-ops (cluster edit [^`\n]*)/.exec(stdout)![1]!.split(' '));
-    expect(order.exitCode, order.stderr).toBe(0);
+    const takeOverCommand = await runCli(/etcd-ops (cluster edit [^`\n]*)/.exec(stdout)![1]!.split(' '));
+    expect(takeOverCommand.exitCode, takeOverCommand.stderr).toBe(0);
     await storeWrite(copy, 4);
   });
 });

@@ -77,7 +77,7 @@ export class FilledTenant {
   }
 
   /** Creates a task, and returns its resource. */
-  async order(spec: object): Promise<string> {
+  async createTask(spec: object): Promise<string> {
     const name = `${Object.keys(spec)[0]!.toLowerCase()}-${Date.now().toString(36)}`;
     await this.apply(manifest('EtcdTask', name, { backupName: 'etcd', ...spec }));
     return `${this.namespace}/etcdtasks/${name}`;
@@ -85,7 +85,7 @@ export class FilledTenant {
 
   /** Runs a task to its end, and approves its plan if it has one. */
   async run(spec: object, end: 'Succeeded' | 'Failed' = 'Succeeded'): Promise<Status> {
-    const task = await this.order(spec);
+    const task = await this.createTask(spec);
     const { phase } = await this.#platform.until(task, (now) => now.phase === 'AwaitingApproval' || now.phase === end);
     if (phase !== end) await this.#platform.approve(task);
     return await this.#platform.untilPhase(task, end);

@@ -220,7 +220,7 @@ describe(`two tenants of ${DATABASE_MB} MB in the ${PROFILE} profile`, OPTIONS, 
     expect((await shop.run({ prove: {} })).result).toEqual({ revision });
   });
 
-  test("lets an EtcdBackup with production's name take over only on an order", async () => {
+  test("lets an EtcdBackup with production's name take over only on request", async () => {
     const twin = new FilledTenant(platform, `twin-${Date.now().toString(36)}`);
     const repository = `${twin.namespace}_etcd`;
     // Here the second fleet plays production.

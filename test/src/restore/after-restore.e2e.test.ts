@@ -133,7 +133,7 @@ test(
       const check = await repository.run(['check', ...endpoints]);
       expect.soft(check.exitCode, `after ${name}: ${check.stdout}`).toBe(0);
       expect.soft(check.stdout).toMatch(/no gaps/);
-      expect.soft(await cluster.order('verify')).toMatchObject({ verdict: 'sound' });
+      expect.soft(await cluster.runTask('verify')).toMatchObject({ verdict: 'sound' });
       await expectHealthy(views);
     }
     await expectPast(await asOfEarlierVersion(repository, scratch.file('earlier')), deleted, 'of an earlier version');

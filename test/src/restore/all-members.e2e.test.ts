@@ -163,10 +163,10 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
 });
 
 /** Stores a full snapshot, followed by a delta with transactions and leases. */
-async function record({ etcd, order, daemon }: BackedUpEtcd): Promise<{ revision: number; keys: number }> {
+async function record({ etcd, runTask, daemon }: BackedUpEtcd): Promise<{ revision: number; keys: number }> {
   const load = { endpoints: etcd.endpoints, valueBytesMax: 20_000, without: ['leaseExpire', 'compact'] } as const;
   await hardLoad({ ...load, seed: 31, operations: 60 });
-  await order('full');
+  await runTask('full');
   await hardLoad({ ...load, seed: 32, operations: 120 });
   // A stop stores the last changes, and waits for the TTLs of their leases.
   expect((await daemon.stop()).exitCode).toBe(0);

@@ -97,7 +97,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     const stateDir = scratch.file('state');
     const reach = ['--endpoints', etcd.endpoint, '--state-dir', stateDir];
     await using daemon = await startDaemon(['--extend-locks', ...reach, ...place()], { stateDir });
-    await daemon.tasks.order('gc');
+    await daemon.tasks.runTask('gc');
     await daemon.printed('Extended the locks of backups');
     const full = (await keys()).find((key) => key.endsWith('.db'))!;
     expect((await asDaemon.objectLock!(full))!.retainUntilMs! % DAY_MS).toBe(0);

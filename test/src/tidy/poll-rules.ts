@@ -20,7 +20,7 @@ export const noPollStartsProcess: Rule = (files) =>
     .flatMap(({ path, text }) =>
       pollsWithProcess(text).map(
         ({ start }) =>
-          `${path}:${text.slice(0, start).split('\n').length} polls with a process; order the task, or ask with Keys, Repository or Tasks`,
+          `${path}:${text.slice(0, start).split('\n').length} polls with a process; request the task, or ask with Keys, Repository or Tasks`,
       ),
     );
 

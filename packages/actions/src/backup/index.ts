@@ -1,2 +1,2 @@
-export { orderPin, pinFull, TAGGED_PIN_MS } from './order-pin.ts';
+export { pinFull, requestPin, TAGGED_PIN_MS } from './request-pin.ts';
 export { asFailure, askForFull, storedByServices, takeFull, tellFailedAttempt } from './take-full.ts';

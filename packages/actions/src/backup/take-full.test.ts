@@ -1,7 +1,7 @@
 import type { Bus } from '@etcd-ops/bus';
 import { EtcdOpsError, workingFor } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { pinFull } from './order-pin.ts';
+import { pinFull } from './request-pin.ts';
 import { askForFull, takeFull } from './take-full.ts';
 
 const TIMEOUT = new EtcdOpsError('BUS_UNREACHABLE', { message: 'TIMEOUT' });
@@ -19,7 +19,7 @@ function servicesThatAnswer(...answers: object[]) {
   return { requests, bus: { nc: { request } } as unknown as Bus };
 }
 
-test.for(['busy', 'duplicate'])('a full that began earlier (%s) does not answer an order', async (outcome) => {
+test.for(['busy', 'duplicate'])('a full that began earlier (%s) does not answer a request', async (outcome) => {
   const { bus, requests } = servicesThatAnswer({ id: 'earlier', outcome });
   const stop = new AbortController();
   const taking = takeFull(bus, { name: 'prod', timeouts: { snapshotMs: 600_000 } }, stop).catch(
@@ -31,7 +31,7 @@ test.for(['busy', 'duplicate'])('a full that began earlier (%s) does not answer 
   expect(requests[1]).toEqual({ cluster: 'prod', kind: 'full' });
 });
 
-test('only a recovery orders a full that does not spare the disk', async () => {
+test('only a recovery requests a full that does not spare the disk', async () => {
   const { bus, requests } = servicesThatAnswer({ id: 'new', outcome: 'accepted' });
   await askForFull(bus, 'prod');
   await workingFor('repair', () => askForFull(bus, 'prod'));

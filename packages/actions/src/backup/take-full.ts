@@ -41,9 +41,9 @@ export async function takeFull(
   const startedMs = performance.now();
   // This request is not retried after a timeout. The services may still take the snapshot for the timed-out request, and this command would
   // not pin that snapshot. During a recovery, the command does not wait for busy services either.
-  const order = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
+  const requestFull = (): Promise<SnapshotAnswer> => askForFull(bus, cluster);
   for (;;) {
-    const { id, outcome } = await (isRecovery() ? order() : repeatWhileBusy(order, { signal }));
+    const { id, outcome } = await (isRecovery() ? requestFull() : repeatWhileBusy(requestFull, { signal }));
     if (outcome === 'accepted') {
       return await awaitJob(bus, id, {
         signal,

@@ -11,7 +11,7 @@ const POLL_MS = 200;
 const UNATTENDED_MS = 5_000;
 
 /**
- * Waits until a mirror is promoted. The request (`orders`) and the mirror's checkpoint are keys in the target cluster. If the mirror
+ * Waits until a mirror is promoted. The request and the mirror's checkpoint are keys in the target cluster. If the mirror
  * process was lost together with the source, this process copies the remaining changes itself (`source.catchUp`). If the target already has
  * the requested revision, nothing more is copied.
  */
@@ -23,7 +23,7 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
   }
   const deadline = monotonicMs() + waitMs;
   let moved = { revision: target.checkpointRevision, atMs: monotonicMs(), isJudged: false };
-  while (target.orders.promotedMs === undefined) {
+  while (target.requests.promotedMs === undefined) {
     const nowMs = monotonicMs();
     if (target.checkpointRevision !== moved.revision) {
       moved = { revision: target.checkpointRevision, atMs: nowMs, isJudged: false };
@@ -52,17 +52,17 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
  */
 async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;
-  const { checkpoint, orders } = target;
+  const { checkpoint, requests } = target;
   if (checkpoint === undefined || checkpoint.copying === true) return false;
-  const head = orders.promoteAt === 'latest' ? await source.liveHead(checkpoint) : undefined;
-  const end = head === undefined ? orders : { ...orders, promoteAt: head.revision, promoteTimeline: head.timeline };
+  const head = requests.promoteAt === 'latest' ? await source.liveHead(checkpoint) : undefined;
+  const end = head === undefined ? requests : { ...requests, promoteAt: head.revision, promoteTimeline: head.timeline };
   const isWhole = checkpoint.mustCompare !== true && checkpoint.part === undefined;
   if (!hasReachedEnd(end, checkpoint) || !(isWhole || isOverdue)) {
     if (!isOverdue) onProgress?.(waiting(checkpoint.revision));
     return false;
   }
-  const promoted = { ...orders, promotedMs: systemClock.now() };
-  if ((await target.order(promoted, { isAtCheckpoint: true })) !== 'done') return false;
+  const promoted = { ...requests, promotedMs: systemClock.now() };
+  if ((await target.writeRequests(promoted, { isAtCheckpoint: true })) !== 'done') return false;
   onProgress?.({
     en: `no mirror process responded, so mirroring ends and the target cluster is promoted as it is: keys whose lease has expired are missing${isWhole ? '' : ', and other keys may differ from the source'}`,
     zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,

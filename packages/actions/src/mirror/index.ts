@@ -1,6 +1,6 @@
 export { compareMirror } from './compare-mirror.ts';
 export { listMirrors, type MirrorContext, type MirrorSource } from './mirror-context.ts';
-export type { MirrorOrder, NamedRevision } from './mirror-request.ts';
+export type { MirrorRequest, NamedRevision } from './mirror-request.ts';
 export {
   mirrorComparisonSchema,
   mirroredSchema,
@@ -10,4 +10,4 @@ export {
   type MirrorStatus,
 } from './mirror-result.ts';
 export { mirrorPosition, readMirrorStatus } from './mirror-status.ts';
-export { applyMirrorOrder, mirrorIsPromoted, planMirrorOrder } from './order-mirror.ts';
+export { applyMirrorRequest, mirrorIsPromoted, planMirrorRequest } from './apply-request.ts';

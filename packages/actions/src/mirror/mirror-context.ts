@@ -4,8 +4,8 @@ import {
   MIRRORS_PREFIX,
   MirrorTarget,
   type Checkpoint,
-  type Orders,
   type ReadableState,
+  type StoredRequests,
 } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
@@ -14,7 +14,7 @@ import type { ResolvedMoment } from '../moment/resolve-moment.ts';
  * The maximum number of attempts to write a user's request to a mirror, such as pause or promote, if there are write conflicts. Conflicts
  * are rare: the mirror only reads requests, so a conflict needs a second user who writes at the same time.
  */
-const ORDER_TRIES_MAX = 5;
+const REQUEST_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
 
 /** The newest revision of the source, and its timeline. */
@@ -49,7 +49,7 @@ export interface MirrorSource {
 
 /**
  * The context of the `etcd-ops mirror` subcommands. A mirror continuously copies a source etcd into a target etcd. It keeps two records in
- * the target: its checkpoint, and the operator's requests (`orders`), such as pause or promote. The subcommands control a mirror by writing
+ * the target: its checkpoint, and the operator's requests, such as pause or promote. The subcommands control a mirror by writing
  * such requests, so they never contact its process.
  */
 export interface MirrorContext {
@@ -107,9 +107,12 @@ export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMir
 }
 
 /** Updates the requests that a mirror reads from its target, and retries after a conflict. */
-export async function changeOrders(target: MirrorTarget, change: (orders: Orders) => Orders): Promise<void> {
-  for (let attempt = 1; attempt <= ORDER_TRIES_MAX; attempt++) {
-    if ((await target.order(change(target.orders))) === 'done') return;
+export async function changeRequests(
+  target: MirrorTarget,
+  change: (requests: StoredRequests) => StoredRequests,
+): Promise<void> {
+  for (let attempt = 1; attempt <= REQUEST_TRIES_MAX; attempt++) {
+    if ((await target.writeRequests(change(target.requests))) === 'done') return;
     await target.load();
   }
   throw new EtcdOpsError('ETCD_FAILED', {

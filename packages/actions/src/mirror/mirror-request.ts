@@ -7,7 +7,7 @@ export interface NamedRevision {
 }
 
 /** The requests that an operator can send to a mirror. */
-export type MirrorOrder =
+export type MirrorRequest =
   | { kind: 'pause' }
   /**
    * Resumes mirroring. With `replace`, this also works after a promotion, which handed the target cluster over to clients. Everything that

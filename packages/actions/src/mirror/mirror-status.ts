@@ -5,13 +5,13 @@ import type { MirrorPosition, MirrorStatus } from './mirror-result.ts';
 
 /**
  * Reads the status of a mirror from its target cluster, and measures its lag behind the source. The target holds the mirror's `checkpoint`
- * and its `orders` (the operator's requests, such as pause, skip or promote).
+ * and its `requests`.
  */
 export async function readMirrorStatus(context: MirrorContext): Promise<MirrorStatus> {
   const { keys, name } = context;
   const mirror = await loadMirror(context);
-  const { checkpoint, orders } = mirror.target;
-  const { skips = [], promoteAt, promotedMs } = orders;
+  const { checkpoint, requests } = mirror.target;
+  const { skips = [], promoteAt, promotedMs } = requests;
   const head = await sourceHead(mirror);
   // If the source's history has diverged from what the mirror copied, their revision numbers cannot be compared.
   const behindRevisions =
@@ -57,15 +57,15 @@ async function observeState(
   mirror: LoadedMirror,
 ): Promise<Pick<MirrorStatus, 'state' | 'reason' | 'failure' | 'isRunning'>> {
   const { keys, name } = mirror;
-  const { checkpoint, orders } = mirror.target;
-  if (orders.promotedMs !== undefined) return { state: 'promoted' };
+  const { checkpoint, requests } = mirror.target;
+  if (requests.promotedMs !== undefined) return { state: 'promoted' };
   if (checkpoint === undefined) return { state: 'new' };
   // Read the mirror's heartbeats. Mirrors of earlier etcd-ops releases send none (`givesSigns` is unset), so it is unknown whether they are
   // running.
   const signs = await readSignsOfLife(keys, name);
   const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
   if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };
-  if (orders.paused === true) return { state: 'paused', isRunning };
+  if (requests.paused === true) return { state: 'paused', isRunning };
   if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };
   if (!isRunning) {
     // etcd's alarms are used only to explain why the mirror has stopped, so it is not an error if the user may not list them.

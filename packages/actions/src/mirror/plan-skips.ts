@@ -1,7 +1,7 @@
 import { chooseDeltas, EtcdOpsError, keyBytes, systemClock } from '@etcd-ops/core';
 import {
   atTarget,
-  isRepairOrdered,
+  isRepairRequested,
   KeyMapping,
   refusePattern,
   type Checkpoint,
@@ -16,8 +16,8 @@ import {
   type SourceHead,
   type StoredTimeline,
 } from './mirror-context.ts';
-import type { MirrorOrder, NamedRevision } from './mirror-request.ts';
-import { requireAhead } from './order-skip.ts';
+import type { MirrorRequest, NamedRevision } from './mirror-request.ts';
+import { requireAhead } from './request-skips.ts';
 
 export interface SkipPlan {
   kind: 'skip';
@@ -40,7 +40,7 @@ export interface ReplayRange {
  * @throws EtcdOpsError USAGE if the request would have no effect.
  */
 export async function planSkips(
-  order: Extract<MirrorOrder, { kind: 'skip' | 'skip-deletions' }>,
+  request: Extract<MirrorRequest, { kind: 'skip' | 'skip-deletions' }>,
   mirror: LoadedMirror,
 ): Promise<SkipPlan> {
   const checkpoint = mirror.target.checkpoint!;
@@ -51,12 +51,12 @@ export async function planSkips(
     timelines: await storedTimelines(mirror),
   };
   const skips: Skip[] =
-    order.kind === 'skip'
-      ? order.revisions.map((named) => skipOfRevision(named, range))
-      : [skipOfDeletions(order.prefix, beforeMs, range)];
+    request.kind === 'skip'
+      ? request.revisions.map((named) => skipOfRevision(named, range))
+      : [skipOfDeletions(request.prefix, beforeMs, range)];
   if (mirror.source.backups === undefined && !(await canResumeWatch(mirror, range))) throw notReplayed();
   const notes =
-    order.kind === 'skip' ? notesOfFuture(order.revisions, range) : await notesOfPrefix(order.prefix, mirror);
+    request.kind === 'skip' ? notesOfFuture(request.revisions, range) : await notesOfPrefix(request.prefix, mirror);
   if (range.live === undefined && (range.timelines?.length ?? 0) === 0) {
     notes.push(unchecked(checkpoint.source.timeline));
   }
@@ -117,7 +117,7 @@ function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
 
 /** Returns whether a mirror of a running cluster can resume with a watch, instead of copying the source's newest state. */
 async function canResumeWatch({ source, target }: LoadedMirror, { checkpoint, live }: ReplayRange): Promise<boolean> {
-  if (checkpoint.mustCompare === true || isRepairOrdered(target)) return false;
+  if (checkpoint.mustCompare === true || isRepairRequested(target)) return false;
   if (live === undefined) return true;
   await using state = await source.open(checkpoint);
   return state !== undefined;

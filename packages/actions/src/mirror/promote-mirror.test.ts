@@ -63,7 +63,7 @@ test.for<[Scene, string]>([
   const resolve = async (to: RestoreTarget) =>
     await resolveMoment({ store: repository.store, inventory: await repository.inventory(), unstored }, to);
   const mirror = {
-    target: { orders: { promotedMs: scene.isPromoted && 1 } },
+    target: { requests: { promotedMs: scene.isPromoted && 1 } },
     source: {
       backups: scene.hasNoBackups ? undefined : { resolve },
       liveHead: async () => live,
@@ -72,13 +72,13 @@ test.for<[Scene, string]>([
     waitMs: scene.isLate ? 60_000 : 0,
     signal,
   } as unknown as LoadedMirror;
-  const order = wanted === undefined ? { timeMs } : wanted === 'the full' ? { pin } : {};
-  const plan = await orError(() => planPromotion({ kind: 'promote', ...order }, mirror));
+  const request = wanted === undefined ? { timeMs } : wanted === 'the full' ? { pin } : {};
+  const plan = await orError(() => planPromotion({ kind: 'promote', ...request }, mirror));
   expect(isEtcdOpsError(plan) ? plan.code : Object.values(plan.goal).join('@')).toBe(expected);
 });
 
 test('a running mirror is promoted without the store, which may be lost with its source', async () => {
   const source = { backups: { resolve: () => Promise.reject(new Error('The store is lost')) } };
-  const plan = await planPromotion({ kind: 'promote' }, { target: { orders: {} }, source } as never);
+  const plan = await planPromotion({ kind: 'promote' }, { target: { requests: {} }, source } as never);
   expect(plan.goal).toEqual({ promoteAt: 'latest' });
 });

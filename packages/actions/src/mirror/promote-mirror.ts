@@ -1,13 +1,13 @@
 import { EtcdOpsError, pollUntil, systemClock, type Warning } from '@etcd-ops/core';
-import { KeyMapping, readLeaseRecords, type Orders } from '@etcd-ops/etcd-client/mirror-records';
+import { KeyMapping, readLeaseRecords, type StoredRequests } from '@etcd-ops/etcd-client/mirror-records';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 import { unstoredWarnings } from '../moment/unstored-changes.ts';
 import { readBackupWriters, writerOf } from '../restore/backup-origin.ts';
 import { isNewestState } from '../restore/stale-watches.ts';
 import { awaitPromotion } from './await-promotion.ts';
-import { changeOrders, hasBegun, storedTimelines, type LoadedMirror, type MirrorBackups } from './mirror-context.ts';
-import type { MirrorOrder } from './mirror-request.ts';
+import { changeRequests, hasBegun, storedTimelines, type LoadedMirror, type MirrorBackups } from './mirror-context.ts';
+import type { MirrorRequest } from './mirror-request.ts';
 import type { ClientChanges } from './mirror-result.ts';
 
 const STORED_POLL_MS = 1_000;
@@ -15,7 +15,7 @@ const STORED_POLL_MS = 1_000;
 const KUBERNETES_KEY = `${REGISTRY_PREFIX}/namespaces/kube-system`;
 
 /** The source revision at which the mirror is to stop. Revision numbers can repeat after a restore, so the timeline is given too. */
-type Goal = Pick<Orders, 'promoteAt' | 'promoteTimeline'>;
+type Goal = Pick<StoredRequests, 'promoteAt' | 'promoteTimeline'>;
 
 export interface PromotionPlan {
   kind: 'promote';
@@ -26,11 +26,11 @@ export interface PromotionPlan {
 
 /** Determines the source revision at which a mirror is to stop, so that its target can be promoted to serve clients. */
 export async function planPromotion(
-  { at, timeMs, pin }: Extract<MirrorOrder, { kind: 'promote' }>,
+  { at, timeMs, pin }: Extract<MirrorRequest, { kind: 'promote' }>,
   mirror: LoadedMirror,
 ): Promise<PromotionPlan> {
   const kind = 'promote';
-  if (mirror.target.orders.promotedMs !== undefined) return { kind, goal: {} };
+  if (mirror.target.requests.promotedMs !== undefined) return { kind, goal: {} };
   if (timeMs !== undefined) return promotionTo(await awaitTime(mirror, timeMs));
   if (pin !== undefined) return promotionTo(await requireBackups(mirror).resolve({ kind: 'snapshot', key: pin }));
   if (at === undefined) {
@@ -60,8 +60,8 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
       remedy: 'For an earlier state, run `etcd-ops mirror --from-repository --revision N --replace`.',
     });
   }
-  await changeOrders(target, (orders) => {
-    const { paused: _, promoteTimeline: __, ...others } = orders;
+  await changeRequests(target, (requests) => {
+    const { paused: _, promoteTimeline: __, ...others } = requests;
     return { ...others, ...goal };
   });
   await awaitPromotion(mirror);

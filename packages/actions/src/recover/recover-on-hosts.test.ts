@@ -13,7 +13,7 @@ const INITIAL_CLUSTER = `m1=${peerUrlOf(1)},m2=${peerUrlOf(2)}`;
 /** Two lost members with a restorer on each host, and a store that only the restorers reach. */
 class Fleet {
   /** The requests for a restore. The id of each is its position. */
-  readonly orders: Record<string, unknown>[] = [];
+  readonly requests: Record<string, unknown>[] = [];
   readonly plans: Record<string, unknown>[] = [];
   revision = 50;
   bump = 1_000;
@@ -66,9 +66,10 @@ class Fleet {
     }
     if (subject.endsWith('.restore')) {
       if (body['pool'] === 'b' && this.trouble === 'is not accepted') return {};
-      return { id: String(this.orders.push(body) - 1), target: { kind: 'latest' } };
+      return { id: String(this.requests.push(body) - 1), target: { kind: 'latest' } };
     }
-    const trouble = this.orders[Number(body['id'])]!['pool'] === 'b' && !stop.signal.aborted ? this.trouble : undefined;
+    const trouble =
+      this.requests[Number(body['id'])]!['pool'] === 'b' && !stop.signal.aborted ? this.trouble : undefined;
     if (trouble === 'is not awaited') stop.abort();
     const state: JobAnswer['state'] = trouble === undefined ? 'done' : trouble === 'fails' ? 'failed' : 'running';
     return { ...body, kind: 'restore', cluster: 'test', acceptedAt: new Date(0).toISOString(), state, attempts: 0 };
@@ -82,7 +83,7 @@ test('each restorer makes the data of its own member, and all get the same state
   expect(fleet.plans).toEqual([{ cluster: 'test', timeline: 2, safeBump: true, ...history }]);
   const state = { cluster: 'test', timeline: 2, revision: 50, bumpRevision: 1_000, markCompacted: true };
   const common = { ...state, ...history, clearAlarms: true, initialCluster: INITIAL_CLUSTER, token: record.token };
-  expect(fleet.orders).toEqual([
+  expect(fleet.requests).toEqual([
     { ...common, pool: 'm1', dataDirs: [{ member: 'm1', dataDir: '/new/m1' }] },
     { ...common, pool: 'b', dataDirs: [{ member: 'm2', dataDir: '/new/m2' }] },
   ]);
@@ -97,10 +98,10 @@ test('complete data is made again only for a newer state, with another token', a
   const fleet = new Fleet();
   const first = await fleet.recover();
   fleet.bump = 2_000;
-  expect([await fleet.recover(), fleet.orders.length]).toEqual([first, 2]);
+  expect([await fleet.recover(), fleet.requests.length]).toEqual([first, 2]);
   fleet.revision = 51;
   const { record } = await fleet.recover();
-  expect([record.startRevision, fleet.orders.length]).toEqual([2_051, 4]);
+  expect([record.startRevision, fleet.requests.length]).toEqual([2_051, 4]);
   expect(record.token).not.toBe(first.record.token);
 });
 
@@ -110,7 +111,7 @@ test.for([
   ['is not awaited', 'CANCELLED', 2, ''],
 ] as const)(
   'a restore that %s ends the call with %s, and the next call completes it with the first raise',
-  async ([trouble, code, orders, suffix]) => {
+  async ([trouble, code, requests, suffix]) => {
     const fleet = Object.assign(new Fleet(), { trouble });
     expect(await outcomeOf(() => fleet.recover())).toBe(code);
     const { token, startRevision } = await fleet.record();
@@ -121,8 +122,8 @@ test.for([
     const dataDir = `/data/${token}${suffix}`;
     expect(record).toMatchObject({ token, dataDir, startRevision: 1_050 });
     expect(onHosts).toMatchObject({ bumped: { revision: 1_050 }, members: [{ dataDir }, { dataDir }] });
-    const order = { token, bumpRevision: 1_000, dataDirs: [{ dataDir }] };
-    expect([fleet.orders.length, fleet.orders.slice(-2)]).toMatchObject([orders, [order, order]]);
+    const restore = { token, bumpRevision: 1_000, dataDirs: [{ dataDir }] };
+    expect([fleet.requests.length, fleet.requests.slice(-2)]).toMatchObject([requests, [restore, restore]]);
   },
 );
 

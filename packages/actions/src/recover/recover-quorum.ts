@@ -179,8 +179,8 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
   await using bus = await context.connect!();
   const chosen = bump === undefined ? newest : { ...newest, bumped: bump };
   const ask = async ({ name: member, pool, dataDir }: OnHostsResult['members'][number]): Promise<string> => {
-    const order = hostRestoreRequest(chosen, { member, pool, dataDir }, { ...record, changes: request.history });
-    return (await callApi(bus, 'restore', order, { answer: restoreAnswerSchema })).id;
+    const hostRequest = hostRestoreRequest(chosen, { member, pool, dataDir }, { ...record, changes: request.history });
+    return (await callApi(bus, 'restore', hostRequest, { answer: restoreAnswerSchema })).id;
   };
   try {
     if (ids === undefined) await save({ requested });

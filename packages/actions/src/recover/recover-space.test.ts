@@ -86,7 +86,7 @@ test('far below the quota, free pages are given back once, and the history stays
   expect(etcd.calls).toEqual(['defragment m2', 'write']);
 });
 
-test('without an order, only a member that gains much is paused', async () => {
+test('without an explicit flag, only a member that gains much is paused', async () => {
   using etcd = new ModelEtcd([{ dbBytes: 64 * MIB }, { dbBytes: 65 * MIB }, { dbBytes: 3 * MIB }]);
   const { context } = etcd;
   await applySpaceRecovery(await planSpaceRecovery({}, context), context);

@@ -19,7 +19,7 @@ interface Scene {
 }
 
 const NAMED = { offsiteBucket: 'copy' };
-const ORDERED = { ...NAMED, overwrite: true } as const;
+const CONFIRMED = { ...NAMED, overwrite: true } as const;
 
 test.for<[Scene, string]>([
   [{ first: 'production' }, 'goes on'],
@@ -28,15 +28,15 @@ test.for<[Scene, string]>([
   [{ first: 'production', recorded: 'elsewhere', given: NAMED }, 'goes on'],
   [{ first: 'production', given: { overwrite: true } }, 'USAGE'],
   [{ first: 'production', given: { overwrite: true }, isOwn: true }, 'goes on'],
-  [{ first: 'empty', isOwn: true, given: ORDERED }, 'STORE_EXISTS'],
-  [{ first: 'empty', isMove: true, given: ORDERED }, 'STORE_EXISTS'],
+  [{ first: 'empty', isOwn: true, given: CONFIRMED }, 'STORE_EXISTS'],
+  [{ first: 'empty', isMove: true, given: CONFIRMED }, 'STORE_EXISTS'],
   [{ first: 'empty', isMove: true, isOwn: true }, 'USAGE'],
   [{ first: 'empty', isMove: true, isOwn: true, given: NAMED }, 'goes on'],
-  [{ first: 'foreign', given: ORDERED }, 'STORE_EXISTS'],
+  [{ first: 'foreign', given: CONFIRMED }, 'STORE_EXISTS'],
   [{ first: 'duplicate', given: NAMED }, 'REPOSITORY_IN_USE'],
   [{ first: 'duplicate', given: { overwrite: true } }, 'REPOSITORY_IN_USE'],
-  [{ first: 'duplicate', given: ORDERED, copiedMinutesAgo: 5 }, 'REPOSITORY_IN_USE'],
-  [{ first: 'duplicate', given: ORDERED }, 'takes over'],
+  [{ first: 'duplicate', given: CONFIRMED, copiedMinutesAgo: 5 }, 'REPOSITORY_IN_USE'],
+  [{ first: 'duplicate', given: CONFIRMED }, 'takes over'],
 ])('init with %j and an existing off-site copy: %s', async ([scene, expected], { signal }) => {
   const { first, isOwn, isMove = false, recorded, given = {}, copiedMinutesAgo = 12 } = scene;
   await using dir = tempDir();

@@ -1,8 +1,8 @@
 import {
-  applyMirrorOrder,
+  applyMirrorRequest,
   compareMirror,
   listMirrors,
-  planMirrorOrder,
+  planMirrorRequest,
   readMirrorStatus,
   type MirrorContext,
 } from '@etcd-ops/actions/mirror';
@@ -17,7 +17,7 @@ import { say, writeStderr } from '../output/say.ts';
 import { describeChanges } from './client-changes.ts';
 import { mirrorSource } from './mirror-source.ts';
 import { openTarget } from './open-target.ts';
-import { readOrder, refuseAmbiguousRevisions } from './read-order.ts';
+import { readMirrorRequest, refuseAmbiguousRevisions } from './read-request.ts';
 import { refuseStrayFlags } from './refuse-stray-flags.ts';
 import { forgetMirror } from './report-mirror.ts';
 import { runMirror } from './run-mirror.ts';
@@ -35,7 +35,7 @@ export async function runMirrorCommand(
   words: readonly string[],
 ): Promise<void> {
   refuseStrayFlags(options, action);
-  const order = readOrder(options, action, words);
+  const request = readMirrorRequest(options, action, words);
   if (action === 'run') return await runMirror(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -46,15 +46,15 @@ export async function runMirrorCommand(
   const name = options.mirrorName ?? (await mirrorOfCluster(options.clusterName, keys));
   const source = mirrorSource(options, { opened, line, signal });
   const context: MirrorContext = { name, keys, endpoints, source, waitMs: options.wait, signal, onProgress: say };
-  if (order !== undefined) {
-    if (order.kind === 'skip') {
+  if (request !== undefined) {
+    if (request.kind === 'skip') {
       await refuseAmbiguousRevisions(words, async () => (await readMirrorStatus(context)).revision);
     }
-    const plan = await planMirrorOrder(order, context);
+    const plan = await planMirrorRequest(request, context);
     if (plan.kind === 'promote') sayWarnings(plan.warnings ?? []);
-    const { status, notes } = await applyMirrorOrder(plan, context);
+    const { status, notes } = await applyMirrorRequest(plan, context);
     emitMirror(status, output);
-    if (order.kind === 'promote') await forgetMirror(options, name);
+    if (request.kind === 'promote') await forgetMirror(options, name);
     for (const note of notes) say(note);
     if (status.clients !== undefined) writeStderr(`${describeChanges(status.clients, terminalLanguage())}\n`);
     return;

@@ -39,13 +39,13 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     // Revision 12 is the newest one of this age, and a running mirror ends only by its promotion.
     const delaySeconds = Math.round((Date.now() - Date.UTC(2026, 0, 1, 14)) / 1_000);
     const delayed = mirror(`--delay ${delaySeconds}s --compare-period 0`).catch((error: unknown) => error);
-    const orders = new MirrorTarget(target.keys, { name: 'test' });
+    const requests = new MirrorTarget(target.keys, { name: 'test' });
     await eventually(async () => {
-      await orders.load();
-      return orders.checkpoint!.revision >= 12;
+      await requests.load();
+      return requests.checkpoint!.revision >= 12;
     });
-    expect(orders.checkpoint).toMatchObject({ revision: 12, source: { timeline: 1 } });
-    await orders.order({ version: 1, promotedMs: 1 });
+    expect(requests.checkpoint).toMatchObject({ revision: 12, source: { timeline: 1 } });
+    await requests.writeRequests({ version: 1, promotedMs: 1 });
     expect(await delayed).toBe('');
     await typed('resume --replace');
 
@@ -67,9 +67,9 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     await typeCommand(mirrorCommand, '--from-repository', ...flags, ...cache, ...backups.flags);
     const copied = await etcd.etcdctl('get', 'k', '--prefix');
     // Request a promotion first. Otherwise a mirror that wrongly accepted the source would run for ever.
-    const orders = new MirrorTarget(target.keys, { name: 'test' });
-    await orders.load();
-    await orders.order({ version: 1, promoteAt: 'latest' });
+    const requests = new MirrorTarget(target.keys, { name: 'test' });
+    await requests.load();
+    await requests.writeRequests({ version: 1, promoteAt: 'latest' });
     const mirrored = typeCommand(mirrorCommand, '--from-cluster', '--endpoints', other.endpoint, ...flags);
     await expect(mirrored).rejects.toMatchObject({ code: 'MIRROR_RANGE_OCCUPIED' });
     expect([copied.includes(VALUE), await etcd.etcdctl('get', 'k', '--prefix')]).toEqual([true, copied]);

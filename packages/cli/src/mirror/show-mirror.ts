@@ -42,7 +42,7 @@ export function emitMirror(status: MirrorStatus, output: Output): void {
   const rows = [
     ...stateRows(status, texts),
     ...positionRows(status, texts),
-    ...orderRows(status, texts),
+    ...requestRows(status, texts),
     ...comparedRows(status, texts),
   ];
   emitText(renderTable([`${texts.labels.mirror} ${status.name}`, ''], rows));
@@ -110,7 +110,7 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
  * Returns table rows that show the operator's requests (`promote`, `skip`) and the number of leases. If another client has changed a key in
  * the target etcd, a row shows that key.
  */
-function orderRows({ promoteAt, leases, skips, changedKey, timeline: own }: MirrorStatus, texts: MirrorTexts): Row[] {
+function requestRows({ promoteAt, leases, skips, changedKey, timeline: own }: MirrorStatus, texts: MirrorTexts): Row[] {
   const { labels } = texts;
   const rows: Row[] = [];
   if (promoteAt !== undefined) {

@@ -196,13 +196,13 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
       place && (await orError(async () => await holdsOlder(await openGivenStore(place), looking, isPlanned)));
     if (holds === false) continue;
     const there = name === undefined ? [] : ['--destination', name];
-    const lacksOrder = looking.scope.length === 0 && name === offsite?.name;
+    const needsOffsiteFlag = looking.scope.length === 0 && name === offsite?.name;
     const again = command(
       'gc',
       'apply',
       '--before',
       fixedMoment(cutoff),
-      ...(lacksOrder ? ['--include-offsite'] : there),
+      ...(needsOffsiteFlag ? ['--include-offsite'] : there),
     );
     holders.push(
       backup('destination', {

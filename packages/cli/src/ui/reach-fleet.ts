@@ -21,7 +21,7 @@ export async function reachFleet(
   // Any service of a fleet could forge an etcd address on NATS, so a password is never sent to an address that came from NATS.
   if (options.endpoints === undefined && !isDaemon) {
     if (options.writeUsername !== undefined) say(USER_WITHOUT_ENDPOINTS);
-    else if (await mayOrderWrites(fleet.bus)) fleet.writer = fleet.bus;
+    else if (await mayRequestWrites(fleet.bus)) fleet.writer = fleet.bus;
     else say(WRITES_NOT_PERMITTED);
     return undefined;
   }
@@ -63,7 +63,7 @@ async function readEndpoints(bus: Bus, cluster: string): Promise<string[]> {
  * Tests whether this NATS user may request writes. It sends an empty request, which changes nothing. If NATS permits the request, the
  * restorer service rejects it as invalid.
  */
-async function mayOrderWrites(bus: Bus): Promise<boolean> {
+async function mayRequestWrites(bus: Bus): Promise<boolean> {
   try {
     await callApi(bus, 'live', {}, { answer: viewAnswerSchema });
     return true;

@@ -36,7 +36,7 @@ const checkpointSchema = z.object({
   observedMs: z.number().int().min(0).exactOptional(),
   /** Set if the mirror stopped because another client wrote a mirrored key at the target. The value is that key. */
   changedKey: z.string().exactOptional(),
-  /** The value of the last repair request (`Orders.repair`) that the mirror has carried out. */
+  /** The value of the last repair request (`StoredRequests.repair`) that the mirror has carried out. */
   repaired: z.string().exactOptional(),
   /**
    * A unique ID that the mirror stores in the target etcd with its first checkpoint. If the same ID is found in the source etcd, then
@@ -86,7 +86,7 @@ export type Skip = z.infer<typeof skipSchema>;
 
 export const SKIPS_MAX = 1_000;
 
-const ordersSchema = z.object({
+const storedRequestsSchema = z.object({
   version: z.literal(1),
   paused: z.boolean().exactOptional(),
   skips: z.array(skipSchema).max(SKIPS_MAX).exactOptional(),
@@ -107,26 +107,26 @@ const ordersSchema = z.object({
  * The operator's instructions to a mirror: pause, skip, repair or promote. They are stored in a key at the target. Every transaction of the
  * mirror checks that this key is unchanged.
  */
-export type Orders = z.infer<typeof ordersSchema>;
+export type StoredRequests = z.infer<typeof storedRequestsSchema>;
 
-export const NO_ORDERS: Orders = { version: 1 };
+export const NO_REQUESTS: StoredRequests = { version: 1 };
 
 /** Returns whether an operator has requested a repair that has not been done yet. */
-export function isRepairOrdered({
-  orders,
+export function isRepairRequested({
+  requests,
   checkpoint,
 }: {
-  orders: Orders;
+  requests: StoredRequests;
   checkpoint: Checkpoint | undefined;
 }): boolean {
-  return orders.repair !== undefined && orders.repair !== checkpoint?.repaired;
+  return requests.repair !== undefined && requests.repair !== checkpoint?.repaired;
 }
 
 export function checkpointKey(name: string): Buffer {
   return Buffer.from(`${MIRRORS_PREFIX}${name}/checkpoint`);
 }
 
-export function ordersKey(name: string): Buffer {
+export function requestsKey(name: string): Buffer {
   return Buffer.from(`${MIRRORS_PREFIX}${name}/orders`);
 }
 
@@ -139,7 +139,7 @@ export function nameOfCheckpoint(key: Buffer): string | undefined {
   return /^(.+)\/checkpoint$/s.exec(key.toString().slice(MIRRORS_PREFIX.length))?.[1];
 }
 
-export function encodeRecord(record: Checkpoint | Orders): Buffer {
+export function encodeRecord(record: Checkpoint | StoredRequests): Buffer {
   return Buffer.from(JSON.stringify(record));
 }
 
@@ -149,8 +149,8 @@ export function decodeCheckpoint(key: Buffer, value: Buffer): Checkpoint {
 }
 
 /** @throws EtcdOpsError BUS_VERSION_UNKNOWN, CONFIG_INVALID */
-export function decodeOrders(key: Buffer, value: Buffer): Orders {
-  return decode(ordersSchema, key, value);
+export function decodeRequests(key: Buffer, value: Buffer): StoredRequests {
+  return decode(storedRequestsSchema, key, value);
 }
 
 function decode<Schema extends z.ZodType>(schema: Schema, key: Buffer, value: Buffer): z.output<Schema> {

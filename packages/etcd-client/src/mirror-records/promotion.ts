@@ -1,5 +1,5 @@
 import { EtcdOpsError, type RestoreTarget } from '@etcd-ops/core';
-import type { Checkpoint, Orders } from './checkpoint.ts';
+import type { Checkpoint, StoredRequests } from './checkpoint.ts';
 import { mayHaveSkipped, skipsOn } from './skips.ts';
 
 type Position = Pick<Checkpoint, 'revision' | 'source'>;
@@ -7,9 +7,8 @@ type Position = Pick<Checkpoint, 'revision' | 'source'>;
 /**
  * Returns whether the target has reached or passed the revision at which the mirror is to be promoted. A promotion ends the mirror and
  * hands the target over to its clients.
- * `Orders` are the operator's stored instructions to the mirror.
  */
-export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision, source }: Position): boolean {
+export function hasReachedEnd({ promoteAt, promoteTimeline }: StoredRequests, { revision, source }: Position): boolean {
   if (typeof promoteAt !== 'number') return false;
   const timeline = promoteTimeline ?? source.timeline;
   return source.timeline > timeline || (source.timeline === timeline && revision >= promoteAt);
@@ -21,24 +20,26 @@ export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision
  * stop before it. However, the result is false if the mirror has skipped earlier changes. A rollback resynchronises the target with the
  * source, and would therefore apply those skipped changes too.
  */
-export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoint, 'part'>): boolean {
+export function mustUndoPart(requests: StoredRequests, position: Position & Pick<Checkpoint, 'part'>): boolean {
   const { revision, source, part } = position;
   if (part === undefined) return false;
-  const skips = skipsOn(source.timeline, orders);
+  const skips = skipsOn(source.timeline, requests);
   if (mayHaveSkipped(skips, revision)) return false;
-  return hasReachedEnd(orders, position) || skips.some((skip) => 'revision' in skip && skip.revision === revision + 1);
+  return (
+    hasReachedEnd(requests, position) || skips.some((skip) => 'revision' in skip && skip.revision === revision + 1)
+  );
 }
 
 /**
  * Returns whether the mirror has been told to stop at a revision on a later timeline. In this case the mirror must read from the backups.
  * If it followed the live changes instead, it would reach the same revision number too early, on its current timeline.
  */
-export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }: Position): boolean {
+export function endsOnLaterTimeline({ promoteTimeline = 0 }: StoredRequests, { source }: Position): boolean {
   return promoteTimeline > source.timeline;
 }
 
 /** Builds the error for a one-time run of a mirror, when the backups end before the revision at which the mirror was told to stop. */
-export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
+export function endNotStored({ promoteAt }: StoredRequests): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: `The mirror is set to be promoted (to stop mirroring) at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, but the backups do not reach that state`,
     facts: { ofMirror: 'end-not-stored' },
@@ -51,7 +52,7 @@ export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
  * Returns, as a restore target, the revision at which the mirror is to be promoted. The result is undefined if no promotion was requested,
  * or if it was requested for the newest state.
  */
-export function orderedState({ promoteAt, promoteTimeline }: Orders): RestoreTarget | undefined {
+export function promotionState({ promoteAt, promoteTimeline }: StoredRequests): RestoreTarget | undefined {
   if (typeof promoteAt !== 'number') return undefined;
   return {
     kind: 'revision',

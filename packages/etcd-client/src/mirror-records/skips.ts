@@ -1,5 +1,5 @@
 import { keyBytes } from '@etcd-ops/core';
-import type { Orders, Skip } from './checkpoint.ts';
+import type { Skip, StoredRequests } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 
 /**
@@ -7,7 +7,7 @@ import { startsWith, type KeyMapping } from './key-mapping.ts';
  * a prefix. Each skip names its timeline, because revision numbers repeat after a restore. The exception is a skip that an older version of
  * etcd-ops stored.
  */
-export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
+export function skipsOn(timeline: number, { skips = [] }: StoredRequests): Skip[] {
   return skips.flatMap((skip): Skip[] => {
     if ('revision' in skip) return (skip.timeline ?? timeline) === timeline ? [skip] : [];
     const { upTo, ...timed } = skip;

@@ -5,12 +5,12 @@ import type { KeyWrite } from '../wire/key-requests.ts';
 import {
   checkpointKey,
   decodeCheckpoint,
-  decodeOrders,
+  decodeRequests,
   encodeRecord,
-  NO_ORDERS,
-  ordersKey,
+  NO_REQUESTS,
+  requestsKey,
   type Checkpoint,
-  type Orders,
+  type StoredRequests,
 } from './checkpoint.ts';
 
 export interface TargetOptions {
@@ -38,8 +38,8 @@ export type NewCheckpoint = Omit<Checkpoint, 'version' | 'id' | 'writer'>;
 export type WriteOutcome = 'done' | 'changed' | 'too-large' | 'no-lease';
 
 /**
- * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint, and `Orders`, which are the
- * operator's instructions to pause, skip, repair or promote. Each transaction requires that both keys are unchanged since they were read.
+ * Writes to the etcd into which a mirror replicates. Two keys there control the mirror: the checkpoint, and the operator's stored
+ * requests to pause, skip, repair or promote. Each transaction requires that both keys are unchanged since they were read.
  * So a paused or duplicate mirror cannot write, and a repeated transaction has no effect.
  */
 export class MirrorTarget {
@@ -49,9 +49,9 @@ export class MirrorTarget {
   #id = randomBytes(8).toString('hex');
   #clusterId = 0n;
   #checkpoint: Checkpoint | undefined;
-  #orders: Orders = NO_ORDERS;
+  #requests: StoredRequests = NO_REQUESTS;
   #checkpointRevision = 0;
-  #ordersRevision = 0;
+  #requestsRevision = 0;
   #othersRevision = 0;
   /** The keys of transactions whose outcome is unknown. They are kept until the next successful write passes them to `onWritten`. */
   readonly #unsure: Uint8Array[] = [];
@@ -71,8 +71,8 @@ export class MirrorTarget {
     return this.#clusterId;
   }
 
-  get orders(): Orders {
-    return this.#orders;
+  get requests(): StoredRequests {
+    return this.#requests;
   }
 
   /** The revision of the target etcd at which the mirror last wrote its checkpoint. */
@@ -101,11 +101,11 @@ export class MirrorTarget {
   /** Reads the checkpoint and the instructions, and returns the target's revision. */
   async load(): Promise<number> {
     const { name } = this.#options;
-    const [position, wanted] = [checkpointKey(name), ordersKey(name)];
+    const [position, wanted] = [checkpointKey(name), requestsKey(name)];
     const { found, revision, clusterId } = await this.#retry(() => this.#keys.readTogether([position, wanted]));
     this.#clusterId = clusterId;
     const checkpoint = found.find(({ key }) => key.equals(position));
-    const orders = found.find(({ key }) => key.equals(wanted));
+    const requests = found.find(({ key }) => key.equals(wanted));
     this.#checkpoint = checkpoint && decodeCheckpoint(checkpoint.key, checkpoint.value);
     this.#id = this.#checkpoint?.id ?? this.#id;
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
@@ -113,9 +113,9 @@ export class MirrorTarget {
     this.#othersRevision = Math.min(this.#othersRevision, revision);
     // If this target was created from a backup of the source, ignore mirror instructions that came with that backup. They can exist because
     // the source may once have been a mirror target itself. The mirror deletes them on its first run.
-    const isCurrent = orders !== undefined && orders.modRevision >= (this.#checkpoint?.restoredAt ?? 0);
-    this.#orders = isCurrent ? decodeOrders(orders.key, orders.value) : NO_ORDERS;
-    this.#ordersRevision = orders?.modRevision ?? 0;
+    const isCurrent = requests !== undefined && requests.modRevision >= (this.#checkpoint?.restoredAt ?? 0);
+    this.#requests = isCurrent ? decodeRequests(requests.key, requests.value) : NO_REQUESTS;
+    this.#requestsRevision = requests?.modRevision ?? 0;
     return revision;
   }
 
@@ -125,10 +125,10 @@ export class MirrorTarget {
    */
   async hasChanged(): Promise<boolean> {
     const { name } = this.#options;
-    const [position, wanted] = [checkpointKey(name), ordersKey(name)];
+    const [position, wanted] = [checkpointKey(name), requestsKey(name)];
     const { found } = await this.#retry(() => this.#keys.readTogether([position, wanted]));
     const at = (key: Buffer): number => found.find((one) => one.key.equals(key))?.modRevision ?? 0;
-    return at(position) !== this.#checkpointRevision || at(wanted) !== this.#ordersRevision;
+    return at(position) !== this.#checkpointRevision || at(wanted) !== this.#requestsRevision;
   }
 
   /**
@@ -202,24 +202,23 @@ export class MirrorTarget {
    * Replaces the operator's instructions to the mirror, unless they have changed since they were read. With `isAtCheckpoint`, the mirror's
    * checkpoint must be unchanged too.
    */
-  async order(orders: Orders, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
-    const key = ordersKey(this.#options.name);
-    const guards = isAtCheckpoint ? this.#guards() : [{ key, modRevision: this.#ordersRevision }];
-    const value = encodeRecord(orders);
+  async writeRequests(requests: StoredRequests, { isAtCheckpoint = false } = {}): Promise<'done' | 'changed'> {
+    const key = requestsKey(this.#options.name);
+    const guards = isAtCheckpoint ? this.#guards() : [{ key, modRevision: this.#requestsRevision }];
+    const value = encodeRecord(requests);
     const { outcome, revision } = await this.#keys.write(guards, [{ key, value, lease: 0n }]);
     if (outcome !== 'done') return 'changed';
-    this.#orders = orders;
-    this.#ordersRevision = revision;
+    this.#requests = requests;
+    this.#requestsRevision = revision;
     return 'done';
   }
 
   /**
-   * Returns the mirror's checkpoint at the time when `order` stored the operator's instructions. From that checkpoint on, the mirror has
-   * followed those instructions.
+   * Returns the mirror's checkpoint at the time of the last `writeRequests`. From there on, the mirror has followed those requests.
    */
-  async checkpointAtOrder(): Promise<Checkpoint | undefined> {
+  async checkpointAtRequest(): Promise<Checkpoint | undefined> {
     const key = checkpointKey(this.#options.name);
-    for await (const page of this.#keys.scan(key, { revision: this.#ordersRevision })) {
+    for await (const page of this.#keys.scan(key, { revision: this.#requestsRevision })) {
       const found = page.find((one) => one.key.equals(key));
       if (found !== undefined) return decodeCheckpoint(key, found.value);
     }
@@ -230,7 +229,7 @@ export class MirrorTarget {
     const { name } = this.#options;
     return [
       { key: checkpointKey(name), modRevision: this.#checkpointRevision },
-      { key: ordersKey(name), modRevision: this.#ordersRevision },
+      { key: requestsKey(name), modRevision: this.#requestsRevision },
     ];
   }
 

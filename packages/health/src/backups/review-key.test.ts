@@ -12,11 +12,11 @@ test.for([
   ['a proof has missed it', { refusedMs: ago(1) }, 0, ['nothing-proven']],
   ['another host has recorded a proof', { refusedMs: ago(1), decryptedMs: ago(20) }, 0, []],
   ['that host has stopped', { refusedMs: ago(1), decryptedMs: ago(80) }, 0, ['nothing-proven']],
-] as const)('a daemon has no key, and %s', async ([, times, orders, ids]) => {
-  const prover = { identities: async () => undefined, orderProof: vi.fn<() => Promise<void>>() };
+] as const)('a daemon has no key, and %s', async ([, times, requests, ids]) => {
+  const prover = { identities: async () => undefined, requestProof: vi.fn<() => Promise<void>>() };
   const recorded = { sinceMs: ago(200), decryptedMs: 0, refusedMs: 0, ...times };
   const { signal } = new AbortController();
   const { sealed } = await reviewKey({} as ObjectStore, recorded, { cluster: 'prod', prover, nowMs, signal });
-  expect(prover.orderProof).toHaveBeenCalledTimes(orders);
+  expect(prover.requestProof).toHaveBeenCalledTimes(requests);
   expect(judgeProofs({ sealed }, { nowMs }).map(({ id }) => id)).toEqual(ids);
 });

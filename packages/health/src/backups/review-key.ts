@@ -6,7 +6,7 @@ import { KEYLESS_MS, UNPROVEN_MS } from '../health-limits.ts';
 export interface Prover {
   identities: () => Promise<Identities | undefined>;
   /** Requests a test restore. It is absent if test restores are disabled. */
-  orderProof?: ((hasKey: boolean) => Promise<void>) | undefined;
+  requestProof?: ((hasKey: boolean) => Promise<void>) | undefined;
 }
 
 /**
@@ -29,7 +29,7 @@ export async function reviewKey(
   const hasKey = identities !== undefined && (await canOpenNewest(store, cluster, identities, { signal })).opens;
   const isRefused = sealed.refusedMs > sealed.decryptedMs;
   const isOutdated = hasKey ? isRefused : !isRefused && nowMs - sealed.sinceMs > KEYLESS_MS;
-  if (!isOutdated || prover.orderProof === undefined) return { lacksKey: !hasKey, sealed };
-  await prover.orderProof(hasKey);
+  if (!isOutdated || prover.requestProof === undefined) return { lacksKey: !hasKey, sealed };
+  await prover.requestProof(hasKey);
   return { lacksKey: !hasKey, sealed: { ...sealed, refusedMs: hasKey ? 0 : nowMs } };
 }

@@ -152,7 +152,7 @@ test('beside the rival, only new rows in common lift the fence', async () => {
   expect(await site.watch()).toBeUndefined();
 });
 
-test('an order lapses if the rival goes on', async () => {
+test('a request to take over lapses if the rival goes on', async () => {
   await using site = openSite();
   site.spec.takeOver = (await site.watch())!.id;
   expect(await site.watch({}, 3)).toBeUndefined();

@@ -45,15 +45,15 @@ export function repositoryInUse(
 
 function remedyOfFence(cluster: string, { id, wasDisplaced }: FenceRecord): Remedy {
   return (say) => {
-    const order = say.command('cluster', 'edit', '--cluster-name', cluster, '--set', `takeOver=${id}`);
+    const takeOverCommand = say.command('cluster', 'edit', '--cluster-name', cluster, '--set', `takeOver=${id}`);
     return wasDisplaced
       ? {
-          en: `This cluster was backed up to the repository first, but another cluster has since taken the repository over. If the other cluster is a copy, stop its backups, and then take the repository back: ${order}.`,
-          zh: `本集群先备份到该仓库，但另一个集群已接管该仓库。若另一个集群是副本，请先停止它的备份，再收回仓库：${order}。`,
+          en: `This cluster was backed up to the repository first, but another cluster has since taken the repository over. If the other cluster is a copy, stop its backups, and then take the repository back: ${takeOverCommand}.`,
+          zh: `本集群先备份到该仓库，但另一个集群已接管该仓库。若另一个集群是副本，请先停止它的备份，再收回仓库：${takeOverCommand}。`,
         }
       : {
-          en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If this cluster replaces the other cluster, stop the other daemon, and run ${order}.`,
-          zh: `两个集群的历史已分叉，因此即使另一个守护进程停止，本集群也不会被备份。若两者都要备份，请为本集群另起名称，如 ${cluster}-2。若本集群要取代另一个集群，请先停止另一个守护进程，再运行 ${order}。`,
+          en: `The two clusters have diverged histories, so this cluster is not backed up, even after the other daemon stops. To back up both, give this cluster a name of its own, such as ${cluster}-2. If this cluster replaces the other cluster, stop the other daemon, and run ${takeOverCommand}.`,
+          zh: `两个集群的历史已分叉，因此即使另一个守护进程停止，本集群也不会被备份。若两者都要备份，请为本集群另起名称，如 ${cluster}-2。若本集群要取代另一个集群，请先停止另一个守护进程，再运行 ${takeOverCommand}。`,
         };
   };
 }

@@ -15,14 +15,14 @@ import {
   newPinSchema,
   pinAnsweredSchema,
   pinPathSchema,
-  restoreOrderSchema,
+  restoreBodySchema,
   restorePlanSchema,
   taskPathSchema,
   taskRequestSchema,
   taskStartSchema,
   taskStateSchema,
 } from '@etcd-ops/http-api';
-import { orderPin, pinFull, takeFull } from '@etcd-ops/actions/backup';
+import { pinFull, requestPin, takeFull } from '@etcd-ops/actions/backup';
 import type { Reads } from '@etcd-ops/actions/browse';
 import type { ProgressMemory } from '@etcd-ops/service-kit/progress';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
@@ -30,7 +30,7 @@ import { afterRestore } from '../fleet/after-restore.ts';
 import { clusterAnswer } from './answers.ts';
 import { describeDetails, requireReport } from '../fleet/describe-cluster.ts';
 import { describeStanding } from '../fleet/describe-fleet.ts';
-import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
+import { describeRestore, restoreRequest } from '../fleet/restore-request.ts';
 import { commandReach, describeFor, wordingFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
 
@@ -161,7 +161,7 @@ function pinRoutes({ bus }: Pick<FleetRoutesOptions, 'bus'>): FastifyPluginAsync
       async (request) => {
         const { params, body } = request;
         request.auditFacts = body;
-        return await orderPin(bus, { ...params, ...body }, { signal: closing.signal });
+        return await requestPin(bus, { ...params, ...body }, { signal: closing.signal });
       },
     );
     app.delete(
@@ -185,17 +185,17 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
         config: { needs: 'operate' },
         schema: {
           ...clusterAnswer('Plans a restore without writing anything', restorePlanSchema),
-          body: restoreOrderSchema,
+          body: restoreBodySchema,
         },
       },
-      async ({ params: { cluster }, body: order }) => {
-        const request = restoreRequest(cluster, order);
+      async ({ params: { cluster }, body }) => {
+        const request = restoreRequest(cluster, body);
         const [plan, { restoreMs }] = await Promise.all([
           callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: PLAN_TIMEOUT_MS }),
           reads.timeline(cluster),
         ]);
-        const described = describeRestore(plan, { cluster, order, restoreMs, ...commandReach(options, cluster) });
-        if (order.asFile === true) return described;
+        const described = describeRestore(plan, { cluster, body, restoreMs, ...commandReach(options, cluster) });
+        if (body.asFile === true) return described;
         const restored = { ...described, initialCluster: request.initialCluster!, dataDirs: request.dataDirs! };
         return { ...described, ...afterRestore(restored, requireReport(await lines.read(), cluster), Date.now()) };
       },
@@ -206,7 +206,7 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
         config: { needs: 'operate' },
         schema: {
           ...clusterAnswer('Restores a backup into new etcd data directories', taskStartSchema),
-          body: restoreOrderSchema,
+          body: restoreBodySchema,
         },
       },
       async (request) => {

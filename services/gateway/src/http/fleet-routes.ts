@@ -6,7 +6,7 @@ import type { Describe, Wording } from '../fleet/describe-fleet.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
 import type { NatsReach } from '../fleet/nats-command.ts';
 import type { NearbyClusters } from '../fleet/nearby-clusters.ts';
-import type { CommandReach } from '../fleet/order-restore.ts';
+import type { CommandReach } from '../fleet/restore-request.ts';
 import { FleetResponseCache } from '../fleet/written-fleet.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';

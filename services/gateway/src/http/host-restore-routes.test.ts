@@ -63,8 +63,8 @@ async function openConsole() {
 test('each member is restored by its own restorer, all to the planned data, and each start is recorded', async () => {
   await using opened = await openConsole();
   const { post, asked, lines } = opened;
-  const order = { isWatched: true, initialCluster: INITIAL, hosts: HOSTS };
-  const plan = await post<HostRestorePlan>('host-restore-plan', order);
+  const requestBody = { isWatched: true, initialCluster: INITIAL, hosts: HOSTS };
+  const plan = await post<HostRestorePlan>('host-restore-plan', requestBody);
   expect(plan).toMatchObject({ revision: 70, timeline: 2, continuesAt: 1000, estimatedSeconds: 3 });
   expect(plan.starts?.[1]?.command).toEqual(
     expect.arrayContaining(['etcd', '--name=m2', '--data-dir=/restored/prod/m2']),
@@ -90,7 +90,7 @@ test('each member is restored by its own restorer, all to the planned data, and 
   );
 });
 
-test('tasks, pins and restores reach the restorers as they were ordered', async () => {
+test('tasks, pins and restores reach the restorers as they were requested', async () => {
   await using opened = await openConsole();
   const { post, asked } = opened;
   for (const kind of ['full', 'delta', 'verify']) await post('tasks', { kind });

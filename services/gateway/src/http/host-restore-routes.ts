@@ -1,6 +1,6 @@
 import { callApi, planAnswerSchema, restoreAnswerSchema } from '@etcd-ops/bus';
 import {
-  hostRestoreOrderSchema,
+  hostRestoreBodySchema,
   hostRestorePlanSchema,
   hostRestoreStartSchema,
   taskStartSchema,
@@ -9,7 +9,7 @@ import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
 import { requireReport } from '../fleet/describe-cluster.ts';
-import { describeHostRestore, hostPlanRequest, hostStartRequest } from '../fleet/order-host-restore.ts';
+import { describeHostRestore, hostPlanRequest, hostStartRequest } from '../fleet/host-restore-request.ts';
 import { clusterAnswer } from './answers.ts';
 import { commandReach, type FleetConnection } from './fleet-routes.ts';
 
@@ -28,23 +28,23 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
         config: { needs: 'operate' },
         schema: {
           ...clusterAnswer("Plans a restore on the members' hosts without writing anything", hostRestorePlanSchema),
-          body: hostRestoreOrderSchema,
+          body: hostRestoreBodySchema,
         },
       },
-      async ({ params: { cluster }, body: order }) => {
+      async ({ params: { cluster }, body }) => {
         // Request a restore plan from each host separately. This also tests that the restorer service is running on each host.
-        const plans = order.hosts.map(async (host) => {
-          const request = hostPlanRequest(cluster, order, host);
+        const plans = body.hosts.map(async (host) => {
+          const request = hostPlanRequest(cluster, body, host);
           return await callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: planTimeoutMs });
         });
         const [[plan], { restoreMs }] = await Promise.all([Promise.all(plans), reads.timeline(cluster)]);
         const described = describeHostRestore(plan!, {
           cluster,
-          order,
+          body,
           restoreMs,
           ...commandReach(options, cluster),
         });
-        const restored = { ...described, initialCluster: order.initialCluster, dataDirs: order.hosts };
+        const restored = { ...described, initialCluster: body.initialCluster, dataDirs: body.hosts };
         return {
           ...described,
           ...afterRestore(restored, requireReport(await options.lines.read(), cluster), Date.now()),

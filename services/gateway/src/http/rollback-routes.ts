@@ -12,7 +12,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import {
   momentPathSchema,
   problemSchema,
-  rollbackOrderSchema,
+  rollbackBodySchema,
   rollbackPlanRequestSchema,
   rollbackSummarySchema,
   type RollbackPlanRequest,
@@ -68,7 +68,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           summary:
             'Rolls keys of the running cluster back, as shown in the confirmed plan. The current state is first pinned (kept in the backups)',
           params: momentPathSchema,
-          body: rollbackOrderSchema,
+          body: rollbackBodySchema,
           response: { 200: PROGRESS, default: problemSchema },
         },
       },

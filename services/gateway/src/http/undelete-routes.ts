@@ -10,10 +10,10 @@ import {
 import {
   momentPathSchema,
   problemSchema,
-  undeleteOrderSchema,
+  undeleteBodySchema,
+  type UndeleteBody,
   type UndeleteDone,
   type UndeleteLine,
-  type UndeleteOrder,
 } from '@etcd-ops/http-api';
 import {
   planRequestSchema,
@@ -76,7 +76,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
           summary:
             'Writes keys from the backup of a point in time into the running cluster, as shown in the confirmed plan',
           params: momentPathSchema,
-          body: undeleteOrderSchema,
+          body: undeleteBodySchema,
           response: { 200: PROGRESS, default: problemSchema },
         },
       },
@@ -119,7 +119,7 @@ async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRe
 
 async function apply(
   services: UndeleteServices,
-  asked: RouteInput & { body: UndeleteOrder },
+  asked: RouteInput & { body: UndeleteBody },
   send: (line: UndeleteLine) => void,
 ): Promise<UndeleteDone> {
   const { place, body } = asked;

@@ -5,8 +5,8 @@ import {
   type Compared,
   encodeRecord,
   KeyMapping,
-  ordersKey,
   readCompared,
+  requestsKey,
   type Skip,
 } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
@@ -35,7 +35,7 @@ function targetOf(rows: Rows, { compactAfterPages = Infinity, skips = [] as Skip
   const position = { version: 1, source, prefix: '/app/', toPrefix: '/copy/', leases: 'keep', revision: 5 } as const;
   const records = new Map<string, Buffer>([
     [String(checkpointKey('prod')), encodeRecord({ ...position, writer: 'w' })],
-    [String(ordersKey('prod')), encodeRecord({ version: 1, skips })],
+    [String(requestsKey('prod')), encodeRecord({ version: 1, skips })],
     ['/etcd-ops/mirror/prod/lease/7', Buffer.from('{"id":"70","ttlSeconds":60}')],
   ]);
   let pagesLeft = compactAfterPages;

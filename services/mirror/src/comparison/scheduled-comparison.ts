@@ -145,9 +145,9 @@ export class ScheduledComparison {
     const { keys, name, signal, source: states, clock } = this.#options;
     const target = new MirrorTarget(keys, { name, signal, deadlineMs: PAUSE_MS });
     const targetRevision = await target.load();
-    const { checkpoint, orders } = target;
+    const { checkpoint, requests } = target;
     if (checkpoint === undefined || checkpoint.copying === true || checkpoint.part !== undefined) return undefined;
-    if (checkpoint.changedKey !== undefined || orders.promotedMs !== undefined) return undefined;
+    if (checkpoint.changedKey !== undefined || requests.promotedMs !== undefined) return undefined;
     const records = await readLeaseRecords(keys, name, targetRevision);
     const leases = new Map(records.map(({ source, id }) => [source, id]));
     const { revision, source } = checkpoint;
@@ -157,7 +157,7 @@ export class ScheduledComparison {
       try {
         const point = await states.find(wanted, { signal });
         if (point === undefined) return this.#warnOfWait(revision);
-        return { checkpoint, targetRevision, point, leases, skips: skipsOn(source.timeline, orders) };
+        return { checkpoint, targetRevision, point, leases, skips: skipsOn(source.timeline, requests) };
       } catch (error) {
         if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || monotonicMs(clock) > deadline) throw error;
         await clock.sleep(pollMs, signal);

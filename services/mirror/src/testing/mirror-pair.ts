@@ -6,7 +6,7 @@ import {
   KeyMapping,
   MirrorTarget,
   type Checkpoint,
-  type Orders,
+  type StoredRequests,
 } from '@etcd-ops/etcd-client/mirror-records';
 import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import fc from 'fast-check';
@@ -89,10 +89,10 @@ export class Pair {
   }
 
   /** Replaces the user's commands at the target, as `etcd-ops mirror pause` and similar commands do. */
-  async order(orders: Omit<Orders, 'version'>): Promise<void> {
+  async writeRequests(requests: Omit<StoredRequests, 'version'>): Promise<void> {
     const target = new MirrorTarget(this.target.keys, { name: 'prod' });
     await target.load();
-    await target.order({ version: 1, ...orders });
+    await target.writeRequests({ version: 1, ...requests });
   }
 
   mirror(options: Pick<MirrorOptions, 'repository' | 'clock' | 'signal'> & Partial<MirrorOptions>): Mirror {

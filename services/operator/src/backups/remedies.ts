@@ -125,8 +125,8 @@ function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): strin
     const wait = `kubectl -n ${metadata.namespace} wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=5m`;
     return `If the other etcd-ops installation has already stopped, this EtcdBackup starts automatically. To wait for it: \`${wait}\`. ${rehearsal}`;
   }
-  const order = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
-  const move = `delete the EtcdBackup of the other etcd. This EtcdBackup then takes over within minutes. If you stopped the backups of the other etcd without deleting an EtcdBackup, confirm the takeover: ${order}.`;
+  const takeOverCommand = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
+  const move = `delete the EtcdBackup of the other etcd. This EtcdBackup then takes over within minutes. If you stopped the backups of the other etcd without deleting an EtcdBackup, confirm the takeover: ${takeOverCommand}.`;
   return facts['side'] === 'displaced'
     ? `The repository originally held the backups of this etcd, but another etcd is now backed up to it. If the other etcd is only a copy of this etcd, ${move}`
     : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced (blocked from writing backups), even while the backups of the other etcd are paused. ${rehearsal} To replace the other etcd, ${move}`;

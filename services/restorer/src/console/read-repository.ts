@@ -24,7 +24,7 @@ const PROBE_TIMEOUT_MS = 15_000;
 /** While an object is damaged, the whole repository is listed at this interval, to detect that the object was deleted or restored. */
 const DAMAGED_LISTING_MS = 10 * 60_000;
 /** Minimum interval between two requests for a test restore of one repository. */
-const ORDER_AGAIN_MS = 6 * 3_600_000;
+const REQUEST_AGAIN_MS = 6 * 3_600_000;
 /**
  * The tolerance when the time of a test restore is compared with a local time. The test's timestamp comes from another host's clock, and
  * its record is uploaded a little later.
@@ -44,7 +44,7 @@ export class RepositoryReader implements RepositorySource {
   /**
    * When a test restore was last requested. There are two entries: one for when a decryption key is available, and one for when it is not.
    */
-  readonly #orderedMs = new Map<boolean, number>();
+  readonly #requestedMs = new Map<boolean, number>();
   readonly #alarms = new InheritedAlarms();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** The state of the repository that the probes compare against. It is set only if the last inspection left nothing to repair. */
@@ -116,7 +116,7 @@ export class RepositoryReader implements RepositorySource {
     const prover = {
       // Ignore a decryption key that cannot be read. The test restore then fails, and reports the cause.
       identities: () => (keys ??= this.#loadIdentities(cluster).catch(() => undefined)),
-      orderProof: spec.proof.enabled ? (hasKey: boolean) => this.#orderProof(cluster, hasKey, signal) : undefined,
+      requestProof: spec.proof.enabled ? (hasKey: boolean) => this.#requestProof(cluster, hasKey, signal) : undefined,
     };
     const recipients = await readFingerprints(spec);
     const beganMs = performance.now();
@@ -169,10 +169,10 @@ export class RepositoryReader implements RepositorySource {
     return proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true;
   }
 
-  async #orderProof(cluster: string, hasKey: boolean, signal: AbortSignal): Promise<void> {
-    if (monotonicMs() - (this.#orderedMs.get(hasKey) ?? 0) < ORDER_AGAIN_MS) return;
+  async #requestProof(cluster: string, hasKey: boolean, signal: AbortSignal): Promise<void> {
+    if (monotonicMs() - (this.#requestedMs.get(hasKey) ?? 0) < REQUEST_AGAIN_MS) return;
     await acceptVerify({ cluster, depth: 'prove' }, this.#context, signal).then(
-      () => this.#orderedMs.set(hasKey, monotonicMs()),
+      () => this.#requestedMs.set(hasKey, monotonicMs()),
       (error: unknown) => this.#logFailure(cluster, error),
     );
   }

@@ -93,7 +93,7 @@ export class RepositoryRepair {
     // Do not request a full snapshot if the previous snapshot failed, because the scheduler retries it. Do not request one right after a
     // snapshot has finished either, because the listing of the store may not include that snapshot yet.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
-    const chainLoss = isSettled ? await this.#orderFull(observed) : undefined;
+    const chainLoss = isSettled ? await this.#requestFull(observed) : undefined;
     if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
     const timelineLoss = await this.#restoreTimelines(observed);
     const isFirstRecord = await this.#ensureFirstRecord(observed);
@@ -123,7 +123,7 @@ export class RepositoryRepair {
    * Requests a full snapshot if the backups cannot be restored because some are missing or cannot be decrypted. Returns the loss of backups
    * to record. If a full snapshot is already queued, for example because the cluster's history has just diverged, no loss is returned.
    */
-  async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
+  async #requestFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
     const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
     if (invariant === undefined) this.#fullBackoff = { count: 0, nextMs: 0 };

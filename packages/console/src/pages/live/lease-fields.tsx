@@ -31,8 +31,8 @@ export function useNewLease(cluster: string): NewLease {
   const { error, isBusy, run } = useActing();
   const settle = async (): Promise<string | undefined> => {
     if (id !== '' || seconds === '') return id;
-    const order: LeaseAction = { action: 'grant', ttl: Number(seconds) };
-    const granted = await run(async () => await ask<{ id: string }>(livePath(cluster, '/leases'), {}, order));
+    const grant: LeaseAction = { action: 'grant', ttl: Number(seconds) };
+    const granted = await run(async () => await ask<{ id: string }>(livePath(cluster, '/leases'), {}, grant));
     // If the key cannot be created, the next attempt uses the same lease.
     if (granted !== undefined) setId(granted.id);
     return granted?.id;

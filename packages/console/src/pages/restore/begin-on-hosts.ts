@@ -1,4 +1,4 @@
-import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
+import type { HostRestoreBody, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
 
 /** Sends a request about the cluster to the HTTP API. */
 export type Send = <Answer>(route: string, body: object) => Promise<Answer>;
@@ -20,20 +20,20 @@ export interface Begun {
   starts: readonly HostStart[];
 }
 
-export async function planOn(send: Send, order: HostRestoreOrder): Promise<HostRestorePlan> {
-  return await send<HostRestorePlan>('host-restore-plan', order);
+export async function planOn(send: Send, request: HostRestoreBody): Promise<HostRestorePlan> {
+  return await send<HostRestorePlan>('host-restore-plan', request);
 }
 
 /** Starts the restore of every member on its own host. All members are restored to the point in time that the user saw in the preview. */
 export async function beginOnHosts(
   send: Send,
-  order: HostRestoreOrder,
+  request: HostRestoreBody,
   { revision, timeline }: Pick<HostRestorePlan, 'revision' | 'timeline'>,
 ): Promise<Begun> {
   // Plan the restore again. The restored cluster must start at a revision (`continuesAt`) above all revisions that clients have seen, and
   // clients may have seen newer revisions since the preview.
-  const plan = await planOn(send, { ...order, revision, timeline });
-  const { initialCluster, hosts } = order;
+  const plan = await planOn(send, { ...request, revision, timeline });
+  const { initialCluster, hosts } = request;
   const starts = hosts.map(async (host) => await startOn(send, { plan, initialCluster }, host));
   return { plan, initialCluster, starts: await Promise.all(starts) };
 }
@@ -57,7 +57,7 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
  * Updates a member's host settings from the form, because the user may have corrected them after a failure. The settings are the data
  * directory and the pool.
  */
-export function correctedHost({ hosts }: Pick<HostRestoreOrder, 'hosts'>, host: RestoreHost): RestoreHost {
+export function correctedHost({ hosts }: Pick<HostRestoreBody, 'hosts'>, host: RestoreHost): RestoreHost {
   return hosts.find(({ member }) => member === host.member) ?? host;
 }
 

@@ -1,17 +1,17 @@
-import type { RestoreOrder } from '@etcd-ops/http-api';
+import type { RestoreBody } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import type { HostRestores } from './host-restores.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 
 /** The part of the restore wizard that sets the members' data directories. */
 export function Directories(props: {
-  order: RestoreOrder;
+  request: RestoreBody;
   root: string;
   onRoot: (root: string) => void;
   /** Set if each member is restored on its own host. */
   hosts?: Pick<HostRestores, 'pools' | 'setPool'> | undefined;
 }): ReactNode {
-  const { order, root, onRoot, hosts } = props;
+  const { request, root, onRoot, hosts } = props;
   const texts = useRestoreTexts();
   return (
     <div className="directories">
@@ -21,9 +21,9 @@ export function Directories(props: {
       </label>
       <p className="quiet small">{texts.rootWhy}</p>
       {hosts !== undefined && <p className="quiet small">{texts.poolWhy}</p>}
-      {order.asFile === true ? (
+      {request.asFile === true ? (
         <p>
-          <code>{order.members[0]?.dataDir}/snapshot.db</code>
+          <code>{request.members[0]?.dataDir}/snapshot.db</code>
         </p>
       ) : (
         <div className="wide-table" tabIndex={0} role="group" aria-label={texts.directory}>
@@ -37,7 +37,7 @@ export function Directories(props: {
               </tr>
             </thead>
             <tbody>
-              {order.members.map(({ name, peerUrl, dataDir }) => (
+              {request.members.map(({ name, peerUrl, dataDir }) => (
                 <tr key={name}>
                   <th scope="row">{name}</th>
                   <td>

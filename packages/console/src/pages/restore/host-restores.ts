@@ -1,4 +1,4 @@
-import type { HostRestoreOrder, HostRestorePlan, RestoreHost, RestoreOrder } from '@etcd-ops/http-api';
+import type { HostRestoreBody, HostRestorePlan, RestoreBody, RestoreHost } from '@etcd-ops/http-api';
 import {
   keepPreviousData,
   useMutation,
@@ -18,10 +18,10 @@ import {
   startOn,
   withStart,
 } from './begin-on-hosts.ts';
-import { hostOrderOf } from './restore-order.ts';
+import { buildHostRestoreRequest } from './restore-request.ts';
 
 export interface HostRestores {
-  order: HostRestoreOrder;
+  request: HostRestoreBody;
   /** The pool that the user entered for each member. */
   pools: ReadonlyMap<string, string>;
   setPool: (member: string, pool: string) => void;
@@ -36,33 +36,33 @@ export interface HostRestores {
 }
 
 /** Keeps the state of a restore on the members' hosts: fetches a plan whenever the input changes, and starts it on all hosts. */
-export function useHostRestores(cluster: string, members: RestoreOrder, isReady: boolean): HostRestores {
+export function useHostRestores(cluster: string, members: RestoreBody, isReady: boolean): HostRestores {
   const [typedPools, setPools] = useKept<readonly (readonly [string, string])[]>('pools', []);
   const pools = new Map(typedPools);
   const [begun, setBegun] = useKept<Begun | undefined>('hosts', undefined, (kept) => kept && revived(kept));
-  const order = hostOrderOf(members, pools);
+  const request = buildHostRestoreRequest(members, pools);
   const send: Send = async (route, body) => await ask(clusterPath(cluster, route), {}, body);
   const plan = useQuery({
-    queryKey: ['host-restore-plan', cluster, JSON.stringify(order)],
-    queryFn: async () => await planOn(send, order),
+    queryKey: ['host-restore-plan', cluster, JSON.stringify(request)],
+    queryFn: async () => await planOn(send, request),
     enabled: isReady,
     placeholderData: keepPreviousData,
     // Do not cache the plan, because each restore needs a new cluster token.
     gcTime: 0,
   });
   const begin = useMutation({
-    mutationFn: async (shown: HostRestorePlan) => await beginOnHosts(send, order, shown),
+    mutationFn: async (shown: HostRestorePlan) => await beginOnHosts(send, request, shown),
     onSuccess: setBegun,
   });
   const again = async (host: RestoreHost): Promise<void> => {
     if (begun === undefined) return;
     const replace = (one: HostStart): void => setBegun((all) => all && withStart(all, one));
-    const corrected = correctedHost(order, host);
+    const corrected = correctedHost(request, host);
     replace({ host: corrected });
     replace(await startOn(send, begun, corrected));
   };
   const setPool = (member: string, pool: string): void => setPools((typed) => [...new Map(typed).set(member, pool)]);
-  return { order, pools, setPool, plan, begin, begun, again };
+  return { request, pools, setPool, plan, begin, begun, again };
 }
 
 /**

@@ -25,11 +25,11 @@ export function HostSummary(props: {
   onAnother: () => void;
 }): ReactNode {
   const { cluster, isRunning, isReady, onAnother } = props;
-  const { order, plan, begin, begun, again } = props.hosts;
+  const { request, plan, begin, begun, again } = props.hosts;
   const texts = useRestoreTexts();
   const shown = begun?.plan ?? plan.data;
   const error = begun === undefined ? plan.error : null;
-  const starts = begun?.starts ?? order.hosts.map((host): HostStart => ({ host }));
+  const starts = begun?.starts ?? request.hosts.map((host): HostStart => ({ host }));
   return (
     <aside aria-labelledby="summary">
       <section className="summary">

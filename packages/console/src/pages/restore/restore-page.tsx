@@ -14,7 +14,15 @@ import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
 import { HostSummary } from './host-summary.tsx';
 import { Choice, Question, WhichMoment, SafeBumpQuestion } from './question.tsx';
-import { choicesOf, isWholeCluster, orderOf, readPeers, votersOf, writePeers, type Wanted } from './restore-order.ts';
+import {
+  buildRestoreRequest,
+  choicesOf,
+  isWholeCluster,
+  readPeers,
+  votersOf,
+  writePeers,
+  type Wanted,
+} from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { Summary } from './summary.tsx';
 import { useRestore } from './use-restore.ts';
@@ -99,12 +107,12 @@ function Wizard({
   const known = votersOf(state?.members ?? []);
   const peersText = typedPeers ?? writePeers(known);
   const peers = readPeers(peersText);
-  const order = orderOf(answers, peers ?? []);
+  const request = buildRestoreRequest(answers, peers ?? []);
   const arePeersValid = !isWholeCluster(wanted) || peers !== undefined;
   const isReady =
     !isDownload && arePeersValid && state !== undefined && settings !== undefined && (isNewest || moment !== undefined);
-  const restore = useRestore(cluster, order, isReady && wanted !== 'hosts');
-  const hosts = useHostRestores(cluster, order, isReady && wanted === 'hosts');
+  const restore = useRestore(cluster, request, isReady && wanted !== 'hosts');
+  const hosts = useHostRestores(cluster, request, isReady && wanted === 'hosts');
   // This also detects a restore that was started before the page loaded, or by another user.
   const isRunning = state?.tasks.some((task) => task.state === 'running' && task.kind === 'restore') ?? false;
   if (state === undefined) return <PendingPage title={texts.restore} error={error} onRetry={() => void refetch()} />;
@@ -148,7 +156,12 @@ function Wizard({
             </div>
           )}
           {!isDownload && (
-            <Directories order={order} root={root} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
+            <Directories
+              request={request}
+              root={root}
+              onRoot={setRoot}
+              hosts={wanted === 'hosts' ? hosts : undefined}
+            />
           )}
         </Question>
         <SafeBumpQuestion safeBump={safeBump} setSafeBump={setSafeBump} />
@@ -168,7 +181,7 @@ function Wizard({
       ) : (
         <Summary
           cluster={cluster}
-          order={order}
+          request={request}
           wanted={wanted}
           restore={restore}
           isRunning={isRunning}

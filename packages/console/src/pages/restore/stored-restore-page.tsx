@@ -11,7 +11,7 @@ import { shellCommand } from '@etcd-ops/texts';
 import { RepairFirst, StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { Choice, Question, WhichMoment, SafeBumpQuestion } from './question.tsx';
-import { directoriesCommand } from './restore-order.ts';
+import { directoriesCommand } from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
 import { SnapshotFile } from './snapshot-file.tsx';

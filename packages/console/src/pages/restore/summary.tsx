@@ -1,4 +1,4 @@
-import type { RestoreOrder, TaskState, RestorePlan } from '@etcd-ops/http-api';
+import type { RestoreBody, TaskState, RestorePlan } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask, clusterPath } from '../base/api.ts';
@@ -10,7 +10,7 @@ import { formatBytes, shellCommand } from '@etcd-ops/texts';
 import { StartCommands, StillRuns } from './after-restore.tsx';
 import { FileSum } from './file-sum.tsx';
 import { PlanFacts } from './plan-facts.tsx';
-import type { Wanted } from './restore-order.ts';
+import type { Wanted } from './restore-request.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
 import type { Restore } from './use-restore.ts';
@@ -19,7 +19,7 @@ const REFRESH_MS = 1_000;
 
 interface SummaryProps {
   cluster: string;
-  order: RestoreOrder;
+  request: RestoreBody;
   wanted: Wanted;
   restore: Restore;
   onAnother: () => void;
@@ -33,7 +33,7 @@ interface SummaryProps {
 }
 
 /** The last step of the restore wizard: the plan, the start button or the progress, and the equivalent command. */
-export function Summary({ cluster, order, wanted, restore, isRunning, isReady, onAnother }: SummaryProps): ReactNode {
+export function Summary({ cluster, request, wanted, restore, isRunning, isReady, onAnother }: SummaryProps): ReactNode {
   const texts = useRestoreTexts();
   const { plan, begin, begun, reset } = restore;
   const { refetch, isPlaceholderData } = plan;
@@ -56,7 +56,7 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
             <PlanFacts
               plan={data}
               write={(bytes) =>
-                wanted === 'file' ? texts.fileOf(bytes) : texts.directories(order.members.length, bytes)
+                wanted === 'file' ? texts.fileOf(bytes) : texts.directories(request.members.length, bytes)
               }
             />
             {begun === undefined && <StillRuns cluster={cluster} />}
@@ -73,7 +73,7 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
                   disabled={!isReady || isPlaceholderData || begin.isPending}
                   onClick={() => begin.mutate(data)}
                 >
-                  {wanted === 'file' ? texts.writeFile : texts.begin(order.members.length)}
+                  {wanted === 'file' ? texts.writeFile : texts.begin(request.members.length)}
                 </button>
                 <p className="soft small">{wanted === 'file' ? texts.fileHas : texts.after}</p>
               </>

@@ -1,4 +1,4 @@
-import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
+import type { RestoreBody, RestorePlan } from '@etcd-ops/http-api';
 import {
   keepPreviousData,
   useMutation,
@@ -13,7 +13,7 @@ interface BegunRestore {
   id: string;
   plan: RestorePlan;
   /** The request as JSON, which identifies the restore. */
-  ordered: string;
+  requestJson: string;
 }
 
 export interface Restore {
@@ -26,12 +26,12 @@ export interface Restore {
 }
 
 /** Keeps the state of the restore wizard: fetches a plan whenever the request changes, and starts the restore. */
-export function useRestore(cluster: string, order: RestoreOrder, isReady: boolean): Restore {
-  const ordered = JSON.stringify(order);
+export function useRestore(cluster: string, request: RestoreBody, isReady: boolean): Restore {
+  const requestJson = JSON.stringify(request);
   const [all, setAll] = useKept<readonly BegunRestore[]>('restores', []);
   const plan = useQuery({
-    queryKey: ['restore-plan', cluster, ordered],
-    queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, order),
+    queryKey: ['restore-plan', cluster, requestJson],
+    queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, request),
     enabled: isReady,
     placeholderData: keepPreviousData,
     // Do not cache the plan, because each restore needs a new cluster token.
@@ -41,12 +41,12 @@ export function useRestore(cluster: string, order: RestoreOrder, isReady: boolea
     mutationFn: async (shown: RestorePlan) => {
       // Restore the point in time that the plan showed, even if the cluster has changed since.
       const { revision, timeline, token } = shown;
-      const body = { ...order, revision, timeline, token };
+      const body = { ...request, revision, timeline, token };
       const { id } = await ask<{ id: string }>(clusterPath(cluster, 'restores'), {}, body);
-      return { id, plan: shown, ordered };
+      return { id, plan: shown, requestJson };
     },
     onSuccess: (one) => setAll((others) => [...others, one]),
   });
-  const begun = all.find((one) => one.ordered === ordered);
+  const begun = all.find((one) => one.requestJson === requestJson);
   return { plan, begin, begun, reset: () => setAll(all.filter((one) => one !== begun)) };
 }

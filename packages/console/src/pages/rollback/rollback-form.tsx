@@ -1,6 +1,6 @@
 import type {
   GuardedDeletion,
-  RollbackOrder,
+  RollbackBody,
   RollbackPlanRequest,
   RollbackSummary,
   UndeleteDone,
@@ -46,7 +46,7 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   // again.
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
-  const { writeState, error, isBusy, write, forget } = useWriting<RollbackOrder>(place, '/rollback');
+  const { writeState, error, isBusy, write, forget } = useWriting<RollbackBody>(place, '/rollback');
   const compare = (): void => {
     forget();
     setTyped('');

@@ -1,4 +1,4 @@
-import type { UndeleteDone, UndeleteSummary, UndeleteLine, UndeleteOrder } from '@etcd-ops/http-api';
+import type { UndeleteDone, UndeleteSummary, UndeleteLine, UndeleteBody } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ApiProblem, askLines, momentPath } from '../base/api.ts';
@@ -18,7 +18,7 @@ const EXAMPLES_MAX = 20;
 interface UndeleteFormProps {
   place: ClusterPlace;
   plan: UndeleteSummary;
-  request: Omit<UndeleteOrder, 'plan'>;
+  request: Omit<UndeleteBody, 'plan'>;
   /** Whether the previewed changes are outdated, because the user has changed an option. */
   isOld: boolean;
   /** Plans the undelete again with the current options. */
@@ -27,25 +27,25 @@ interface UndeleteFormProps {
 
 type WriteState = UndeleteLine | undefined;
 
-interface Writing<Order> {
+interface Writing<Body> {
   writeState: WriteState;
   error: Error | undefined;
   isBusy: boolean;
-  write: (request: Order) => Promise<void>;
+  write: (request: Body) => Promise<void>;
   /** Clears the outcome of the last write. */
   forget: () => void;
 }
 
 /** Asks the server to apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back. */
-export function useWriting<Order extends object>(
+export function useWriting<Body extends object>(
   { cluster, at }: ClusterPlace,
   route: '/return' | '/rollback',
-): Writing<Order> {
+): Writing<Body> {
   const queries = useQueryClient();
   const [writeState, setWriteState] = useState<WriteState>();
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
-  const write = async (request: Order): Promise<void> => {
+  const write = async (request: Body): Promise<void> => {
     setBusy(true);
     setError(undefined);
     let last: WriteState;
@@ -81,7 +81,7 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   const { returns, overwritten, terminating = [], otherCluster } = plan;
   const [typed, setTyped] = useState('');
   const [allowOtherCluster, setAllowOtherCluster] = useState(false);
-  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteOrder>(place, '/return');
+  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteBody>(place, '/return');
   const compare = (): void => {
     forget();
     setTyped('');

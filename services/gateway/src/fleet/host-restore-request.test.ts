@@ -1,6 +1,6 @@
 import type { PlanAnswer } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { describeHostRestore, hostStartRequest } from './order-host-restore.ts';
+import { describeHostRestore, hostStartRequest } from './host-restore-request.ts';
 
 const host = { member: 'a', pool: 'a', dataDir: '/restored/a' };
 const initialCluster = 'a=http://a:2380,b=http://b:2380';
@@ -21,7 +21,7 @@ test('beside a repository, the command for each host restores its member from th
       cluster: 'prod',
       restoreMs: undefined,
       flags: ['--bucket', '/backups'],
-      order: { isWatched: true, initialCluster, hosts: [host, { ...host, member: 'b', dataDir: '/restored/b' }] },
+      body: { isWatched: true, initialCluster, hosts: [host, { ...host, member: 'b', dataDir: '/restored/b' }] },
     },
   );
   expect(commands.map((words) => words.join(' '))).toEqual(
@@ -36,9 +36,9 @@ test('beside a repository, the command for each host restores its member from th
 
 test('two restores of the same moment are two clusters', () => {
   const plan = { revision: 7, timeline: 1, deltas: [], warnings: [] } as unknown as PlanAnswer;
-  const order = { isWatched: false, initialCluster, hosts: [host] };
+  const body = { isWatched: false, initialCluster, hosts: [host] };
   const commands = [1, 2].map(
-    () => describeHostRestore(plan, { cluster: 'prod', order, restoreMs: undefined, flags: [] }).commands[0]!,
+    () => describeHostRestore(plan, { cluster: 'prod', body, restoreMs: undefined, flags: [] }).commands[0]!,
   );
   expect(commands[0]!.at(-1)).not.toBe(commands[1]!.at(-1));
 });

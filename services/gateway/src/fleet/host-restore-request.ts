@@ -1,23 +1,23 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import { newClusterToken } from '@etcd-ops/core';
-import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { parseRestoreChanges, equivalentCommand, summarizePlan, type CommandReach } from './order-restore.ts';
+import type { HostRestoreBody, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
+import { parseRestoreChanges, equivalentCommand, summarizePlan, type CommandReach } from './restore-request.ts';
 
 /**
- * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `order` is the restore form that the user
+ * Builds the NATS request `etcdops.plan` for a member that is restored on its own host. `body` is the restore form that the user
  * submitted, and `pool` selects the restorer services on that host. If clients watch the cluster (`isWatched`), the restore bumps the
  * revision (`safeBump`).
  */
 export function hostPlanRequest(
   cluster: string,
-  order: HostRestoreOrder,
+  body: HostRestoreBody,
   { member, pool, dataDir }: RestoreHost,
 ): object {
-  const { revision, timeline, isWatched: safeBump, initialCluster } = order;
+  const { revision, timeline, isWatched: safeBump, initialCluster } = body;
   return {
     cluster,
     pool,
-    ...parseRestoreChanges(order),
+    ...parseRestoreChanges(body),
     initialCluster,
     dataDirs: [{ member, dataDir }],
     ...(revision === undefined ? {} : { revision }),
@@ -43,7 +43,7 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
 
 interface PlanContext extends CommandReach {
   cluster: string;
-  order: HostRestoreOrder;
+  body: HostRestoreBody;
   /** Duration of the last test restore of this cluster. */
   restoreMs: number | undefined;
 }
@@ -52,8 +52,8 @@ interface PlanContext extends CommandReach {
  * Converts a restore plan from the restorer service into the console's preview. The preview includes the equivalent command for each host.
  */
 export function describeHostRestore(plan: PlanAnswer, context: PlanContext): HostRestorePlan {
-  const { cluster, order, restoreMs, ...reach } = context;
-  const { initialCluster, hosts } = order;
+  const { cluster, body, restoreMs, ...reach } = context;
+  const { initialCluster, hosts } = body;
   // Use the time estimate for one member, because the hosts restore in parallel.
   const facts = summarizePlan(plan, restoreMs);
   const { revision, timeline, continuesAt } = facts;
@@ -62,7 +62,7 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
     revision,
     timeline,
     token,
-    changes: order.changes ?? {},
+    changes: body.changes ?? {},
     ...(continuesAt === undefined ? {} : { continuesAt }),
   };
   const commands = hosts.map((host) =>

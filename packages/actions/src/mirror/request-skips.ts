@@ -1,25 +1,25 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { SKIPS_MAX, type Checkpoint, type MirrorTarget, type Skip } from '@etcd-ops/etcd-client/mirror-records';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { changeOrders } from './mirror-context.ts';
+import { changeRequests } from './mirror-context.ts';
 
 /**
  * Requests that a mirror skip certain source changes, such as an accidental deletion. A skip names either one revision, or a prefix whose
  * deletions are skipped. It works only if the mirror has not copied the change yet. Returns warnings for skips that may come too late.
  * @throws EtcdOpsError USAGE if the target already has a skipped revision; LIMIT_EXCEEDED.
  */
-export async function orderSkips(target: MirrorTarget, added: readonly Skip[]): Promise<LocalizedText[]> {
+export async function requestSkips(target: MirrorTarget, added: readonly Skip[]): Promise<LocalizedText[]> {
   const checkpoint = target.checkpoint!;
   for (const skip of added) requireAhead(skip, checkpoint);
-  await changeOrders(target, ({ skips = [], ...orders }) => ({
-    ...orders,
+  await changeRequests(target, ({ skips = [], ...requests }) => ({
+    ...requests,
     skips: withSkips(skips, added, checkpoint),
   }));
   // The mirror may have advanced since this request was validated. Validate the request again, against the revision that the mirror had
   // reached when the request was stored.
-  const atOrder = (await target.checkpointAtOrder())!;
-  for (const skip of added) requireAhead(skip, atOrder);
-  return added.flatMap((skip) => noteOfLateness(skip, atOrder) ?? noteOfPart(skip, atOrder) ?? []);
+  const atRequest = (await target.checkpointAtRequest())!;
+  for (const skip of added) requireAhead(skip, atRequest);
+  return added.flatMap((skip) => noteOfLateness(skip, atRequest) ?? noteOfPart(skip, atRequest) ?? []);
 }
 
 function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {

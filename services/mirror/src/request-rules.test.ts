@@ -64,17 +64,17 @@ test.for([
   [{ promoteAt: 7 }, 7],
   [{ promoteAt: 7, promoteTimeline: 1 }, 7],
   [{ promoteAt: 'latest' }, 14],
-] as const)('the order %j overrides the delay, and after it nothing is written', async ([orders, revision]) => {
+] as const)('the request %j overrides the delay, and after it nothing is written', async ([requests, revision]) => {
   await using backups = modelBackups();
   const pair = await backedUp(asRevisions(counting(13)), backups);
   const options = { ...backups.options, delayMs: HOUR_MS };
   await catchUp(pair, options, timeOf(2) + HOUR_MS);
-  await pair.order({ ...orders, paused: true });
+  await pair.writeRequests({ ...requests, paused: true });
   expect([await catchUp(pair, options), pair.revision]).toEqual(['stopped', 2]);
   using single = pair.mirror({ ...options, clock: systemClock, signal: new AbortController().signal });
   await expect(single.bringTo({ kind: 'latest' })).rejects.toMatchObject({ facts: { ofMirror: 'paused' } });
 
-  await pair.order(orders);
+  await pair.writeRequests(requests);
   expect([await catchUp(pair, options, timeOf(2) + HOUR_MS), pair.revision]).toEqual(['promoted', revision]);
   const before = pair.target.revision;
   await expect(catchUp(pair, { ...options, replace: true })).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
@@ -86,11 +86,11 @@ test('a running mirror writes nothing from a pause until it is resumed', async (
   pair.write([put('app/a', 'first')]);
   const run = follow(pair);
   await run.until(() => pair.revision === 2);
-  await pair.order({ paused: true });
+  await pair.writeRequests({ paused: true });
   pair.write([put('app/a', 'second')]);
   await run.clock.advance(10_000);
   expect(pair.revision).toBe(2);
-  await pair.order({ promoteAt: 3 });
+  await pair.writeRequests({ promoteAt: 3 });
   await run.until();
   expect([await run.ended, pair.revision]).toEqual(['promoted', 3]);
 });
@@ -100,7 +100,7 @@ test('a promotion at a revision that the source has not reached waits for it', a
   pair.write([put('app/a', 'first')]);
   const run = follow(pair);
   await run.until(() => pair.revision === 2);
-  await pair.order({ promoteAt: 4 });
+  await pair.writeRequests({ promoteAt: 4 });
   for (const value of ['second', 'third']) {
     await run.clock.advance(10_000);
     pair.write([put('app/a', value)]);
@@ -139,12 +139,12 @@ test.for(['is killed', 'is paused'].flatMap((how) => [1, 2].map((after) => ({ ho
     vi.spyOn(pair.target.keys, 'write').mockImplementation(async (...request) => {
       if (writes++ !== after) return await write(...request);
       if (how === 'is killed') throw new Error('killed');
-      await pair.order({ paused: true });
+      await pair.writeRequests({ paused: true });
       return await write(...request);
     });
     const ended = await catchUp(pair, backups.options).catch((error: unknown) => (error as Error).message);
     expect([ended, pair.revision]).toEqual([how === 'is killed' ? 'killed' : 'stopped', undefined]);
-    await pair.order({});
+    await pair.writeRequests({});
     await catchUp(pair, backups.options);
     expect(pair.revision).toBe(5);
   },
@@ -191,7 +191,7 @@ test.for([
     const { last, addFull, addDelta } = backups.of(historyWith([put('app/a/kept'), ...beside]));
     await addFull(2);
     await catchUp(pair, backups.options);
-    await pair.order({ skips: [SKIPS[by]!, { revision: 4, timeline: 2 }] });
+    await pair.writeRequests({ skips: [SKIPS[by]!, { revision: 4, timeline: 2 }] });
     for (let first = 3; first <= last; first += 3) {
       await (first === gapAt ? addFull(first + 2) : addDelta(first, first + 2));
     }
@@ -209,7 +209,7 @@ test('neither of two skipped accidents arrives with the copy after a gap', async
   const { last, addFull, addDelta } = backups.of(historyWith([put('app/one')], [put('app/two')]));
   await addFull(2);
   await catchUp(pair, backups.options);
-  await pair.order({ skips: [7, 9].map((revision) => ({ revision, timeline: 1 })) });
+  await pair.writeRequests({ skips: [7, 9].map((revision) => ({ revision, timeline: 1 })) });
   await addFull(5);
   await addDelta(6, last);
   await catchUp(pair, backups.options);
@@ -225,7 +225,7 @@ test('a skipped accident does not arrive although a copy would be cheaper than i
   const { last, addFull, addDelta } = backups.of(historyWith([put('app/kept')]));
   await addFull(2);
   await catchUp(pair, backups.options);
-  await pair.order({ skips: [{ revision: 3, timeline: 1 }] });
+  await pair.writeRequests({ skips: [{ revision: 3, timeline: 1 }] });
   await addDelta(3, last);
   const { repository } = backups.options;
   const [deltasFrom, replay] = [repository.deltasFrom.bind(repository), repository.replay.bind(repository)];
@@ -248,7 +248,7 @@ test('a skipped accident does not arrive with a new timeline that was restored f
   const [old, restored] = [backups.of(history), backups.of(history, 2)];
   await old.addFull(2);
   await catchUp(pair, backups.options);
-  await pair.order({ skips: [{ revision: 3, timeline: 1 }] });
+  await pair.writeRequests({ skips: [{ revision: 3, timeline: 1 }] });
   await old.addDelta(3, 4);
   await restored.addFull(restored.last);
   await catchUp(pair, backups.options);

@@ -20,7 +20,7 @@ type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
  * Asks the services for a pin, and retries after a timeout. The request has a tag, so that a retry can recognise a pin that an earlier
  * attempt has already created.
  */
-export async function orderPin(
+export async function requestPin(
   bus: Bus,
   pin: NewPin & { revision: unknown; timeline: unknown },
   waiting: Waiting = {},
@@ -49,7 +49,7 @@ export async function pinFull(
   waiting: Waiting = {},
 ): Promise<PinAnswer> {
   try {
-    return await orderPin(bus, { ...pin, revision, timeline }, waiting);
+    return await requestPin(bus, { ...pin, revision, timeline }, waiting);
   } catch (cause) {
     if (!isEtcdOpsError(cause) || !cause.retriable) throw cause;
     const { cluster, name, reason, until } = pin;

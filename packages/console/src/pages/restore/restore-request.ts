@@ -1,4 +1,4 @@
-import type { ClusterMember, HostRestoreOrder, Moment, RestoreOrder } from '@etcd-ops/http-api';
+import type { ClusterMember, HostRestoreBody, Moment, RestoreBody } from '@etcd-ops/http-api';
 import { dataDirWords } from '@etcd-ops/texts';
 
 /** What the wizard restores: all members on one machine, each member on its own host, a single member, or a snapshot file. */
@@ -51,10 +51,10 @@ export function readPeers(text: string): Peer[] | undefined {
  * Converts the answers of the restore wizard into a request.
  * @param peers The members of the whole cluster.
  */
-export function orderOf(
+export function buildRestoreRequest(
   { wanted, moment, root, fileFolder = 'snapshot', safeBump }: Answers,
   peers: readonly Peer[],
-): RestoreOrder {
+): RestoreBody {
   const folder = root.replace(/(?<!\/)\/+$/, '');
   return {
     ...(moment === undefined ? {} : { revision: moment.revision, timeline: moment.timeline }),
@@ -82,8 +82,8 @@ export function isWholeCluster(wanted: Wanted): boolean {
  * @param pools For each member, the name under which its host's restorer service takes requests, as entered by the user. It defaults to the
  * member's name.
  */
-export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, string>): HostRestoreOrder {
-  const { revision, timeline, isWatched, members } = order;
+export function buildHostRestoreRequest(request: RestoreBody, pools: ReadonlyMap<string, string>): HostRestoreBody {
+  const { revision, timeline, isWatched, members } = request;
   return {
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),

@@ -8,7 +8,7 @@ import { positionOf, readState } from './mirrored-state.ts';
 const CHINESE = { env: { LANG: 'zh_CN.UTF-8' } };
 const reason = missingServers();
 
-describe('orders for a mirror', skipFor(reason), () => {
+describe('requests to a mirror', skipFor(reason), () => {
   let scratch: TempDir;
   let source: TestEtcd;
   let target: TestEtcd;
@@ -81,7 +81,7 @@ describe('orders for a mirror', skipFor(reason), () => {
     expect((await mirror.ended()).exitCode).toBe(0);
   });
 
-  test.concurrent('a periodic mirror is promoted from its backups, and an order that cannot arrive is withdrawn', async () => {
+  test.concurrent('a periodic mirror is promoted from its backups, and a request that cannot arrive is withdrawn', async () => {
     await write('put', 'cron/a', '1');
     await backUp('cron');
     await runOnce('cron');

@@ -1,6 +1,13 @@
 import type { ClusterMember } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
-import { directoriesCommand, hostOrderOf, orderOf, readPeers, votersOf, writePeers } from './restore-order.ts';
+import {
+  buildHostRestoreRequest,
+  buildRestoreRequest,
+  directoriesCommand,
+  readPeers,
+  votersOf,
+  writePeers,
+} from './restore-request.ts';
 
 const member = (name: string, isLearner = false): ClusterMember => ({
   name,
@@ -12,7 +19,9 @@ const member = (name: string, isLearner = false): ClusterMember => ({
 const answers = { moment: undefined, root: '/restored/prod/', safeBump: true } as const;
 
 test('a whole cluster has a directory for each voter', () => {
-  expect(orderOf({ ...answers, wanted: 'all' }, votersOf([member('a'), member('b'), member('l', true)]))).toEqual({
+  expect(
+    buildRestoreRequest({ ...answers, wanted: 'all' }, votersOf([member('a'), member('b'), member('l', true)])),
+  ).toEqual({
     isWatched: true,
     members: [
       { name: 'a', peerUrl: 'https://a:2380', dataDir: '/restored/prod/a' },
@@ -23,12 +32,12 @@ test('a whole cluster has a directory for each voter', () => {
 
 test('each host restores its member through the pool that was typed, or that has the name of the member', () => {
   const peers = votersOf([member('a'), member('b'), member('constructor')]);
-  const order = orderOf({ ...answers, wanted: 'hosts', moment: { revision: 7, timeline: 2 } }, peers);
+  const request = buildRestoreRequest({ ...answers, wanted: 'hosts', moment: { revision: 7, timeline: 2 } }, peers);
   const typed = new Map([
     ['a', ' '],
     ['b', ' host-b '],
   ]);
-  expect(hostOrderOf(order, typed)).toEqual({
+  expect(buildHostRestoreRequest(request, typed)).toEqual({
     revision: 7,
     timeline: 2,
     isWatched: true,
@@ -43,7 +52,10 @@ test('each host restores its member through the pool that was typed, or that has
 
 test('one directory has a member of its own, also while the members are not known', () => {
   for (const wanted of ['one', 'all'] as const) {
-    const { members } = orderOf({ ...answers, wanted }, votersOf(wanted === 'one' ? [member('a'), member('b')] : []));
+    const { members } = buildRestoreRequest(
+      { ...answers, wanted },
+      votersOf(wanted === 'one' ? [member('a'), member('b')] : []),
+    );
     expect(members).toEqual([{ name: 'default', peerUrl: 'http://localhost:2380', dataDir: '/restored/prod/default' }]);
   }
 });
@@ -61,8 +73,11 @@ test('the members can be others than those of the lost cluster', () => {
 });
 
 test('a snapshot file has a directory of its own', () => {
-  const order = orderOf({ ...answers, wanted: 'file', moment: { revision: 7, timeline: 2 } }, votersOf([member('a')]));
-  expect(order).toMatchObject({ asFile: true, members: [{ name: 'default', dataDir: '/restored/prod/snapshot' }] });
+  const request = buildRestoreRequest(
+    { ...answers, wanted: 'file', moment: { revision: 7, timeline: 2 } },
+    votersOf([member('a')]),
+  );
+  expect(request).toMatchObject({ asFile: true, members: [{ name: 'default', dataDir: '/restored/prod/snapshot' }] });
 });
 
 test('data directories of one member or all follow the start of the command', () => {

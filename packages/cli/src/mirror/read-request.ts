@@ -1,10 +1,10 @@
-import type { MirrorOrder, NamedRevision } from '@etcd-ops/actions/mirror';
+import type { MirrorRequest, NamedRevision } from '@etcd-ops/actions/mirror';
 import { SKIPS_MAX } from '@etcd-ops/etcd-client/mirror-records';
 import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { PIN_WORD, type MirrorAction } from '../options/mirror-options.ts';
 import type { MirrorCommandOptions } from './mirror-flags.ts';
 
-type OrderFlags = Pick<
+type RequestFlags = Pick<
   MirrorCommandOptions,
   'revision' | 'time' | 'snapshot' | 'deletionsBelow' | 'repair' | 'replace'
 >;
@@ -15,11 +15,15 @@ const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
 
 /**
- * Parses an action such as `mirror pause` or `mirror skip` into a request (`MirrorOrder`) for the running mirror. Returns undefined for
+ * Parses an action such as `mirror pause` or `mirror skip` into a request (`MirrorRequest`) for the running mirror. Returns undefined for
  * other actions.
  * @throws UsageError
  */
-export function readOrder(given: OrderFlags, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {
+export function readMirrorRequest(
+  given: RequestFlags,
+  action: MirrorAction,
+  words: readonly string[],
+): MirrorRequest | undefined {
   if (action === 'skip') return readSkip(given, words);
   if (action === 'promote') {
     const isOnlyWord = words.length === 1 && (given.revision ?? given.time ?? given.snapshot) === undefined;
@@ -72,7 +76,7 @@ export async function refuseAmbiguousRevisions(
   }
 }
 
-function readSkip(given: OrderFlags, words: readonly string[]): MirrorOrder {
+function readSkip(given: RequestFlags, words: readonly string[]): MirrorRequest {
   const { deletionsBelow: prefix } = given;
   const revisions = namedRevisions(given, words);
   if (revisions.length > 0 && prefix === undefined) return { kind: 'skip', revisions };
@@ -87,7 +91,7 @@ function readSkip(given: OrderFlags, words: readonly string[]): MirrorOrder {
 }
 
 /** Returns the revisions that are given as arguments after the action, or with --revision. */
-function namedRevisions({ revision, time, snapshot }: OrderFlags, words: readonly string[]): NamedRevision[] {
+function namedRevisions({ revision, time, snapshot }: RequestFlags, words: readonly string[]): NamedRevision[] {
   if (words.length === 0) return revision === undefined ? [] : [{ revision }];
   if ((revision ?? time ?? snapshot) !== undefined) {
     throw usage(

@@ -16,7 +16,7 @@ const CONCURRENCY_MAX = 2;
  * - The user has confirmed a shorter retention policy.
  * - A suspended EtcdBackup was deleted. The watcher service does not run for a suspended backup, so it cannot record the deletion.
  */
-export async function runRepositoryOrders(operator: Operator): Promise<void> {
+export async function runRepositoryUpdates(operator: Operator): Promise<void> {
   const { backups, context, signal } = operator;
   const lastSeen = new Map<string, EtcdBackup>();
   const work = async (key: string): Promise<undefined> => {
@@ -37,9 +37,9 @@ export async function runRepositoryOrders(operator: Operator): Promise<void> {
   });
   backups.follow((backup) => {
     const key = keyOf(backup.metadata);
-    const isOrdered = confirmationOf(backup) !== confirmationOf(lastSeen.get(key));
+    const hasNewConfirmation = confirmationOf(backup) !== confirmationOf(lastSeen.get(key));
     lastSeen.set(key, backup);
-    if (isOrdered) queue.add(key);
+    if (hasNewConfirmation) queue.add(key);
   });
   backups.onDelete(({ metadata }) => queue.add(keyOf(metadata)));
   await queue.ended();

@@ -1,7 +1,7 @@
 import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
 import { MirrorTarget, type Checkpoint, type Skip } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test } from 'vitest';
-import { orderSkips } from './order-skip.ts';
+import { requestSkips } from './request-skips.ts';
 
 const CHECKPOINT: Checkpoint = {
   version: 1,
@@ -41,21 +41,21 @@ async function targetOf({ before, after }: Record<'before' | 'after', Partial<Ch
   return target;
 }
 
-test('skips a revision that a running mirror passes right after the order, and none that it wrote before', async () => {
+test('skips a revision that a running mirror passes right after the request, and none that it wrote before', async () => {
   const skip = { revision: 7, timeline: 1 };
   const target = await targetOf({ before: { revision: 6 }, after: { revision: 9 } });
-  await orderSkips(target, [skip]);
+  await requestSkips(target, [skip]);
   await target.load();
-  expect(target.orders.skips).toEqual([skip]);
+  expect(target.requests.skips).toEqual([skip]);
   const late = await targetOf({ before: { revision: 7 }, after: { revision: 9 } });
-  await expect(orderSkips(late, [skip])).rejects.toThrow(
+  await expect(requestSkips(late, [skip])).rejects.toThrow(
     'Revision 7 cannot be skipped: the target cluster is already at revision 7',
   );
 });
 
 test('says when the target already has all or a part of what is skipped', async () => {
   const note = async (skip: Skip, before: Partial<Checkpoint>): Promise<string | undefined> =>
-    (await orderSkips(await targetOf({ before, after: { revision: 9 } }), [skip]))[0]?.en;
+    (await requestSkips(await targetOf({ before, after: { revision: 9 } }), [skip]))[0]?.en;
   const deletions = { deletionsBelow: '/config/', beforeMs: 1 };
   const half = { revision: 6, part: 127 };
   expect(await note(deletions, half)).toContain('already had a part of revision 7');

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readOrder, refuseAmbiguousRevisions } from './read-order.ts';
+import { readMirrorRequest, refuseAmbiguousRevisions } from './read-request.ts';
 
 const NO_FLAGS = { repair: false, replace: false };
 
@@ -24,23 +24,26 @@ test.each([
   ],
   [['184467,184470'], [184_467, 184_470]],
 ])('skip %j', (words, revisions) => {
-  const order = readOrder(NO_FLAGS, 'skip', words);
-  expect(order).toEqual({ kind: 'skip', revisions: revisions.map((revision) => ({ revision })) });
+  const request = readMirrorRequest(NO_FLAGS, 'skip', words);
+  expect(request).toEqual({ kind: 'skip', revisions: revisions.map((revision) => ({ revision })) });
 });
 
 test('a revision can name its timeline', () => {
-  expect(readOrder(NO_FLAGS, 'skip', ['47@2'])).toEqual({ kind: 'skip', revisions: [{ revision: 47, timeline: 2 }] });
-  expect(readOrder(NO_FLAGS, 'promote', ['1,047@t2'])).toMatchObject({ at: { revision: 1_047, timeline: 2 } });
+  expect(readMirrorRequest(NO_FLAGS, 'skip', ['47@2'])).toEqual({
+    kind: 'skip',
+    revisions: [{ revision: 47, timeline: 2 }],
+  });
+  expect(readMirrorRequest(NO_FLAGS, 'promote', ['1,047@t2'])).toMatchObject({ at: { revision: 1_047, timeline: 2 } });
 });
 
 test.each([',', '', '4x', '-1', '1.5', '49-47', '1-99999999', '99999999999999999999', '47@0'])('refuses %j', (word) => {
-  expect(() => readOrder(NO_FLAGS, 'skip', [word])).toThrow('is not a revision');
+  expect(() => readMirrorRequest(NO_FLAGS, 'skip', [word])).toThrow('is not a revision');
 });
 
 test('a promotion takes one revision, and other actions none', () => {
-  expect(() => readOrder(NO_FLAGS, 'promote', ['47,48'])).toThrow('specifies several');
-  expect(readOrder(NO_FLAGS, 'promote', ['latest'])).toEqual({ kind: 'promote' });
-  expect(() => readOrder(NO_FLAGS, 'pause', ['47'])).toThrow('does not accept the argument "47"');
+  expect(() => readMirrorRequest(NO_FLAGS, 'promote', ['47,48'])).toThrow('specifies several');
+  expect(readMirrorRequest(NO_FLAGS, 'promote', ['latest'])).toEqual({ kind: 'promote' });
+  expect(() => readMirrorRequest(NO_FLAGS, 'pause', ['47'])).toThrow('does not accept the argument "47"');
 });
 
 test('refuses a number with commas only while its parts can be revisions to skip, too', async () => {
@@ -52,7 +55,7 @@ test('refuses a number with commas only while its parts can be revisions to skip
 });
 
 test('a promotion keeps the name or the time that it was given, and refuses a second moment', () => {
-  const promote = (flags: object, ...words: string[]) => readOrder({ ...NO_FLAGS, ...flags }, 'promote', words);
+  const promote = (flags: object, ...words: string[]) => readMirrorRequest({ ...NO_FLAGS, ...flags }, 'promote', words);
   expect(promote({}, 'pre-upgrade')).toEqual({ kind: 'promote', pin: 'pre-upgrade' });
   expect(promote({ snapshot: 'pre-upgrade' })).toEqual({ kind: 'promote', pin: 'pre-upgrade' });
   expect(promote({ time: 5 })).toEqual({ kind: 'promote', timeMs: 5 });

@@ -1,19 +1,19 @@
 import { type PlanAnswer, type PlanRequest, type RestoreChanges, restoreChangesSchema } from '@etcd-ops/bus';
-import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
+import type { RestoreBody, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/texts';
 import { EtcdOpsError, issueTexts, joinTexts, newClusterToken } from '@etcd-ops/core';
 import { natsCommand, type NatsReach } from './nats-command.ts';
 
 /** Converts the console's restore form into a NATS request to the restorer service. */
-export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanRequest, 'passwordHashes'> {
-  const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = order;
+export function restoreRequest(cluster: string, body: RestoreBody): Omit<PlanRequest, 'passwordHashes'> {
+  const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = body;
   return {
     cluster,
     token,
-    ...parseRestoreChanges(order),
+    ...parseRestoreChanges(body),
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
-    initialCluster: initialCluster(order),
+    initialCluster: initialCluster(body),
     dataDirs: members.map(({ name, dataDir }) => ({ member: name, dataDir })),
     ...(asFile === undefined ? {} : { snapshotFile: asFile }),
     // Bump the revision if requested. Watching clients would miss changes if etcd's revision fell below the last revision that they saw.
@@ -26,7 +26,7 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
  * Validates the options that change the restored state.
  * @throws EtcdOpsError USAGE if `changes` contains any other option.
  */
-export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
+export function parseRestoreChanges({ changes = {} }: Pick<RestoreBody, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
   if (data !== undefined) return data;
   const fields = Object.keys(restoreChangesSchema.shape).join(', ');
@@ -49,20 +49,20 @@ export interface CommandReach {
 
 interface PlanContext extends CommandReach {
   cluster: string;
-  order: RestoreOrder;
+  body: RestoreBody;
   /** Duration of the last test restore of this cluster. */
   restoreMs: number | undefined;
 }
 
 /** Converts a restore plan from the restorer service into the console's preview. The preview includes the equivalent command. */
-export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, ...reach }: PlanContext): RestorePlan {
+export function describeRestore(plan: PlanAnswer, { cluster, body, restoreMs, ...reach }: PlanContext): RestorePlan {
   const { revision, timeline } = plan;
-  const { token = newClusterToken() } = order;
+  const { token = newClusterToken() } = body;
   return {
     token,
-    ...summarizePlan(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
+    ...summarizePlan(plan, restoreMs === undefined ? undefined : restoreMs * body.members.length),
     // The command names the revision, so that it restores the same state if it is run later.
-    command: equivalentCommand(restoreRequest(cluster, { ...order, revision, timeline, token }), reach),
+    command: equivalentCommand(restoreRequest(cluster, { ...body, revision, timeline, token }), reach),
   };
 }
 
@@ -103,6 +103,6 @@ export function equivalentCommand(
   return restoreCommandWords(flags, { ...request, ...file });
 }
 
-function initialCluster({ members }: RestoreOrder): string {
+function initialCluster({ members }: RestoreBody): string {
   return members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 }
