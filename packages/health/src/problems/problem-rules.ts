@@ -98,8 +98,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
 
   'no-daemon': { delayMs: 45_000 },
   'daemon-changing': { delayMs: MINUTE },
-  // After an outage of all hosts, the record of every standby daemon has expired. The delay gives the standbys time to boot, in
-  // any order.
+  // After an outage of all hosts, the record of every standby daemon has expired. The delay gives the standbys time to boot, in any order.
   'standby-down': { per: 'host', delayMs: 2 * REBOOT, causes: ['member-down'] },
   // The delay leaves time to copy new certificates or keys to one machine after another.
   'machine-unable': { per: 'host', delayMs: MINUTE },

@@ -28,9 +28,8 @@ const NOTICE_MS = 40_000;
 const HEAD_AGE_MS_MAX = 15_000;
 
 /**
- * Polls the writer records in a repository, and shares the result within this process. At Amazon S3,
- * one listing costs the same as twelve reads. So while the active writer renews its lease on time, the poll reads only that writer's record
- * instead of listing all records.
+ * Polls the writer records in a repository, and shares the result within this process. At Amazon S3, one listing costs the same as twelve
+ * reads. So while the active writer renews its lease on time, the poll reads only that writer's record instead of listing all records.
  *
  * Leases expire by the store's clock. The store's time is initially assumed to equal this host's time, and each observed renewal corrects
  * that estimate.
@@ -118,8 +117,7 @@ export class WriterPoll {
   }
 
   /**
-   * Returns the writer records. While one of them is active, only its record is read
-   * again.
+   * Returns the writer records. While one of them is active, only its record is read again.
    * @param ageMsMax An earlier result up to this age is reused if it shows an active daemon or fleet.
    */
   async read({ ageMsMax = 0, signal }: { ageMsMax?: number; signal?: AbortSignal } = {}): Promise<WriterEntry[]> {

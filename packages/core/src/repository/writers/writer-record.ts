@@ -32,9 +32,8 @@ function membersField() {
 }
 
 /**
- * The writer record shows which daemon or fleet writes to the repository, and which running cluster it
- * backs up. Each daemon or fleet has one record, and renews it while it runs. This detects a second cluster with the same name before the
- * two histories are mixed.
+ * The writer record shows which daemon or fleet writes to the repository, and which running cluster it backs up. Each daemon or fleet has
+ * one record, and renews it while it runs. This detects a second cluster with the same name before the two histories are mixed.
  */
 export const writerRecordSchema = lazily(() =>
   z.object({
