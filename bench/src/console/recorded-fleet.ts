@@ -2,6 +2,7 @@ import {
   clusterKey,
   clusterSpecs,
   clusterSpecSchema,
+  defineSummary,
   lastDone,
   lastDoneKey,
   owners,
@@ -85,7 +86,7 @@ async function recordOne(bus: Bus, name: string, bucket: string): Promise<void> 
   for (const kind of ['full', 'delta', 'gc'] as const) {
     await lastDone(bus).put(lastDoneKey(kind, name), {
       ...done,
-      summary: { bytes: 50_000_000, revision: 900_000, plainBytes: 420_000_000 },
+      summary: defineSummary('full', { bytes: 50_000_000, revision: 900_000, plainBytes: 420_000_000 }),
     });
   }
 }

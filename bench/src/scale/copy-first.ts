@@ -1,4 +1,13 @@
-import { EventWriter, lastDone, lastDoneKey, positionKey, positions, type Bus } from '@etcd-ops/bus';
+import {
+  defineSummary,
+  EventWriter,
+  lastDone,
+  lastDoneKey,
+  positionKey,
+  positions,
+  readSummary,
+  type Bus,
+} from '@etcd-ops/bus';
 import { until } from './process-facts.ts';
 import type { S3Process } from './s3.ts';
 
@@ -22,7 +31,7 @@ export async function copierOfFirst(bus: Bus, s3: S3Process, first: string): Pro
     message: () => `${first} got no backup`,
   });
   const { position, full } = await read();
-  const firstId = String(full!.summary['clusterId']);
+  const { clusterId: firstId = '', key: firstKey = '' } = readSummary('full', full!.summary);
   const done = { version: 1, taskId: 'copied', finishedAt: new Date().toISOString(), ok: true, summary: {} } as const;
   // A merge is due at the end of each window with a new backup. For a cluster that has long been idle, all of those are over.
   const mergedTo = new Date(Date.now() + 2 * DAY_MS).toISOString();
@@ -35,7 +44,10 @@ export async function copierOfFirst(bus: Bus, s3: S3Process, first: string): Pro
     const start = { timeline, clusterId, revision, digest, observedMs: Date.now(), leasesAskedTo: revision };
     const { sequence } = await writer.publish({ kind: 'start', cause: 'first', ...start });
     await positions(bus).put(positionKey(cluster), { ...position!, clusterId: id, sequence });
-    const summary = { ...full!.summary, clusterId: id, key: String(full!.summary['key']).replace(first, cluster) };
+    const summary = {
+      ...full!.summary,
+      ...defineSummary('full', { clusterId: id, key: firstKey.replace(first, cluster) }),
+    };
     await lastDone(bus).put(lastDoneKey('full', cluster), { ...full!, summary });
     await lastDone(bus).put(lastDoneKey('gc', cluster), done);
     await lastDone(bus).put(lastDoneKey('merge', cluster), { ...done, tick: mergedTo });

@@ -8,6 +8,7 @@ import {
   doneSubject,
   eventsStream,
   eventsSubject,
+  readSummary,
   restoreAnswerSchema,
   snapshotAnswerSchema,
   taskResultSchema,
@@ -56,7 +57,7 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
     prepare: async (fleet) => void (await writeWhile(fleet, (revisions) => revisions < BACKLOG_REVISIONS)),
     async run(fleet) {
       const results = await Promise.all(fleet.clusters.map(({ name }) => runJob(fleet, 'delta', name)));
-      const bytes = sum(results.map(({ summary }) => Number(summary['plainBytes'])));
+      const bytes = sum(results.map(({ summary }) => readSummary('full', summary).plainBytes!));
       const written = fleet.clusters.length * BACKLOG_REVISIONS * OBJECTS_A_REVISION * VALUE_BYTES;
       if (bytes < written) throw new Error(`The deltas have ${bytes} of ${written} bytes`);
       return bytes / 1e6;

@@ -28,7 +28,8 @@ interface Job {
 const proof: Job = {
   async run({ site }) {
     const summary = await site.task({ kind: 'verify', depth: 'prove', scope: { kind: 'newest' } });
-    assert(summary['verdict'] === 'sound' && JSON.stringify(summary).includes('recoveryMs'), JSON.stringify(summary));
+    const hasBooted = summary.proofs?.some(({ outcome }) => outcome?.recovery !== undefined) === true;
+    assert(summary.verdict === 'sound' && hasBooted, JSON.stringify(summary));
   },
 };
 
@@ -72,7 +73,7 @@ export const JOBS: Record<string, Job> = {
     prepare: ({ site }) => churn(site, 0.1),
     async run({ site }) {
       const summary = await site.task({ kind: 'merge', interim: true });
-      assert('base' in summary, JSON.stringify(summary));
+      assert(summary.base !== undefined, JSON.stringify(summary));
     },
   },
   // Stay below 64 MiB, because a watcher that is further behind catches up from a full snapshot.

@@ -3,7 +3,16 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { connectBus, dispatchTask, findResult, positionKey, positions, type TaskInput } from '@etcd-ops/bus';
+import {
+  connectBus,
+  dispatchTask,
+  findResult,
+  positionKey,
+  positions,
+  readSummary,
+  type TaskInput,
+  type TaskSummary,
+} from '@etcd-ops/bus';
 import { Identities, pollUntil } from '@etcd-ops/core';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import {
@@ -127,20 +136,20 @@ export async function startSite(stack: AsyncDisposableStack, options: SiteOption
     },
 
     /** Has the daemon run a task, and returns its summary. */
-    async task(fields: Partial<TaskInput>): Promise<Record<string, unknown>> {
+    async task<K extends TaskInput['kind']>(fields: Partial<TaskInput> & { kind: K }): Promise<TaskSummary<K>> {
       await using bus = await connect();
       const task = { version: 1, cluster: NAME, cause: 'request', createdAt: new Date().toISOString(), ...fields };
       let id = '';
       const isQueued = async (): Promise<boolean> =>
         (await dispatchTask(bus, { ...task, id: (id = randomUUID()) } as TaskInput)) === 'accepted';
       await until(isQueued, { ...WAITING, message });
-      const wanted = { kind: fields.kind!, cluster: NAME, id, since: task.createdAt };
+      const wanted = { kind: fields.kind, cluster: NAME, id, since: task.createdAt };
       const result = await pollUntil(() => findResult(bus, wanted), {
         timeoutMs: WAITING.timeoutMs,
         everyMs: WAITING.pollMs,
       });
       if (result?.ok !== true) throw new Error(`The task failed: ${JSON.stringify(result)}`);
-      return result.summary;
+      return readSummary<K>(fields.kind, result.summary);
     },
 
     /** Writes the first keys of the database, up to this share of all. */

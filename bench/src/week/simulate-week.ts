@@ -1,4 +1,4 @@
-import { clusterSpecSchema, type ClusterSpecInput, type TaskResult } from '@etcd-ops/bus';
+import { clusterSpecSchema, defineSummary, type ClusterSpecInput, type TaskResult } from '@etcd-ops/bus';
 import {
   deltaKey,
   fullKey,
@@ -102,15 +102,18 @@ class Repository {
     const key = fullKey({ cluster: CLUSTER, codec: 'none', ...place });
     const manifest = { compactRevision: this.#revision, cause: 'schedule', ...(isInterim && { interim: true }) };
     this.timeline.fulls.push({ ...place, key, bytes, modifiedAtMs: this.nowMs, manifest: manifest as FullManifest });
-    const full = { key, revision: this.#revision, bytes, plainBytes, interim: isInterim };
+    const full = { key, revision: this.#revision, bytes, plainBytes };
     if (kind === 'full') this.reads++;
-    this.#report(kind, kind === 'full' ? full : { base: full });
+    this.#report(
+      kind,
+      kind === 'full' ? defineSummary(kind, { ...full, interim: isInterim }) : defineSummary(kind, { base: full }),
+    );
   }
 
   addDelta({ storedBytes: bytes, plainBytes }: Size): void {
     const revision = ++this.#revision;
     this.#store({ first: revision, last: revision, lastObservedMs: this.nowMs, bytes });
-    this.#report('delta', { revision, bytes, plainBytes });
+    this.#report('delta', defineSummary('delta', { revision, bytes, plainBytes }));
   }
 
   /** Merges deltas, smaller windows first, as a restorer that runs every few minutes would. A merged delta is as large as its inputs. */

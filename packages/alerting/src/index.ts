@@ -24,4 +24,3 @@ export { observeServices, partialObservation, noDaemonObservation, type Observat
 export { ProblemMonitor } from './problems/problem-monitor.ts';
 export { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
 export { repositoryLog } from './problems/repository-log.ts';
-export { numberOf, recordOf } from './result-facts.ts';

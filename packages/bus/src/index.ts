@@ -133,7 +133,6 @@ export { type Attempt } from './messages/tasks/attempt.ts';
 export { deadLetterSchema } from './messages/tasks/dead-letter.ts';
 export { type DeltaTask } from './messages/tasks/delta-task.ts';
 export {
-  blockedSchema,
   fleetAnswerSchema,
   fleetRequestSchema,
   type FleetAnswer,
@@ -258,6 +257,19 @@ export {
   type StatusRequest,
   type Verdict,
 } from './messages/api/status-api.ts';
+export { rawSummarySchema } from './messages/tasks/task-base.ts';
+export {
+  readFailure,
+  readFailureFields,
+  readKeptSpec,
+  readOverview,
+  readSuccess,
+  readSummary,
+  type KeptSpec,
+} from './messages/tasks/summaries/read-summary.ts';
+export { defineSummary, type TaskSummary } from './messages/tasks/summaries/task-summary.ts';
+export { fullSummarySchema } from './messages/tasks/summaries/upload-summaries.ts';
+export type { FoundDamage } from './messages/tasks/summaries/verify-summary.ts';
 export { taskResultSchema, type TaskResult } from './messages/tasks/task-result.ts';
 export { taskSchema, type Task, type TaskInput, type TaskOf } from './messages/tasks/task.ts';
 
@@ -283,7 +295,7 @@ export { isCancelledJob } from './tasks/cancel-watch.ts';
 export { TaskSlots, type Obstacle, type SlotOptions, type TaskSize } from './tasks/task-slots.ts';
 export { growingPause, runTasks, type RunTasksOptions } from './tasks/run-tasks.ts';
 export { type TaskEvent } from './tasks/task-events.ts';
-export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';
+export { TaskOutcome, type TaskContext } from './tasks/task-handler.ts';
 
 export { awaitJob, OUTAGE_MS_MAX } from './services/await-job.ts';
 export { refusalSchema, type Correction, type Refusal } from './messages/api/refusal.ts';

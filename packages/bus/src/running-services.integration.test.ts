@@ -28,7 +28,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     await using uploader = await connectAs(server, 'uploader');
     await using scheduler = await connectAs(server, 'scheduler');
     await using watcher = await connectAs(server, 'watcher');
-    const handler = () => Promise.resolve({});
+    const handler = () => Promise.resolve(undefined);
     const work = runTasks(uploader, { kind: 'full', concurrencyMax: 1, handler, signal: stop.signal });
     const follow = followStream(scheduler, {
       stream: HISTORY_STREAM,
@@ -76,7 +76,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     const stop = new AbortController();
     await using uploader = await connectAs(server, 'uploader');
     await using restorer = await connectAs(server, 'restorer');
-    const handler = () => Promise.resolve({});
+    const handler = () => Promise.resolve(undefined);
     const work = runTasks(uploader, { kind: 'full', concurrencyMax: 1, handler, signal: stop.signal });
     await eventually(() => isPoolServed(operator, { kind: 'full', pool: ANY_POOL }));
     const services = await runningServices(restorer);

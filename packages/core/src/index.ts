@@ -310,7 +310,7 @@ export { planMerges, windowName, type MergeDoubts, type MergeJob } from './opera
 export { proveEdge } from './operations/verify/prove-edge.ts';
 export { proveStoredEdge } from './operations/verify/prove-stored-edge.ts';
 export type { Rehearsal, RehearsedRestore } from './operations/verify/prove-outcome.ts';
-export type { ProofComparison, ProofOutcome } from './repository/proofs/proof-record.ts';
+export { proofOutcomeSchema, type ProofComparison, type ProofOutcome } from './repository/proofs/proof-record.ts';
 export { removeObsoleteEvidence } from './operations/verify/obsolete-evidence.ts';
 export { type ExpectedHash } from './operations/verify/hash-comparison.ts';
 export { verifyRepository } from './operations/verify/verify-repository.ts';

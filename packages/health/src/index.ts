@@ -99,7 +99,7 @@ export {
   type RepositoryContents,
   type RepositoryReading,
 } from './backups/repository-reading.ts';
-export { assessDamage, foundDamageSchema } from './backups/found-damage.ts';
+export { assessDamage } from './backups/found-damage.ts';
 export type { LastStored } from './backups/last-stored.ts';
 export { newestSeen } from './backups/newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './report/judge-upkeep.ts';

@@ -1,4 +1,11 @@
-import { clusterSpecs, clusterSpecSchema, type Bus, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
+import {
+  clusterSpecs,
+  clusterSpecSchema,
+  type Bus,
+  type ClusterSpec,
+  type KeptSpec,
+  type LastDone,
+} from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   decodeClusterRecord,
@@ -10,7 +17,7 @@ import {
 import { ManualClock } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
-import { keepSpec, type KeptSpec } from './kept-spec.ts';
+import { keepSpec } from './kept-spec.ts';
 import { createLogger } from './logger.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });

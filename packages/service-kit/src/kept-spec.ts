@@ -1,7 +1,16 @@
 import { createHash } from 'node:crypto';
 import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { clusterKey, clusterSpecs, readSpecSource, type Bus, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
+import {
+  clusterKey,
+  clusterSpecs,
+  readKeptSpec,
+  readSpecSource,
+  type Bus,
+  type ClusterSpec,
+  type KeptSpec,
+  type LastDone,
+} from '@etcd-ops/bus';
 import {
   clusterRecordKey,
   decodeClusterRecord,
@@ -58,14 +67,6 @@ type RecordOptions = Omit<SpecArrival, 'host'> &
   Pick<KeepSpecOptions, 'isWithoutLease'> & { logger?: Logger; signal: AbortSignal };
 
 /**
- * The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if the configuration in the
- * repository is unknown.
- */
-export interface KeptSpec {
-  spec?: string;
-}
-
-/**
  * Saves a cluster's spec beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the backup store. The
  * store is not contacted if the previous task of this kind saved the same spec. This function never throws, because the task itself has
  * succeeded.
@@ -84,7 +85,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
   } = options;
   const kept = { spec: fingerprintOf(spec) };
   const isCompared = compared.get(spec.name) === kept.spec;
-  if (isCompared && lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
+  if (isCompared && lastDone?.ok === true && readKeptSpec(lastDone.summary).spec === kept.spec) return kept;
   compared.set(spec.name, kept.spec);
   try {
     const source = bus && { ...(await readSpecSource(bus)), ...(!isOneOff && { isScheduled: true }) };

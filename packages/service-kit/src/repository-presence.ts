@@ -1,4 +1,4 @@
-import { failureSchema, lastDone, lastDoneKey, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, readFailure, readSummary, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { clusterPrefix, EtcdOpsError, parseObjectKey, type ObjectStore } from '@etcd-ops/core';
 
 /**
@@ -25,8 +25,9 @@ export class RepositoryPresence {
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
     if (await this.#isPresent(spec, store)) return;
     const summary = await this.#lastFull(spec);
-    const wasRefused = failureSchema.safeParse(summary['failure']).data;
-    const lastStore = wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : summary['store'];
+    const wasRefused = readFailure(summary);
+    const lastStore =
+      wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : readSummary('full', summary).store;
     // A cluster that was moved to a different store starts there with an empty directory, which is not a loss.
     if (this.#seen.has(repositoryId(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
   }
@@ -39,16 +40,16 @@ export class RepositoryPresence {
   async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
     const place = repositoryId(spec, store);
-    const known = this.#seen.get(place) ?? (await this.#lastFull(spec))['key'];
-    let found = typeof known === 'string' && (await store.stat(known)) !== undefined ? known : undefined;
+    const known = this.#seen.get(place) ?? readSummary('full', await this.#lastFull(spec)).key;
+    let found = known !== undefined && (await store.stat(known)) !== undefined ? known : undefined;
     // The object that was seen earlier may have expired and been deleted, so look for another object.
     found ??= await findLastingKey(store, spec.name);
     if (found !== undefined) this.#seen.set(place, found);
     return found !== undefined;
   }
 
-  async #lastFull({ name }: ClusterSpec): Promise<Record<string, unknown>> {
-    return (await lastDone(this.#bus).get(lastDoneKey('full', name)))?.value.summary ?? {};
+  async #lastFull({ name }: ClusterSpec): Promise<object | undefined> {
+    return (await lastDone(this.#bus).get(lastDoneKey('full', name)))?.value.summary;
   }
 }
 

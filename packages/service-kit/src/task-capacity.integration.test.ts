@@ -44,9 +44,9 @@ test.for([1, 10])('a small delta passes backlogs of %i MiB, which keep their ord
     measure: async ({ cluster }) => ({ bytes: cluster === 'quiet' ? 3_000 : mebibytes * MIB }),
     async handler({ cluster }) {
       started.push(cluster);
-      if (cluster === 'quiet') return {};
+      if (cluster === 'quiet') return undefined;
       await Promise.race([uploads.promise, new Promise<void>((end) => endOf.set(cluster, end))]);
-      return {};
+      return undefined;
     },
   });
   try {

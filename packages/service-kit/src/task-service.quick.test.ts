@@ -25,7 +25,7 @@ test('a task spares the disk of etcd, unless a recovery waits for it', skipFor(m
   const isPaced: Record<string, boolean> = {};
   const handler = async ({ id }: FullTask) => {
     isPaced[id] = currentPace() !== undefined;
-    return { summary: {} };
+    return undefined;
   };
   const context = await fixture.createContext('uploader');
   await using _running = await fixture.run(
@@ -87,7 +87,7 @@ test(
     await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });
     let hold: EtcdOpsError | undefined = new EtcdOpsError('STORE_BUSY', { message: 'HTTP 503' });
     const context = { ...(await fixture.createContext('uploader')), uploadHold: () => hold };
-    const handler = async () => ({ summary: {} });
+    const handler = async () => undefined;
     await using _running = await fixture.run(
       createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, attemptsMax: 1, handler }),
     );

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { lastDone, lastDoneKey, type Bus, type TaskSize } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, readSummary, type Bus, type TaskSize } from '@etcd-ops/bus';
 import { bytesBelowLimit, readFreeSpace } from '@etcd-ops/core';
 
 /**
@@ -11,8 +11,7 @@ export async function estimateByLastFull(bus: Bus, cluster: string, directory: s
     lastDone(bus).get(lastDoneKey('full', cluster)),
     readUsableBytes(directory),
   ]);
-  const bytes = last?.value.summary['plainBytes'];
-  return { bytes: typeof bytes === 'number' ? bytes : undefined, freeBytes };
+  return { bytes: readSummary('full', last?.value.summary).plainBytes, freeBytes };
 }
 
 /**

@@ -50,7 +50,7 @@ export interface CollectReport {
   /** The objects that the store refused to delete, in this run or a recent one. A later run tries to delete them again. */
   refused: { count: number; problems: { key: string; problem: string }[] };
   /** The revision ranges that can no longer be restored after all planned deletions are done. */
-  lost: { timeline: number; from: number; to: number; fromTime?: string; toTime?: string }[];
+  lost: ReturnType<typeof describeLostRange>[];
   /** The number of temporary files and partial uploads of crashed processes that were removed. */
   swept: number;
   /** The number of object locks that were extended. It is set only with `retention.extendLocks`. */
@@ -105,6 +105,12 @@ export async function collectGarbage(options: CollectOptions): Promise<CollectRe
   return { ...reportOf(collection, done), ...blockedOf(collection, spec.retention.graceMs) };
 }
 
+/** Returns the summary for the task history. It leaves out the list of kept objects, which only a preview needs. */
+export function summarizeCollection(report: CollectReport) {
+  const { kept, changed: _, ...rest } = report;
+  return { ...rest, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } };
+}
+
 function blockedOf({ inventory, stage: { held } }: Collection, graceMs: number): Pick<CollectReport, 'blocked'> {
   const keys = new Set(held.flatMap(({ decision }) => decision.keys));
   const marks = inventory.retention?.marks.filter((mark) => markedKeys(mark).some((key) => keys.has(key))) ?? [];
@@ -136,15 +142,19 @@ function reportOf({ plan, stage, losses }: Collection, done: CollectionReport | 
       count: stage.refused.length + problems.length + (done?.untried ?? 0),
       problems: problems.slice(0, SHOWN_MAX),
     },
-    lost: losses.lost.slice(-SHOWN_MAX).map(({ fromTimeMs, toTimeMs, ...range }) => ({
-      ...range,
-      ...(fromTimeMs === undefined ? {} : { fromTime: new Date(fromTimeMs).toISOString() }),
-      ...(toTimeMs === undefined ? {} : { toTime: new Date(toTimeMs).toISOString() }),
-    })),
+    lost: losses.lost.slice(-SHOWN_MAX).map(describeLostRange),
     swept: done?.swept ?? 0,
     changed:
       done !== undefined &&
       done.removed.length + done.marked.length + done.refused.length + done.swept + done.recordsRemoved > 0,
+  };
+}
+
+function describeLostRange({ fromTimeMs, toTimeMs, ...range }: Collection['losses']['lost'][number]) {
+  return {
+    ...range,
+    ...(fromTimeMs === undefined ? {} : { fromTime: new Date(fromTimeMs).toISOString() }),
+    ...(toTimeMs === undefined ? {} : { toTime: new Date(toTimeMs).toISOString() }),
   };
 }
 

@@ -1,7 +1,7 @@
-import type { ClusterSpec, DestinationSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
+import { TaskOutcome, type ClusterSpec, type DestinationSpec, type TaskContext } from '@etcd-ops/bus';
 import { copyRepository, otherObject, replicate, retentionPolicyOf, type ObjectStore } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
-import type { CollectReport } from './collect.ts';
+import { summarizeCollection, type CollectReport } from './collect.ts';
 
 export interface CopyTaskOptions {
   spec: ClusterSpec;
@@ -25,7 +25,7 @@ const KEYS_MAX = 8;
  * A copied pin can make the destination keep a lot of data. Pins are therefore copied only if the destination is a replica.
  * @throws EtcdOpsError from `copyRepository` or `collectGarbage`. Objects that were copied before the error stay in the destination.
  */
-export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome> {
+export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome<'copy'>> {
   const { spec, destination, source, target, collect, clock, logger, context } = options;
   const { name: cluster, timezone: timeZone } = spec;
   const { name, replica = false } = destination;
@@ -43,18 +43,17 @@ export async function runCopyTask(options: CopyTaskOptions): Promise<TaskOutcome
   if (damaged.length > 0) {
     logger.error('copy-incomplete', { cluster, destination: name, damaged });
   }
-  const { kept, changed: _, ...collected } = await collect();
+  const retention = summarizeCollection(await collect());
   // Fail the task if the destination has a different object under the same key, so that `status` and the notifications report that object.
   // Everything else has already been copied and garbage-collected.
   if (differing[0] !== undefined) throw otherObject(differing[0], target.description);
-  const summary = {
+  return TaskOutcome.of('copy', {
     destination: name,
     planned,
     copied,
     present,
     gone: gone.length,
     damaged: { count: damaged.length, keys: damaged.slice(0, KEYS_MAX).map(({ key }) => key) },
-    retention: { ...collected, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } },
-  };
-  return { summary };
+    retention,
+  });
 }

@@ -1,4 +1,4 @@
-import { fleetId, readSpecSource, type ClusterSpec } from '@etcd-ops/bus';
+import { fleetId, readSpecSource, TaskOutcome, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeWriter,
   otherWriters,
@@ -22,7 +22,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { collectGarbage, type CollectReport } from './collect.ts';
+import { collectGarbage, summarizeCollection, type CollectReport } from './collect.ts';
 import { runCopyTask } from './copy-task.ts';
 import { AbandonedSweep } from './sweep-abandoned.ts';
 import { garbageCollectorSettings, type GarbageCollectorSettings } from './settings.ts';
@@ -70,7 +70,7 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       const keep = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
       const kept = report.dryRun ? {} : await keepSpec(spec, { ...keep, isWithoutLease: true });
       const held = retention !== spec.retention && { isRetentionHeld: true };
-      return { changed: report.changed, summary: { ...summaryOf(report), ...kept, ...held } };
+      return TaskOutcome.of('gc', { ...summarizeCollection(report), ...kept, ...held }, { changed: report.changed });
     },
   });
 }
@@ -90,7 +90,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
       const spec = context.clusters.get(cluster);
       const destination = spec?.destinations?.find((one) => one.name === name);
       // While the task was queued, the destination was removed from the cluster's spec, or the cluster was removed from the fleet.
-      if (spec === undefined || destination === undefined) return { changed: false };
+      if (spec === undefined || destination === undefined) return TaskOutcome.of('copy', {}, { changed: false });
       try {
         const [source, target] = [await context.openStore(spec.store), await context.openStore(destination.store)];
         const collector = collectors.get(name) ?? new Collector(context, settings, metrics);
@@ -113,7 +113,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
           logger,
           context: taskContext,
         });
-        return { summary: { ...summary, ...kept } };
+        return TaskOutcome.of('copy', { ...summary, ...kept });
       } catch (error) {
         throw withOffsiteFlags(error, destination);
       }
@@ -210,12 +210,6 @@ class Collector {
     }
     return report;
   }
-}
-
-/** Returns the summary for the task history. It leaves out the list of kept objects, which only a preview needs. */
-function summaryOf(report: CollectReport): Record<string, unknown> {
-  const { kept, changed: _, ...rest } = report;
-  return { ...rest, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } };
 }
 
 type GcMetrics = ReturnType<typeof createGcMetrics>;

@@ -1,4 +1,12 @@
-import { dispatchTask, lastDone, lastDoneKey, positionKey, positions, type ClusterSpec } from '@etcd-ops/bus';
+import {
+  dispatchTask,
+  lastDone,
+  lastDoneKey,
+  positionKey,
+  positions,
+  type ClusterSpec,
+  type TaskSummary,
+} from '@etcd-ops/bus';
 import { BoltFile, digestOfRevision, listWitnesses } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository } from '@etcd-ops/core/testing';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
@@ -98,7 +106,7 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
 
   test('without deltas, is compacted only to a full of its own', async () => {
     const clusterId = cluster.clusterId.toString(16);
-    const compactAfter = async (ok: boolean, summary: Record<string, unknown>) => {
+    const compactAfter = async (ok: boolean, summary: TaskSummary<'full'>) => {
       const done = { version: 1, taskId: 'full', finishedAt: AT, ok, summary } as const;
       await lastDone(fixture.bus).put(lastDoneKey('full', 'test'), done);
       return await compact({

@@ -1,4 +1,4 @@
-import { lastDone, lastDoneKey, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, positionKey, positions, readSummary, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import {
   isEtcdOpsError,
   listingCacheOf,
@@ -100,9 +100,9 @@ async function storedRevision(
 ): Promise<number | undefined> {
   if (snapshots.deltaPeriodMs === 0) {
     const full = (await lastDone(bus).get(lastDoneKey('full', name)))?.value;
-    if (full?.ok !== true || full.summary['clusterId'] !== clusterId) return undefined;
-    const revision = Number(full.summary['revision']);
-    return revision <= head ? revision : undefined;
+    const stored = readSummary('full', full?.ok === true ? full.summary : undefined);
+    const { revision = Infinity } = stored;
+    return stored.clusterId === clusterId && revision <= head ? revision : undefined;
   }
   const position = (await positions(bus).get(positionKey(name)))?.value;
   if (position === undefined) return undefined;

@@ -1,11 +1,5 @@
 import { connect } from 'node:http2';
-import {
-  defragAndDisarm,
-  defragCluster,
-  readClusterView,
-  type DefragOptions,
-  type DefragReport,
-} from '@etcd-ops/actions/defrag';
+import { defragAndDisarm, defragCluster, readClusterView, type DefragOptions } from '@etcd-ops/actions/defrag';
 import {
   clusterKey,
   clusterSpecs,
@@ -15,6 +9,7 @@ import {
   ensureTopology,
   lastDone,
   lastDoneKey,
+  readSummary,
   type LastDone,
 } from '@etcd-ops/bus';
 import { fakeDisk } from '@etcd-ops/core/testing';
@@ -258,7 +253,7 @@ it('processes a task of the scheduler with the settings of the spec, also after 
   expect(await run('d0', 'schedule')).toMatchObject({ ok: false, summary: { failure: { code: 'DEFRAG_REFUSED' } } });
   const done = await run('d1', 'request');
   expect(done).toMatchObject({ ok: true, taskId: 'd1' });
-  expect((done.summary as unknown as DefragReport).members).toMatchObject([{ outcome: 'defragmented' }]);
+  expect(readSummary('defrag', done.summary).members).toMatchObject([{ outcome: 'defragmented' }]);
   expect(await metrics.text()).toMatch(/etcdops_defrag_reclaimed_bytes_total{cluster="prod"} [1-9]/);
   stop.abort();
   await ended;

@@ -1,5 +1,5 @@
 import { defragAndDisarm, type DefragReport } from '@etcd-ops/actions/defrag';
-import { positions } from '@etcd-ops/bus';
+import { positions, TaskOutcome } from '@etcd-ops/bus';
 import {
   createTaskService,
   joinServices,
@@ -45,8 +45,8 @@ function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings
         // Compacts first, because etcd caches the hash that it computes during a compaction, which makes HashKV cheap.
         const compactedTo = await compactHistory(etcd, spec, { ...context, signal });
         const witness = { spec, positions: positions(bus), store, etcd, logger, metrics, clock, signal, lastDone };
-        const { summary, ...outcome } = await runWitnessTask(witness);
-        return { ...outcome, summary: { ...summary, ...(compactedTo === undefined ? {} : { compactedTo }) } };
+        const { summary, changed } = await runWitnessTask(witness);
+        return TaskOutcome.of('witness', { ...summary, compactedTo }, { changed });
       });
     },
   });
@@ -90,10 +90,8 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
           onProgress: ({ en }) => taskContext.progress({ phase: en.slice(0, 64), bytesDone: 0 }),
         });
         metrics.note(spec.name, report);
-        return {
-          summary: { ...report, ...(compactedTo === undefined ? {} : { compactedTo }) },
-          changed: report.members.some(({ outcome }) => outcome === 'defragmented'),
-        };
+        const changed = report.members.some(({ outcome }) => outcome === 'defragmented');
+        return TaskOutcome.of('defrag', { ...report, compactedTo }, { changed });
       });
     },
   });

@@ -1,5 +1,5 @@
 import { readClusterView, type MemberView } from '@etcd-ops/actions/defrag';
-import { positionKey, type ClusterSpec, type LastDone, type Position, type TaskOutcome } from '@etcd-ops/bus';
+import { positionKey, readSummary, TaskOutcome, type ClusterSpec, type LastDone, type Position } from '@etcd-ops/bus';
 import {
   describeError,
   isEtcdOpsError,
@@ -59,7 +59,7 @@ export function createWitnessMetrics(metrics: Metrics) {
 const COMPACTION_MS = 60_000;
 
 /** Stores witnesses. A member is asked only if it has cached the hash during a compaction, or if the cluster's spec allows a full scan. */
-export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskOutcome> {
+export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskOutcome<'witness'>> {
   const { spec, store, etcd, logger, clock, signal } = options;
   const cluster = spec.name;
   const timeline = (await readPosition(options))?.timeline;
@@ -124,14 +124,12 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   options.metrics.taken.add({ cluster }, distinct.length);
   const isFree = plan.kind === 'free';
   const now: LastWitnesses = isFree ? { ...last, compactRevision } : { ...last, scanMs: clock.now() };
-  return {
-    changed: distinct.length > 0,
-    summary: {
-      kind: plan.kind,
-      known: { timeline, ...(distinct.length > 0 ? now : last) },
-      witnesses: distinct.map(({ revision, hash, memberId }) => ({ revision, hash, memberId })),
-    },
+  const summary = {
+    kind: plan.kind,
+    known: { timeline, ...(distinct.length > 0 ? now : last) },
+    witnesses: distinct.map(({ revision, hash, memberId }) => ({ revision, hash, memberId })),
   };
+  return TaskOutcome.of('witness', summary, { changed: distinct.length > 0 });
 }
 
 async function requestWitness(
@@ -243,21 +241,13 @@ function contradicts(one: WitnessRecord, other: WitnessRecord): boolean {
   return one.revision === other.revision && one.compactRevision === other.compactRevision && one.hash !== other.hash;
 }
 
-function nothing(reason: string, known?: LastWitnesses & { timeline: number }): TaskOutcome {
-  return { changed: false, summary: { reason, ...(known === undefined ? {} : { known }) } };
+function nothing(reason: string, known?: LastWitnesses & { timeline: number }): TaskOutcome<'witness'> {
+  return TaskOutcome.of('witness', { reason, known }, { changed: false });
 }
 
 /** Returns the information about witnesses that the previous task saved. Information about another timeline is ignored. */
 function knownWitnesses(done: LastDone | undefined, timeline: number): LastWitnesses {
-  const known = done?.ok === true ? done.summary['known'] : undefined;
-  const none = { compactRevision: -1, scanMs: undefined };
-  if (typeof known !== 'object' || known === null || !('timeline' in known) || known.timeline !== timeline) return none;
-  const { compactRevision, scanMs } = { compactRevision: undefined, scanMs: undefined, ...known } as Record<
-    string,
-    unknown
-  >;
-  return {
-    compactRevision: typeof compactRevision === 'number' ? compactRevision : -1,
-    scanMs: typeof scanMs === 'number' ? scanMs : undefined,
-  };
+  const { known } = readSummary('witness', done?.ok === true ? done.summary : undefined);
+  if (known?.timeline !== timeline) return { compactRevision: -1, scanMs: undefined };
+  return { compactRevision: known.compactRevision ?? -1, scanMs: known.scanMs };
 }

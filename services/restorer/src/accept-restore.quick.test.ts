@@ -7,6 +7,7 @@ import {
   callApi,
   jobAnswerSchema,
   planAnswerSchema,
+  readSummary,
   restoreAnswerSchema,
   restoreRequestSchema,
   clusterKey,
@@ -82,8 +83,9 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
           expect.stringContaining('recover cluster --cluster-name test --revision 3 --timeline 1 --ssh m1.invalid,'),
         ],
       });
-      expect((Date.parse(String(summary!['expiresAt'])) - Date.now()) / 3_600_000).toBeCloseTo(72, 0);
-      const folder = dirname((summary!['dataDirs'] as string[])[0]!);
+      const { expiresAt, dataDirs } = readSummary('restore', summary);
+      expect((Date.parse(expiresAt!) - Date.now()) / 3_600_000).toBeCloseTo(72, 0);
+      const folder = dirname(dataDirs![0]!);
       expect(readdirSync(folder)).toEqual([...NAMES, 'start']);
       for (const name of NAMES) {
         const settings = readFileSync(join(folder, 'start', name, 'etcd.env'), 'utf8');
@@ -228,7 +230,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     expect([task.refusal, warnings]).toEqual([undefined, [expect.stringContaining(hostname())]]);
     const elsewhere = { ...hostOf(), settings: { restoreRoots: ['/elsewhere'], restorePool: 'other' } };
     const { id } = await accept({ allMembers: true }, elsewhere);
-    const { dataDirs } = await awaitJob(fixture.bus, id, { signal });
+    const { dataDirs } = readSummary('restore', await awaitJob(fixture.bus, id, { signal }));
     expect(dataDirs).toEqual(NAMES.map((name) => at(`test-${id.slice(0, 8)}/${name}`)));
   });
 

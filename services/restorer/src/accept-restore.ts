@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import {
+  readSummary,
   type Failure,
   type JobAnswer,
   lastDone,
@@ -128,8 +129,8 @@ function answerOf(
     ...(host && { host }),
     follow: requestCommand('job', { id }),
   };
-  const { missing } = summary;
-  if (state === 'done') return { ...answer, ...(typeof missing === 'string' && { warnings: [missing] }), summary };
+  const { missing } = readSummary('restore', summary);
+  if (state === 'done') return { ...answer, ...(missing !== undefined && { warnings: [missing] }), summary };
   if (failure === undefined || isPending({ state })) return { ...answer, warnings };
   return { ...answer, error: describeFailure(failure) };
 }

@@ -1,4 +1,4 @@
-import type { ClusterReport, LastDone, Position } from '@etcd-ops/bus';
+import { readSummary, type ClusterReport, type LastDone, type Position } from '@etcd-ops/bus';
 import { parseObjectKey } from '@etcd-ops/core';
 
 type DurableState = NonNullable<ClusterReport['durable']>;
@@ -36,9 +36,9 @@ function capturedAt({ deltaKey = '', updatedAt }: Position): string {
  * its object key.
  */
 function stateOfFull(done: LastDone | undefined): DurableState | undefined {
-  const { key, timeline, revision } = done?.summary ?? {};
-  if (done?.ok !== true || typeof timeline !== 'number' || typeof revision !== 'number') return undefined;
-  const parsed = typeof key === 'string' ? parseObjectKey(key) : undefined;
+  const { key, timeline, revision } = readSummary('full', done?.summary);
+  if (done?.ok !== true || timeline === undefined || revision === undefined) return undefined;
+  const parsed = key === undefined ? undefined : parseObjectKey(key);
   const at = parsed?.kind === 'full' ? new Date(parsed.createdAtMs).toISOString() : done.finishedAt;
   return { timeline, revision, at };
 }

@@ -1,5 +1,5 @@
 import { storeInterim } from '@etcd-ops/actions/compact';
-import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
+import { TaskOutcome, type ClusterSpec, type TaskContext } from '@etcd-ops/bus';
 import {
   describeError,
   firstFailure,
@@ -32,32 +32,34 @@ export interface InterimTaskOptions {
  * The task succeeds even if it creates no snapshot. The scheduler then requests a full snapshot from etcd, which is faster than retrying
  * this task.
  */
-export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome> {
+export async function runInterimTask(options: InterimTaskOptions): Promise<TaskOutcome<'merge'>> {
   try {
-    return { summary: await mergeChain(options) };
+    return await mergeChain(options);
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'CANCELLED')) throw error;
     const reason = describeError(error);
     options.logger.warn('interim-failed', { cluster: options.spec.name, reason });
-    return { summary: { reason } };
+    return TaskOutcome.of('merge', { reason });
   }
 }
 
-async function mergeChain(options: InterimTaskOptions): Promise<Record<string, unknown>> {
+async function mergeChain(options: InterimTaskOptions): Promise<TaskOutcome<'merge'>> {
   const { spec, store, scratchDir: scratch, identities, packing, logger } = options;
   const { signal, progress } = options.context;
   const cluster = spec.name;
   // The recommended set-up gives the services no decryption keys, so a missing key does not cause a warning.
-  if (packing.recipients !== undefined && identities === undefined) return { reason: 'the backups are encrypted' };
+  if (packing.recipients !== undefined && identities === undefined) {
+    return TaskOutcome.of('merge', { reason: 'the backups are encrypted' });
+  }
   // Write a hold on the backups before listing them, so that retention cannot remove objects that are about to be read.
   await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
   const inventory = await readInventory(store, cluster, { signal });
   const plan = planRestore(inventory, { kind: 'latest' });
-  if (plan.deltas.length === 0) return { base: describeBase(plan.full) };
+  if (plan.deltas.length === 0) return TaskOutcome.of('merge', { base: describeBase(plan.full) });
   const { compactRevision = -1 } = await readClusterFacts(store, inventory, plan, { signal });
   // Do not merge if the cluster was never compacted, because the merged snapshot would wrongly be marked as compacted.
-  if (compactRevision < 1) return { reason: 'no compaction of the cluster is recorded' };
+  if (compactRevision < 1) return TaskOutcome.of('merge', { reason: 'no compaction of the cluster is recorded' });
   const stored = await storeInterim({
     store,
     inventory,
@@ -71,7 +73,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   });
   const base = describeBase(stored);
   logger.info('interim-stored', { cluster, ...base, deltas: plan.deltas.length });
-  return { base };
+  return TaskOutcome.of('merge', { base });
 }
 
 function describeBase({ key, manifest }: Pick<FullEntry, 'key' | 'manifest'>) {

@@ -14,7 +14,7 @@ interface RestorerFixture {
   store: LocalStore;
   clock: ManualClock;
   /** Keys that were read or written since the last run began. */
-  run: () => Promise<{ outcome: TaskOutcome; read: string[] }>;
+  run: () => Promise<{ outcome: TaskOutcome<'merge'>; read: string[] }>;
 }
 
 async function inFixture(work: (fixture: RestorerFixture) => Promise<void>): Promise<void> {

@@ -1,4 +1,4 @@
-import type { ClusterSpec, TaskContext, TaskOutcome } from '@etcd-ops/bus';
+import { TaskOutcome, type ClusterSpec, type TaskContext } from '@etcd-ops/bus';
 import {
   DamagedObjectError,
   describeError,
@@ -61,10 +61,15 @@ const KEYS_MAX = 8;
 
 /**
  * Joins the many small deltas of each finished time window into one object, so that a restore needs fewer downloads. It does not contact
- * etcd. Retention deletes the small deltas later. In the summary, `skipped` counts the windows that failed. `locked` counts the windows
- * that are encrypted with keys that this service does not have.
+ * etcd. Retention deletes the small deltas later.
  */
-export async function runMergeTask({ spec, store, clock, context, ...rest }: MergeTaskOptions): Promise<TaskOutcome> {
+export async function runMergeTask({
+  spec,
+  store,
+  clock,
+  context,
+  ...rest
+}: MergeTaskOptions): Promise<TaskOutcome<'merge'>> {
   const { signal, progress } = context;
   const { windowsMs, settleMs, bytesMax } = spec.merging;
   // Skip encrypted deltas if this restorer has no decryption keys, which is the recommended set-up. Otherwise every run would download
@@ -83,7 +88,7 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
   };
   const due = await plan({ delta: 0, timeline: TIMELINE_AGE_MS, others: Infinity });
   if (due.length === 0) {
-    return { changed: false, summary: { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) } };
+    return TaskOutcome.of('merge', { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) }, { changed: false });
   }
   // Take a hold, which prevents retention from deleting the deltas during the merge. A hold protects only objects that are listed after it
   // was taken.
@@ -104,18 +109,16 @@ export async function runMergeTask({ spec, store, clock, context, ...rest }: Mer
     progress({ phase: 'merge', bytesDone: (bytesDone += job.bytes), bytesTotal });
   }
   const created = merged.filter(({ outcome }) => outcome === 'created');
-  return {
-    changed: created.length > 0 || skipped > 0,
-    summary: {
-      windows: jobs.length,
-      merged: created.length,
-      inputs: created.reduce((sum, { inputs }) => sum + inputs, 0),
-      bytes: created.reduce((sum, { bytes }) => sum + bytes, 0),
-      ...(skipped === 0 ? {} : { skipped }),
-      ...(locked === 0 ? {} : { locked }),
-      deltas: created.slice(-KEYS_MAX).map(({ key }) => key),
-    },
+  const summary = {
+    windows: jobs.length,
+    merged: created.length,
+    inputs: created.reduce((sum, { inputs }) => sum + inputs, 0),
+    bytes: created.reduce((sum, { bytes }) => sum + bytes, 0),
+    ...(skipped === 0 ? {} : { skipped }),
+    ...(locked === 0 ? {} : { locked }),
+    deltas: created.slice(-KEYS_MAX).map(({ key }) => key),
   };
+  return TaskOutcome.of('merge', summary, { changed: created.length > 0 || skipped > 0 });
 }
 
 async function mergeOne(

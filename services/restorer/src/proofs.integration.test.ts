@@ -1,4 +1,4 @@
-import { dispatchTask, lastDone, lastDoneKey, TASKS_STREAM, type TaskInput } from '@etcd-ops/bus';
+import { dispatchTask, lastDone, lastDoneKey, readSummary, TASKS_STREAM, type TaskInput } from '@etcd-ops/bus';
 import {
   BoltFile,
   DeltaEncoder,
@@ -53,7 +53,7 @@ function task(fields: Record<string, unknown>): TaskInput {
   return { ...base, ...fields } as TaskInput;
 }
 
-async function run(fixture: RestorerFixture, wanted: TaskInput): Promise<Record<string, unknown>> {
+async function run(fixture: RestorerFixture, wanted: TaskInput): Promise<object> {
   expect(await dispatchTask(fixture.bus, wanted)).toBe('accepted');
   const key = lastDoneKey(wanted.kind, CLUSTER);
   const done = async () => (await lastDone(fixture.bus).get(key))?.value;
@@ -97,7 +97,7 @@ describe('a restorer proves and merges', () => {
     const merged = await run(fixture, task({ kind: 'merge' }));
     expect(merged).toMatchObject({ inputs: small.length });
     const { deltas } = (await readInventory(fixture.store, CLUSTER)).timelines[0]!;
-    expect(deltas.length).toBe(small.length + Number(merged['merged']));
+    expect(deltas.length).toBe(small.length + readSummary('merge', merged).merged!);
     await fixture.store.delete(small);
     expect(await run(fixture, task(PROVE))).toMatchObject({ verdict: 'sound', proofs: [{}, { verdict: 'ok' }] });
     expect(await readdir(fixture.dir.file('spool'))).toEqual(['restorer']);

@@ -1,17 +1,18 @@
 import {
   attemptKey,
   attempts,
-  failureSchema,
   lastDone,
   lastDoneKey,
+  readFailure,
+  readSummary,
   type Bus,
   type ClusterSpec,
   type LastDone,
   type StandingFailure,
   type StatusAnswer,
+  type TaskSummary,
 } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
-import { z } from 'zod';
 import { refusedDeletions } from './refused-deletions.ts';
 import { readable } from './readable.ts';
 import { standingAttempt } from './standing-attempt.ts';
@@ -62,11 +63,9 @@ function copyLagMs(copy: LastDone | undefined, stored: Stored): number | undefin
   return Math.max(0, newestMs - Date.parse(copy.tick));
 }
 
-const damagedSchema = z.object({ count: z.number().min(1), keys: z.array(z.string()) });
-
 /** Reports a damaged object that a copy has skipped. The task itself still counts as successful. */
-function skippedObjectFailures(of: string, { summary, finishedAt: at }: LastDone): StandingFailure[] {
-  const key = damagedSchema.safeParse(summary['damaged']).data?.keys[0];
+function skippedObjectFailures(of: string, { damaged }: TaskSummary<'copy'>, at: string): StandingFailure[] {
+  const key = damaged?.keys?.[0];
   if (key === undefined) return [];
   return [{ of, at, code: 'OBJECT_DAMAGED', message: `${key} is damaged, and was not copied`, facts: { key } }];
 }
@@ -74,11 +73,16 @@ function skippedObjectFailures(of: string, { summary, finishedAt: at }: LastDone
 /** Returns the failures of the last copy task. `of` names the task in each failure, such as `copy offsite`. */
 export function failuresOfCopy(of: string, last: LastDone | undefined): StandingFailure[] {
   if (last === undefined) return [];
-  if (last.ok) {
-    return [...skippedObjectFailures(of, last), ...refusedDeletions(of, last.summary['retention'], last.finishedAt)];
-  }
-  const failure = failureSchema.safeParse(last.summary['failure']);
-  return failure.success
-    ? [{ of, ...failure.data, at: last.finishedAt, ...(last.failingSince && { since: last.failingSince }) }]
-    : [];
+  if (!last.ok) return failuresOfFailedTask(of, last);
+  const summary = readSummary('copy', last.summary);
+  const at = last.finishedAt;
+  return [...skippedObjectFailures(of, summary, at), ...refusedDeletions(of, summary.retention ?? {}, at)];
+}
+
+/** Returns the recorded failure of a task that has failed permanently. */
+export function failuresOfFailedTask(of: string, { summary, finishedAt, failingSince }: LastDone): StandingFailure[] {
+  const failure = readFailure(summary);
+  return failure === undefined
+    ? []
+    : [{ of, ...failure, at: finishedAt, ...(failingSince && { since: failingSince }) }];
 }

@@ -4,7 +4,6 @@ import {
   clusterKey,
   deletionWatches,
   deletionWatchKey,
-  failureSchema,
   lastDone,
   lastDoneKey,
   mirrorReports,
@@ -12,6 +11,7 @@ import {
   owners,
   positionKey,
   positions,
+  readSummary,
   runningServices,
   standingAlarms,
   streamFacts,
@@ -27,7 +27,7 @@ import {
 } from '@etcd-ops/bus';
 import { durableState } from './durable-state.ts';
 import { firstPage } from './first-page.ts';
-import { failuresOfCopy, readDestinations } from './read-destinations.ts';
+import { failuresOfCopy, failuresOfFailedTask, readDestinations } from './read-destinations.ts';
 import { handoverReader } from './handover.ts';
 import { knownMirrors } from './known-mirrors.ts';
 import { refusedDeletions } from './refused-deletions.ts';
@@ -214,11 +214,8 @@ export function endedFailures(last: Done): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
     if (done === undefined) return [];
     if (kind.startsWith('copy.')) return failuresOfCopy(kind, done);
-    if (done.ok && kind === 'verify') return failuresOfReplicas(done);
-    if (done.ok) return kind === 'gc' ? refusedDeletions(kind, done.summary, done.finishedAt) : [];
-    const failure = failureSchema.safeParse(done.summary['failure']);
-    return failure.success
-      ? [{ of: kind, ...failure.data, at: done.finishedAt, ...(done.failingSince && { since: done.failingSince }) }]
-      : [];
+    if (!done.ok) return failuresOfFailedTask(kind, done);
+    if (kind === 'verify') return failuresOfReplicas(done);
+    return kind === 'gc' ? refusedDeletions(kind, readSummary(kind, done.summary), done.finishedAt) : [];
   });
 }

@@ -1,15 +1,6 @@
-import type { StandingFailure } from '@etcd-ops/bus';
-import { z } from 'zod';
+import type { StandingFailure, TaskSummary } from '@etcd-ops/bus';
 
 const MESSAGE_LENGTH_MAX = 4_096;
-
-/**
- * The part of a garbage collection's summary that counts refused deletions. `problems` covers only that run, and `count` includes earlier
- * runs.
- */
-const summarySchema = z.object({
-  refused: z.object({ count: z.number().min(1), problems: z.array(z.object({ problem: z.string() })) }),
-});
 
 /**
  * Returns a failure for the status if the store refused to delete expired backups. The garbage collection still counts as successful, but
@@ -17,9 +8,9 @@ const summarySchema = z.object({
  * @param of The task that the failure is attributed to, such as `gc`.
  * @param at When that task ended.
  */
-export function refusedDeletions(of: string, summary: unknown, at: string): StandingFailure[] {
-  const { count, problems } = summarySchema.safeParse(summary).data?.refused ?? {};
-  if (count === undefined) return [];
+export function refusedDeletions(of: string, { refused }: TaskSummary<'gc'>, at: string): StandingFailure[] {
+  const { count = 0, problems } = refused ?? {};
+  if (count < 1) return [];
   const why = problems?.[0] === undefined ? '' : `: ${problems[0].problem}`;
   return [
     {

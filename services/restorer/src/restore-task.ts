@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { applyClusterRestore, describeChosen, nextStep, describeWarnings } from '@etcd-ops/actions/restore';
 import { writeStartFile } from '@etcd-ops/actions/start-files';
-import type { RestoreTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
+import { defineSummary, TaskOutcome, type RestoreTask, type TaskContext } from '@etcd-ops/bus';
 import {
   finishKilledRestore,
   finishKilledSnapshot,
@@ -34,6 +34,9 @@ import {
  */
 const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 
+/** The result in a restore receipt: a summary, which another version may have written, and the contents of the start files. */
+type ReceiptResult = object & { startTexts?: unknown };
+
 export interface RestoreTaskOptions {
   roots: readonly string[];
   /** How long the restored files are kept. If it is absent or 0, they never expire. */
@@ -50,7 +53,7 @@ export interface RestoreTaskOptions {
  * A receipt file with the task's id and result is written with the data. If NATS delivers the task again, the worker reports the result
  * from that file.
  */
-export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOptions): Promise<TaskOutcome> {
+export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOptions): Promise<TaskOutcome<'restore'>> {
   const { roots, openSource } = options;
   if (task.refusal !== undefined) throw errorOfFailure(task.refusal);
   await assertTargetsAllowed(task, roots);
@@ -70,7 +73,7 @@ export async function runRestoreTask(task: RestoreTask, options: RestoreTaskOpti
 export async function findUnreportedRestore(
   task: RestoreTask,
   roots: readonly string[],
-): Promise<TaskOutcome | 'working' | undefined> {
+): Promise<TaskOutcome<'restore'> | 'working' | undefined> {
   if (task.refusal !== undefined) return undefined;
   return await withPinnedTargets(task.dataDirs, roots, async (dataDirs) => {
     const file = snapshotFileOf(task, dataDirs);
@@ -89,10 +92,10 @@ export async function findUnreportedRestore(
  */
 async function finishRestore(
   task: RestoreTask,
-  { startTexts, ...summary }: Record<string, unknown>,
+  { startTexts, ...summary }: ReceiptResult,
   roots: readonly string[],
-): Promise<TaskOutcome> {
-  if (task.startFiles === undefined) return { summary };
+): Promise<TaskOutcome<'restore'>> {
+  if (task.startFiles === undefined) return TaskOutcome.of('restore', summary);
   const texts = startTextsSchema.length(task.dataDirs.length).parse(startTexts);
   const folders = startDirectoriesOf(task).map((dataDir, index) => ({ member: task.dataDirs[index]!.member, dataDir }));
   await withPinnedTargets(folders, roots, async (pinned) => {
@@ -100,7 +103,7 @@ async function finishRestore(
       for (const [name, text] of Object.entries(texts[index]!)) await writeStartFile(folder, name, text);
     }
   });
-  return { summary };
+  return TaskOutcome.of('restore', summary);
 }
 
 /** Explains how to start etcd on the restored files. It is used if the reply has no `steps`. */
@@ -139,7 +142,7 @@ async function restoreInto(
   task: RestoreTask,
   { access, ...source }: RestoreSource & { access?: RestorerAccess },
   { context: { signal, progress }, expiryMs = 0 }: RestoreTaskOptions,
-): Promise<Record<string, unknown>> {
+): Promise<ReceiptResult> {
   progress({ phase: 'plan', bytesDone: 0 });
   await using planned = await planMoment(task, source, { signal });
   const taskPlan = await planTask(task, planned, { isHere: true });
@@ -152,11 +155,11 @@ async function restoreInto(
   const { beforeDelete, changes, freshness, plan } = planned;
   const missing = warningsAtStage(plan.warnings, 'restored').find(({ id }) => id === 'changesNotStored');
   let expiresAt: string | undefined;
-  const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
+  const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): ReceiptResult => {
     if (expiryMs > 0) expiresAt ??= new Date(Date.now() + expiryMs).toISOString();
     const step = access && recoverStep(task, taskPlan, report.plan, access);
     const leases = writtenLeases(report.leases, changes.leases);
-    return {
+    const summary = defineSummary('restore', {
       ...(missing && { missing: missing.text }),
       requestId: task.requestId,
       timeline: report.timeline,
@@ -172,11 +175,12 @@ async function restoreInto(
       ...describeWatches(planned),
       damaged: report.damaged,
       ...describeWarnings(distinctWarnings(report.warnings, taskPlan.warnings)),
-      ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
+      ...(startFiles.length > 0 && { startFiles, startNotes }),
       next: step?.advice ?? `${describeNext(task, taskPlan)} The restored files are on ${hostname()}.`,
       ...(step && { steps: [step.line] }),
       ...(expiresAt !== undefined && { expiresAt }),
-    };
+    });
+    return { ...summary, ...(startFiles.length > 0 && { startTexts }) };
   };
   const members = {
     initialCluster: taskPlan.members.initialCluster,
@@ -201,6 +205,9 @@ async function restoreInto(
     signal,
     restore: async (dataDir) =>
       await applyClusterRestore(planned, { ...members, dataDirs: [{ member, dataDir }] }, context),
-    resultOf: (report, written) => ({ ...summaryOf(report), file: { path, ...written } }),
+    resultOf: (report, written) => ({
+      ...summaryOf(report),
+      ...defineSummary('restore', { file: { path, ...written } }),
+    }),
   });
 }

@@ -3,6 +3,7 @@ import {
   jobAnswerSchema,
   planAnswerSchema,
   progressSchema,
+  readSummary,
   restoreAnswerSchema,
   type Bus,
   type JobAnswer,
@@ -62,7 +63,7 @@ test('every option of `etcd-ops restore` works over NATS: a plan shows the selec
   expect(target).toEqual({ kind: 'before-delete-prefix', prefix: '/p/', timeline: 1 });
   const job = await endOf(bus, id);
   expect(job).toMatchObject({ state: 'done', summary: { revision: 5, beforeDelete, leases: { dropped: 1, kept: 0 } } });
-  const { bumped } = job.summary as { bumped: { by: number; revision: number } };
+  const bumped = readSummary('restore', job.summary).bumped!;
   expect(bumped.revision).toBeGreaterThan(full.revision);
 
   await using restored = await startEtcd({ members: [member], token: 'restored', version: source.version });
@@ -100,7 +101,7 @@ test('a member restored alone reports the revision that the others need, during 
   subscription.unsubscribe();
   expect(heard.find(({ phase }) => phase === 'full')).toMatchObject({ revision: 2, timeline: 1 });
   expect(first).toMatchObject({ progress: { revision: 2, timeline: 1 }, summary: { revision: 2, timeline: 1 } });
-  expect(first.summary!['warnings']).toEqual([
+  expect(readSummary('restore', first.summary).warnings).toEqual([
     'Every other member must get the same revision: "revision":2,"timeline":1. Use that revision even if there are newer backups when you restore those members.',
   ]);
   // The warning names exactly the fields that the request accepts; with them, there is no warning.

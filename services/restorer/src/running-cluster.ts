@@ -1,19 +1,8 @@
 import { currentEtcd } from '@etcd-ops/health';
-import { clusterKey, owners, type CaptureFacts, type JobAnswer } from '@etcd-ops/bus';
+import { clusterKey, owners, readSummary, type CaptureFacts, type JobAnswer, type TaskSummary } from '@etcd-ops/bus';
 import { Warning } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { z } from 'zod';
 import { readable } from './readable.ts';
-
-/** The parts of a restore's summary that are read here. */
-const summarySchema = z.object({
-  revision: z.number(),
-  next: z.string(),
-  warnings: z.array(z.string()),
-  warningFacts: z.array(z.unknown()).default([]),
-  steps: z.array(z.string()).optional(),
-  startFiles: z.array(z.unknown()).optional(),
-});
 
 /**
  * Determines from the watcher's report whether a cluster is running. The cluster is `down` only if every member refuses connections, which
@@ -41,19 +30,17 @@ export async function warnOfRunningCluster<Job extends Pick<JobAnswer, 'state' |
   cluster: string,
   { bus, clock }: Pick<ServiceContext, 'bus' | 'clock'>,
 ): Promise<{ job: Job; warning?: string }> {
-  const summary = summarySchema.safeParse(job.summary).data;
-  if (job.state !== 'done' || summary === undefined || (summary.steps ?? summary.startFiles) === undefined) {
-    return { job };
-  }
+  const { revision, next, warnings, warningFacts = [], steps, startFiles } = readSummary('restore', job.summary);
+  if (job.state !== 'done' || (steps ?? startFiles) === undefined) return { job };
+  if (revision === undefined || next === undefined || warnings === undefined) return { job };
   const owner = await readable(owners(bus).get(clusterKey(cluster)));
   const liveness = clusterLiveness(owner?.value.capture, clock.now());
   if (liveness === 'down') return { job };
-  const { revision, next, warnings, warningFacts } = summary;
   const { id, facts, text } = new Warning(liveness === 'running' ? 'clusterRunning' : 'clusterStateUnknown', {
     cluster,
     revision,
   });
-  const warned = {
+  const warned: TaskSummary<'restore'> = {
     next: `${text} ${next}`,
     warnings: [text, ...warnings],
     warningFacts: [{ id, facts }, ...warningFacts],

@@ -5,11 +5,11 @@ import { explainByVersions } from '@etcd-ops/actions/versions';
 import {
   serveApi,
   storeOf,
+  TaskOutcome,
   type ApiEndpoint,
   type ClusterSpec,
   type ServeApiOptions,
   type TaskContext,
-  type TaskOutcome,
 } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
@@ -303,7 +303,8 @@ function createVerifyLoop(
       return await inScratch(work, async (scratch) => {
         const options = { ...work, ...scratch, rehearse };
         const { summary } = await runVerifyTask(task, options);
-        return { summary: { ...summary, ...(await verifyReplicas(task, options, (spec) => context.openStore(spec))) } };
+        const ofReplicas = await verifyReplicas(task, options, (spec) => context.openStore(spec));
+        return TaskOutcome.of('verify', { ...summary, ...ofReplicas });
       });
     },
   });
@@ -361,10 +362,10 @@ function scratchRootOf({ spoolDir }: ServiceContext, { scratchDir }: RestorerSet
 type TaskControl = Pick<TaskContext, 'signal' | 'progress'>;
 
 /** Runs a task in its own temporary directory, and aborts the task if disk space runs out. */
-async function inScratch(
+async function inScratch<Outcome>(
   { scratchRoot, context }: { scratchRoot: string; context: TaskControl },
-  run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<TaskOutcome>,
-): Promise<TaskOutcome> {
+  run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<Outcome>,
+): Promise<Outcome> {
   await using scratch = await makeScratch(scratchRoot);
   return await scratch.watch(context.signal, (signal) =>
     run({ scratchDir: scratch.path, context: { signal, progress: context.progress } }),

@@ -26,7 +26,7 @@ test.for([
   const seen = Promise.withResolvers<boolean>();
   const handler = async () => {
     seen.resolve(currentPace() !== undefined);
-    return {};
+    return undefined;
   };
   await using _uploader = await fixture.run(
     createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, handler }),

@@ -1,30 +1,24 @@
 import {
   failureOf,
-  failureSchema,
+  readSummary,
   type ClusterSpec,
   type LastDone,
   type StandingFailure,
+  type TaskSummary,
   type VerifyTask,
 } from '@etcd-ops/bus';
 import { EtcdOpsError, orError, requireOwnReplica, type ObjectStore } from '@etcd-ops/core';
 import { withOffsiteFlags } from '@etcd-ops/service-kit';
-import { z } from 'zod';
 import { runVerifyTask, type VerifyTaskOptions } from './verify-task.ts';
 
-const resultsSchema = z.record(z.string(), z.object({ verdict: z.string(), failure: failureSchema.optional() }));
-type Results = z.infer<typeof resultsSchema>;
-const summarySchema = z.object({
-  verdict: z.string(),
-  findings: z.array(z.object({ what: z.string(), why: z.string() })),
-  isUnreadable: z.boolean().optional(),
-});
+type Results = NonNullable<TaskSummary<'verify'>['replicas']>;
 
 /** Runs a test restore from each replica, and returns the results for the summary of the cluster's verification. */
 export async function verifyReplicas(
   task: VerifyTask,
   options: VerifyTaskOptions,
   openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>,
-): Promise<{ replicas?: Results }> {
+): Promise<Pick<TaskSummary<'verify'>, 'replicas'>> {
   const {
     spec,
     store: source,
@@ -50,19 +44,15 @@ export async function verifyReplicas(
   return Object.keys(replicas).length === 0 ? {} : { replicas };
 }
 
-function resultOf(destination: string, found: EtcdOpsError | Record<string, unknown> | undefined): Results[string] {
+function resultOf(destination: string, found: EtcdOpsError | TaskSummary<'verify'> | undefined): Results[string] {
   if (found === undefined) return { verdict: 'unknown' };
   if (found instanceof EtcdOpsError) {
     // Leave these errors to the task that copies backups to the off-site copy. That task already reports an outage, or an off-site copy
     // that belongs to a different source store. It also clears its report as soon as the problem is resolved.
     const isOfCopy = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(found.code);
-    return { verdict: 'unknown', ...(!isOfCopy && { failure: failureOf(found) }) };
+    return { verdict: 'unknown', failure: isOfCopy ? undefined : failureOf(found) };
   }
-  const {
-    verdict,
-    findings: [first],
-    isUnreadable,
-  } = summarySchema.parse(found);
+  const { verdict, findings: [first] = [], isUnreadable } = found;
   if (first === undefined || (verdict === 'partial' && isUnreadable === true)) return { verdict };
   const error = new EtcdOpsError(verdict === 'damaged' ? 'OBJECT_DAMAGED' : 'PROOF_FAILED', {
     message: { en: `${first.what}: ${first.why}`, zh: `${first.what} 未通过验证` },
@@ -76,7 +66,7 @@ function resultOf(destination: string, found: EtcdOpsError | Record<string, unkn
 
 /** Returns the failures that the last verification found in the off-site copies. */
 export function failuresOfReplicas({ summary, finishedAt: at }: LastDone): StandingFailure[] {
-  return Object.entries(resultsSchema.safeParse(summary['replicas']).data ?? {}).flatMap(([name, { failure }]) =>
+  return Object.entries(readSummary('verify', summary).replicas ?? {}).flatMap(([name, { failure }]) =>
     failure === undefined ? [] : [{ ...failure, of: `copy.${name}`, at }],
   );
 }

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { assessDamage } from '@etcd-ops/health';
-import type { ClusterSpec, TaskContext, TaskOutcome, VerifyTask } from '@etcd-ops/bus';
+import { TaskOutcome, type ClusterSpec, type TaskContext, type VerifyTask } from '@etcd-ops/bus';
 import {
   holdScope,
   parseObjectKey,
@@ -41,7 +41,7 @@ const KEYLESS_RECORD_MS = 12 * 3_600_000;
  * Verifies a repository, and uploads the proof of each test restore to it. Damage is logged as an error but does not fail the task, because
  * a retry would find the same damage.
  */
-export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions): Promise<TaskOutcome> {
+export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions): Promise<TaskOutcome<'verify'>> {
   const { spec, store, scratchDir, identities, logger, metrics, clock, context } = options;
   const { signal, progress } = context;
   const cluster = spec.name;
@@ -91,7 +91,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   // This task may have read only the newest backups, so the restorable range must also allow for damage that earlier tasks found.
   const known = (inventory.doubts ?? []).flatMap(({ key, isDamaged }) => (isDamaged === true ? key : []));
   const damage = found.length === 0 ? undefined : assessDamage(inventory, [...new Set([...found, ...known])]);
-  return { summary: { ...summaryOf(report), ...(damage && { damage }) } };
+  return TaskOutcome.of('verify', { ...summaryOf(report), ...(damage && { damage }) });
 }
 
 /**
@@ -108,7 +108,7 @@ async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: 
   );
 }
 
-function summaryOf(report: VerifyReport): Record<string, unknown> {
+function summaryOf(report: VerifyReport) {
   const { depth, verdict, fulls, deltas, bytesRead, durationMs, proofs, findings } = report;
   const problems = findings.filter(({ kind }) => kind !== 'note');
   return {
@@ -125,7 +125,7 @@ function summaryOf(report: VerifyReport): Record<string, unknown> {
   };
 }
 
-function summaryOfProof(record: ProofRecord): unknown {
+function summaryOfProof(record: ProofRecord) {
   const { full, to, provenTo, verdict, restoreMs, problem, outcome, comparisons = [] } = record;
   const equal = comparisons.filter((comparison) => comparison.outcome === 'equal').length;
   const reached = provenTo === undefined ? {} : { provenTo };

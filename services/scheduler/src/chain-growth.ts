@@ -1,5 +1,4 @@
-import { numberOf, recordOf } from '@etcd-ops/alerting';
-import type { TaskResult } from '@etcd-ops/bus';
+import { readSummary, type TaskResult, type TaskSummary } from '@etcd-ops/bus';
 import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
 
 /**
@@ -78,17 +77,21 @@ export class ChainGrowths {
   note(result: TaskResult): void {
     const { kind, ok, cluster, taskId, summary } = result;
     const growth = this.#growths.get(cluster);
-    if (kind === 'full' && ok) this.#begin(result, summary, summary['interim'] === true);
+    if (kind === 'full' && ok) {
+      const full = readSummary(kind, summary);
+      this.#begin(result, full, full.interim === true);
+    }
     if (growth === undefined) return;
     if (kind === 'delta' && ok) {
-      const deltas = { revision: revisionIn(summary), objects: numberOf(summary['objects']) ?? 0, ...sizesIn(summary) };
+      const delta = readSummary(kind, summary);
+      const deltas = { ...measure(delta), objects: delta.objects ?? 0 };
       growth.stored.deltaBytes += deltas.storedBytes;
       addDeltas(growth, deltas);
     } else if (kind === 'merge' && taskId.startsWith(`${INTERIM_TASK_NAME}-`)) {
-      const base = recordOf(summary['base']);
-      if (base['key'] === undefined) growth.isMergeRefused = true;
+      const { base } = readSummary(kind, summary);
+      if (base?.key === undefined) growth.isMergeRefused = true;
       // Ignore the merged snapshot if a newer full snapshot was uploaded in the meantime.
-      else if (revisionIn(base) >= growth.baseRevision) this.#begin(result, base, true);
+      else if (measure(base).revision >= growth.baseRevision) this.#begin(result, base, true);
     }
   }
 
@@ -105,10 +108,9 @@ export class ChainGrowths {
     this.#growths.clear();
   }
 
-  #begin({ cluster, taskId, kind }: TaskResult, full: Record<string, unknown>, isInterim: boolean): void {
+  #begin({ cluster, taskId, kind }: TaskResult, full: Uploaded, isInterim: boolean): void {
     const before = this.#growths.get(cluster);
-    const revision = revisionIn(full);
-    const { storedBytes, plainBytes } = sizesIn(full);
+    const { revision, storedBytes, plainBytes } = measure(full);
     const growth: Growth = {
       base: taskId,
       deltas: 0,
@@ -136,12 +138,9 @@ function addDeltas(growth: Growth, deltas: StoredDeltas): void {
   if (growth.recent.push(deltas) > RECENT_MAX) growth.recent.shift();
 }
 
-function revisionIn(summary: Record<string, unknown>): number {
-  return numberOf(summary['revision']) ?? 0;
-}
+type Uploaded = Pick<TaskSummary<'full' | 'delta'>, 'revision' | 'bytes' | 'plainBytes'>;
 
-/** Reads the sizes from a task's summary. Uploaders of version 0.2 do not report the uncompressed size of deltas. */
-function sizesIn(summary: Record<string, unknown>): { storedBytes: number; plainBytes: number } {
-  const storedBytes = numberOf(summary['storedBytes'] ?? summary['bytes']) ?? 0;
-  return { storedBytes, plainBytes: numberOf(summary['plainBytes']) ?? storedBytes };
+/** Uploaders of version 0.2 do not report the uncompressed size of deltas, so the stored size takes its place. */
+function measure({ revision = 0, bytes = 0, plainBytes = bytes }: Uploaded): Omit<StoredDeltas, 'objects'> {
+  return { revision, storedBytes: bytes, plainBytes };
 }

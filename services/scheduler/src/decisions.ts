@@ -1,7 +1,5 @@
-import { recordOf } from '@etcd-ops/alerting';
-import type { LastDone, TaskResult } from '@etcd-ops/bus';
+import { readFailureFields, readSuccess, readSummary, type LastDone, type TaskResult } from '@etcd-ops/bus';
 import { backoffMs, type ErrorCode } from '@etcd-ops/core';
-import { z } from 'zod';
 
 /** The state of a cluster's event stream. */
 export interface StreamState {
@@ -47,10 +45,8 @@ export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: num
  * Returns whether a new full snapshot differs from the previous full snapshot plus its deltas. Another full snapshot is then needed, to
  * show whether the new snapshot or the deltas are wrong.
  */
-export function needsTiebreaker({ kind, ok, cause, summary }: TaskResult): boolean {
-  if (kind !== 'full' || !ok || cause === 'proof') return false;
-  const { edge } = summary;
-  return typeof edge === 'object' && edge !== null && 'verdict' in edge && edge.verdict === 'failed';
+export function needsTiebreaker(result: TaskResult): boolean {
+  return result.cause !== 'proof' && readSuccess('full', result).edge?.verdict === 'failed';
 }
 
 const FIRST_PAUSE_MS = 30_000;
@@ -72,7 +68,7 @@ const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
 
 /** Returns the delay before a task is requested again, after `count` consecutive tasks have failed all their attempts. */
 function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number): number {
-  const isOutage = OUTAGES.has(recordOf(summary['failure'])['code']);
+  const isOutage = OUTAGES.has(readFailureFields(summary).code);
   return backoffMs(count, { firstMs: FIRST_PAUSE_MS, maxMs: isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX });
 }
 
@@ -89,7 +85,7 @@ const ROLLOUT_MS = 60_000;
  */
 export function retryTimeOf(failed: Pick<LastDone, 'summary' | 'finishedAt'>, count: number, startMs: number): number {
   const failedMs = Date.parse(failed.finishedAt);
-  const isBeyondLimit = 'podLimitBytes' in recordOf(recordOf(failed.summary['failure'])['facts']);
+  const isBeyondLimit = 'podLimitBytes' in (readFailureFields(failed.summary).facts ?? {});
   if (!isBeyondLimit) return failedMs + pauseAfterFailure(failed, count);
   return failedMs < startMs ? startMs + ROLLOUT_MS : failedMs + PAUSE_MS_MAX;
 }
@@ -142,8 +138,8 @@ export function copyIsDue(
   if (lastCopy?.tick === undefined || !lastCopy.ok) return true;
   const seenMs = Date.parse(lastCopy.tick) - CLOCK_SKEW_MS;
   if (Math.max(lastFullMs, lastDeltaMs, lastMergeMs) > seenMs) return true;
-  const { retention } = lastCopy.summary;
-  const leftWork = typeof retention === 'object' && leavesWork({ summary: { ...retention } });
+  const { retention = {} } = readSummary('copy', lastCopy.summary);
+  const leftWork = leavesWork({ summary: retention });
   const againMs = leftWork ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
   return options.nowMs - Date.parse(lastCopy.finishedAt) >= againMs;
 }
@@ -164,7 +160,7 @@ export function mergeIsDue(
   options: { nowMs: number; windowsMs: readonly number[]; settleMs: number; sweepEveryMs: number },
 ): boolean {
   const { nowMs, windowsMs, settleMs, sweepEveryMs } = options;
-  if (lastMerge === undefined || !lastMerge.ok || lastMerge.summary['skipped'] !== undefined) return true;
+  if (lastMerge?.ok !== true || readSummary('merge', lastMerge.summary).skipped !== undefined) return true;
   if (nowMs - Date.parse(lastMerge.finishedAt) >= sweepEveryMs) return true;
   if (lastStoredMs === undefined) return false;
   const plannedMs = Date.parse(lastMerge.tick ?? lastMerge.finishedAt);
@@ -176,13 +172,6 @@ export function mergeIsDue(
 }
 
 const GC_PAUSE_MS_PER_BACKUP = 1_000;
-const countsSchema = z.object({ count: z.number(), byKind: z.record(z.string(), z.number()) });
-const routineGcSchema = z.object({
-  kept: countsSchema,
-  marked: countsSchema,
-  waiting: z.literal(0),
-  held: z.literal(0),
-});
 
 /**
  * Returns how long to wait before the next garbage collection. The pause applies if the previous run marked objects for deletion, and none
@@ -192,8 +181,9 @@ const routineGcSchema = z.object({
  * repository. The pause grows with the size of the repository, so that the cost of these listings stays constant.
  */
 export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
-  const run = routineGcSchema.safeParse(summary).data;
-  return run === undefined || 'full' in run.marked.byKind ? 0 : run.kept.count * GC_PAUSE_MS_PER_BACKUP;
+  const { kept, marked, waiting, held } = readSummary('gc', summary);
+  const isRoutine = waiting === 0 && held === 0 && marked?.byKind !== undefined && !('full' in marked.byKind);
+  return isRoutine ? (kept?.count ?? 0) * GC_PAUSE_MS_PER_BACKUP : 0;
 }
 
 /**
@@ -201,8 +191,7 @@ export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
  * read, or are protected by a pending retention change.
  */
 export function leavesWork({ summary }: Pick<LastDone, 'summary'>): boolean {
-  const { dryRun, marked, waiting, held, isRetentionHeld } = summary;
+  const { dryRun, marked, waiting, held, isRetentionHeld } = readSummary('gc', summary);
   if (isRetentionHeld === true) return true;
-  const newlyMarked = typeof marked === 'object' && marked !== null && 'count' in marked ? marked.count : 0;
-  return dryRun !== true && [newlyMarked, waiting, held].some((count) => typeof count === 'number' && count > 0);
+  return dryRun !== true && [marked?.count, waiting, held].some((count = 0) => count > 0);
 }

@@ -1,4 +1,4 @@
-import type { TaskResult } from '@etcd-ops/bus';
+import { readSummary, type TaskResult } from '@etcd-ops/bus';
 
 interface CopyProgress {
   /** Times of the oldest and newest object known to be stored, in milliseconds. */
@@ -29,8 +29,9 @@ export class DestinationLags {
       else progress.newestMs = Math.max(progress.newestMs, ms);
       return;
     }
-    const { destination } = summary;
-    if (kind !== 'copy' || typeof destination !== 'string' || tick === undefined) return;
+    if (kind !== 'copy' || tick === undefined) return;
+    const { destination } = readSummary(kind, summary);
+    if (destination === undefined) return;
     const { copiedMs } = progress ?? { copiedMs: new Map<string, number>() };
     copiedMs.set(destination, Math.max(copiedMs.get(destination) ?? 0, Date.parse(tick)));
     if (progress === undefined) this.#clusters.set(cluster, { oldestMs: Infinity, newestMs: 0, copiedMs });

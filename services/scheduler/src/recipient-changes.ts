@@ -1,4 +1,4 @@
-import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
+import { encryptionDigest, readSummary, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
 
 /**
  * The minimum time between two changes to the same set of encryption recipients that each trigger a full snapshot. If two uploaders have
@@ -37,8 +37,7 @@ export class RecipientChanges {
     const { kind, ok, cluster, summary, finishedAt } = result;
     if (!ok || (kind !== 'full' && kind !== 'delta')) return false;
     const observed = this.#of(cluster);
-    const listed = summary['recipients'];
-    const recipients = Array.isArray(listed) ? listed.map(String).toSorted().join(' ') : undefined;
+    const recipients = readSummary(kind, summary).recipients?.toSorted().join(' ');
     if (kind === 'full' || observed.ofChain === undefined) observed.ofChain = recipients;
     if (recipients === undefined || recipients === observed.ofChain) return false;
     const atMs = Date.parse(finishedAt);
@@ -57,7 +56,7 @@ export class RecipientChanges {
    * record no digest of the recipients. Their snapshots are treated as outdated only if this scheduler has seen the recipients change.
    */
   isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
-    const digest = summary['encryptionDigest'];
+    const digest = readSummary('full', summary).encryptionDigest;
     if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
     const observed = this.#of(spec.name);
     if (Date.parse(finishedAt) >= observed.changedAtMs) return false;

@@ -1,4 +1,4 @@
-import { isRepeatedTask, type DestinationSpec, type LastDone, type DispatchedKind } from '@etcd-ops/bus';
+import { isRepeatedTask, readSummary, type DestinationSpec, type LastDone, type DispatchedKind } from '@etcd-ops/bus';
 import { monotonicMs } from '@etcd-ops/core';
 import { parseSchedule, periodSchedule, type Schedule } from '@etcd-ops/service-kit/schedules';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
@@ -107,10 +107,8 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
       }
       const full = await port.lastDone('full', spec.name);
       if (full?.ok !== true) return undefined;
-      const { unprovenSince } = full.summary;
-      return typeof unprovenSince === 'string'
-        ? Date.parse(unprovenSince)
-        : Math.min(startMs, Date.parse(full.finishedAt));
+      const { unprovenSince } = readSummary('full', full.summary);
+      return unprovenSince === undefined ? Math.min(startMs, Date.parse(full.finishedAt)) : Date.parse(unprovenSince);
     },
     onReadError: (error) => logger.warn('last-proof-awaited', { error }),
   };
@@ -170,8 +168,8 @@ function copyJob(
       if (replica) return doneUntilMs(full) !== undefined || delta?.ok === true;
       const state = {
         lastFullMs: doneUntilMs(full),
-        lastDeltaMs: lastChangeMs(delta),
-        lastMergeMs: lastChangeMs(merge),
+        lastDeltaMs: delta?.ok === true ? Date.parse(delta.finishedAt) : undefined,
+        lastMergeMs: lastMergedMs(merge),
         lastCopy,
       };
       const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, retention.graceMs);
@@ -186,7 +184,7 @@ function copyJob(
   };
 }
 
-/** When a task last succeeded and changed something. */
-function lastChangeMs(done: LastDone | undefined): number | undefined {
-  return done?.ok === true && done.summary['merged'] !== 0 ? Date.parse(done.finishedAt) : undefined;
+/** When a merge task last succeeded, unless it merged nothing. */
+function lastMergedMs(done: LastDone | undefined): number | undefined {
+  return done?.ok === true && readSummary('merge', done.summary).merged !== 0 ? Date.parse(done.finishedAt) : undefined;
 }

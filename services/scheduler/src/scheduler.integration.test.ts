@@ -3,6 +3,7 @@ import {
   clusterSpecs,
   clusterSpecSchema,
   connectBus,
+  defineSummary,
   doneSubject,
   ensureEventStream,
   ensureTopology,
@@ -10,6 +11,7 @@ import {
   positionKey,
   positions,
   runTasks,
+  TaskOutcome,
   TASKS_STREAM,
   type Bus,
   type ClusterSpecInput,
@@ -94,7 +96,7 @@ function work(
     async handler(task) {
       seen.push(task);
       await effect(task);
-      return { summary: { bytes: 1_000 } };
+      return kind === 'gc' ? undefined : TaskOutcome.of(kind, { bytes: 1_000 });
     },
   });
   return { seen, ended };
@@ -214,7 +216,7 @@ it('request a new base when a chain is too long, once per base', async ({ skip }
       finishedAt: at,
       attempt: 1,
       ok: true,
-      summary: { bytes },
+      summary: defineSummary(kind, { bytes }),
       worker: 'test',
     };
     await bus.js.publish(doneSubject(kind, 'prod'), JSON.stringify(result));

@@ -3,12 +3,13 @@ import {
   isAlarming,
   readEvents,
   streamFacts,
+  TaskOutcome,
   trimEvents,
   type Bus,
   type DeltaTask,
   type EventRead,
   type Expectation,
-  type TaskOutcome,
+  type TaskSummary,
 } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Packing } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
@@ -68,7 +69,7 @@ export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOp
  * object, records the new position in NATS, and then trims the stream. A crash between these steps is harmless, because the same events
  * produce the same object again.
  */
-export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome> {
+export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome<'delta'>> {
   const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
   let before: RecordedPosition | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
@@ -87,15 +88,9 @@ export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): 
 
 interface DeltaSummary {
   deltas: string[];
-  /** The number of lease records that were uploaded in separate objects. */
   leases: number;
-  /**
-   * The points at which capture began or resumed, as found by this task. They are reported because users may need to be notified of a gap
-   * or a restore.
-   */
-  starts: { cause: string; timeline: number; revision: number; after?: number; compacted?: number }[];
+  starts: NonNullable<TaskSummary<'delta'>['starts']>;
   bytes: number;
-  /** The uncompressed size of the uploaded changes, which determines how much work a restore has to do. */
   plainBytes: number;
   revision: number;
 }
@@ -284,13 +279,7 @@ function noteStep(
   metrics.durableRevision.set({ cluster }, step.position.revision);
   if (step.kind === 'start') {
     const { timeline, revision, cause, after, compacted } = step.start;
-    summary.starts.push({
-      cause,
-      timeline,
-      revision,
-      ...(after === undefined ? {} : { after }),
-      ...(compacted === undefined ? {} : { compacted }),
-    });
+    summary.starts.push({ cause, timeline, revision, after, compacted });
     if (beginsTimeline(step.start) || timeline !== (step.previous?.timeline ?? timeline)) {
       logger.info('timeline-followed', { cluster, timeline, revision, cause });
     }
@@ -312,7 +301,7 @@ function noteStep(
 function outcomeOf(
   { deltas, leases, starts, bytes, plainBytes, revision }: DeltaSummary,
   { recipients }: Packing,
-): TaskOutcome {
+): TaskOutcome<'delta'> {
   // The entry in the task history must stay small, however many objects were created after a long outage.
   const summary = {
     objects: deltas.length,
@@ -322,9 +311,7 @@ function outcomeOf(
     bytes,
     plainBytes,
     revision,
+    ...(starts.length > 0 && { starts: starts.slice(-STARTS_MAX) }),
   };
-  return {
-    changed: revision > 0,
-    summary: starts.length === 0 ? summary : { ...summary, starts: starts.slice(-STARTS_MAX) },
-  };
+  return TaskOutcome.of('delta', summary, { changed: revision > 0 });
 }

@@ -7,9 +7,8 @@ import {
   type FullManifest,
   type Identities,
   type ObjectStore,
-  type ProofRecord,
 } from '@etcd-ops/core';
-import type { TaskContext } from '@etcd-ops/bus';
+import type { TaskContext, TaskSummary } from '@etcd-ops/bus';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import type { UploaderMetrics } from './metrics.ts';
 import type { Spool } from './spool.ts';
@@ -31,15 +30,6 @@ export interface EdgeProofOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** The result of an edge proof, for the task history and for the scheduler, which requests another full snapshot after a failure. */
-export interface EdgeSummary {
-  verdict: ProofRecord['verdict'];
-  from: number;
-  to: number;
-  rows: number;
-  problem?: string;
-}
-
 /**
  * Runs the edge proof of a new full snapshot. The snapshot is kept whatever the result. A mismatch is recorded in the repository, so that
  * restores take it into account. The verdict `open` means that data for the comparison was missing, so the comparison is left to the next
@@ -48,7 +38,7 @@ export interface EdgeSummary {
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,
   { store, spool, identities, logger, metrics, clock, context: { signal, progress } }: EdgeProofOptions,
-): Promise<EdgeSummary | undefined> {
+): Promise<TaskSummary<'full'>['edge']> {
   const { cluster, timeline, revision, storedBytes: bytes } = manifest;
   const createdAtMs = Date.parse(manifest.createdAt);
   const full = { key, timeline, revision, createdAtMs, bytes, modifiedAtMs: createdAtMs, manifest };
@@ -82,7 +72,7 @@ export async function proveEdgeOfFull(
     if (record.leasesDiffering !== undefined) {
       logger.warn('leases-differ', { cluster, leases: record.leasesDiffering });
     }
-    return { verdict, from, to, rows, ...(problem === undefined ? {} : { problem }) };
+    return { verdict, from, to, rows, problem };
   } catch (error) {
     // The snapshot is already uploaded, and taking it again would not help, so the task does not fail.
     logger.warn('edge-open', { cluster, full: full.key, reason: describeError(error) });

@@ -1,4 +1,4 @@
-import type { LastDone } from '@etcd-ops/bus';
+import { readSummary, type LastDone, type TaskSummary } from '@etcd-ops/bus';
 import { manifestKey, readInventory, type ObjectStore } from '@etcd-ops/core';
 
 /**
@@ -11,10 +11,10 @@ export async function findEmptiedStore(
   store: ObjectStore,
   cluster: string,
   { lastDone, signal }: { lastDone?: LastDone | undefined; signal: AbortSignal },
-): Promise<{ emptiedAfter: string } | undefined> {
+): Promise<Pick<TaskSummary<'full'>, 'emptiedAfter'> | undefined> {
   if (lastDone?.ok !== true) return undefined;
-  const { key, store: storeBefore } = lastDone.summary;
-  if (typeof key !== 'string' || storeBefore !== store.description) return undefined;
+  const { key, store: storeBefore } = readSummary('full', lastDone.summary);
+  if (key === undefined || storeBefore !== store.description) return undefined;
   if ((await store.stat(manifestKey(key))) !== undefined) return undefined;
   const { timelines } = await readInventory(store, cluster, { signal });
   return timelines.some(({ fulls }) => fulls.length > 0) ? undefined : { emptiedAfter: lastDone.finishedAt };

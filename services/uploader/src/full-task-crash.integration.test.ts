@@ -1,4 +1,12 @@
-import { deletionWatches, deletionWatchKey, dispatchTask, lastDone, lastDoneKey, type FullTask } from '@etcd-ops/bus';
+import {
+  deletionWatches,
+  deletionWatchKey,
+  dispatchTask,
+  lastDone,
+  lastDoneKey,
+  readSummary,
+  type FullTask,
+} from '@etcd-ops/bus';
 import { readInventory } from '@etcd-ops/core';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
@@ -62,7 +70,7 @@ it('a second request to catch up from the same revision is answered with the ful
     await eventually(async () => (await dispatchTask(fixture.bus, task)) !== 'busy');
     return await eventually(async () => {
       const done = (await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER)))?.value;
-      return done?.taskId === task.id && Number(done.summary['revision']);
+      return done?.taskId === task.id && readSummary('full', done.summary).revision!;
     });
   };
   expect([await catchUp(2), await catchUp(2), await catchUp(3)]).toEqual([3, 3, 5]);

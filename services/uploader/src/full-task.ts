@@ -1,12 +1,14 @@
 import { dirname } from 'node:path';
 import {
+  defineSummary,
   encryptionDigest,
   failureOf,
   failureSchema,
   fleetId,
+  TaskOutcome,
   type Bus,
   type FullTask,
-  type TaskOutcome,
+  type TaskSummary,
 } from '@etcd-ops/bus';
 import {
   BoltFile,
@@ -61,7 +63,7 @@ export interface FullTaskOptions extends SpoolFullOptions {
  * The snapshot must contain the anchor. If it does not, the cluster's history has diverged, as after a restore, and the backups must begin
  * a new timeline. Two uploaders that run at the same time create two snapshots.
  */
-export async function runFullTask(task: FullTask, options: FullTaskOptions): Promise<TaskOutcome> {
+export async function runFullTask(task: FullTask, options: FullTaskOptions): Promise<TaskOutcome<'full'>> {
   const { spec, bus, store, logger } = options;
   // If deltas are disabled for a cluster, the watcher service does not watch it.
   const isWatched = spec.snapshots.deltaPeriodMs > 0;
@@ -72,7 +74,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   if (found !== undefined) {
     logger.info('full-repeated', { cluster: spec.name, key: found.key, task: task.id });
     await options.kept.take(spec.name)?.[Symbol.asyncDispose]();
-    return { summary: summaryOf(found) };
+    return TaskOutcome.of('full', summaryOf(found));
   }
   try {
     return await takeFull(task, options, { isWatched, anchor });
@@ -97,7 +99,7 @@ interface FullHistory {
   forkedFrom?: HistoryAnchor;
 }
 
-async function takeFull(task: FullTask, options: FullTaskOptions, history: FullHistory): Promise<TaskOutcome> {
+async function takeFull(task: FullTask, options: FullTaskOptions, history: FullHistory): Promise<TaskOutcome<'full'>> {
   const { spec, kept, clock, context } = options;
   const startedMs = monotonicMs(clock);
   await using owned = new AsyncDisposableStack();
@@ -123,7 +125,7 @@ async function storeFull(
   full: SpooledFull,
   options: FullTaskOptions,
   { isWatched, forkedFrom, startedMs }: FullHistory & { startedMs: number },
-): Promise<TaskOutcome> {
+): Promise<TaskOutcome<'full'>> {
   const { spec, bus, store, packing, identities, clock, logger } = options;
   const cluster = spec.name;
   const { signal, progress } = options.context;
@@ -184,17 +186,15 @@ async function storeFull(
   const { isGuest, isOneOff } = options;
   if (isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, isOneOff, clock, logger, signal });
   const edge = proved === undefined ? undefined : await proveEdgeOfFull({ key, manifest, file: proved }, options);
-  return {
-    summary: {
-      ...summaryOf({ key, manifest }),
-      encryptionDigest: encryptionDigest(spec),
-      compared: checked.compared,
-      ...loss,
-      ...emptied,
-      ...(edge === undefined ? {} : { edge }),
-      ...(caughtUp === undefined ? {} : { caughtUpFrom: task.after, deltas: caughtUp.keys.length }),
-    },
-  };
+  return TaskOutcome.of('full', {
+    ...summaryOf({ key, manifest }),
+    encryptionDigest: encryptionDigest(spec),
+    compared: checked.compared,
+    ...loss,
+    ...emptied,
+    ...(edge === undefined ? {} : { edge }),
+    ...(caughtUp === undefined ? {} : { caughtUpFrom: task.after, deltas: caughtUp.keys.length }),
+  });
 }
 
 function noteStored(
@@ -240,10 +240,10 @@ async function recordBeginning(
   }
 }
 
-export function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown> {
+export function summaryOf({ key, manifest }: FullOfTask): TaskSummary<'full'> {
   const { timeline, revision, compactRevision, storedBytes: bytes, plainBytes, authRevision } = manifest;
   const { clusterId, keys, leasedKeys, interim, authEnabled, origins = [] } = manifest;
-  return {
+  return defineSummary('full', {
     key,
     timeline,
     revision,
@@ -258,7 +258,7 @@ export function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown
     ...(manifest.encryption && { recipients: manifest.encryption.recipients }),
     ...(interim && { interim }),
     ...(origins.length === 0 ? {} : { origins }),
-  };
+  });
 }
 
 async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, cluster: string): Promise<number> {

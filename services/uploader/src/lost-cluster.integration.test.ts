@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { lastDone, lastDoneKey } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, readSummary } from '@etcd-ops/bus';
 import { lostStates, readInventory, removePin, type LostState } from '@etcd-ops/core';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { expect, it } from 'vitest';
@@ -41,9 +41,9 @@ it('the last state of a cluster that was recreated empty is pinned, and causes a
   // The task is recorded after its full snapshot is uploaded.
   const { summary } = await eventually(async () => {
     const done = (await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER)))!.value;
-    return done.summary['timeline'] === 2 && done;
+    return readSummary('full', done.summary).timeline === 2 && done;
   });
-  expect(summary['lostKeys']).toEqual({ before: 6, now: 0 });
+  expect(readSummary('full', summary).lostKeys).toEqual({ before: 6, now: 0 });
 
   await removePin(fixture.store, { cluster: CLUSTER, id: alarm!.pin! });
   expect(await lost()).toEqual([]);

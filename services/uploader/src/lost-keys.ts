@@ -1,33 +1,28 @@
-import type { LastDone } from '@etcd-ops/bus';
+import { defineSummary, fullSummarySchema, type LastDone, type TaskSummary } from '@etcd-ops/bus';
 import {
   areMostKeysLost,
   isOtherCluster,
+  lazily,
   newestFullOf,
-  originSchema,
   readInventory,
   type FullManifest,
   type ObjectStore,
   type Origin,
 } from '@etcd-ops/core';
-import { z } from 'zod';
+import type { z } from 'zod';
 
-const summarySchema = z.object({
-  clusterId: z.string(),
-  timeline: z.number(),
-  revision: z.number(),
-  keys: z.number().exactOptional(),
-  leasedKeys: z.number().exactOptional(),
-  origins: z.array(originSchema()).exactOptional(),
-});
+/** The schema is strict, because a dropped field could hide a loss. The manifest is read instead of a summary that has an invalid field. */
+const fullBeforeSchema = lazily(() =>
+  fullSummarySchema()
+    .pick({ clusterId: true, timeline: true, revision: true, keys: true, leasedKeys: true, origins: true })
+    .required({ clusterId: true, timeline: true, revision: true }),
+);
 
 /** Information about the cluster that was recorded with the previous full snapshot. */
-export type FullBefore = Partial<z.infer<typeof summarySchema>>;
+export type FullBefore = Partial<z.infer<ReturnType<typeof fullBeforeSchema>>>;
 
 /** Signs of data loss in a new full snapshot, which are reported in the summary of its task. */
-export interface FoundLoss {
-  lostKeys?: { before: number; now: number };
-  otherCluster?: { before: string; now: string };
-}
+export type FoundLoss = Pick<TaskSummary<'full'>, 'lostKeys' | 'otherCluster'>;
 
 /**
  * Returns the information recorded with the newest full snapshot. It comes from the last task, or from the repository if that task failed
@@ -39,7 +34,7 @@ export async function readFullBefore(
   cluster: string,
   { lastDone, signal }: { lastDone?: LastDone | undefined; signal: AbortSignal },
 ): Promise<FullBefore> {
-  const summary = summarySchema.safeParse(lastDone?.ok === true ? lastDone.summary : undefined);
+  const summary = fullBeforeSchema().safeParse(lastDone?.ok === true ? lastDone.summary : undefined);
   if (summary.success) return summary.data;
   return newestFullOf(await readInventory(store, cluster, { signal }))?.manifest ?? {};
 }
@@ -55,10 +50,10 @@ export function findLoss(
 ): FoundLoss {
   const { keys, clusterId } = now;
   const isLossless = restored?.isLossless === true && restored.timeline === before.timeline;
-  return {
+  return defineSummary('full', {
     ...(!isLossless && areMostKeysLost(before, now) ? { lostKeys: { before: before.keys!, now: keys! } } : {}),
     ...(restored === undefined && isOtherCluster(before.clusterId, clusterId)
       ? { otherCluster: { before: before.clusterId!, now: clusterId } }
       : {}),
-  };
+  });
 }

@@ -1,15 +1,10 @@
-import type { FullTask } from '@etcd-ops/bus';
+import type { FullTask, TaskSummary } from '@etcd-ops/bus';
 import { isOfCluster, listProofs, readInventory, withFreshEnd, type FullEntry, type ObjectStore } from '@etcd-ops/core';
 
 /** What the repository shows about earlier backups when NATS has no record of them. */
-export interface RecalledBackups {
+export interface RecalledBackups extends Pick<TaskSummary<'full'>, 'unprovenSince'> {
   /** A full snapshot that was taken since the task's `tick`, which makes the task unnecessary. */
   full?: FullEntry;
-  /**
-   * The time of the newest test restore, or of the oldest full snapshot if no test restore has run. The scheduler uses this time to detect
-   * a missed test restore.
-   */
-  unprovenSince?: string;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { streamFacts, type ClusterSpec, type TaskOutcome } from '@etcd-ops/bus';
+import { streamFacts, TaskOutcome, type ClusterSpec } from '@etcd-ops/bus';
 import { followMajority } from '@etcd-ops/health/members';
 import {
   createTaskService,
@@ -101,7 +101,7 @@ export async function storeEventStream(
   context: ServiceContext,
   spec: ClusterSpec,
   signal: AbortSignal,
-): Promise<TaskOutcome> {
+): Promise<TaskOutcome<'delta'>> {
   const prepare = deltaOptionsOf(context, uploaderSettings.parse({}), createUploaderMetrics(context.metrics));
   const options = await prepare(spec, signal);
   const task = flushTask(spec.name, (await streamFacts(context.bus, spec.name)).lastSequence, context.clock);
@@ -155,8 +155,8 @@ function createDeltaService(
       const mayBeTemporary = spec.snapshots.allowStale === true;
       const keep = { store, bus, lastDone, isOneOff: settings.isOnRequest, clock, logger, signal };
       const kept = mayBeTemporary ? {} : await keepSpec(spec, keep);
-      const summary = { ...outcome.summary, ...kept };
-      return alarms.length === 0 ? { ...outcome, summary } : { changed: true, summary: { ...summary, alarms } };
+      const summary = { ...outcome.summary, ...kept, ...(alarms.length > 0 && { alarms }) };
+      return TaskOutcome.of('delta', summary, { changed: alarms.length > 0 || outcome.changed });
     },
   });
   const drain = (signal: AbortSignal): Promise<void> =>
@@ -189,9 +189,10 @@ function createFullService(
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};
-      // Record the store in the task's result, so that a later process can distinguish a lost repository from a new repository.
       const known = { ...recalled, store: store.description };
-      if (full !== undefined) return { summary: { ...summaryOf(full), ...known }, doneAtMs: full.createdAtMs };
+      if (full !== undefined) {
+        return TaskOutcome.of('full', { ...summaryOf(full), ...known }, { doneAtMs: full.createdAtMs });
+      }
       await followMajority(spec, context, taskContext.signal);
       return await etcd.use(spec, { signal: taskContext.signal }, async (cluster) => {
         await awaitDefragmentation(cluster, spec, { bus, clock, signal: taskContext.signal });
@@ -230,8 +231,7 @@ function createFullService(
           },
         );
         const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
-        const summary = { ...outcome.summary, ...known };
-        return { ...outcome, summary: alarms.length === 0 ? summary : { ...summary, alarms } };
+        return TaskOutcome.of('full', { ...outcome.summary, ...known, ...(alarms.length > 0 && { alarms }) });
       });
     },
   });

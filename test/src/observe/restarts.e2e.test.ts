@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { readSummary } from '@etcd-ops/bus';
 import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli, runCliOk, startBackedUpEtcd, startCli, startDaemon, type BackedUpEtcd } from '../fixture/index.ts';
@@ -82,7 +83,7 @@ test('a gap, and an etcd that came back empty, raise their alerts', NEEDS, async
   await etcd.kill();
   rmSync(etcd.members[0]!.dataDir, { recursive: true });
   await etcd.restart();
-  await daemon.tasks.untilStatus(({ last }) => last['full']?.summary['timeline'] === 2);
+  await daemon.tasks.untilStatus(({ last }) => readSummary('full', last['full']?.summary).timeline === 2);
   await daemon.tasks.runTask('delta');
   expect(await alertsWith(daemon, 'keys-lost', 'fork')).toEqual(
     expect.arrayContaining(['EtcdOpsFork', 'EtcdOpsKeysLost', 'EtcdOpsProblem']),

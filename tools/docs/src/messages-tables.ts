@@ -23,7 +23,7 @@ const SHARED_FIELDS = {
 export function messageTables(): string {
   const lists = new FieldLists();
   const shown = MESSAGES.filter(({ title }) => !DESCRIBED_ELSEWHERE.test(title));
-  const described = shown.map(({ title, schema }) => ({ title, fields: fieldsOf(schema) }));
+  const described = shown.map(({ title, schema }) => ({ title, fields: fieldsOf(schema).map(withSummaryType) }));
   const usual = usualTypes(described.flatMap(({ fields }) => fields));
   const messages = described.map(({ title, fields }) => ({ title, fields: markedFields(fields, usual) }));
   return [
@@ -63,6 +63,11 @@ export function messageTables(): string {
     ]),
     END,
   ].join('\n');
+}
+
+/** A result's schema accepts any summary, because each kind of task has its own schema. */
+function withSummaryType(field: SchemaField): SchemaField {
+  return field.path === 'summary.*' ? { ...field, type: '[by kind of task](#tasks)' } : field;
 }
 
 function withSharedFields(line: string): string {

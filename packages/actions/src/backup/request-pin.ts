@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { callApi, pinAnswerSchema, type Bus, type LastDone, type PinAnswer } from '@etcd-ops/bus';
+import { callApi, pinAnswerSchema, readSummary, type Bus, type PinAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError, type RetryOptions } from '@etcd-ops/core';
 import { isBusy, repeatWhileBusy } from './repeat-while-busy.ts';
 
@@ -22,7 +22,7 @@ type Waiting = Pick<RetryOptions, 'signal' | 'delayMs'>;
  */
 export async function requestPin(
   bus: Bus,
-  pin: NewPin & { revision: unknown; timeline: unknown },
+  pin: NewPin & { revision: number | undefined; timeline: number | undefined },
   waiting: Waiting = {},
 ): Promise<PinAnswer> {
   const request = { ...pin, tag: randomBytes(4).toString('hex') };
@@ -42,18 +42,14 @@ export async function requestPin(
  * @throws EtcdOpsError with the error that the services reported. If the failure is temporary, the error suggests the command that creates
  * the pin.
  */
-export async function pinFull(
-  bus: Bus,
-  { revision, timeline }: LastDone['summary'],
-  pin: NewPin,
-  waiting: Waiting = {},
-): Promise<PinAnswer> {
+export async function pinFull(bus: Bus, summary: object, pin: NewPin, waiting: Waiting = {}): Promise<PinAnswer> {
+  const { revision, timeline } = readSummary('full', summary);
   try {
     return await requestPin(bus, { ...pin, revision, timeline }, waiting);
   } catch (cause) {
     if (!isEtcdOpsError(cause) || !cause.retriable) throw cause;
     const { cluster, name, reason, until } = pin;
-    const point = `${String(revision)}@${String(timeline)}`;
+    const point = `${revision}@${timeline}`;
     const label = name === undefined ? ['--reason', reason] : ['--name', name];
     const flags = [...label, ...(until === undefined ? [] : ['--until', until]), '--cluster-name', cluster];
     throw new EtcdOpsError(cause.code, {

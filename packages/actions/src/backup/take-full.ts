@@ -31,6 +31,7 @@ const STORED_MS_MAX = 30_000;
 /**
  * Requests a full snapshot from the services of a fleet. A snapshot that was already running is not accepted as the result, because it may
  * be missing the latest writes.
+ * @returns the raw summary of the task.
  * @throws EtcdOpsError BUS_*, the error of the snapshot, CANCELLED.
  */
 export async function takeFull(
@@ -123,8 +124,8 @@ async function request(bus: Bus, body: SnapshotRequest): Promise<SnapshotAnswer>
 }
 
 /** Returns the failure that the worker recorded, with the worker's error code and advice. */
-export function asFailure(cluster: string, recorded: unknown): EtcdOpsError {
-  return relay(recorded ?? {}, `No full snapshot of ${cluster} was stored: `);
+export function asFailure(cluster: string, recorded: Partial<Failure>): EtcdOpsError {
+  return relay(recorded, `No full snapshot of ${cluster} was stored: `);
 }
 
 /** Notifies the waiting user that an attempt at the full snapshot has failed. A command prints each distinct notice once. */

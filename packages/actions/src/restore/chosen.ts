@@ -20,7 +20,7 @@ export function describeChosen({
   beforeDelete?: BeforeDelete | undefined;
   bumped?: { by: number; revision: number } | undefined;
   safeBump?: SafeBump | undefined;
-}): RestoreChosen {
+}) {
   return {
     ...(latestObservedMs === undefined ? {} : { latestObserved: new Date(latestObservedMs).toISOString() }),
     ...(freshness === undefined ? {} : { freshness }),
@@ -28,10 +28,10 @@ export function describeChosen({
     ...(database === undefined ? {} : { database }),
     ...(bumped === undefined ? {} : { bumped }),
     ...(safeBump === undefined ? {} : { safeBump: describeSafeBump(safeBump) }),
-  };
+  } satisfies RestoreChosen;
 }
 
-function describeSafeBump(bump: SafeBump): NonNullable<RestoreChosen['safeBump']> {
+function describeSafeBump(bump: SafeBump) {
   const { highestCaptured, highestCapturedMs, ratePerSecond, rateIsAssumed, lagMs, explanation } = bump;
   return {
     highestCaptured,

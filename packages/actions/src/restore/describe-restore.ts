@@ -78,13 +78,13 @@ export function isNote({ id }: Warning): boolean {
 }
 
 /** Returns the JSON fields for the warnings of a plan or a result. */
-export function describeWarnings(all: readonly Warning[]): Pick<RestorePlanDocument, keyof typeof warningsShape> {
+export function describeWarnings(all: readonly Warning[]) {
   const [warnings, notes] = [all.filter((one) => !isNote(one)), all.filter(isNote)];
   return {
     ...sendWarnings([...warnings, ...notes]),
     warnings: warnings.map(String),
     ...(notes.length > 0 && { notes: notes.map(String) }),
-  };
+  } satisfies Pick<RestorePlanDocument, keyof typeof warningsShape>;
 }
 
 function describeSafeBump({ highestCapturedMs, ...rest }: SafeBump): RestorePlanDocument['safeBump'] {

@@ -1,8 +1,7 @@
-import type { TaskResult } from '@etcd-ops/bus';
+import { readSuccess, readSummary, type TaskResult } from '@etcd-ops/bus';
 import { areMostKeysLost, type Origin } from '@etcd-ops/core';
 import type { HistoryMetrics } from './alert-metrics.ts';
 import { findBump, FULL_WAIT_MS } from '../notify/explain-gap.ts';
-import { lossOf, numberOf, restoresIn, startsOf } from '../result-facts.ts';
 
 /** A jump in etcd's revision numbers. Either revisions were lost (a gap), or a restore bumped the revision. */
 interface Jump {
@@ -65,7 +64,8 @@ export class LossMetrics {
   #noteJumps(result: TaskResult, losses: ClusterLosses): void {
     const { cluster, kind, ok } = result;
     const atMs = Date.parse(result.finishedAt);
-    const begun = startsOf(result)
+    const { starts = [] } = readSuccess('delta', result);
+    const begun = starts
       .filter(({ cause }) => cause === 'gap')
       .map(({ timeline = 1, after = 0, revision: before = after }) => ({ timeline, after, before, atMs }));
     const { timeline = 0, revision = 0, origins = [] } = losses.newestFull ?? {};
@@ -83,8 +83,7 @@ export class LossMetrics {
   #noteFull(result: TaskResult, losses: ClusterLosses): void {
     const { cluster, summary } = result;
     const { lost } = this.#metrics;
-    const [timeline, keys] = [numberOf(summary['timeline']) ?? 1, numberOf(summary['keys'])];
-    const origins = restoresIn(summary);
+    const { timeline = 1, revision = 0, keys, origins = [], ...found } = readSummary('full', summary);
     const isRestoredFromBefore = (later: number): boolean =>
       origins.some((one) => (one.source ?? one).timeline < later);
     const { lostKeys, replacedIn } = losses;
@@ -99,17 +98,16 @@ export class LossMetrics {
       losses.replacedIn = undefined;
       lost.set({ cluster, what: 'cluster' }, 0);
     }
-    const found = lossOf(result);
     const atSeconds = Date.parse(result.finishedAt) / 1_000;
-    if (found.keys !== undefined) {
+    if (found.lostKeys !== undefined) {
       const isFork = timeline > 1 && losses.newestFull?.timeline !== timeline;
-      losses.lostKeys = { keys: found.keys.before, forkedTo: isFork ? timeline : undefined };
+      losses.lostKeys = { keys: found.lostKeys.before, forkedTo: isFork ? timeline : undefined };
       lost.set({ cluster, what: 'keys' }, atSeconds);
     }
-    if (found.cluster !== undefined) {
+    if (found.otherCluster !== undefined) {
       losses.replacedIn = timeline;
       lost.set({ cluster, what: 'cluster' }, atSeconds);
     }
-    losses.newestFull = { timeline, revision: numberOf(summary['revision']) ?? 0, origins };
+    losses.newestFull = { timeline, revision, origins };
   }
 }

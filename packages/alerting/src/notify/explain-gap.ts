@@ -1,7 +1,6 @@
-import { lastDone, lastDoneKey, type Bus } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, readSummary, type Bus } from '@etcd-ops/bus';
 import type { Origin } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
-import { numberOf, restoresIn } from '../result-facts.ts';
 import type { LocalizedEvent } from './notified-events.ts';
 
 /** How long to wait for a full snapshot. If none arrives, a jump in the revisions is reported as a gap. */
@@ -25,9 +24,9 @@ export async function explainGap(
     const full = await lastDone(bus)
       .get(lastDoneKey('full', cluster))
       .catch(() => undefined);
-    const summary = full?.value.summary ?? {};
-    if ((numberOf(summary['revision']) ?? 0) > after) {
-      const bump = findBump(restoresIn(summary), { after, before });
+    const { revision = 0, origins = [] } = readSummary('full', full?.value.summary);
+    if (revision > after) {
+      const bump = findBump(origins, { after, before });
       return bump === undefined ? event : eventOfRestore(event, bump);
     }
     await clock.sleep(POLL_MS, signal).catch(() => undefined);

@@ -3,24 +3,17 @@ import {
   deadLetterSchema,
   isCancelledJob,
   isRepeatedTask,
+  readSuccess,
   taskResultSchema,
   taskSchema,
   type DeletionAlarm,
   type NotifiedEvent,
   type TaskResult,
+  type TaskSummary,
 } from '@etcd-ops/bus';
-import { describeProblem, failedTaskProblem, foundDamageSchema, type HealthProblem } from '@etcd-ops/health';
+import { describeProblem, failedTaskProblem, type HealthProblem } from '@etcd-ops/health';
 import { tryParseJson } from '@etcd-ops/core';
 import { formatTime, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
-import {
-  alarmsOf,
-  chainProofs,
-  edgeVerdict,
-  lossOf,
-  startsOf,
-  type LossFacts,
-  type StartFact,
-} from '../result-facts.ts';
 import { alertKey } from '../problems/causes.ts';
 import { TEXT_LENGTH_MAX, renderProblem, type Wording } from './wording.ts';
 
@@ -50,17 +43,18 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
     if (failure === undefined) return [event];
     return [{ ...event, failure, problem: failedTaskProblem({ ...failure, of: taskKind, at }) }];
   }
+  const [full, delta] = [readSuccess('full', result), readSuccess('delta', result)];
   return [
-    ...alarmsOf(result).map((alarm) => eventOfAlarm(alarm, base)),
-    ...startsOf(result).flatMap((start) => eventOfStart(start, base)),
-    ...proofsThatFailed(result).map((facts, index): LocalizedEvent => ({
+    ...(full.alarms ?? delta.alarms ?? []).map((alarm) => eventOfAlarm(alarm, base)),
+    ...(delta.starts ?? []).flatMap((start) => eventOfStart(start, base)),
+    ...proofsThatFailed(full, readSuccess('verify', result)).map((facts, index): LocalizedEvent => ({
       ...base,
       id: `proof/${cluster}/${taskId}/${index}`,
       what: 'proof',
       text: heading(cluster, at),
       problem: { id: 'proof-failed', facts },
     })),
-    ...eventsOfLoss(lossOf(result), base),
+    ...eventsOfLoss(full, base),
   ];
 }
 
@@ -113,7 +107,7 @@ function eventOfAlarm(deletion: DeletionAlarm, base: Base): LocalizedEvent {
   };
 }
 
-function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): LocalizedEvent[] {
+function eventsOfLoss({ lostKeys: keys, otherCluster: ids }: TaskSummary<'full'>, base: Base): LocalizedEvent[] {
   const { cluster, taskId, at } = base;
   const event = (id: string, problem: HealthProblem): LocalizedEvent => {
     return { ...base, id: `loss/${id}/${cluster}/${taskId}`, what: 'fork', text: heading(cluster, at), problem };
@@ -124,7 +118,10 @@ function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): LocalizedE
   ].filter((one) => one !== undefined);
 }
 
-function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact, base: Base): LocalizedEvent[] {
+function eventOfStart(
+  { cause, timeline, revision, after, compacted }: NonNullable<TaskSummary<'delta'>['starts']>[number],
+  base: Base,
+): LocalizedEvent[] {
   const { cluster, at } = base;
   const id = `${cause}/${cluster}/${timeline}/${revision}`;
   if (cause === 'gap') {
@@ -145,26 +142,25 @@ function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact
 }
 
 /** Returns the details of each failed test restore or consistency check, and of any damage that a verification has found. */
-function proofsThatFailed(result: TaskResult): Extract<HealthProblem, { id: 'proof-failed' }>['facts'][] {
-  if (edgeVerdict(result) === 'failed') {
+function proofsThatFailed(
+  { edge }: TaskSummary<'full'>,
+  { verdict, damage, proofs = [] }: TaskSummary<'verify'>,
+): Extract<HealthProblem, { id: 'proof-failed' }>['facts'][] {
+  if (edge?.verdict === 'failed') {
     const en = 'a full snapshot does not match the previous full snapshot plus its deltas';
     return [{ reason: { en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' } }];
   }
-  if (result.kind !== 'verify') return [];
-  const damage = foundDamageSchema.safeParse(result.summary['damage']).data;
-  const chains = chainProofs(result)
-    .filter(({ verdict, isDamaged }) => verdict === 'failed' && !(isDamaged && damage !== undefined))
-    .map(({ to, unusable }) => ({
-      reason:
-        typeof unusable === 'string'
-          ? { en: unusable, zh: unusable }
-          : {
-              en: `the data restored from the backups up to revision ${to} does not match the hash recorded from etcd`,
-              zh: `从备份恢复至 revision ${to} 的数据与从 etcd 记录的哈希不一致`,
-            },
-    }));
+  const chains = proofs
+    .filter((proof) => proof.verdict === 'failed' && !(proof.isDamaged === true && damage !== undefined))
+    .map(({ to, outcome }) => {
+      const unusable = outcome?.failure?.problem;
+      const differs = {
+        en: `the data restored from the backups up to revision ${to} does not match the hash recorded from etcd`,
+        zh: `从备份恢复至 revision ${to} 的数据与从 etcd 记录的哈希不一致`,
+      };
+      return { reason: unusable === undefined ? differs : { en: unusable, zh: unusable } };
+    });
   if (damage !== undefined) return [...chains, { damage }];
-  const { verdict } = result.summary;
   if (chains.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return chains;
   return [{ reason: { en: `the verification ended with the verdict ${verdict}`, zh: `验证结果为 ${verdict}` } }];
 }

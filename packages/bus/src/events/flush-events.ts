@@ -10,10 +10,10 @@ import {
   type UnstoredChanges,
 } from '@etcd-ops/core';
 import type { Bus } from '../connection.ts';
-import { failureSchema } from '../messages/failure.ts';
 import type { CaptureFacts } from '../messages/owner.ts';
 import type { Position } from '../messages/position.ts';
 import { snapshotAnswerSchema } from '../messages/api/snapshot-api.ts';
+import { readFailure } from '../messages/tasks/summaries/read-summary.ts';
 import { attemptKey, clusterKey, lastDoneKey, positionKey } from '../names.ts';
 import { callApi } from '../services/call-api.ts';
 import { attempts, lastDone, owners, positions } from '../state.ts';
@@ -118,7 +118,7 @@ async function awaitDelta(
           ? 'the changes were dropped from NATS before they were uploaded'
           : undefined;
       }
-      return failureSchema.safeParse(done.summary['failure']).data?.message ?? 'the upload of the changes failed';
+      return readFailure(done.summary)?.message ?? 'the upload of the changes failed';
     }
     if (isLastLook) break;
     if (isQueued) {

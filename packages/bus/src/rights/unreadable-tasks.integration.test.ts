@@ -33,7 +33,7 @@ test('a service without permission to purge the queue reports what the operator 
     concurrencyMax: 1,
     signal: stop.signal,
     onEvent: (event) => void events.push(event),
-    handler: ({ cluster }) => (done.push(cluster), Promise.resolve({})),
+    handler: ({ cluster }) => (done.push(cluster), Promise.resolve(undefined)),
   });
   const ask = async (cluster: string, kind: 'gc' | 'full' = 'gc'): Promise<void> => {
     const createdAt = new Date().toISOString();

@@ -28,10 +28,10 @@ export interface AwaitJobOptions {
 
 /**
  * Polls a job until it has finished, also through a short outage of NATS.
- * @returns the summary of the job.
+ * @returns the raw summary of the job.
  * @throws EtcdOpsError the failure of the work, BUS_*, CANCELLED.
  */
-export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): Promise<Record<string, unknown>> {
+export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): Promise<object> {
   return await followJob(() => callApi(bus, 'job', { id }, { answer: jobAnswerSchema }), options);
 }
 
@@ -40,7 +40,7 @@ export async function followJob(
   ask: () => Promise<JobAnswer>,
   options: AwaitJobOptions,
   clock: Clock = systemClock,
-): Promise<Record<string, unknown>> {
+): Promise<object> {
   let storeReachableMs = monotonicMs(clock);
   for (let lastAnswerMs = monotonicMs(clock); ;) {
     const job = await ask().catch((error: unknown) => {

@@ -11,6 +11,7 @@ import { JSONCodec } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import type { Bus } from '../connection.ts';
+import { TaskOutcome } from '../index.ts';
 import { deadLetterSchema, type DeadLetter } from '../messages/tasks/dead-letter.ts';
 import { progressSchema, type Progress } from '../messages/tasks/progress.ts';
 import { taskResultSchema, type TaskResult } from '../messages/tasks/task-result.ts';
@@ -90,7 +91,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const go = Promise.withResolvers<void>();
     expect(await dispatchTask(bus, gcTask('a'))).toBe('accepted');
     expect(await dispatchTask(bus, gcTask('a'))).toBe('busy');
-    const { count } = work({ handler: async () => (await go.promise, {}) });
+    const { count } = work({ handler: async () => (await go.promise, undefined) });
     await eventually(() => count('started') === 1);
     expect(await dispatchTask(bus, gcTask('a'))).toBe('busy');
     expect(await dispatchTask(bus, gcTask('b'))).toBe('accepted');
@@ -110,7 +111,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
         if (id !== 'good') {
           throw new EtcdOpsError('ETCD_UNREACHABLE', { message: 'away' });
         }
-        return {};
+        return undefined;
       },
     });
     const times = [];
@@ -137,7 +138,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const tick = '2026-11-20T06:00:00Z';
     await dispatchTask(bus, gcTask('a'));
     expect(await dispatchTask(bus, gcTask('a', { tick }))).toBe('busy');
-    const { count } = work({ handler: () => Promise.resolve({}) });
+    const { count } = work({ handler: () => Promise.resolve(undefined) });
     await eventually(() => count('done') === 1);
     expect(await dispatchTask(bus, gcTask('a', { tick }))).toBe('accepted');
     await eventually(() => count('done') === 2);
@@ -147,7 +148,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const { bus, work } = await setUp(context);
     const ticks: string[] = [];
     const { count } = work({
-      handler: (task) => (ticks.push(task.tick!), Promise.resolve({ summary: { removed: 3 } })),
+      handler: (task) => (ticks.push(task.tick!), Promise.resolve(TaskOutcome.of('gc', { swept: 3 }))),
     });
     const bring = async (tick: string, messageId: string) => {
       await eventually(async () => (await queued(bus)) === 0);
@@ -162,7 +163,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(count('already-done')).toBe(2);
     expect(ticks).toEqual(['2026-11-20T06:20:00Z', '2026-11-20T06:40:00Z']);
     const last = await lastDone(bus).get(lastDoneKey('gc', 'a'));
-    expect(last?.value).toMatchObject({ ok: true, tick: '2026-11-20T06:40:00Z', summary: { removed: 3 } });
+    expect(last?.value).toMatchObject({ ok: true, tick: '2026-11-20T06:40:00Z', summary: { swept: 3 } });
 
     // The clock was far ahead for one tick.
     await bring('2126-11-20T07:00:00Z', 'ahead');
@@ -178,12 +179,12 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const done: string[] = [];
     // The next task starts while the previous one is being reported.
     const { count } = work({
-      handler: ({ cluster }) => (done.push(cluster), Promise.resolve({ summary: { cluster } })),
+      handler: ({ cluster }) => (done.push(cluster), Promise.resolve(TaskOutcome.of('gc', { spec: cluster }))),
     });
     await eventually(() => count('done') === clusters.length);
     expect(done.toSorted()).toEqual(clusters);
     const lines = new Map((await history(bus)).map(({ cluster, summary }) => [cluster, summary]));
-    expect(lines).toEqual(new Map(clusters.map((cluster) => [cluster, { cluster }])));
+    expect(lines).toEqual(new Map(clusters.map((cluster) => [cluster, { spec: cluster }])));
   });
 
   test('a long task is not redelivered to another worker', async (context) => {
@@ -191,7 +192,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const starts: number[] = [];
     const { count } = work({
       ackWaitMs: 2_500,
-      handler: async (_, { attempt }) => (starts.push(attempt), await delay(6_000), {}),
+      handler: async (_, { attempt }) => (starts.push(attempt), await delay(6_000), undefined),
     });
     await dispatchTask(bus, gcTask('a'));
     await eventually(() => count('done') === 1);
@@ -227,7 +228,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       attemptsMax: (last) => (last?.ok === false ? Infinity : 2),
       handler: (task, { attempt }) => {
         if (task.tick === undefined) attempts.push(attempt);
-        if (attempts.length > 3) return Promise.resolve({});
+        if (attempts.length > 3) return Promise.resolve(undefined);
         const code = attempts.length === 2 ? 'STORE_DENIED' : 'STORE_FAILED';
         return Promise.reject(new EtcdOpsError(code, { message: 'The store is away' }));
       },
@@ -269,7 +270,12 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       expect(messages).toHaveLength(1);
     }
     // With a second slot, a fourth delivery could overtake the third.
-    const { count } = work({ concurrencyMax: 1, attemptsMax: 2, ackWaitMs: 300, handler: () => Promise.resolve({}) });
+    const { count } = work({
+      concurrencyMax: 1,
+      attemptsMax: 2,
+      ackWaitMs: 300,
+      handler: () => Promise.resolve(undefined),
+    });
     // There may be several dead letters: if writing one takes too long, the task is redelivered.
     await eventually(() => count('dead') >= 1);
     expect(count('started')).toBe(0);
@@ -285,10 +291,10 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 
   test('a task redelivered while its worker is running is left to that worker, and uses up no attempt', async (context) => {
     const { bus, work } = await setUp(context);
-    const first = Promise.withResolvers<object>();
+    const first = Promise.withResolvers<TaskOutcome<'gc'>>();
     const { count } = work({
       attemptsMax: 2,
-      handler: (_, { attempt }) => (attempt === 1 ? first.promise : Promise.resolve({})),
+      handler: (_, { attempt }) => (attempt === 1 ? first.promise : Promise.resolve(undefined)),
     });
     await dispatchTask(bus, gcTask('a'));
     await eventually(() => count('started') === 1);
@@ -318,7 +324,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       await eventually(() => stopping.count('left') === times);
     }
     await stopping.end();
-    const { count } = work({ attemptsMax: 1, handler: () => Promise.resolve({}) });
+    const { count } = work({ attemptsMax: 1, handler: () => Promise.resolve(undefined) });
     await eventually(() => count('done') + count('dead') === 1);
     expect(count('done')).toBe(1);
   });
@@ -331,7 +337,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     await eventually(() => stopping.count('started') === 1);
     await stopping.end();
     expect([stopping.count('started'), stopping.count('failed')]).toEqual([1, 0]);
-    const { count } = work({ attemptsMax: 1, handler: () => Promise.resolve({}) });
+    const { count } = work({ attemptsMax: 1, handler: () => Promise.resolve(undefined) });
     await eventually(() => count('done') === 1);
   });
 
@@ -340,7 +346,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const seen: TaskEvent['type'][] = [];
     work({
       findUnreported: () => Promise.resolve('working'),
-      handler: () => Promise.resolve({}),
+      handler: () => Promise.resolve(undefined),
       onEvent: ({ type }) => {
         seen.push(type);
         if (type === 'left') void takeBack(bus);
@@ -353,42 +359,42 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 
   test('a delivery that arrives during the search for unreported work does not give the task up', async (context) => {
     const { bus, work } = await setUp(context);
-    const search = Promise.withResolvers<object>();
+    const search = Promise.withResolvers<TaskOutcome<'gc'>>();
     let searches = 0;
     const { count } = work({
       attemptsMax: 1,
       concurrencyMax: 2,
       findUnreported: () => (++searches === 1 ? search.promise : Promise.reject(new Error('The target is locked'))),
-      handler: () => Promise.resolve({}),
+      handler: () => Promise.resolve(undefined),
     });
     await dispatchTask(bus, gcTask('a'));
     await eventually(() => searches === 1);
     await takeBack(bus);
     await eventually(() => count('left') + count('dead') === 1);
-    search.resolve({});
+    search.resolve(TaskOutcome.of('gc', {}));
     await eventually(() => count('done') === 1);
     expect(count('dead')).toBe(0);
   });
 
   test('a worker that fails because another one was faster records the result of that one', async (context) => {
     const { bus, work } = await setUp(context);
-    let done: object | undefined;
+    let done: TaskOutcome<'gc'> | undefined;
     const { count } = work({
       findUnreported: () => Promise.resolve(done),
       handler: () => {
-        done = { summary: { by: 'another' } };
+        done = TaskOutcome.of('gc', { spec: 'another' });
         return Promise.reject(new EtcdOpsError('TARGET_OCCUPIED', { message: 'There is something' }));
       },
     });
     await dispatchTask(bus, gcTask('a'));
     await eventually(() => count('done') + count('dead') === 1);
-    expect(await history(bus)).toMatchObject([{ ok: true, summary: { by: 'another' } }]);
+    expect(await history(bus)).toMatchObject([{ ok: true, summary: { spec: 'another' } }]);
   });
 
   test('a task whose records are unreadable for a while loses no attempt', async (context) => {
     const { bus, work } = await setUp(context);
     await (await bus.jsm()).streams.delete(bucketStream(STATE_BUCKET));
-    const { count, events } = work({ attemptsMax: 1, handler: () => Promise.resolve({}) });
+    const { count, events } = work({ attemptsMax: 1, handler: () => Promise.resolve(undefined) });
     await dispatchTask(bus, gcTask('a'));
     await eventually(() => count('bus-failed') >= 2);
     await ensureTopology(bus);
@@ -399,7 +405,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 
   test('an undecodable task does not stay in the queue', async (context) => {
     const { bus, work } = await setUp(context);
-    const { count } = work({ handler: () => Promise.resolve({}) });
+    const { count } = work({ handler: () => Promise.resolve(undefined) });
     await bus.js.publish('etcdops.task.gc.any.a', 'no json');
     await bus.js.publish('etcdops.task.gc.any.b', JSON.stringify({ ...gcTask('b'), cause: 'nonsense' }));
     await eventually(() => count('dead') === 2);
@@ -415,7 +421,8 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const { count } = work({
       concurrencyMax: 1,
       backoffMs: 60_000,
-      handler: (task) => (task.cluster.startsWith('bad') ? Promise.reject(new Error('poison')) : Promise.resolve({})),
+      handler: (task) =>
+        task.cluster.startsWith('bad') ? Promise.reject(new Error('poison')) : Promise.resolve(undefined),
     });
     for (const cluster of ['bad1', 'bad2', 'good1', 'good2']) await dispatchTask(bus, gcTask(cluster));
     // Long before the failing task is due again.
@@ -434,7 +441,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
         isAway && cluster !== 'good' ? { reason: 'store', message: 'away', failure } : undefined,
       confirmOutage: async () => (isAway = true),
       async handler({ cluster }) {
-        if (cluster === 'good') return {};
+        if (cluster === 'good') return undefined;
         throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'away' });
       },
     });
@@ -444,7 +451,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     await eventually(async () => first.count('done') === 1 && (await waiting()).length === 2);
     expect((await waiting())[0]?.value).toMatchObject({ attempts: 0, failure, waitingFor: { reason: 'store' } });
     await first.end();
-    const second = work({ attemptsMax: 1, handler: async () => ({}) });
+    const second = work({ attemptsMax: 1, handler: async () => undefined });
     await eventually(() => second.count('done') === 2);
     expect(await attemptRecords(bus).all('attempt.')).toEqual([]);
   });
@@ -452,7 +459,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   test('a task that arrives while its worker stops keeps its attempt', async (context) => {
     const { bus, work } = await setUp(context);
     await dispatchTask(bus, gcTask('a'));
-    const first = work({ attemptsMax: 1, handler: async () => ({}) });
+    const first = work({ attemptsMax: 1, handler: async () => undefined });
     const subscribe = bus.nc.subscribe.bind(bus.nc);
     const spy = vi.spyOn(bus.nc, 'subscribe').mockImplementation((subject, options) =>
       subscribe(subject, {
@@ -464,7 +471,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     );
     await eventually(() => first.count('released') === 1);
     spy.mockRestore();
-    const second = work({ attemptsMax: 1, handler: async () => ({}) });
+    const second = work({ attemptsMax: 1, handler: async () => undefined });
     await eventually(() => second.count('done') + second.count('dead') === 1);
     expect(await history(bus)).toMatchObject([{ ok: true, attempt: 1 }]);
   });
@@ -475,7 +482,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const first = work({ attemptsMax: 1, drainTimeoutMs: 1, handler: () => new Promise(() => {}) });
     await eventually(() => first.count('started') === 1);
     await first.end();
-    const second = work({ attemptsMax: 1, handler: async () => ({}) });
+    const second = work({ attemptsMax: 1, handler: async () => undefined });
     await eventually(() => second.count('done') + second.count('dead') === 1);
     expect(await history(bus)).toMatchObject([{ ok: true, attempt: 1 }]);
   });
@@ -486,7 +493,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const busy = work({ concurrencyMax: 1, handler: () => go.promise });
     for (const cluster of ['a', 'b']) await dispatchTask(bus, gcTask(cluster));
     await eventually(() => busy.count('waiting') === 1);
-    const idle = work({ attemptsMax: 1, handler: async () => ({}) });
+    const idle = work({ attemptsMax: 1, handler: async () => undefined });
     await eventually(() => idle.count('done') === 1);
     expect(await history(bus)).toMatchObject([{ cluster: 'b', attempt: 1 }]);
     go.resolve(undefined);
@@ -506,7 +513,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
         // Time in which a fourth task would start.
         await delay(50);
         now--;
-        return {};
+        return undefined;
       },
     });
     for (let cluster = 0; cluster < 12; cluster++) await dispatchTask(bus, gcTask(`c${cluster}`));
@@ -521,7 +528,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       handler: async (task, { signal }) => {
         if (task.cluster === 'short') await delay(200);
         else await delay(60_000, undefined, { signal });
-        return {};
+        return undefined;
       },
     });
     await dispatchTask(bus, gcTask('short'));
@@ -533,7 +540,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(performance.now() - begun).toBeLessThan(30_000);
     expect([first.count('done'), first.count('released')]).toEqual([1, 1]);
     const attempts: number[] = [];
-    const second = work({ handler: (_, { attempt }) => (attempts.push(attempt), Promise.resolve({})) });
+    const second = work({ handler: (_, { attempt }) => (attempts.push(attempt), Promise.resolve(undefined)) });
     // The task is redelivered at once, not after its acknowledgement timeout or the pause of a failed attempt.
     await eventually(() => second.count('done') === 1);
     expect(attempts).toEqual([1]);
@@ -541,7 +548,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
 
   test('a deleted consumer is created again', async (context) => {
     const { bus, work } = await setUp(context);
-    const { count } = work({ concurrencyMax: 2, handler: () => Promise.resolve({}) });
+    const { count } = work({ concurrencyMax: 2, handler: () => Promise.resolve(undefined) });
     await dispatchTask(bus, gcTask('a'));
     await eventually(() => count('done') === 1);
     await (await bus.jsm()).consumers.delete(TASKS_STREAM, 'gc');
@@ -555,7 +562,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const { server, bus, work } = await setUp(context, { failing: true });
     await dispatchTask(bus, gcTask('a'));
     await server.pause();
-    const { count } = work({ handler: () => Promise.resolve({}) });
+    const { count } = work({ handler: () => Promise.resolve(undefined) });
     await eventually(() => count('bus-failed') > 0);
     server.resume();
     await eventually(() => count('done') === 1);
@@ -566,7 +573,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const { server, bus, work } = await setUp(context, { failing: true });
     const done = new Map<string, number>();
     const { count } = work({
-      handler: (task) => (done.set(task.cluster, (done.get(task.cluster) ?? 0) + 1), Promise.resolve({})),
+      handler: (task) => (done.set(task.cluster, (done.get(task.cluster) ?? 0) + 1), Promise.resolve(undefined)),
     });
     for (let cluster = 0; cluster < 20; cluster++) await dispatchTask(bus, gcTask(`c${cluster}`));
     await eventually(() => count('done') === 20);
@@ -592,7 +599,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       handler: async () => {
         calls++;
         await server.kill();
-        return { summary: { dataDir: '/restored' } };
+        return TaskOutcome.of('gc', { swept: 1 });
       },
     });
     await dispatchTask(bus, gcTask('a', { id: 'once' }));
@@ -601,7 +608,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     // The worker's connection may be back before the test's, which drops what is sent until then.
     await eventually(() => count('done') === 1 && bus.connected);
     expect([calls, count('started'), count('dead')]).toEqual([1, 1, 0]);
-    expect(await history(bus)).toMatchObject([{ taskId: 'once', ok: true, summary: { dataDir: '/restored' } }]);
+    expect(await history(bus)).toMatchObject([{ taskId: 'once', ok: true, summary: { swept: 1 } }]);
     expect(await queued(bus)).toBe(0);
   });
 
@@ -617,7 +624,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       now: () => nowMs,
       handler: (task, { progress }) => {
         for (let bytesDone = 0; bytesDone <= 100; bytesDone++) progress({ phase: 'copy', bytesDone, bytesTotal: 100 });
-        return Promise.resolve({ changed: task.cluster === 'a' });
+        return Promise.resolve(TaskOutcome.of('gc', {}, { changed: task.cluster === 'a' }));
       },
     });
     await dispatchTask(bus, gcTask('a'));
@@ -633,7 +640,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     work({
       async handler({ id }) {
         if (id === 'denied') throw new EtcdOpsError('STORE_DENIED', { message: 'The key was rotated' });
-        return { changed: false };
+        return TaskOutcome.of('gc', {}, { changed: false });
       },
     });
     for (const id of ['before', 'denied', 'recovered', 'after']) {
@@ -665,7 +672,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
         handler: async ({ id }) => {
           if (id === 'slow') await go.promise;
           done.push(id);
-          return {};
+          return undefined;
         },
       });
       // This task is never processed, which keeps the queue's file in place.

@@ -6,6 +6,7 @@ import type { Bus } from '../connection.ts';
 import type { Stored } from '../documents.ts';
 import { failureSchema, type Failure } from '../messages/failure.ts';
 import type { LastDone } from '../messages/tasks/last-done.ts';
+import type { FailedSummary } from '../messages/tasks/summaries/read-summary.ts';
 import type { Task, TaskOf } from '../messages/tasks/task.ts';
 import { awaitSlot } from './await-slot.ts';
 import { CANCELLED_JOB, CancelWatch } from './cancel-watch.ts';
@@ -248,7 +249,7 @@ export class TaskRunner<K extends Task['kind']> {
     const [startedMs, timedFromMs] = [now(), monotonicMs()];
     onEvent({ type: 'started', task, attempt });
     this.#unreported.remember(task, 'working');
-    let outcome: TaskOutcome;
+    let outcome: TaskOutcome<K> | undefined;
     const publish = progressPublisher(this.#bus, task, now);
     let isSilent = true;
     const progress: typeof publish = (report) => {
@@ -264,7 +265,7 @@ export class TaskRunner<K extends Task['kind']> {
       const signal = AbortSignal.any([abortSignal, cancel.signal, claim.preempted]);
       const isRedelivered = attempt > 1 || delivery.deliveries > 1;
       const context = { signal, attempt, isRedelivered, progress, ...(lastDone === undefined ? {} : { lastDone }) };
-      outcome = (await handler(task, context)) ?? {};
+      outcome = await handler(task, context);
     } catch (thrown) {
       const error = firstFailure(thrown);
       this.#unreported.forget(task);
@@ -334,7 +335,7 @@ export class TaskRunner<K extends Task['kind']> {
     { earlier, before }: NextAttempt,
   ): Promise<void> {
     const { attempt, startedMs, finishedMs, durationMs, outcome } = done;
-    const { summary = {}, changed = true, doneAtMs } = outcome;
+    const { summary = {}, changed = true, doneAtMs } = outcome ?? {};
     const finishedAt = new Date(doneAtMs ?? finishedMs).toISOString();
     // The metrics are computed from the history. Without an entry for the first success after a failure, the failure would remain the
     // newest entry, and its alert would fire until a task has something to change.
@@ -407,7 +408,7 @@ export class TaskRunner<K extends Task['kind']> {
       finishedAt: at,
       ok: false,
       failingSince: (await this.#records.readFailingSince(task)) ?? at,
-      summary: { failure },
+      summary: { failure } satisfies FailedSummary,
     });
     await this.#deadLetter(delivery, task, attempts, failure);
     await this.#records.forgetAttempts(task).catch(() => {});

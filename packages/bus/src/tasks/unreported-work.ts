@@ -7,7 +7,7 @@ export interface DoneWork {
   startedMs: number;
   finishedMs: number;
   durationMs: number;
-  outcome: TaskOutcome;
+  outcome: TaskOutcome<Task['kind']> | undefined;
 }
 
 const REMEMBERED_MAX = 1_000;

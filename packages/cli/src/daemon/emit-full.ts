@@ -1,4 +1,4 @@
-import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
+import { readSummary, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
 import { placeOfObject } from '@etcd-ops/core';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
@@ -12,17 +12,18 @@ interface OutputOptions {
 }
 
 export interface BackupResult extends Pick<LastDone, 'summary'> {
+  hostFiles?: StoredHostFiles | undefined;
   pin?: { id: string; name: string | undefined; until: string | undefined };
 }
 
 /** Prints the result of a full snapshot as JSON, as one line on a terminal, or as a table for scripts. */
 export function emitFull(
   cluster: ClusterSpec,
-  { summary, pin }: BackupResult,
+  { summary, hostFiles, pin }: BackupResult,
   { output, progress }: OutputOptions,
 ): void {
-  if (output === 'json') return emitJson({ cluster: cluster.name, full: summary, pin });
-  emitStored(cluster, summary, progress);
+  if (output === 'json') return emitJson({ cluster: cluster.name, full: { ...summary, hostFiles }, pin });
+  emitStored(cluster, { summary, hostFiles }, progress);
   if (pin === undefined) return;
   const { id, name = id, until } = pin;
   const { command } = TERMINAL;
@@ -36,9 +37,12 @@ export function emitFull(
   );
 }
 
-function emitStored({ name: cluster, store }: ClusterSpec, summary: LastDone['summary'], progress: ProgressLine): void {
-  const { key, revision, timeline, bytes } = summary;
-  const files = summary['hostFiles'] as StoredHostFiles | undefined;
+function emitStored(
+  { name: cluster, store }: ClusterSpec,
+  { summary, hostFiles: files }: BackupResult,
+  progress: ProgressLine,
+): void {
+  const { key, revision = NaN, timeline = NaN, bytes = NaN } = readSummary('full', summary);
   const filesOfHost =
     files === undefined
       ? ''
@@ -48,18 +52,18 @@ function emitStored({ name: cluster, store }: ClusterSpec, summary: LastDone['su
         });
   if (process.stdout.isTTY) {
     progress.clear();
-    const size = formatBytes(Number(bytes));
+    const size = formatBytes(bytes);
     return emitText(
       ownText({
-        en: `Stored revision ${formatCount(Number(revision))} of ${cluster} (${size}): ${placeOfObject(store, String(key))}${files === undefined ? '' : `\nAlso stored ${filesOfHost}`}`,
-        zh: `已保存 ${cluster} 的 revision ${formatCount(Number(revision))}（${size}）：${placeOfObject(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
+        en: `Stored revision ${formatCount(revision)} of ${cluster} (${size}): ${placeOfObject(store, String(key))}${files === undefined ? '' : `\nAlso stored ${filesOfHost}`}`,
+        zh: `已保存 ${cluster} 的 revision ${formatCount(revision)}（${size}）：${placeOfObject(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
       }),
     );
   }
   const rows = [
     [{ en: 'full snapshot', zh: '全量备份' }, String(key)],
-    ['revision', revisionOfTimeline(Number(revision), Number(timeline))],
-    [{ en: 'stored', zh: '存储大小' }, formatBytes(Number(bytes))],
+    ['revision', revisionOfTimeline(revision, timeline)],
+    [{ en: 'stored', zh: '存储大小' }, formatBytes(bytes)],
     ...(files === undefined ? [] : [[{ en: 'host files', zh: '主机文件' }, filesOfHost]]),
   ];
   emitFacts(cluster, rows);

@@ -1,3 +1,4 @@
+import { readSummary } from '@etcd-ops/bus';
 import { readRecipients } from '@etcd-ops/core';
 import { createLogger, processEnvironment, type Metrics } from '@etcd-ops/service-kit';
 import { readUrlWarnings } from '@etcd-ops/alerting';
@@ -73,12 +74,13 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     using cancel = cancelOnSignal();
     const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
     const audience = { output, progress: line };
+    const { key } = readSummary('full', full.summary);
     // If the host files cannot be uploaded, the result shows only the full snapshot, and the command fails.
-    const files = await hostFiles?.storeBeside(String(full.summary['key'])).catch((error: unknown) => {
+    const files = await hostFiles?.storeBeside(String(key)).catch((error: unknown) => {
       emitFull(cluster, full, audience);
       throw error;
     });
-    emitFull(cluster, files === undefined ? full : { summary: { ...full.summary, hostFiles: files } }, audience);
+    emitFull(cluster, { summary: full.summary, hostFiles: files }, audience);
     return await v2Check;
   }
   const notifications = await notificationsFromOptions(options, ({ message }) =>

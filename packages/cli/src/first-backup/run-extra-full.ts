@@ -1,5 +1,5 @@
 import { pinFull, takeFull } from '@etcd-ops/actions/backup';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { readSummary, type ClusterSpec } from '@etcd-ops/bus';
 import { createPin, EtcdOpsError, isOtherCluster, requireFreeName, type ObjectStore } from '@etcd-ops/core';
 import { connectRequests, finishStateMove, HostFilesBackup, stateDirectory, takeFullHere } from '@etcd-ops/daemon';
 import { FenceFiles } from '@etcd-ops/writer';
@@ -90,13 +90,13 @@ async function takeHere(
   const context = { cluster, identities, logger, fenceFiles: new FenceFiles(stateDir, cluster) };
   using hostFiles = isBackupCommand ? await HostFilesBackup.open(options, context) : undefined;
   result.summary = (await takeFullHere({ ...waiting, cluster, stateDir, nats: undefined, logger })).summary;
-  const key = String(result.summary['key']);
+  const key = String(readSummary('full', result.summary).key);
   if (pinning !== undefined) {
     const { id, name, until } = (await createPin(store, { ...pinning, identities, target: { kind: 'snapshot', key } }))
       .record;
     result.pin = { id, name, until };
   }
-  if (hostFiles !== undefined) result.summary['hostFiles'] = await hostFiles.storeBeside(key);
+  result.hostFiles = await hostFiles?.storeBeside(key);
 }
 
 async function askFleet(

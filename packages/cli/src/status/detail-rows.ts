@@ -1,5 +1,5 @@
 import { describeCause, isMirrorSilent } from '@etcd-ops/health';
-import type { LastDone } from '@etcd-ops/bus';
+import { readOverview, type LastDone } from '@etcd-ops/bus';
 import { deletionInWords, formatAgo, formatTime, type Language, oneLine } from '@etcd-ops/texts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { STATUS_TEXTS, type StatusTexts } from './status-texts.ts';
@@ -184,7 +184,6 @@ export class DetailRows {
 
 /** Returns the backup that a task uploaded, or undefined for a delta task that had nothing to upload. */
 function storedBy({ summary, finishedAt }: LastDone): { revision: number; bytes: number; time: string } | undefined {
-  const { revision, bytes } = summary;
-  if (typeof revision !== 'number' || revision === 0) return undefined;
-  return { revision, bytes: typeof bytes === 'number' ? bytes : 0, time: finishedAt };
+  const { revision = 0, bytes = 0 } = readOverview(summary);
+  return revision === 0 ? undefined : { revision, bytes, time: finishedAt };
 }

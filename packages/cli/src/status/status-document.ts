@@ -1,5 +1,5 @@
 import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/health';
-import { oldRestoresSchema, standingAlarmsSchema } from '@etcd-ops/bus';
+import { oldRestoresSchema, rawSummarySchema, standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { shownRetentionSchema } from '../retention/retention-documents.ts';
 
@@ -41,7 +41,7 @@ export const statusSchema = z.object({
                 taskId: z.string(),
                 finishedAt: z.string(),
                 ok: z.boolean(),
-                summary: z.record(z.string(), z.unknown()),
+                summary: rawSummarySchema,
                 tick: z.string().optional(),
               })
               .describe(

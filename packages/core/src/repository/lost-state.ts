@@ -37,7 +37,10 @@ const LOST_KEYS_MIN = 3;
  */
 const START_ENTRIES_MAX = 32;
 
-type KeyCounts = Pick<FullManifest, 'keys' | 'leasedKeys'>;
+interface KeyCounts {
+  keys?: number | undefined;
+  leasedKeys?: number | undefined;
+}
 
 /** Returns whether most etcd keys disappeared between two counts. Keys that expired with their leases do not count as lost. */
 export function areMostKeysLost(before: KeyCounts, now: KeyCounts): boolean {

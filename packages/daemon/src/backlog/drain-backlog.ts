@@ -49,7 +49,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   const fenced = withFences(context, { writer, signal, onOutdated: () => undefined });
   const { changed, summary } = await storeEventStream(fenced, spec, signal);
   if (changed === true) {
-    logger.info('backlog-stored', { cluster, revision: summary?.['revision'] });
+    logger.info('backlog-stored', { cluster, revision: summary.revision });
   }
   return !(await hasWaiting(bus, cluster));
 }

@@ -1,5 +1,13 @@
 import { asFailure } from '@etcd-ops/actions/backup';
-import { OUTAGE_MS_MAX, type Attempt, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
+import {
+  OUTAGE_MS_MAX,
+  readFailureFields,
+  readSummary,
+  type Attempt,
+  type ClusterSpec,
+  type Failure,
+  type LastDone,
+} from '@etcd-ops/bus';
 import { EtcdOpsError, isRecovery, monotonicMs, systemClock, type Clock, type Remedy } from '@etcd-ops/core';
 
 const POLL_MS = 50;
@@ -65,7 +73,7 @@ export async function awaitFull(
     const done = await newestUnlessBusy();
     if (done !== undefined && done.taskId !== before?.taskId) {
       if (done.ok && reaches(done, head, cluster)) return done;
-      const failure = done.ok ? undefined : asFailure(cluster.name, done.summary['failure']);
+      const failure = done.ok ? undefined : asFailure(cluster.name, readFailureFields(done.summary));
       // Keep waiting if the snapshot failed because etcd's history has diverged from the backups. The watcher detects the divergence too.
       // It then begins a new timeline, and requests a full snapshot for it.
       if (failure?.code === 'CLUSTER_FORKED') {
@@ -105,5 +113,6 @@ function sparesRequest({ code, facts }: EtcdOpsError): boolean {
 
 /** Returns whether the snapshot includes the revision `head`. With `allowStale`, a snapshot of any revision is accepted. */
 function reaches({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
-  return head === undefined || snapshots.allowStale === true || Number(summary['revision']) >= head;
+  const { revision = -1 } = readSummary('full', summary);
+  return head === undefined || snapshots.allowStale === true || revision >= head;
 }

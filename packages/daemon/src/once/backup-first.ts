@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { WantedFull, TakenFull } from '@etcd-ops/actions/members';
-import { readConnectionFile, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
+import { readConnectionFile, readSummary, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
 import { firstFailure, isEtcdOpsError, openStore, otherWriters, placeOfObject, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { localDaemon } from '../run/local-daemon.ts';
@@ -104,8 +104,9 @@ function withEndpoints(once: OnceOptions, endpoints: readonly string[] = once.cl
 }
 
 function fullOf({ summary }: Pick<LastDone, 'summary'>, { store }: ClusterSpec): Omit<TakenFull, 'captured'> {
-  const key = String(summary['key']);
-  return { key, revision: Number(summary['revision']), place: placeOfObject(store, key) };
+  const full = readSummary('full', summary);
+  const key = String(full.key);
+  return { key, revision: full.revision ?? NaN, place: placeOfObject(store, key) };
 }
 
 async function capturedHere(

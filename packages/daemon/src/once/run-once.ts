@@ -15,6 +15,7 @@ import {
   lastDone,
   lastDoneKey,
   readConnectionFile,
+  readSummary,
   type Bus,
   type ClusterSpec,
   type ConnectionFile,
@@ -174,7 +175,8 @@ async function runAlone(
       }
     }
     const done = await fullDone(bus, head, options, askUnlessFirst(bus, cluster.name, isFirst));
-    if (services === 'capture') await caughtUp(bus, cluster.name, Number(done.summary['revision'] ?? 0), options);
+    const { revision = 0 } = readSummary('full', done.summary);
+    if (services === 'capture') await caughtUp(bus, cluster.name, revision, options);
     return done;
   };
   const ended = daemon.ended.then(() =>

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import type { FoundDamage } from '@etcd-ops/bus';
 import {
   canOpenNewest,
   capturedLater,
@@ -23,7 +24,7 @@ import {
   type TimelineInventory,
   type ClockSkew,
 } from '@etcd-ops/core';
-import { assessDamage, type FoundDamage } from './found-damage.ts';
+import { assessDamage } from './found-damage.ts';
 import { findLastStored, type LastStored } from './last-stored.ts';
 import { readNewestChain, type NewestChain } from './newest-chain.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';

@@ -1,23 +1,5 @@
+import type { FoundDamage } from '@etcd-ops/bus';
 import { parseObjectKey, restorableRanges, without, type Inventory, type RestorableRange } from '@etcd-ops/core';
-import { z } from 'zod';
-
-/**
- * The effect of damaged backup files on restores. Other versions of etcd-ops read this data from health problems and task summaries, so
- * fields may be added but not removed.
- */
-export const foundDamageSchema = z.object({
-  count: z.int(),
-  /** The key of the newest damaged object, and its time if it is a full snapshot. */
-  key: z.string(),
-  fullAt: z.string().optional(),
-  /** The newest state that can be restored without the damaged objects. It is absent if nothing can be restored. */
-  newest: z.object({ revision: z.int(), isCurrent: z.boolean() }).optional(),
-  /** The newest range of revisions that the damage has made unrestorable, and the number of such ranges. */
-  lost: z.object({ timeline: z.int(), from: z.int(), to: z.int(), ranges: z.int() }).optional(),
-  /** A later full snapshot exists, so new backups do not depend on the damaged objects. */
-  hasLaterFull: z.boolean(),
-});
-export type FoundDamage = z.infer<typeof foundDamageSchema>;
 
 /** Determines what can still be restored without the objects that `verify` or another job has found damaged. */
 export function assessDamage(inventory: Inventory, keys: readonly string[]): FoundDamage | undefined {

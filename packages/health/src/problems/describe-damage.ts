@@ -1,5 +1,5 @@
+import type { FoundDamage } from '@etcd-ops/bus';
 import { formatCount, type LocalizedText } from '@etcd-ops/texts';
-import type { FoundDamage } from '../backups/found-damage.ts';
 import type { ProblemTexts } from './problem-kind.ts';
 
 /** Says what is damaged, what can still be restored, and what to run. */

@@ -1,7 +1,6 @@
-import type { Failure } from '@etcd-ops/bus';
+import type { Failure, FoundDamage } from '@etcd-ops/bus';
 import type { Remedy, ClockSkew } from '@etcd-ops/core';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
-import type { FoundDamage } from '../backups/found-damage.ts';
 import { describeDamage } from './describe-damage.ts';
 import { describeCause, problemKind } from './problem-kind.ts';
 

@@ -1,13 +1,13 @@
 import {
-  blockedSchema,
-  failureSchema,
+  readFailure,
+  readOverview,
+  readSummary,
   type DeletionAlarm,
   type ClusterReport,
   type LastDone,
   type StatusAnswer,
 } from '@etcd-ops/bus';
-import { parseObjectKey, type Origin } from '@etcd-ops/core';
-import { z } from 'zod';
+import { parseObjectKey } from '@etcd-ops/core';
 
 /**
  * The maximum length of a message in a report. Reports must stay small, because one response may hold the reports of hundreds of clusters.
@@ -114,36 +114,20 @@ export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['
 
 /** Converts a finished task to the short form for a cluster's report, which omits most of the task's result details. */
 export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): ClusterReport['last'][string] {
-  const { bytes, revision, plainBytes } = summary;
-  const lostKeys = lostKeysSchema.safeParse(summary['lostKeys']);
-  const blocked = blockedSchema.safeParse(summary['blocked']);
-  const failure = failureSchema.safeParse(summary['failure']);
+  const { bytes, revision, plainBytes, lostKeys, blocked, isUnreadable } = readOverview(summary);
+  const failure = ok ? undefined : readFailure(summary);
   return {
     at: finishedAt,
     ok,
     ...(ok || tick === undefined ? {} : { tick }),
-    ...(typeof bytes === 'number' ? { bytes } : {}),
-    ...(typeof revision === 'number' ? { revision } : {}),
-    ...(typeof plainBytes === 'number' ? { plainBytes } : {}),
-    ...(lostKeys.success ? { lostKeys: lostKeys.data } : {}),
-    ...(blocked.success ? { blocked: blocked.data } : {}),
-    ...(summary['isUnreadable'] === true ? { isUnreadable: true } : {}),
-    ...(!ok && failure.success
-      ? { failure: { ...failure.data, message: failure.data.message.slice(0, MESSAGE_LENGTH_MAX) } }
-      : {}),
+    ...(bytes === undefined ? {} : { bytes }),
+    ...(revision === undefined ? {} : { revision }),
+    ...(plainBytes === undefined ? {} : { plainBytes }),
+    ...(lostKeys && { lostKeys }),
+    ...(blocked && { blocked }),
+    ...(isUnreadable === true ? { isUnreadable } : {}),
+    ...(failure && { failure: { ...failure, message: failure.message.slice(0, MESSAGE_LENGTH_MAX) } }),
   };
-}
-
-const lostKeysSchema = z.object({ before: z.number(), now: z.number() });
-
-interface ProofSummary {
-  full?: string;
-  to?: number;
-  provenTo?: number;
-  verdict?: string;
-  problem?: string;
-  restoreMs?: number;
-  outcome?: { recovery?: { recoveryMs: number } };
 }
 
 /**
@@ -156,12 +140,12 @@ export function lastProof(
   newestFull: LastDone | undefined,
   timeline: number | undefined,
 ): ClusterReport['proven'] {
-  const restoredAt = ((newestFull?.summary['origins'] ?? []) as Origin[]).at(-1)?.startsAt ?? 0;
-  const isOfCurrentHistory = ({ full = '', to = Infinity }: ProofSummary): boolean => {
+  const restoredAt = readSummary('full', newestFull?.summary).origins?.at(-1)?.startsAt ?? 0;
+  const { proofs: all = [] } = readSummary('verify', done?.summary);
+  const isOfCurrentHistory = ({ full = '', to = Infinity }: (typeof all)[number]): boolean => {
     const parsed = parseObjectKey(full);
     return to >= restoredAt && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
   };
-  const all = (done?.summary['proofs'] ?? []) as ProofSummary[];
   const proofs = all.filter((proof) => proof.verdict === 'failed' || isOfCurrentHistory(proof));
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;

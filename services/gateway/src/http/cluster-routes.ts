@@ -3,6 +3,7 @@ import {
   jobAnswerSchema,
   pinAnswerSchema,
   planAnswerSchema,
+  readSummary,
   restoreAnswerSchema,
   settingsAnswerSchema,
   snapshotAnswerSchema,
@@ -99,7 +100,7 @@ export function clusterRoutes(
         if (job.cluster !== params.cluster) return { state: 'unknown' as const };
         const { state, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = job.progress ?? {};
-        const file = taskStateSchema.shape.file.safeParse(job.summary?.['file']).data;
+        const { file } = readSummary('restore', job.summary);
         const standing = failure === undefined ? undefined : { ...failure, of: kind, at: job.finishedAt ?? acceptedAt };
         return {
           state,

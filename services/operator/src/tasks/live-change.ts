@@ -1,6 +1,6 @@
 import type { Restorers } from '@etcd-ops/actions/reads';
 import { isHarmless, isPlanOutdated, type UndeleteProgress } from '@etcd-ops/actions/undelete';
-import { doneSubject, lastResult } from '@etcd-ops/bus';
+import { doneSubject, lastResult, readSummary, type TaskSummary } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
 import type { TaskStatus } from '../resources/etcd-task.ts';
@@ -43,7 +43,7 @@ interface RemoteContext {
 
 /** A type of task that changes keys in the running etcd. The restorer service plans the changes, and then writes them. */
 export interface LiveChange {
-  kind: Parameters<typeof doneSubject>[0];
+  kind: 'undelete' | 'rollback';
   /**
    * Asks the restorer service to plan the changes. If `approved` is given, the service instead applies the plan that `approved` identifies.
    */
@@ -153,10 +153,9 @@ async function ask(run: TaskRun, change: LiveChange, approved: string | undefine
  */
 async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boolean> {
   const last = await lastResult(run.operator.context.ops, doneSubject(kind, run.cluster().name));
-  if (last?.ok !== true || last.summary['user'] !== userOf(run)) return false;
-  const { missing = 0, ...outcome } = last.summary as Pick<LiveAnswer, 'timeline' | 'revision' | 'written' | 'undo'> & {
-    missing?: number;
-  };
+  if (last?.ok !== true) return false;
+  const { user, missing = 0, ...outcome } = readSummary(kind, last.summary);
+  if (user !== userOf(run)) return false;
   await removeWriterSecret(run);
   await finishWritten(
     run,
@@ -170,7 +169,7 @@ async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boo
 
 async function finishWritten(
   run: TaskRun,
-  { timeline, revision, written = 0, undo }: Pick<LiveAnswer, 'timeline' | 'revision' | 'written' | 'undo'>,
+  { timeline, revision, written = 0, undo }: TaskSummary<LiveChange['kind']>,
   failure: string | undefined,
 ): Promise<undefined> {
   const result: TaskStatus['result'] = { timeline, revision, keys: written, pin: undo?.pin };

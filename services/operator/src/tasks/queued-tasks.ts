@@ -1,27 +1,20 @@
 import { dirname } from 'node:path';
-import { callApi, jobAnswerSchema, snapshotAnswerSchema, verifyAnswerSchema, type JobAnswer } from '@etcd-ops/bus';
+import {
+  callApi,
+  jobAnswerSchema,
+  readSummary,
+  snapshotAnswerSchema,
+  verifyAnswerSchema,
+  type JobAnswer,
+  type TaskSummary,
+} from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { z } from 'zod';
 import { describeFailure, timeOf } from '../control/conditions.ts';
 import { resourceSurface } from '../control/field-names.ts';
 import { storeWaitingChanges } from './moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from './task-run.ts';
 
 const POLL_MS = 500;
-
-const fullSchema = z.object({ timeline: z.number().optional(), revision: z.number().optional() });
-const proofSchema = z.object({
-  verdict: z.string(),
-  proofs: z.array(
-    z.object({
-      full: z.string().optional(),
-      verdict: z.string(),
-      provenTo: z.number().optional(),
-      problem: z.string().optional(),
-    }),
-  ),
-  findings: z.array(z.object({ what: z.string(), why: z.string() })),
-});
 
 /** Reconciles a `snapshot` task. Returns the delay until the next poll while the full snapshot is being taken. */
 export async function advanceSnapshot(run: TaskRun): Promise<number | undefined> {
@@ -34,13 +27,13 @@ export async function advanceSnapshot(run: TaskRun): Promise<number | undefined>
 /**
  * Requests a full snapshot for a task. Repeated calls do not request a second snapshot. Returns undefined until the snapshot is uploaded.
  */
-export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema> | undefined> {
+export async function takeFull(run: TaskRun): Promise<Pick<TaskSummary<'full'>, 'timeline' | 'revision'> | undefined> {
   const job = await submitAndPoll(run, 'Taking a full snapshot.', async (request) => {
     const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
     if (outcome === 'busy') throw new TaskWaits('Another full snapshot of this etcd is being taken.');
   });
   if (job === undefined) return undefined;
-  const { timeline, revision } = fullSchema.parse(job.summary ?? {});
+  const { timeline, revision } = readSummary('full', job.summary);
   if (revision === undefined) {
     throw new TaskFailure(
       'The uploader service finished without uploading a full snapshot. See the log of that service for the reason.',
@@ -57,7 +50,7 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
     await callApi(run.operator.context.ops, 'verify', { ...request, ...scope }, { answer: verifyAnswerSchema });
   });
   if (job === undefined) return POLL_MS;
-  const { verdict, proofs, findings } = proofSchema.parse(job.summary);
+  const { verdict = 'unknown', proofs = [], findings = [] } = readSummary('verify', job.summary);
   const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
   if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
   if (proofs.length === 0) throw new TaskFailure('There is no backup to test.');

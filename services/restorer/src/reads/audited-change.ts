@@ -1,5 +1,13 @@
 import { randomUUID } from 'node:crypto';
-import { failureOf, recordChange, type Bus } from '@etcd-ops/bus';
+import {
+  defineSummary,
+  failureOf,
+  recordChange,
+  type Bus,
+  type RollbackRequest,
+  type TaskSummary,
+  type UndeleteRequest,
+} from '@etcd-ops/bus';
 
 interface Outcome {
   written?: number;
@@ -13,7 +21,7 @@ interface Outcome {
 interface Change<Report> {
   kind: 'undelete' | 'rollback';
   /** The request. The audit entry records its selection of keys, its options and its user. */
-  message: { cluster: string; write?: string };
+  message: Pick<UndeleteRequest | RollbackRequest, 'cluster' | 'write' | 'user'>;
   planned: { revision: number; timeline?: number | undefined };
   /** The number of keys that the undelete or rollback plans to change. */
   keys: number;
@@ -30,10 +38,15 @@ export async function audited<Report extends Outcome>(
   { kind, message, planned, keys, write, missing }: Change<Report>,
 ): Promise<{ id: string; report: Report }> {
   const { cluster, write: _confirmation, ...request } = message;
-  const about = { ...request, revision: planned.revision, timeline: planned.timeline, planned: keys };
+  const about = defineSummary(kind, {
+    ...request,
+    revision: planned.revision,
+    timeline: planned.timeline,
+    planned: keys,
+  });
   const startedAt = new Date().toISOString();
   const id = randomUUID();
-  const record = async (ok: boolean, outcome: object, failure?: unknown): Promise<void> =>
+  const record = async (ok: boolean, outcome: TaskSummary<typeof kind>, failure?: unknown): Promise<void> =>
     await recordChange(ops, {
       version: 1,
       taskId: id,
@@ -56,12 +69,7 @@ export async function audited<Report extends Outcome>(
     throw error;
   }
   const { written, changedMeanwhile = [], verified, undo } = report;
-  await record(true, {
-    written,
-    changedMeanwhile: changedMeanwhile.length,
-    verified,
-    missing: missing(report).length,
-    undo,
-  });
+  const counts = { written, changedMeanwhile: changedMeanwhile.length, verified, missing: missing(report).length };
+  await record(true, defineSummary(kind, { ...counts, undo }));
   return { id, report };
 }

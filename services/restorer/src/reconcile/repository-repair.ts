@@ -7,6 +7,7 @@ import {
   lastDoneKey,
   positionKey,
   positions,
+  readSummary,
   type ClusterSpec,
   type ClusterReport,
   type LastDone,
@@ -89,7 +90,7 @@ export class RepositoryRepair {
     this.#recipientsDiffer = recipientsDiffer;
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     const isRecorded = await this.#recordRetention(observed);
-    if (!this.#hadFull && last?.summary['store'] !== store.description) return isRecorded;
+    if (!this.#hadFull && readSummary('full', last?.summary).store !== store.description) return isRecorded;
     // Do not request a full snapshot if the previous snapshot failed, because the scheduler retries it. Do not request one right after a
     // snapshot has finished either, because the listing of the store may not include that snapshot yet.
     const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
@@ -255,8 +256,8 @@ export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport
  * running. The snapshot task then refills the bucket before an inspection can find it empty.
  */
 function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
-  const { emptiedAfter, store: emptied } = last?.summary ?? {};
-  if (typeof emptiedAfter !== 'string' || emptied !== store.description || spec.store.provider === 'Local') {
+  const { emptiedAfter, store: emptied } = readSummary('full', last?.summary);
+  if (emptiedAfter === undefined || emptied !== store.description || spec.store.provider === 'Local') {
     return undefined;
   }
   const isNew = typeof record === 'object' && !record.losses?.some(({ at }) => at > emptiedAfter);

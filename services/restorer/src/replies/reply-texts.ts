@@ -1,10 +1,21 @@
+import type { TaskSummary } from '@etcd-ops/bus';
 import { commandPrefix, withCommandPrefix } from '@etcd-ops/texts';
 import { isFields, type Fields } from './loose-fields.ts';
 
+type RestoreField = keyof TaskSummary<'restore'>;
+
 /** The reply fields that contain text for people. Other fields may contain machine-readable times or user data, and are never rewritten. */
-export const SENTENCES = ['message', 'remedy', 'advice', 'note', 'warnings', 'missing', 'earlier', 'lines'];
+export const SENTENCES = [
+  ...(['warnings', 'missing'] satisfies RestoreField[]),
+  'message',
+  'remedy',
+  'advice',
+  'note',
+  'earlier',
+  'lines',
+];
 /** The reply fields whose text may suggest a command. */
-const WITH_COMMANDS = [...SENTENCES, 'hint', 'notes', 'startNotes', 'staleWatches'];
+const WITH_COMMANDS = [...SENTENCES, 'hint', ...(['notes', 'startNotes', 'staleWatches'] satisfies RestoreField[])];
 /** The reply fields that hold nested objects, which may themselves contain text for people. */
 const PARTS = new Set(
   'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),

@@ -1,4 +1,4 @@
-import { lastDone, lastDoneKey, type Failure, type LastDone } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, readFailureFields, type LastDone } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   findFullBeyond,
@@ -80,7 +80,7 @@ export async function catchUpByFull(
     hasEnded ||= done !== undefined && done.taskId === taskId;
     // Keep waiting if the snapshot ran out of disk space, because the scheduler retries it. A new request would fail immediately, and send
     // another notification.
-    if (hasEnded && !isOutOfSpaceFailure(failureIn(done!))) return notCaughtUp(done!);
+    if (hasEnded && !isOutOfSpaceFailure(readFailureFields(done!.summary))) return notCaughtUp(done!);
     await onWaiting();
     return undefined;
   };
@@ -92,16 +92,12 @@ export async function catchUpByFull(
   });
 }
 
-function failureIn({ summary: { failure } }: LastDone): Partial<Failure> {
-  return typeof failure === 'object' && failure !== null ? failure : {};
-}
-
 function notCaughtUp(done: LastDone): 'forked' {
-  const { code, message } = failureIn(done);
+  const { code, message = 'unknown' } = readFailureFields(done.summary);
   if (code === 'CLUSTER_FORKED') return 'forked';
   throw new EtcdOpsError('ETCD_FAILED', {
     message: done.ok
       ? 'The continuous backup fell behind etcd, so a full snapshot was taken to catch up. That snapshot does not continue from the revisions that were already captured'
-      : `The continuous backup has fallen behind etcd, and needs a full snapshot to catch up. The snapshot failed: ${typeof message === 'string' ? message : 'unknown'}`,
+      : `The continuous backup has fallen behind etcd, and needs a full snapshot to catch up. The snapshot failed: ${message}`,
   });
 }

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { dispatchTask, lastDone, lastDoneKey } from '@etcd-ops/bus';
+import { dispatchTask, lastDone, lastDoneKey, readSummary, type TaskSummary } from '@etcd-ops/bus';
 import { laterAuthChange, readInventory, readWriters } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import {
@@ -57,7 +57,7 @@ test.for(etcdReleases('3.4', '3.5'))(
 
     await etcd.etcdctl('user', 'grant-role', 'root', 'root');
     const second = await fullAfter(first);
-    expect(second.summary['authRevision']).toBe(Number(first.summary['authRevision']) + 1);
+    expect(readSummary('full', second.summary).authRevision).toBe(readSummary('full', first.summary).authRevision! + 1);
     await delay(AUTH_POLL_MS * 4);
     expect((await lastFull()).taskId).toBe(second.taskId);
     const raftIndex = async () => /"raftIndex":(\d+)/.exec(await etcd.etcdctl('endpoint', 'status', '-w', 'json'))![1];
@@ -67,7 +67,10 @@ test.for(etcdReleases('3.4', '3.5'))(
 
     await etcd.etcdctl('auth', 'enable');
     const third = await fullAfter(second);
-    expect(third.summary).toMatchObject({ authEnabled: true, authRevision: second.summary['authRevision'] });
+    expect(third.summary).toMatchObject({
+      authEnabled: true,
+      authRevision: readSummary('full', second.summary).authRevision,
+    });
     const { store } = fixture;
     const inventory = await readInventory(store, CLUSTER);
     const writers = (await readWriters(store, CLUSTER, inventory.writers ?? [])).map(({ record }) => record);
@@ -85,7 +88,7 @@ test('no second full is requested for users that the running full has', skipFor(
   await using fixture = await WatcherFixture.open(etcd);
   const context = await fixture.createContext('watcher');
   const at = new Date().toISOString();
-  const recordFull = (summary: Record<string, unknown>) =>
+  const recordFull = (summary: TaskSummary<'full'>) =>
     lastDone(fixture.bus).put(lastDoneKey('full', CLUSTER), {
       version: 1,
       taskId: 'a',

@@ -1,4 +1,4 @@
-import { lastDone, lastDoneKey, type ClusterSpec } from '@etcd-ops/bus';
+import { lastDone, lastDoneKey, readSummary, type ClusterSpec } from '@etcd-ops/bus';
 import {
   authDiffers,
   describeError,
@@ -12,7 +12,6 @@ import {
   type AuthState,
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { z } from 'zod';
 import { requestFull } from '../capture/full-request.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
@@ -43,8 +42,6 @@ const POLLS_PER_METRICS = 3;
 const POLLS_PER_REFUSAL = 20;
 /** Maximum delay between full snapshots while users keep changing. A failed snapshot is also requested again after this time. */
 const FULL_PAUSE_MS_MAX = 300_000;
-
-const authStateSchema = z.object({ authRevision: z.number(), authEnabled: z.boolean().optional() });
 
 /**
  * Returns whether etcd's users, roles or authentication setting have changed since the newest full snapshot. Deltas contain no users or
@@ -159,7 +156,8 @@ async function readRecorded(
   { spec, context, signal }: AuthFollowerOptions,
 ): Promise<AuthState | undefined> {
   const done = (await lastDone(context.bus).get(lastDoneKey('full', spec.name)))?.value;
-  const recorded = authStateSchema.safeParse(done?.summary).data ?? known;
+  const { authRevision, authEnabled } = readSummary('full', done?.summary);
+  const recorded = authRevision === undefined ? known : { authRevision, authEnabled };
   if (recorded !== undefined || done === undefined) return recorded;
   const store = await withFreshEnd(await context.openStore(spec.store), spec.name, signal);
   return newestFullOf(await readInventory(store, spec.name, { signal }))?.manifest ?? {};

@@ -1,4 +1,4 @@
-import { HISTORY_STREAM, taskResultSchema, type TaskResult } from '@etcd-ops/bus';
+import { HISTORY_STREAM, readSummary, taskResultSchema, type TaskResult } from '@etcd-ops/bus';
 import { readInventory } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { REPLICAS, type ChaosWorld } from '../world/chaos-world.ts';
@@ -75,5 +75,5 @@ export class TickCheck {
 }
 
 function key(result: TaskResult): string {
-  return String(result.summary['key']);
+  return String(readSummary('full', result.summary).key);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { callApi, restoreAnswerSchema } from '@etcd-ops/bus';
+import { callApi, readSummary, restoreAnswerSchema } from '@etcd-ops/bus';
 import { AGE_KEY, Keys, startDaemon, untilServing, WRAPPER } from '../../fixture/index.ts';
 import { OWN_FOLDER } from '../../real-node/node-host.ts';
 import { startSshCluster, threeHosts } from '../../real-node/ssh-cluster.ts';
@@ -76,5 +76,5 @@ async function requestAfterMistake(cluster: string, keys: Keys, etcdFlags: reado
     answer: restoreAnswerSchema,
     timeoutMs: 120_000,
   });
-  return { ...daemon, steps: summary!['steps'] as string[] };
+  return { ...daemon, steps: readSummary('restore', summary).steps! };
 }

@@ -6,6 +6,8 @@ import { mirrorReportSchema } from '../mirror-report.ts';
 import { lastApplySchema } from '../last-apply.ts';
 import { deliverySchema } from '../notice.ts';
 import { captureFactsSchema } from '../owner.ts';
+import { blockedSchema } from '../tasks/summaries/retention-summaries.ts';
+import { lostKeysSchema } from '../tasks/summaries/upload-summaries.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema } from '../tasks/task-base.ts';
 
@@ -25,16 +27,6 @@ export const fleetRequestSchema = z.strictObject({
 });
 export type FleetRequest = z.infer<typeof fleetRequestSchema>;
 
-/**
- * Reports that garbage collection cannot delete expired full snapshots, because other processes are reading the repository. `since` is the
- * time at which the deletion became due.
- */
-export const blockedSchema = z.object({
-  since: isoTimeSchema,
-  fulls: z.number().int().min(0),
-  by: z.string().max(400),
-});
-
 /** The last finished task of one kind. Only a few fields of the task's result are included. */
 const finishedSchema = z.object({
   at: isoTimeSchema,
@@ -46,7 +38,7 @@ const finishedSchema = z.object({
   /** For a full snapshot, this is the size of its database. */
   plainBytes: z.number().min(0).exactOptional(),
   /** Set if most keys of the previous full snapshot are missing from this full snapshot. */
-  lostKeys: z.object({ before: z.number(), now: z.number() }).exactOptional(),
+  lostKeys: lostKeysSchema.exactOptional(),
   /** Set if a verification had no key to decrypt the backups. */
   isUnreadable: z.literal(true).exactOptional(),
   /** Set if readers of the repository prevent garbage collection from deleting expired objects. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { failureSchema } from '../failure.ts';
 import { progressSchema } from '../tasks/progress.ts';
-import { isoTimeSchema, nameSchema } from '../tasks/task-base.ts';
+import { isoTimeSchema, nameSchema, rawSummarySchema } from '../tasks/task-base.ts';
 import { waitingForSchema } from '../tasks/waiting-for.ts';
 
 /** `etcdops.job`: returns the state of a job, which is a queued request. The job is selected by its id or by its cluster. */
@@ -45,7 +45,7 @@ export const jobAnswerSchema = z.object({
   progress: progressSchema.exactOptional(),
   finishedAt: isoTimeSchema.exactOptional(),
   /** Details that depend on the kind of job, such as revisions, bytes and directories. */
-  summary: z.record(z.string(), z.unknown()).exactOptional(),
+  summary: rawSummarySchema.exactOptional(),
   failure: failureSchema.exactOptional(),
   /** The time zone in which the user entered the time of a restore. */
   zone: z.string().exactOptional(),

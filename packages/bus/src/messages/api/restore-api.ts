@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { COMMAND_ONLY_OPTIONS } from '../command-only-options.ts';
 import { pathSchema, restoreOptionsShape } from '../restore-options.ts';
 import { keySchema, namespaceSchema, restoreTargetSchema } from '../restore-target.ts';
-import { isoTimeSchema, nameSchema, timelineSchema } from '../tasks/task-base.ts';
+import { isoTimeSchema, nameSchema, rawSummarySchema, timelineSchema } from '../tasks/task-base.ts';
 import { typedDurationSchema, typedNumber, typedRevisionSchema, typedTimeSchema } from '../typed-values.ts';
 import { refusalSchema } from './refusal.ts';
 
@@ -104,6 +104,6 @@ export const restoreAnswerSchema = z.object({
   earlier: z.string().exactOptional(),
   /** The command that shows the job. */
   follow: z.string().exactOptional(),
-  summary: z.record(z.string(), z.unknown()).exactOptional(),
+  summary: rawSummarySchema.exactOptional(),
 });
 export type RestoreAnswer = z.infer<typeof restoreAnswerSchema>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema, rawSummarySchema } from './task-base.ts';
 
 /**
  * The last finished task of a kind for a cluster. This record ensures that each scheduled run (tick) happens once, even if the queue
@@ -14,6 +14,6 @@ export const lastDoneSchema = z.object({
   ok: z.boolean(),
   /** When the current series of failures began, for this kind of task. */
   failingSince: isoTimeSchema.exactOptional(),
-  summary: z.record(z.string(), z.unknown()),
+  summary: rawSummarySchema,
 });
 export type LastDone = z.infer<typeof lastDoneSchema>;

@@ -18,6 +18,9 @@ export const periodMsSchema = z
   .min(100)
   .max(31 * 86_400_000);
 
+/** The summary of a task result, as messages carry it. Its type has no fields, so that they can be read only with `readSummary`. */
+export const rawSummarySchema: z.ZodType<object, object> = z.record(z.string(), z.unknown());
+
 /** Common fields of all tasks. */
 export const taskBaseShape = {
   version: z.literal(1),

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { failureSchema } from '../failure.ts';
-import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { isoTimeSchema, nameSchema, rawSummarySchema } from './task-base.ts';
 
 /** An entry of the task history. It records what a task changed, a permanent failure, or the first success after such a failure. */
 export const taskResultSchema = z.object({
@@ -15,7 +15,7 @@ export const taskResultSchema = z.object({
   attempt: z.number().int().min(1),
   ok: z.boolean(),
   /** Details that depend on the kind of task, such as the keys written, revisions and bytes. */
-  summary: z.record(z.string(), z.unknown()),
+  summary: rawSummarySchema,
   failure: failureSchema.exactOptional(),
   /** Name of the process that ran the task. */
   worker: z.string().max(256),

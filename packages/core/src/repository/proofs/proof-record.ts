@@ -62,7 +62,7 @@ const differenceField = lazily(() =>
 export type ProofDifference = z.infer<ReturnType<typeof differenceField>>;
 
 /** The result of a restore with default options, and whether a cluster can start from it. */
-const outcomeField = lazily(() =>
+export const proofOutcomeSchema = lazily(() =>
   z.object({
     revision: revisionField(),
     databaseBytes: countField(),
@@ -86,7 +86,7 @@ const outcomeField = lazily(() =>
     failure: z.object({ step: z.enum(['quota', 'boot', 'write', 'check']), problem: reasonField() }).exactOptional(),
   }),
 );
-export type ProofOutcome = z.infer<ReturnType<typeof outcomeField>>;
+export type ProofOutcome = z.infer<ReturnType<typeof proofOutcomeSchema>>;
 
 /** The result of one verification. It is written once, as a separate object, because manifests never change. */
 export const proofRecordSchema = lazily(() =>
@@ -125,7 +125,7 @@ export const proofRecordSchema = lazily(() =>
      * The result of trying to recover a cluster from the backups. It is set only for the test restore with the newest verified state. If
      * the recovery fails, the test restore fails too.
      */
-    outcome: outcomeField().exactOptional(),
+    outcome: proofOutcomeSchema().exactOptional(),
     /** For an inconclusive result: set if this process could not read the objects, for example because it had no decryption key. */
     isUnreadable: z.literal(true).exactOptional(),
     /** For a failed test restore: the object that could not be read, and its size at that time. */

@@ -1,0 +1,15 @@
+import { z } from 'zod';
+
+export const amountSchema = z.number().min(0);
+
+/** Describes what a task has uploaded. */
+export const storedShape = {
+  /** A delta task that had nothing to upload reports 0. */
+  revision: amountSchema,
+  bytes: amountSchema,
+  /** The uncompressed size, which determines how long a restore takes. Uploaders up to version 0.2 do not report it for deltas. */
+  plainBytes: amountSchema,
+};
+
+/** The fingerprint of the configuration in the repository. It is absent if that configuration is unknown. */
+export const keptSpecShape = { spec: z.string() };
