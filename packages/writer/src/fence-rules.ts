@@ -12,7 +12,8 @@ export type FenceState = 'free' | 'fenced' | 'disputing';
  * Why a daemon or fleet is blocked from writing. `cloned`: another process writes under its id. `diverged`: another daemon or fleet backs
  * up a different history.
  */
-export type FenceReason = 'cloned' | 'diverged';
+export const FENCE_REASONS = ['cloned', 'diverged'] as const;
+type FenceReason = (typeof FENCE_REASONS)[number];
 
 /** What a caller has observed. An absent field is unknown, and is never a reason to block or unblock writes. */
 export interface FenceEvidence {

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, storePlace, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
-import type { FenceState } from '../fence-rules.ts';
+import { FENCE_REASONS, type FenceState } from '../fence-rules.ts';
 
 const writerStateSchema = z.object({
   writer: z.string(),
@@ -34,7 +34,7 @@ const fencingSchema = z.object({
    * Why the host is fenced (blocked from writing to the repository). `cloned` means that another process writes under the id of this host's
    * daemon. `diverged` means that another running daemon or fleet backs up a different history.
    */
-  reason: z.enum(['cloned', 'diverged']),
+  reason: z.enum(FENCE_REASONS),
   host: z.string(),
   at: z.string(),
   /**
