@@ -198,9 +198,9 @@ export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts
 export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
 export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './disk/disk-record.ts';
 export {
+  containsEtcd,
   currentDiskRecord,
   followDiskRecord,
-  holdsEtcd,
   isInUse,
   seesAllProcesses,
   USUAL_DATA_DIRS,
@@ -405,7 +405,7 @@ export {
   readClusterRecord,
   standingRetentions,
   standingWeakenings,
-  type HeldRetention,
+  type PendingRetention,
   type ClusterRecord,
   type TimelineRecord,
   type Weakening,

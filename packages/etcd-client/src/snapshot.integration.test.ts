@@ -12,7 +12,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { EtcdMember, openEtcd3 } from './index.ts';
-import { whenHeldBack } from './testing/http2-answers.ts';
+import { whenBlocked } from './testing/http2-answers.ts';
 
 const code = (name: string) => expect.objectContaining({ code: name });
 const VALUE = Buffer.alloc(1_000_000, 'x');
@@ -55,7 +55,7 @@ describe('a snapshot', () => {
     // When the consumer does not read, flow control pauses etcd, and no data is lost.
     const slow = open();
     const first = (await slow.next()).value as Buffer;
-    await whenHeldBack(() => proxy.bytesDown);
+    await whenBlocked(() => proxy.bytesDown);
     expect(proxy.bytesDown).toBeLessThan(UNDERWAY_BYTES_MAX);
     const whole = Buffer.concat([first, await rest(slow)]);
     expect(whole.length).toBeGreaterThan(UNDERWAY_BYTES_MAX);

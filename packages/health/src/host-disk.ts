@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import {
   allocatedBytes,
   configuredReserve,
-  holdsEtcd,
+  containsEtcd,
   isCriticallyFull,
   readDiskSpace,
   withReserve,
@@ -69,7 +69,7 @@ export function judgeDisk(disk: HostDisk | undefined, databaseBytes = 0): Health
 
 /** Returns a warning for `init` if backups would nearly fill etcd's disk. They still fit, so this is not reported as a health problem. */
 export function describeNearlyFull(disk: HostDisk | undefined, databaseBytes = 0): LocalizedText[] {
-  if (disk === undefined || configuredReserve() !== undefined || holdsEtcd(disk.path) !== 'yes') return [];
+  if (disk === undefined || configuredReserve() !== undefined || containsEtcd(disk.path) !== 'yes') return [];
   const { path, freeBytes, spooledBytes, totalBytes } = disk;
   const share = 1 - (freeBytes + spooledBytes - WORK.databases * databaseBytes - WORK.bytes) / totalBytes;
   if (share < NEARLY_FULL_SHARE) return [];

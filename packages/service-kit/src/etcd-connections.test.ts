@@ -21,12 +21,12 @@ function setUp({ idleMs = 60_000 } = {}) {
   const made: { access: EtcdAccess; closed: boolean }[] = [];
   const pending: (() => void)[] = [];
   let failure: EtcdOpsError | undefined;
-  let hold = false;
+  let isPaused = false;
   const connections = new EtcdConnections({
     logger,
     idleMs,
     async connect(access) {
-      if (hold) await new Promise<void>((resolve) => pending.push(resolve));
+      if (isPaused) await new Promise<void>((resolve) => pending.push(resolve));
       if (failure !== undefined) throw failure;
       const entry = { access, closed: false };
       made.push(entry);
@@ -37,7 +37,7 @@ function setUp({ idleMs = 60_000 } = {}) {
     connections,
     made,
     fail: (error: EtcdOpsError | undefined) => (failure = error),
-    holdConnects: () => (hold = true),
+    pauseConnects: () => (isPaused = true),
     release: () => pending.splice(0).forEach((resolve) => resolve()),
   };
 }
@@ -134,8 +134,8 @@ describe('EtcdConnections', () => {
   });
 
   it('an aborted caller stops waiting, and connecting continues for the others', async () => {
-    const { connections, made, holdConnects, release } = setUp();
-    holdConnects();
+    const { connections, made, pauseConnects, release } = setUp();
+    pauseConnects();
     const stop = new AbortController();
     const impatient = expect(connections.borrow(makeSpec(), { signal: stop.signal })).rejects.toMatchObject({
       code: 'CANCELLED',

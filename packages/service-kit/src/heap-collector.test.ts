@@ -15,7 +15,7 @@ function heap({ collectMs = 0 } = {}) {
     live: 40 * MIB,
     empty: 0,
     resident: 100 * MIB,
-    held: 80 * MIB,
+    retained: 80 * MIB,
     nowMs: 0,
     cpuMs: 0,
     collections: 0,
@@ -30,7 +30,7 @@ function heap({ collectMs = 0 } = {}) {
     compact: () => {
       state.compactions++;
       state.bytes = state.live;
-      state.resident = state.held;
+      state.resident = state.retained;
       state.empty = 0;
       state.cpuMs += collectMs;
     },
@@ -74,8 +74,8 @@ test('releases memory when the process grew by the limit since the last release,
   expect(state.compactions).toBe(1);
   poll();
   expect(state).toMatchObject({ collections: 0, compactions: 2, resident: 80 * MIB });
-  state.held = 91 * MIB;
-  state.resident = state.held;
+  state.retained = 91 * MIB;
+  state.resident = state.retained;
   poll((2 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(state.compactions).toBe(3);
   state.resident += 9 * MIB;
@@ -106,10 +106,10 @@ test('releases memory when much of the heap is empty, for a large heap a quarter
 
 test('releases the memory of a busy period once there is garbage again, and only once', () => {
   const { state, poll } = heap();
-  state.held = 110 * MIB;
+  state.retained = 110 * MIB;
   poll();
   expect(state.resident).toBe(110 * MIB);
-  state.held = 80 * MIB;
+  state.retained = 80 * MIB;
   poll((3 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(state.compactions).toBe(1);
   state.bytes += 16 * MIB;

@@ -37,7 +37,7 @@ export { createStoreMeters } from './store-connections.ts';
 export { runClusterJobs } from './cluster-jobs.ts';
 export { etcdAccess } from './etcd-connections.ts';
 export { cancelled, systemClock, type Clock } from './clock.ts';
-export { endHeldRetentions, parseRetention, retentionInForce, storesOf } from './held-retention.ts';
+export { endPendingRetentions, parseRetention, retentionInForce, storesOf } from './pending-retention.ts';
 export { hasOutdatedRetention, keepSpec, recordSpec, settleRetention } from './kept-spec.ts';
 export { isSameRetention, isShorter } from './compare-retentions.ts';
 export { parseRecordedSpec } from './weakened-settings.ts';

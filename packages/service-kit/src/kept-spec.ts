@@ -25,8 +25,14 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
-import { continuesRecord, findHeldRetentions, retentionInForce, storesOf, type SpecArrival } from './held-retention.ts';
 import type { Logger } from './logger.ts';
+import {
+  continuesRecord,
+  findPendingRetentions,
+  retentionInForce,
+  storesOf,
+  type SpecArrival,
+} from './pending-retention.ts';
 import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
@@ -185,7 +191,7 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   const { atMs, source, logger } = options;
   const arrival = { ...options, host: hostname() };
   const isChanged = !isDeepStrictEqual(record.spec, spec);
-  const next: ClusterRecord = { ...record, heldRetentions: findHeldRetentions(record, spec, arrival) };
+  const next: ClusterRecord = { ...record, heldRetentions: findPendingRetentions(record, spec, arrival) };
   if (next.heldRetentions?.length === 0) delete next.heldRetentions;
   const isSameSource = continuesRecord(record, source) && source?.isScheduled === record.specSource?.isScheduled;
   if (source !== undefined && (isChanged || !isSameSource)) next.specSource = source;

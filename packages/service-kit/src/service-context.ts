@@ -34,7 +34,7 @@ export interface ServiceContext extends AsyncDisposable {
   /**
    * Returns the reason why this daemon may not write to its store yet, if there is one. Capture continues in the meantime, and tasks wait.
    */
-  readonly uploadHold?: (() => EtcdOpsError | undefined) | undefined;
+  readonly uploadPause?: (() => EtcdOpsError | undefined) | undefined;
   /**
    * The name of this machine. It is set only if the same service may also run on other machines, which have their own certificates and
    * credentials.

@@ -85,8 +85,8 @@ test(
   skipFor(missingServers()),
   async () => {
     await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });
-    let hold: EtcdOpsError | undefined = new EtcdOpsError('STORE_BUSY', { message: 'HTTP 503' });
-    const context = { ...(await fixture.createContext('uploader')), uploadHold: () => hold };
+    let pause: EtcdOpsError | undefined = new EtcdOpsError('STORE_BUSY', { message: 'HTTP 503' });
+    const context = { ...(await fixture.createContext('uploader')), uploadPause: () => pause };
     const handler = async () => undefined;
     await using _running = await fixture.run(
       createTaskService({ name: 'uploader', context, kind: 'full', concurrencyMax: 1, attemptsMax: 1, handler }),
@@ -97,13 +97,13 @@ test(
     const done = async () => (await lastDone(fixture.bus).get(lastDoneKey('full', 'prod')))?.value;
     await eventually(async () => expect((await record())?.failure?.code).toBe('STORE_BUSY'));
 
-    hold = new WriterWait();
+    pause = new WriterWait();
     // The periodic renewal of the record would come too late for this limit.
     const soon = { timeoutMs: WAIT_RECORD_MS - 5_000 };
     await eventually(async () => expect((await record())?.waitingFor?.message).toContain('no other daemon'), soon);
     expect([(await record())?.failure, await done()]).toEqual([undefined, undefined]);
 
-    hold = undefined;
+    pause = undefined;
     await eventually(async () => expect((await done())?.ok).toBe(true));
   },
 );
@@ -111,7 +111,7 @@ test(
 test.for(['delta', 'full', 'gc', 'copy', 'merge', 'verify', 'witness', 'defrag'])(
   'a %s task waits for another writer without a failure',
   (kind) => {
-    const context = { clusters: new Map(), uploadHold: () => new WriterWait() } as unknown as ServiceContext;
+    const context = { clusters: new Map(), uploadPause: () => new WriterWait() } as unknown as ServiceContext;
     const obstacle = new TaskStores(context).outageOf({ kind, cluster: 'prod' } as Task);
     expect(obstacle).toEqual({ reason: 'store', message: expect.stringContaining('no other daemon') });
   },

@@ -5,7 +5,7 @@ import type { StoreBreaker } from './store-breaker.ts';
 import { bucketName } from './store-breakers.ts';
 import { WriterWait } from './writer-wait.ts';
 
-type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock' | 'uploadHold'>;
+type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock' | 'uploadPause'>;
 
 const RECOUNT_MS = 1_000;
 
@@ -29,10 +29,10 @@ export class TaskStores {
   outageOf(task: Task): Obstacle | undefined {
     // While this daemon's uploads are paused, it runs no tasks except restores, which do not write to the store. Even a defragmentation
     // waits, because another daemon may be active.
-    const hold = task.kind === 'restore' ? undefined : this.#context.uploadHold?.();
-    if (hold instanceof WriterWait) return { reason: 'store', message: `${hold.message}.` };
-    if (hold !== undefined && (task.kind === 'defrag' || this.#storesOf(task).length > 0)) {
-      return { reason: 'store', message: `${hold.message}.`, failure: failureOf(hold) };
+    const pause = task.kind === 'restore' ? undefined : this.#context.uploadPause?.();
+    if (pause instanceof WriterWait) return { reason: 'store', message: `${pause.message}.` };
+    if (pause !== undefined && (task.kind === 'defrag' || this.#storesOf(task).length > 0)) {
+      return { reason: 'store', message: `${pause.message}.`, failure: failureOf(pause) };
     }
     for (const spec of this.#storesOf(task)) {
       const outage = this.#context.breakers.of(spec, task.cluster).outage();

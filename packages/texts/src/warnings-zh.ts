@@ -33,11 +33,11 @@ type EndFacts = Omit<WarningFacts<'writerSilent'>, 'heard'>;
 function adviceOnUnstored(facts: EndFacts, say: Surface): string {
   const { stage, revision, hosts = [] } = facts;
   if (stage === undefined) return '';
-  const holder = hosts.length === 0 ? 'NATS 的数据' : `${hosts.join('、')} 上的状态目录`;
+  const backlogLocation = hosts.length === 0 ? 'NATS 的数据' : `${hosts.join('、')} 上的状态目录`;
   return {
     planned: `要取回它们，${howToStore(facts)}，排除 ${say.command('status')} 报告的故障，然后重新执行。`,
     restored: `要把它们存入备份，${howToStore(facts)}。`,
-    recovered: `恢复后的集群不含 revision ${revision} 之后的变更。若需要它们，请保留 ${holder}和 etcd 的旧数据。`,
+    recovered: `恢复后的集群不含 revision ${revision} 之后的变更。若需要它们，请保留 ${backlogLocation}和 etcd 的旧数据。`,
   }[stage];
 }
 

@@ -69,8 +69,8 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       // A dry run writes nothing.
       const keep = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
       const kept = report.dryRun ? {} : await keepSpec(spec, { ...keep, isWithoutLease: true });
-      const held = retention !== spec.retention && { isRetentionHeld: true };
-      return TaskOutcome.of('gc', { ...summarizeCollection(report), ...kept, ...held }, { changed: report.changed });
+      const pending = retention !== spec.retention && { isRetentionHeld: true };
+      return TaskOutcome.of('gc', { ...summarizeCollection(report), ...kept, ...pending }, { changed: report.changed });
     },
   });
 }

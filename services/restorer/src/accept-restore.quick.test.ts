@@ -149,7 +149,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     const broken = new EtcdOpsError('STORE_FAILED', { message: 'The bucket is unreachable' });
     let earlierId: string;
     /** Sends a request whose store does not answer until the test lets it. */
-    const hold = async (fields: object) => {
+    const startPaused = async (fields: object) => {
       const [opened, store] = [Promise.withResolvers<void>(), Promise.withResolvers<typeof fixture.store>()];
       const openStore = () => (opened.resolve(), store.promise);
       const host = hostOf({ openStore });
@@ -163,7 +163,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     });
 
     test('finds a request that is being planned, and follows it under the same id', async ({ signal }) => {
-      const { reply, store } = await hold({});
+      const { reply, store } = await startPaused({});
       const planning = await newest();
       expect(planning).toMatchObject({ state: 'waiting', waitingFor: { reason: 'plan' } });
       store.resolve(fixture.store);
@@ -173,7 +173,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
 
     test('gives the reason of a refusal, and the id can be used again', async () => {
       const id = randomUUID();
-      const { reply, store } = await hold({ id });
+      const { reply, store } = await startPaused({ id });
       store.reject(broken);
       expect(await reply).toBe(broken);
       expect(await newest()).toMatchObject({ id, state: 'failed', failure: { code: 'STORE_FAILED' } });
@@ -194,7 +194,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
 
     test('shows the job of a restorer that stalls before its plan as failed, and that job never runs', async () => {
       const id = randomUUID();
-      const { reply, store, host } = await hold({ id });
+      const { reply, store, host } = await startPaused({ id });
       const laterMs = Date.now() + 3_600_000;
       host.context.clock.now = () => laterMs;
       const failed = { state: 'failed', failure: { message: expect.stringContaining('nothing was restored') } };
@@ -206,7 +206,7 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
 
     test('keeps the result of an id when another restorer fails to plan the same request', async () => {
       const id = randomUUID();
-      const { reply, store } = await hold({ id });
+      const { reply, store } = await startPaused({ id });
       expect(await send({ id, allMembers: true, wait: true })).toMatchObject({ state: 'done' });
       store.reject(broken);
       await reply;

@@ -53,7 +53,7 @@ async function cutOff(ctx: TestContext, attemptsMax: string): Promise<Scene> {
   const gate = fixture.dir.file('gate');
   const natsUrl = `nats://127.0.0.1:${network.port}`;
   const [port] = await freePorts(1);
-  const ofFirst = { ...settings, heldUntil: gate, ETCD_OPS_HTTP_PORT: String(port) };
+  const ofFirst = { ...settings, pausedUntil: gate, ETCD_OPS_HTTP_PORT: String(port) };
   const first = await spawnRestorer(fixture, { ...ofFirst, ETCD_OPS_NATS_URL: natsUrl });
   stack.defer(() => first.kill());
   await eventually(() => callApi(fixture.bus, 'status', {}, { answer: statusAnswerSchema }));

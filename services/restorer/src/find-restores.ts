@@ -61,9 +61,9 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   const places = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
   // If a user has moved or copied a restore, or put its WAL on another disk, the user intends to use it, so it must not expire.
   const mayExpire = !isUsed && places.includes(await realpath(path)) && (isFile || names.includes('wal'));
-  const parts = (await holdsOnly(path, own)) ? [path] : own.map((name) => join(path, name));
+  const parts = (await containsOnly(path, own)) ? [path] : own.map((name) => join(path, name));
   const start = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
-  if (start !== undefined && (await holdsOnly(start.directory, start.files))) parts.push(start.directory);
+  if (start !== undefined && (await containsOnly(start.directory, start.files))) parts.push(start.directory);
   return {
     path,
     parts,
@@ -75,6 +75,6 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   };
 }
 
-async function holdsOnly(directory: string, names: readonly string[]): Promise<boolean> {
+async function containsOnly(directory: string, names: readonly string[]): Promise<boolean> {
   return (await readdir(directory).catch(() => undefined))?.every((name) => names.includes(name)) === true;
 }

@@ -78,7 +78,7 @@ async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableSt
   // the check.
   const isPinned = await canPin();
   const enter = async (way: string, named: string): Promise<string> => {
-    const { fd } = await holdOpen(open(way, DIRECTORY), named, pins);
+    const { fd } = await keepOpen(open(way, DIRECTORY), named, pins);
     return isPinned ? join(PROC_FD_DIR, String(fd)) : way;
   };
   let at = await enter(root, root);
@@ -105,7 +105,7 @@ async function createIfMissing(path: string, target: string): Promise<boolean> {
   }
 }
 
-async function holdOpen(opening: Promise<FileHandle>, path: string, pins: AsyncDisposableStack): Promise<FileHandle> {
+async function keepOpen(opening: Promise<FileHandle>, path: string, pins: AsyncDisposableStack): Promise<FileHandle> {
   try {
     return pins.use(await opening);
   } catch (error) {

@@ -60,7 +60,7 @@ async function copyAndHash(
   await using syncing = new SyncBehind(file);
   let beganMs = 0;
   let bytes = 0;
-  let held: Buffer = Buffer.alloc(0);
+  let tail: Buffer = Buffer.alloc(0);
   for await (const blob of blobs) {
     if (signal.aborted) {
       throw new EtcdOpsError('CANCELLED', { message: 'The snapshot was cancelled', cause: signal.reason });
@@ -72,16 +72,16 @@ async function copyAndHash(
     const written = writeFully(file, blob, bytes).catch((cause: unknown) => {
       throw spoolFailure(path, cause);
     });
-    held = hashBehind(content, held, blob);
+    tail = hashBehind(content, tail, blob);
     runs.update(blob);
     bytes += blob.length;
     await written;
     await syncing.reached(bytes);
     onProgress(bytes);
   }
-  if (held.length < TRAILER_BYTES) throw damaged(`the download ended after ${bytes} bytes`);
-  const whole = content.copy().update(held);
-  if (!content.digest().equals(held)) {
+  if (tail.length < TRAILER_BYTES) throw damaged(`the download ended after ${bytes} bytes`);
+  const whole = content.copy().update(tail);
+  if (!content.digest().equals(tail)) {
     throw damaged('the SHA-256 checksum at the end of the snapshot does not match its contents');
   }
   await syncing.finish();
@@ -93,12 +93,12 @@ async function copyAndHash(
  * Hashes all data except the last 32 bytes received so far, and returns those 32 bytes. At the end of the stream, they are the checksum
  * that etcd appended.
  */
-function hashBehind(content: Hash, held: Buffer, blob: Buffer): Buffer {
-  const ready = held.length + blob.length - TRAILER_BYTES;
-  if (ready <= 0) return Buffer.concat([held, blob]);
-  const ofHeld = Math.min(ready, held.length);
-  content.update(held.subarray(0, ofHeld)).update(blob.subarray(0, ready - ofHeld));
-  return Buffer.concat([held.subarray(ofHeld), blob.subarray(ready - ofHeld)]);
+function hashBehind(content: Hash, tail: Buffer, blob: Buffer): Buffer {
+  const ready = tail.length + blob.length - TRAILER_BYTES;
+  if (ready <= 0) return Buffer.concat([tail, blob]);
+  const ofTail = Math.min(ready, tail.length);
+  content.update(tail.subarray(0, ofTail)).update(blob.subarray(0, ready - ofTail));
+  return Buffer.concat([tail.subarray(ofTail), blob.subarray(ready - ofTail)]);
 }
 
 /** Builds a retriable error for a damaged snapshot, because the next snapshot may be intact. */

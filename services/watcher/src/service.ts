@@ -321,8 +321,8 @@ function createOwnerKey(options: {
       const created = await bucket.create(key, value);
       if (created !== undefined) return created;
       // If the response to a renewal was lost, this watcher still owns the key, but does not know its current revision.
-      const held = await bucket.get(key);
-      return held?.value.watcher === watcher ? held.revision : undefined;
+      const owner = await bucket.get(key);
+      return owner?.value.watcher === watcher ? owner.revision : undefined;
     },
     renew: (revision) => bucket.update(key, current(), revision),
     async release(revision) {

@@ -18,7 +18,7 @@ import { describe, expect, test } from 'vitest';
 import { beforeSuite, Keys, Repository, runCli } from '../fixture/index.ts';
 import { findNatsCli } from '../fleet/nats-cli.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
-import { holdingProxy, type HoldingProxy } from '../undelete/holding-proxy.ts';
+import { pausingProxy, type PausingProxy } from '../undelete/pausing-proxy.ts';
 import { checkPage, newPage, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
@@ -43,7 +43,7 @@ describe('the service gateway', skipFor(reason), () => {
   let scratch: TempDir;
   let nats: Awaited<ReturnType<typeof startNats>>;
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
-  let proxy: HoldingProxy;
+  let proxy: PausingProxy;
   let ops: Bus;
   let browser: Browser;
   let environment: Record<string, string>;
@@ -94,7 +94,7 @@ describe('the service gateway', skipFor(reason), () => {
     // Only the restorer has the address and the credential of the running cluster.
     mkdirSync(scratch.file('writers/prod'), { recursive: true });
     mkdirSync(scratch.file('restored'));
-    proxy = opened.use(await holdingProxy(etcd.endpoint, /value of shop\/3\d{3}/));
+    proxy = opened.use(await pausingProxy(etcd.endpoint, /value of shop\/3\d{3}/));
     writeFileSync(scratch.file('writers/prod/endpoints'), proxy.url);
     opened.use(
       startService('restorer', {
@@ -221,7 +221,7 @@ describe('the service gateway', skipFor(reason), () => {
     const { returns, plan } = await planAt(console);
     expect(returns).toBe(KEYS);
     const cut = send(console, `${path}/return`, { ...choice, plan }).then(async (answer) => await answer.text());
-    await eventually(async () => proxy.isHolding() && (await keys.get('shop/0')) !== undefined);
+    await eventually(async () => proxy.isPaused() && (await keys.get('shop/0')) !== undefined);
     const killed = console.service[Symbol.asyncDispose]();
     await expect(cut).rejects.toBeInstanceOf(TypeError);
     await killed;

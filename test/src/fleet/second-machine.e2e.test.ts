@@ -85,8 +85,8 @@ test(
     });
     const { bus, nats } = fixture;
     const [keys, tasks] = [new Keys(etcd, tls), new Tasks(bus)];
-    const until = (holds: (status: StatusAnswer['clusters'][number]) => boolean) =>
-      eventually(() => tasks.untilStatus(holds), WAIT);
+    const until = (isMet: (status: StatusAnswer['clusters'][number]) => boolean) =>
+      eventually(() => tasks.untilStatus(isMet), WAIT);
     const restore = async (request: object) => {
       const body = { cluster: 'prod', wait: true, ...request };
       return await callApi(bus, 'restore', body, { answer: restoreAnswerSchema, timeoutMs: WAIT.timeoutMs });

@@ -1,6 +1,6 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import * as core from '@etcd-ops/core';
-import { endHeldRetentions, recordSpec, settleRetention } from '@etcd-ops/service-kit';
+import { endPendingRetentions, recordSpec, settleRetention } from '@etcd-ops/service-kit';
 import { DAY_MS, type Policy, type Site, type SiteName } from './site.ts';
 import { CLUSTER } from './writer.ts';
 
@@ -56,12 +56,12 @@ export class Daemon {
   async confirm(): Promise<void> {
     const { store } = this.#sites.main;
     this.#replaced = [];
-    await endHeldRetentions(store, CLUSTER, (await core.readClusterRecord(store, CLUSTER))?.heldRetentions ?? []);
+    await endPendingRetentions(store, CLUSTER, (await core.readClusterRecord(store, CLUSTER))?.heldRetentions ?? []);
   }
 
   wanted(at: SiteName): Policy[] {
-    const held = this.#replaced.filter((one) => one.at === at && Date.now() < one.untilMs);
-    return [this.#rules[at], ...held.map(({ rules }) => rules)];
+    const pending = this.#replaced.filter((one) => one.at === at && Date.now() < one.untilMs);
+    return [this.#rules[at], ...pending.map(({ rules }) => rules)];
   }
 
   /** Returns the policy that the product applies. */

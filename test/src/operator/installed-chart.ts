@@ -156,14 +156,14 @@ export class InstalledChart implements AsyncDisposable {
   }
 
   /** Waits for a status of `<namespace>/<plural>/<name>`. Fails with the last one. */
-  async until(resource: string, holds: (status: Status) => boolean): Promise<Status> {
+  async until(resource: string, isMet: (status: Status) => boolean): Promise<Status> {
     let status: Status = {};
     await eventually(async () => {
       status = ((await this.kubernetes.call('GET', pathOf(resource)))['status'] ?? {}) as Status;
       // A task that has ended changes no more.
-      return holds(status) || status.phase === 'Failed' || status.phase === 'Succeeded';
+      return isMet(status) || status.phase === 'Failed' || status.phase === 'Succeeded';
     }, WAIT).catch(() => undefined);
-    if (!holds(status)) throw new Error(`${resource} has the status ${JSON.stringify(status, undefined, 2)}`);
+    if (!isMet(status)) throw new Error(`${resource} has the status ${JSON.stringify(status, undefined, 2)}`);
     return status;
   }
 

@@ -67,13 +67,13 @@ export class Platform {
   }
 
   /** Waits for a status. Fails with the last one, and at once when a task has ended otherwise. */
-  async until(resource: string, holds: (status: Status) => boolean): Promise<Status> {
+  async until(resource: string, isMet: (status: Status) => boolean): Promise<Status> {
     let status: Status = {};
     await eventually(async () => {
       status = await this.statusOf(resource);
-      return holds(status) || status.phase === 'Failed' || status.phase === 'Succeeded';
+      return isMet(status) || status.phase === 'Failed' || status.phase === 'Succeeded';
     }, this.#wait).catch(() => undefined);
-    if (!holds(status)) throw new Error(`${resource} has the status ${JSON.stringify(status, undefined, 2)}`);
+    if (!isMet(status)) throw new Error(`${resource} has the status ${JSON.stringify(status, undefined, 2)}`);
     return status;
   }
 

@@ -42,8 +42,8 @@ test('backups and collections go on after a store has answered nonsense to each 
   let written = 0;
   const put = async (): Promise<unknown> => await new Keys(etcd).put(`key${written++}`, 'value');
   /** Writes until a condition holds, so that the daemon always has something to store. */
-  const writeUntil = (holds: () => boolean): Promise<unknown> =>
-    eventually(async () => (await put(), holds()), { intervalMs: 250 });
+  const writeUntil = (isMet: () => boolean): Promise<unknown> =>
+    eventually(async () => (await put(), isMet()), { intervalMs: 250 });
   /** Of the calls that store, counts only those for deltas. */
   const count = (operation: string): number =>
     s3.seen.filter(

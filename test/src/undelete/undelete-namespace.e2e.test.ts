@@ -79,8 +79,8 @@ test('a deleted namespace comes back under live controllers', async (context) =>
     'plain',
   ]);
   await undeleting.printed('configmaps/recipe -n shop blocks the deletion with the finalizer');
-  const held = await call('GET', `${SHOP}/configmaps/recipe`);
-  await call('PUT', `${SHOP}/configmaps/recipe`, { ...held, metadata: { ...held.metadata, finalizers: [] } });
+  const blocked = await call('GET', `${SHOP}/configmaps/recipe`);
+  await call('PUT', `${SHOP}/configmaps/recipe`, { ...blocked, metadata: { ...blocked.metadata, finalizers: [] } });
   const { exitCode, stdout, stderr } = await undeleting.result;
   expect(exitCode, stderr).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({ changedMeanwhile: [] });

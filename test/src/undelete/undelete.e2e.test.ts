@@ -14,7 +14,7 @@ import {
   type Repository,
   type RunningCli,
 } from '../fixture/index.ts';
-import { holdingProxy } from './holding-proxy.ts';
+import { pausingProxy } from './pausing-proxy.ts';
 
 const KEYS = 10_000;
 
@@ -82,11 +82,11 @@ describe('etcd-ops undelete', skipFor(reason), () => {
 
   test('after a kill in the middle, a second call finishes the work', async () => {
     const { promise: started, resolve } = Promise.withResolvers<RunningCli>();
-    using proxy = await holdingProxy(etcd.endpoint, /order 5\d{3} /);
+    using proxy = await pausingProxy(etcd.endpoint, /order 5\d{3} /);
     const run = undelete(['--prefix', 'shop/', '--yes'], { onStarted: resolve }, proxy.url);
     const command = await started;
 
-    await eventually(async () => proxy.isHolding() && (await keys.get(nameOf(KEYS / 5))) !== undefined);
+    await eventually(async () => proxy.isPaused() && (await keys.get(nameOf(KEYS / 5))) !== undefined);
     await command.stop('SIGKILL');
     expect((await run).exitCode).toBeNull();
     // Transactions that etcd has accepted come before this one.

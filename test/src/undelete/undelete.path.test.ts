@@ -1,7 +1,7 @@
 import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { expectFailure, Keys, knownHistory, startCli, startKnownCluster, valuesAt } from '../fixture/index.ts';
-import { holdingProxy } from './holding-proxy.ts';
+import { pausingProxy } from './pausing-proxy.ts';
 
 describe('undelete', skipFor(missingServers()), () => {
   test('writes nothing without consent, and then only what is still missing', async () => {
@@ -26,7 +26,7 @@ describe('undelete', skipFor(missingServers()), () => {
   test('overwrites no key that is written between its plan and its transaction', async () => {
     await using cluster = await startKnownCluster();
     const { etcd, keys, repository } = cluster;
-    using proxy = await holdingProxy(etcd.endpoint, /job \d/);
+    using proxy = await pausingProxy(etcd.endpoint, /job \d/);
     await using undelete = startCli([
       'undelete',
       '--prefix=/jobs/',
@@ -35,7 +35,7 @@ describe('undelete', skipFor(missingServers()), () => {
       proxy.url,
       ...repository.flags,
     ]);
-    await undelete.until(() => proxy.isHolding());
+    await undelete.until(() => proxy.isPaused());
     await keys.put('/jobs/2', 'written meanwhile');
     proxy.release();
     expect((await undelete.result).exitCode).toBe(8);

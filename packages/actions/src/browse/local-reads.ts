@@ -188,14 +188,14 @@ export class LocalReads implements Reads {
   ): Promise<Result> {
     const source = this.#source(place.cluster);
     return await this.#moments.use(source, place.moment, async (moment) => {
-      await using held = new AsyncDisposableStack();
+      await using resources = new AsyncDisposableStack();
       const backups: UndeleteBackups = {
         // A deletion of many keys can span several revisions, and a key may have been edited during them. The last value of that key is
         // then read from a later revision than the revision that the console shows.
         open: async ({ revision = moment.facts.revision, timeline = 0 }) =>
           revision === moment.facts.revision
             ? moment
-            : await this.#openScoped(source, momentId({ revision, timeline }), held),
+            : await this.#openScoped(source, momentId({ revision, timeline }), resources),
         repository: async (isForSearch) => await (isForSearch ? ownRepository(source) : source.repository?.()),
       };
       return await use({ backups, flags: source.flags });
@@ -246,8 +246,8 @@ export class LocalReads implements Reads {
     });
   }
 
-  /** Opens the state at a point in time, and keeps it open until `held` is disposed. */
-  async #openScoped(source: ClusterSource, id: string, held: AsyncDisposableStack): Promise<StoredMoment> {
+  /** Opens the state at a point in time, and keeps it open until `resources` is disposed. */
+  async #openScoped(source: ClusterSource, id: string, resources: AsyncDisposableStack): Promise<StoredMoment> {
     const [opened, released] = [Promise.withResolvers<StoredMoment>(), Promise.withResolvers<void>()];
     const use = this.#moments
       .use(source, id, async (moment) => {
@@ -255,7 +255,7 @@ export class LocalReads implements Reads {
         await released.promise;
       })
       .catch(opened.reject);
-    held.defer(async () => {
+    resources.defer(async () => {
       released.resolve();
       await use;
     });

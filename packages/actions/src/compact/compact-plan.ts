@@ -44,15 +44,15 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
   const timelines = inventory.timelines
     .filter(({ timeline }) => timeline === newest.timeline)
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
-  const holding: Inventory = { ...inventory, timelines };
+  const narrowed: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
   // Full snapshots with too little history were left out of the list, so the remaining backups may not reach the newest revision. With
   // `allowOlder`, planning does not fail in that case. The check below then reports that the backups have too little history.
-  const plan = await planRestoreFrom(store, holding, { kind: 'latest' }, { signal, allowOlder: true });
+  const plan = await planRestoreFrom(store, narrowed, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);
   }
-  return { inventory: holding, plan, compactAt };
+  return { inventory: narrowed, plan, compactAt };
 }
 
 async function resolveCompactRevision(

@@ -223,14 +223,14 @@ class DefragRun {
     this.#options.logger.info('leader-moved', { from: shown(from), to: shown(to) });
   }
 
-  /** Waits until every member is healthy and `holds` returns true. This wait follows each step of a defragmentation. */
-  async #awaitHealthy(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
+  /** Waits until every member is healthy and `isMet` returns true. This wait follows each step of a defragmentation. */
+  async #awaitHealthy(when: string, isMet: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
     let problems: readonly string[] = [];
     const probe = async () => {
       const health = await this.#checkHealth(limits.lagEntriesMax);
       problems = health.problems;
-      return health.view !== undefined && problems.length === 0 && holds(health.view) && health.view;
+      return health.view !== undefined && problems.length === 0 && isMet(health.view) && health.view;
     };
     const view = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: recoveryTimeoutMs, signal, clock });
     if (view !== undefined) return view;

@@ -15,11 +15,11 @@ async function planned(world: World, request: UndeleteRequest): Promise<string[]
 }
 
 test('a namespace returns with its content, even what the backups do not show go, and not with what went earlier', async () => {
-  const [web, held, earlier] = ['configmaps/shop/web', 'secrets/shop/held', 'secrets/shop/earlier'];
+  const [web, blocked, earlier] = ['configmaps/shop/web', 'secrets/shop/held', 'secrets/shop/earlier'];
   const beside = { 'namespaces/shop-2': {}, 'secrets/shop-2/a': {} };
   const world = new World('etcd', {
     [web]: { metadata: { labels: { app: 'web' } } },
-    [held]: {},
+    [blocked]: {},
     [earlier]: {},
     ...beside,
   });
@@ -33,10 +33,10 @@ test('a namespace returns with its content, even what the backups do not show go
   expect(listed).toMatchObject({ name: 'shop', state: 'deleting' });
   world.controllers.run();
   objects.delete('secrets/shop-2/a');
-  expect(await planned(world, { deletion })).toEqual([web, 'namespaces/shop', held]);
-  expect(await planned(world, { deletion, kind: ['secret'] })).toEqual(['namespaces/shop', held]);
+  expect(await planned(world, { deletion })).toEqual([web, 'namespaces/shop', blocked]);
+  expect(await planned(world, { deletion, kind: ['secret'] })).toEqual(['namespaces/shop', blocked]);
   expect(await planned(world, { deletion, selector: 'app=web' })).toEqual([web, 'namespaces/shop']);
-  expect(await planned(world, { kind: ['ns/shop'] })).toEqual([web, 'namespaces/shop', held]);
+  expect(await planned(world, { kind: ['ns/shop'] })).toEqual([web, 'namespaces/shop', blocked]);
 });
 
 test('a definition returns with its resources, and with what they owned', async () => {

@@ -29,7 +29,7 @@ test.each(['cluster', 'quorum', 'undo'] as const)(
       }));
       const broken: string[] = [];
       let [call, parts, busy, serial] = [0, 0, 0, 0];
-      const all = (holds: (host: ModelHost) => boolean) => () => hosts.every(holds);
+      const all = (isMet: (host: ModelHost) => boolean) => () => hosts.every(isMet);
       const rules: Partial<Record<StepName, () => boolean>> = {
         build: all(({ data }) => data === 0),
         prepare: all(({ etcd }) => action !== 'cluster' || call > 1 || etcd),

@@ -29,7 +29,7 @@ export async function liveTree(
     let next: Uint8Array | undefined;
     for await (const { key } of moment.keys({ from, to })) {
       let child = children.at(-1);
-      if (child === undefined || !holds(child, key)) {
+      if (child === undefined || !contains(child, key)) {
         if (child !== undefined && (children.length === limit || monotonicMs() > endsMs)) {
           return { ...pageOf(children, prefix), next: child.start.toString('base64url') };
         }
@@ -45,7 +45,7 @@ export async function liveTree(
   return pageOf(children, prefix);
 }
 
-function holds({ start, isFolder }: Child, key: Buffer): boolean {
+function contains({ start, isFolder }: Child, key: Buffer): boolean {
   return isFolder && key.subarray(0, start.length).equals(start);
 }
 

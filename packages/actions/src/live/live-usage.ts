@@ -103,8 +103,8 @@ export async function countKeys(
     }
     group.sample.add({ key, part });
     keys++;
-    const mayHold = Math.min(keys, groups.size * sampleMax);
-    if (mayHold > SAMPLED_KEYS_MAX && sampleMax > VALUES_OF_PART_MIN) {
+    const sampledKeysMax = Math.min(keys, groups.size * sampleMax);
+    if (sampledKeysMax > SAMPLED_KEYS_MAX && sampleMax > VALUES_OF_PART_MIN) {
       sampleMax = Math.max(VALUES_OF_PART_MIN, Math.floor(sampleMax / 2));
       for (const one of groups.values()) if (!one.part.isKey) one.sample.shrink(sampleMax);
     }

@@ -124,7 +124,9 @@ function brokenRules(etcd: ModelEtcd, call: string, member: ModelMember | undefi
     promote: { 'it is sound': member?.data === SOUND },
     disarm: { 'all are sound': etcd.voters.every(({ state, data }) => state === 'runs' && data === SOUND) },
   };
-  return Object.entries(rules[call.split(' ')[0]!] ?? {}).flatMap(([rule, holds]) => (holds ? [] : `${call}: ${rule}`));
+  return Object.entries(rules[call.split(' ')[0]!] ?? {}).flatMap(([rule, isTrue]) =>
+    isTrue ? [] : `${call}: ${rule}`,
+  );
 }
 
 test('with any troubles, only lost or damaged members go, a quorum stays, and only sound data is copied', async () => {

@@ -12,6 +12,6 @@ export function findRetention(
   const stores = storesOf(spec);
   const own = stores.find(({ store }) => place !== undefined && storePlace(store) === storePlace(place)) ?? stores[0]!;
   if (record === undefined) return own.retention;
-  const held = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
-  return { ...retentionInForce(record, own, Date.now()), ...(held && { heldUntil: held.until }) };
+  const pending = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
+  return { ...retentionInForce(record, own, Date.now()), ...(pending && { heldUntil: pending.until }) };
 }

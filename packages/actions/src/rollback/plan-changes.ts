@@ -15,9 +15,9 @@ import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { PlannedObjects } from '../undelete/api-server/api-planner.ts';
 import { existingAt } from '../undelete/api-server/existing-objects.ts';
+import { findBlockedNamespaces, objectsInEtcd } from '../undelete/blocked-namespaces.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, planOutdated, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
-import { heldNamespaces, objectsInEtcd } from '../undelete/held-namespaces.ts';
 import { existingIn, missingReferences } from '../undelete/missing-references.ts';
 import { namingOtherRegistries } from '../undelete/other-registries.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
@@ -107,7 +107,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     ),
     ...(otherCluster && { otherCluster }),
     ...(await describeVolumes(plan, saved, encryption)),
-    ...(await heldNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
+    ...(await findBlockedNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
   const confirmation = confirmationFrom(
     await hashPlan({ steps, removals }, saved.moment.facts.revision, context),

@@ -3,7 +3,7 @@ import { describeMoment } from '../reads/restorers.ts';
 import { endAlarmsAfter } from '../undelete/end-alarms.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import { requestFields } from '../undelete/undelete-request.ts';
-import type { ApprovedRequest, HeldPlan, RemoteUndoContext, UndoPlan } from '../undelete/undo-plan.ts';
+import type { ApprovedRequest, LoadedPlan, RemoteUndoContext, UndoPlan } from '../undelete/undo-plan.ts';
 import { UndoPreparation, type UndoDialog } from '../undelete/undo-preparation.ts';
 import { UndoSequence } from '../undelete/undo-sequence.ts';
 import { volumesInEtcd, volumesThroughApi } from '../undelete/volumes/volume-access.ts';
@@ -81,7 +81,7 @@ export async function applyRollback(
 async function planWithoutWaiting(
   request: RollbackRequest,
   context: InProcessContext,
-): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
+): Promise<LoadedPlan<RollbackRequest, RollbackResult>> {
   const { revision, timeline } = endOfBackups((await context.backups.repository(true))!);
   const options = requestFields(request, ['registryPrefix', 'cancelDeletion', 'orphans', 'allowOtherCluster']);
   return await planInProcess({ ...selectionFieldsOf(request), ...options, revision, timeline }, context);
@@ -90,19 +90,19 @@ async function planWithoutWaiting(
 async function planInProcess(
   request: RollbackRequest,
   context: InProcessContext,
-): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
+): Promise<LoadedPlan<RollbackRequest, RollbackResult>> {
   // An option that does not work through an API server is rejected before anything is read.
   if ('api' in context) rollbackApiOptions(request);
   const cluster = 'api' in context ? await ServedTarget.open(request, context) : context.cluster;
   const local = { ...context, cluster };
-  const hold = (plan: PlannedChanges): HeldPlan<RollbackRequest, RollbackResult> => ({
+  const toLoadedPlan = (plan: PlannedChanges): LoadedPlan<RollbackRequest, RollbackResult> => ({
     request,
     result: plan.result,
     confirmation: plan.confirmation,
     moment: describeMoment(plan.saved.moment.facts),
-    asApproved: async (approved) => hold(await withoutBusyChanges(plan, approved, local)),
+    asApproved: async (approved) => toLoadedPlan(await withoutBusyChanges(plan, approved, local)),
     refresh: () => planInProcess(request, context),
     write: () => writeChanges(plan, local),
   });
-  return hold(await planChanges(request, local));
+  return toLoadedPlan(await planChanges(request, local));
 }

@@ -152,7 +152,7 @@ describe.for(WAYS)('through %s', (way) => {
   });
 
   test('a plan shows what changes, but no value of a Secret', async () => {
-    const holding = (value: string): JsonObject => ({
+    const withValue = (value: string): JsonObject => ({
       metadata: {
         annotations: {
           'kubectl.kubernetes.io/last-applied-configuration': value,
@@ -166,11 +166,11 @@ describe.for(WAYS)('through %s', (way) => {
       data: { changed: value, same: 'MARKED', [value.length]: value },
     });
     const world = new World(way, {
-      'secrets/shop/a': holding('MARKED old'),
+      'secrets/shop/a': withValue('MARKED old'),
       'configmaps/shop/a': { data: { a: 'shown' } },
     });
     const revision = await world.backUp();
-    world.objects.create({ 'secrets/shop/a': holding('MARKED newer'), 'configmaps/shop/a': {} });
+    world.objects.create({ 'secrets/shop/a': withValue('MARKED newer'), 'configmaps/shop/a': {} });
     const { result } = await planRollback({ namespace: ['shop'], revision, diffs: 9 }, world.rollbackContext);
     const shown = JSON.stringify(result);
     expect(shown).not.toContain('MARKED');
@@ -185,7 +185,7 @@ describe.for(WAYS)('through %s', (way) => {
   });
 
   test('a plan shows no value of a Secret inside another object, but shows a reference to one', async () => {
-    const holding = (value: string): Record<string, JsonObject> => {
+    const withValue = (value: string): Record<string, JsonObject> => {
       const secret = { kind: 'Secret', stringData: { password: `MARKED ${value}` } };
       return {
         'configmaps/shop/json': { data: { manifest: JSON.stringify(JSON.stringify(secret)) } },
@@ -195,9 +195,9 @@ describe.for(WAYS)('through %s', (way) => {
         'deployments/shop/refers': { spec: { source: { kind: 'Secret', name: `shown ${value}` } } },
       };
     };
-    const world = new World(way, holding('old'));
+    const world = new World(way, withValue('old'));
     const revision = await world.backUp();
-    for (const [path, fields] of Object.entries(holding('new'))) world.objects.patch(path, fields);
+    for (const [path, fields] of Object.entries(withValue('new'))) world.objects.patch(path, fields);
     const { result } = await planRollback({ namespace: ['shop'], revision, diffs: 9 }, world.rollbackContext);
     expect(result.changes.filter(({ diff }) => diff !== undefined)).toHaveLength(5);
     expect(JSON.stringify(result)).toContain('shown old');

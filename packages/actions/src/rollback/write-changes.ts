@@ -4,7 +4,7 @@ import { hasSameContent, rebaseStep, type RollbackStep } from '@etcd-ops/undo/ro
 import { openValue, reserveNodePorts, writeSteps, type UndeleteStep } from '@etcd-ops/undo/undelete';
 import type { ServedCluster } from '../undelete/api-server/served-cluster.ts';
 import { blockedWorkloads } from '../undelete/blocked-workloads.ts';
-import { objectsInEtcd } from '../undelete/held-namespaces.ts';
+import { objectsInEtcd } from '../undelete/blocked-namespaces.ts';
 import { assertWritable, ttlsOf, writeProgress } from '../undelete/write-to-etcd.ts';
 import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
@@ -102,7 +102,7 @@ async function writeToEtcd(
       ? !hasSameContent(ours.object, theirs.object)
       : !today.equals(step.value);
   };
-  const held = await readBack(
+  const written = await readBack(
     puts.filter(({ key }) => !skipped.has(key)),
     { cluster, saved, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster.store) },
   );
@@ -112,9 +112,9 @@ async function writeToEtcd(
     changedMeanwhile: steps
       .filter((step) => skipped.has(step.key) && !(isPut(step) && isRecreatedByControllers(step)))
       .map(({ key }) => keyText(key)),
-    verified: held.verified! + removed.gone,
-    vanished: held.vanished!,
-    changedAgain: [...held.changedAgain!, ...removed.createdAgain],
+    verified: written.verified! + removed.gone,
+    vanished: written.vanished!,
+    changedAgain: [...written.changedAgain!, ...removed.createdAgain],
     remaining: removed.remaining,
     ...(await blockedWorkloads(puts, objectsInEtcd(store, encryption), beganMs)),
   };

@@ -1,7 +1,7 @@
 import { keyText, orError } from '@etcd-ops/core';
 import { objectIn, textIn, type JsonObject, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import { WORKLOADS } from '@etcd-ops/undo/undelete';
-import type { LiveObjects } from './held-namespaces.ts';
+import type { LiveObjects } from './blocked-namespaces.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
 const LISTED_MAX = 20;

@@ -94,8 +94,8 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
     en: `The namespace ${terminating.join(', ')} is still being deleted; ${outcome.en}`,
     zh: `命名空间 ${terminating.join('、')} 仍在删除中；${outcome.zh}`,
   };
-  const held = heldNamespaces.find(({ holders }) => holders.length > 0);
-  if (held === undefined) {
+  const blocked = heldNamespaces.find(({ holders }) => holders.length > 0);
+  if (blocked === undefined) {
     const command = `kubectl get namespace ${terminating.join(' ')} -o yaml`;
     const remedy: Remedy = (say) => ({
       en: `Check the namespace's finalizers with \`${command}\`. Then run the command again, or wait longer with ${say.option('wait')}.`,
@@ -103,10 +103,10 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
     });
     return new EtcdOpsError(code, { message, remedy });
   }
-  const [object, finalizers] = [keyNamer(result)(held.holders[0]!.key), held.holders[0]!.finalizers.join(', ')];
+  const [object, finalizers] = [keyNamer(result)(blocked.holders[0]!.key), blocked.holders[0]!.finalizers.join(', ')];
   const remedy = {
-    en: `${object} blocks the deletion of ${held.name} with the finalizer ${finalizers}. Wait for the controller of that finalizer to finish, or remove the finalizer, and then run the command again.`,
-    zh: `${object} 的 finalizer ${finalizers} 阻止了 ${held.name} 的删除。请等其控制器处理完毕或移除该 finalizer，然后重新执行本命令。`,
+    en: `${object} blocks the deletion of ${blocked.name} with the finalizer ${finalizers}. Wait for the controller of that finalizer to finish, or remove the finalizer, and then run the command again.`,
+    zh: `${object} 的 finalizer ${finalizers} 阻止了 ${blocked.name} 的删除。请等其控制器处理完毕或移除该 finalizer，然后重新执行本命令。`,
   };
   return new EtcdOpsError(code, { message, remedy });
 }

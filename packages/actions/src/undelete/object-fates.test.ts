@@ -4,19 +4,19 @@ import { undoRequestOf } from '../rollback/index.ts';
 import { outcomeOf, WAYS, World, type RunOptions, type Way } from './testing/index.ts';
 
 type Event = (objects: World['objects'], path: string) => void;
-const holding = (value: string): JsonObject => ({ data: { value } });
+const withValue = (value: string): JsonObject => ({ data: { value } });
 const anew =
   (value: string): Event =>
   (objects, path) => {
     objects.delete(path);
-    objects.create({ [path]: holding(value) });
+    objects.create({ [path]: withValue(value) });
   };
 
 /** What may happen to an object. Each has an object of its name. */
 const EVENTS = {
   nothing: () => undefined,
   status: (objects, path) => objects.patch(path, { status: { ready: true } }),
-  edited: (objects, path) => objects.patch(path, holding('theirs')),
+  edited: (objects, path) => objects.patch(path, withValue('theirs')),
   labelled: (objects, path) => objects.patch(path, { metadata: { labels: { a: 'b' } } }),
   deleted: (objects, path) => objects.delete(path),
   'anew-same': anew('old'),
@@ -29,12 +29,12 @@ async function afterEvents(way: Way) {
   const { objects } = world;
   const folders = ['shop', 'shop-2', 'sho'].map((namespace) => `configmaps/${namespace}/`);
   for (const folder of folders) {
-    for (const name of Object.keys(EVENTS)) objects.create({ [folder + name]: holding('old') });
+    for (const name of Object.keys(EVENTS)) objects.create({ [folder + name]: withValue('old') });
   }
   const revision = await world.backUp();
   for (const folder of folders) {
     for (const [name, happen] of Object.entries(EVENTS)) happen(objects, folder + name);
-    objects.create({ [`${folder}added`]: holding('theirs') });
+    objects.create({ [`${folder}added`]: withValue('theirs') });
   }
   const head = await world.backUp();
   const contents = (): Record<string, unknown> =>
@@ -90,18 +90,18 @@ describe.for(WAYS)('through %s', (way) => {
     const late = Object.entries({ ...EVENTS, 'anew-same': anew('planned') }).flatMap(([name, happen]) =>
       ['revert', 'delete'].map((action) => ({ name, happen, action, path: `configmaps/shop/${action}-${name}` })),
     );
-    for (const { path, action } of late) if (action === 'revert') objects.create({ [path]: holding('old') });
-    objects.create({ 'configmaps/shop/create': holding('old') });
+    for (const { path, action } of late) if (action === 'revert') objects.create({ [path]: withValue('old') });
+    objects.create({ 'configmaps/shop/create': withValue('old') });
     const revision = await world.backUp();
     for (const { path, action } of late) {
-      if (action === 'revert') objects.patch(path, holding('planned'));
-      else objects.create({ [path]: holding('planned') });
+      if (action === 'revert') objects.patch(path, withValue('planned'));
+      else objects.create({ [path]: withValue('planned') });
     }
     objects.delete('configmaps/shop/create');
     const theirs = new Map<string, unknown>();
     const afterPlan = (): void => {
       for (const { path, happen } of late) happen(objects, path);
-      objects.create({ 'configmaps/shop/create': holding('theirs') });
+      objects.create({ 'configmaps/shop/create': withValue('theirs') });
       for (const path of objects.paths()) theirs.set(path, objects.get(path));
     };
     const outcome = outcomeOf(await world.rollback({ namespace: ['shop'], revision }, { afterPlan }));
@@ -120,19 +120,23 @@ describe.for(WAYS)('through %s', (way) => {
     'the approval of an %s ends with any change of its plan',
     async (action) => {
       const [edited, deleted, other] = ['configmaps/shop/edited', 'configmaps/shop/deleted', 'configmaps/shop/other'];
-      const world = new World(way, { [edited]: holding('old'), [deleted]: holding('old'), [other]: holding('old') });
+      const world = new World(way, {
+        [edited]: withValue('old'),
+        [deleted]: withValue('old'),
+        [other]: withValue('old'),
+      });
       const { objects } = world;
       const request = { namespace: ['shop'], revision: await world.backUp() };
-      objects.patch(edited, holding('planned'));
+      objects.patch(edited, withValue('planned'));
       objects.delete(deleted);
       const run = (options: RunOptions) =>
         action === 'undelete'
           ? world.undelete({ ...request, overwrite: true }, options)
           : world.rollback(request, options);
       const changes = [
-        () => objects.patch(edited, holding('theirs')),
+        () => objects.patch(edited, withValue('theirs')),
         () => objects.delete(other),
-        () => objects.create({ [deleted]: holding('theirs') }),
+        () => objects.create({ [deleted]: withValue('theirs') }),
         ...(action === 'rollback' ? [() => objects.create({ 'configmaps/shop/added': {} })] : []),
       ];
       for (const afterPlan of changes) {
@@ -149,32 +153,32 @@ describe.for(WAYS)('through %s', (way) => {
     const paths = ['holds', 'vanishes', 'marked', 'anew', 'overwritten', 'stuck', 'back'].map(
       (name) => `configmaps/shop/${name}`,
     );
-    const [holds = '', vanishes = '', marked = '', replaced = '', overwritten = '', stuck = '', back = ''] = paths;
-    const held = { metadata: { finalizers: ['a.io/hold'] } };
+    const [unchanged = '', vanishes = '', marked = '', replaced = '', overwritten = '', stuck = '', back = ''] = paths;
+    const finalized = { metadata: { finalizers: ['a.io/hold'] } };
     const world = new World(way, {
-      [holds]: {},
+      [unchanged]: {},
       [vanishes]: {},
       [marked]: {},
       [replaced]: {},
-      [overwritten]: holding('old'),
+      [overwritten]: withValue('old'),
     });
     const { objects } = world;
     const revision = await world.backUp();
-    objects.delete(holds, vanishes, marked, replaced);
-    objects.patch(overwritten, holding('theirs'));
-    objects.create({ [stuck]: held, [back]: {} });
+    objects.delete(unchanged, vanishes, marked, replaced);
+    objects.patch(overwritten, withValue('theirs'));
+    objects.create({ [stuck]: finalized, [back]: {} });
     await world.backUp();
     world.onWrite = () => {
       if (objects.get(back) !== undefined) return;
       world.onWrite = () => undefined;
-      objects.patch(marked, held);
+      objects.patch(marked, finalized);
       objects.delete(vanishes, marked, replaced);
-      objects.patch(overwritten, holding('theirs'));
+      objects.patch(overwritten, withValue('theirs'));
       objects.create({ [back]: {}, [replaced]: {} });
     };
     const result = await world.rollback({ namespace: ['shop'], revision, waitSeconds: 1 });
     expect(outcomeOf(result)).toEqual({
-      [holds]: 'create',
+      [unchanged]: 'create',
       [vanishes]: 'create, vanished !',
       [marked]: 'create, vanished !',
       [replaced]: 'create, vanished !',

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { applyUndelete, planUndelete } from './index.ts';
 import { outcomeOf, WAYS, World } from './testing/index.ts';
 
-const HELD = { metadata: { finalizers: ['a.io/hold'] } };
+const WITH_FINALIZER = { metadata: { finalizers: ['a.io/hold'] } };
 const [OWNER, CHILD, GRANDCHILD] = ['secrets/shop/z-owner', 'configmaps/shop/child', 'configmaps/shop/a-grandchild'];
 const DEFINITION = 'apiextensions.k8s.io/customresourcedefinitions/mills.a.io';
 
@@ -33,7 +33,7 @@ describe.for(WAYS)('through %s', (way) => {
   ] as const)('a dependent whose owner %s returns without --orphans: %s', async ([state, returns]) => {
     const { world, revision } = await withFamily();
     const { objects } = world;
-    if (state === 'is being deleted') objects.patch(OWNER, HELD);
+    if (state === 'is being deleted') objects.patch(OWNER, WITH_FINALIZER);
     objects.delete(CHILD, ...(state === 'exists' ? [] : [OWNER]));
     await world.backUp();
     if (state === 'was created anew') objects.create({ [OWNER]: {} });
@@ -73,8 +73,8 @@ describe.for(WAYS)('through %s', (way) => {
     },
   );
 
-  async function withHeldNamespace(): Promise<{ world: World; revision: number }> {
-    const world = new World(way, { [OWNER]: HELD, [CHILD]: {}, 'configmaps/default/beside': {} });
+  async function withBlockedNamespace(): Promise<{ world: World; revision: number }> {
+    const world = new World(way, { [OWNER]: WITH_FINALIZER, [CHILD]: {}, 'configmaps/default/beside': {} });
     const revision = await world.backUp();
     world.objects.delete('namespaces/shop', 'configmaps/default/beside');
     await world.backUp();
@@ -82,7 +82,7 @@ describe.for(WAYS)('through %s', (way) => {
   }
 
   test('nothing is written into a namespace until its deletion has ended', async () => {
-    const { world } = await withHeldNamespace();
+    const { world } = await withBlockedNamespace();
     const run = () => world.undelete({ namespace: ['shop'] });
     expect(await world.refusalOf(run)).toContain('shop is still being deleted');
     world.after(10_000, () => world.objects.release(OWNER));
@@ -101,7 +101,7 @@ describe.for(WAYS)('through %s', (way) => {
   });
 
   test('a namespace that is stuck holds up no other one, and is no success', async () => {
-    const { world, revision } = await withHeldNamespace();
+    const { world, revision } = await withBlockedNamespace();
     expect(outcomeOf(await world.undelete({ namespace: ['shop', 'default'], revision }))).toEqual({
       'configmaps/default/beside': 'create',
       ...Object.fromEntries(['namespaces/shop', OWNER, CHILD].map((path) => [path, 'terminating !'])),

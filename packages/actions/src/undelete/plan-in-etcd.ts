@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/undo/undelete';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
-import { heldNamespaces, objectsInEtcd } from './held-namespaces.ts';
+import { findBlockedNamespaces, objectsInEtcd } from './blocked-namespaces.ts';
 import { existingIn, missingReferences } from './missing-references.ts';
 import { describeChosenMoment, type SavedKeys } from './read-saved-keys.ts';
 import { relocate } from './relocate.ts';
@@ -65,7 +65,7 @@ export async function planInEtcd(
     })),
     ...describeGuards({ ...plan, leftOut, claims: moved.claims ?? plan.claims }, { saved, head, notFound }),
     ...(await describeVolumes(plan, saved, encryption)),
-    ...(await heldNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
+    ...(await findBlockedNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
   return {
     request,

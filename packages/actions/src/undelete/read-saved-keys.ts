@@ -337,9 +337,9 @@ class DeletedKeysReader {
     const { history } = this.#found;
     const timeline = history.timelineOf(revision);
     if (revision > history.newest) return await this.#context.cluster!.moment(revision, timeline);
-    const holds = ({ compactRevision, revision: last }: MomentFacts): boolean =>
+    const contains = ({ compactRevision, revision: last }: MomentFacts): boolean =>
       compactRevision <= revision && revision <= last;
-    const known = this.#opened.find(({ facts }) => holds(facts));
+    const known = this.#opened.find(({ facts }) => contains(facts));
     if (known !== undefined) return known.facts.revision === revision ? known : known.at(revision);
     this.#opened.push(await this.#context.backups.open({ revision, timeline }));
     return this.#opened.at(-1)!;

@@ -103,11 +103,11 @@ async function searchOnce(
   const history = opened.use(await History.open(store, inventory, { timeline: request.timeline, identities, signal }));
   const { timeline } = history.timeline;
   const latest = momentSource(() => backups.open({ revision: history.newest, timeline }));
-  const everHeld = repositorySource(() => Promise.resolve(repository), { timeline, signal });
+  const wholeHistory = repositorySource(() => Promise.resolve(repository), { timeline, signal });
   const selected = await resolveSearchSelection(request, () => history.registries(), {
-    sources: { moments: [latest], history: everHeld },
+    sources: { moments: [latest], history: wholeHistory },
     // A deleted object is matched by the labels that it had when it was deleted.
-    labels: { sources: [everHeld], counts: 'last', decrypt: decryptionOf(encryption) },
+    labels: { sources: [wholeHistory], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const scope = { ...scopeOf(selected), encryption };
   const isContinued =

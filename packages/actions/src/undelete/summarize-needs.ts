@@ -2,7 +2,7 @@ import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { Awaiting } from './missing-keys.ts';
 import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 
-const HOLDERS_MAX = 5;
+const BLOCKERS_MAX = 5;
 const REFERENCES_MAX = 12;
 
 /**
@@ -18,7 +18,7 @@ export function summarizeNeeds(result: Awaiting & Pick<UndeleteResult, 'missingR
   };
   const holders = heldNamespaces
     .flatMap((one) => one.holders)
-    .slice(0, HOLDERS_MAX)
+    .slice(0, BLOCKERS_MAX)
     .map(({ key, finalizers }) => ({ name: nameOf(key), finalizers }));
   return {
     ...(terminating && { terminating }),

@@ -81,7 +81,7 @@ export class TargetCluster implements Disposable {
     const matches = keyMatcher(range);
     const rows: HistoryRow[] = [];
     const stop = new AbortController();
-    let [reached, bytesHeld, isWhole] = [after, 0, false];
+    let [reached, bufferedBytes, isWhole] = [after, 0, false];
     const sink: WatchSink = {
       created: () => undefined,
       progress: () => undefined,
@@ -92,11 +92,11 @@ export class TargetCluster implements Disposable {
         const key = Buffer.from(put.key);
         if (revision > to || !matches(key, 0, key.length)) return;
         rows.push({ revision, key: key.toString('latin1'), isTombstone, put: () => put });
-        bytesHeld += end - start;
+        bufferedBytes += end - start;
       },
       batch: (isComplete) => {
         isWhole ||= isComplete && reached >= to;
-        if (isWhole || bytesHeld > LATER_BYTES_MAX) stop.abort();
+        if (isWhole || bufferedBytes > LATER_BYTES_MAX) stop.abort();
       },
     };
     const timer = new ResponseTimer(() => stop.abort(), LATER_MS_MAX);

@@ -17,7 +17,7 @@ import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
-import type { ApprovedRequest, HeldPlan, RemoteUndoContext, UndoContext, UndoPlan } from './undo-plan.ts';
+import type { ApprovedRequest, LoadedPlan, RemoteUndoContext, UndoContext, UndoPlan } from './undo-plan.ts';
 import { UndoPreparation, type UndoDialog } from './undo-preparation.ts';
 import { UndoSequence } from './undo-sequence.ts';
 import { volumesInEtcd, volumesThroughApi, type VolumeAccess } from './volumes/volume-access.ts';
@@ -41,7 +41,7 @@ interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext
 export type UndeleteContext = LocalContext | RemoteUndoContext<UndeleteResult>;
 export type UndeletePlan = UndoPlan<UndeleteRequest, UndeleteResult>;
 /** A plan whose values are in this process's memory, so that it can be refreshed or written. */
-type Held = HeldPlan<UndeleteRequest, UndeleteResult>;
+type Loaded = LoadedPlan<UndeleteRequest, UndeleteResult>;
 
 const SEQUENCE = /* @__PURE__ */ new UndoSequence<UndeleteRequest, UndeleteResult, LocalContext>({
   check: checkDestination,
@@ -98,7 +98,7 @@ export async function endUndeletedAlarms({ request, result }: UndeletePlan, cont
   await endAlarmsAfter(repair, context.backups, context.target.cluster);
 }
 
-async function planInProcess(request: UndeleteRequest, context: LocalContext): Promise<Held> {
+async function planInProcess(request: UndeleteRequest, context: LocalContext): Promise<Loaded> {
   if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
   return await compare(request, await readKeys(request, context), context);
 }
@@ -112,7 +112,7 @@ async function compareAgain(
   request: UndeleteRequest,
   saved: SavedKeys,
   context: LocalContext,
-): Promise<Held> {
+): Promise<Loaded> {
   const plan = await compare(request, saved, context);
   if ((plan.result.terminating?.length ?? 0) >= (earlier.terminating?.length ?? 0)) return plan;
   if (predatesNamespace(earlier)) return await planInProcess(request, context);
@@ -154,39 +154,39 @@ function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult)
   return terminating.length > 0 && deletions.some(({ firstKey }) => !isOfNamespace(firstKey));
 }
 
-async function compare(request: UndeleteRequest, saved: SavedKeys, context: LocalContext): Promise<Held> {
+async function compare(request: UndeleteRequest, saved: SavedKeys, context: LocalContext): Promise<Loaded> {
   const { target, encryption, signal, onProgress } = context;
   const moment = describeMoment(saved.moment.facts);
   if (target.kind === 'api-server') {
     const writing = { api: target.api, encryption, signal, onProgress };
     const plan = await planThroughApi(request, saved, writing);
     const { result, confirmation } = plan;
-    const held: Held = {
+    const loaded: Loaded = {
       request,
       moment,
       result,
       confirmation,
-      asApproved: async (approved) => (approved === confirmation ? held : Promise.reject(planOutdated())),
+      asApproved: async (approved) => (approved === confirmation ? loaded : Promise.reject(planOutdated())),
       refresh: () => compareAgain(result, request, saved, context),
       write: () => applyThroughApi(plan, writing),
     };
-    return held;
+    return loaded;
   }
   const cluster = (): TargetCluster => {
     if (target.kind === 'backup') throw new TypeError('a plan against a backup cannot be written');
     return target.cluster;
   };
-  const hold = (plan: EtcdPlan): Held => ({
+  const toLoadedPlan = (plan: EtcdPlan): Loaded => ({
     request,
     moment,
     result: plan.result,
     confirmation: plan.confirmation,
-    asApproved: async (approved) => hold(await withoutBusyKeys(plan, approved, cluster())),
+    asApproved: async (approved) => toLoadedPlan(await withoutBusyKeys(plan, approved, cluster())),
     refresh: () => compareAgain(plan.result, request, saved, context),
     write: () => writeToEtcd(plan, { cluster: cluster(), encryption, signal, onProgress }),
   });
   const compared = target.kind === 'etcd' ? target.cluster : { store: readOnlyStore(target.moment) };
-  return hold(await planInEtcd(request, saved, { cluster: compared, encryption, signal }));
+  return toLoadedPlan(await planInEtcd(request, saved, { cluster: compared, encryption, signal }));
 }
 
 /** Wraps a backed-up state in the interface of a running cluster. */

@@ -23,14 +23,14 @@ export interface UndoPlan<Request, Result> extends ApprovedRequest<Request> {
 }
 
 /** A plan that this process has made, and whose values it still has in memory. */
-export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
+export interface LoadedPlan<Request, Result> extends UndoPlan<Request, Result> {
   /**
    * Removes from the plan the keys that changed while the user was reviewing it, such as leader leases.
    * @throws EtcdOpsError if the plan differs from the approved plan in any other way.
    */
-  asApproved: (confirmation: string) => Promise<HeldPlan<Request, Result>>;
+  asApproved: (confirmation: string) => Promise<LoadedPlan<Request, Result>>;
   /** Makes the plan again, against the current state of the cluster. */
-  refresh: () => Promise<HeldPlan<Request, Result>>;
+  refresh: () => Promise<LoadedPlan<Request, Result>>;
   write: () => Promise<Result>;
 }
 
@@ -62,7 +62,7 @@ export interface UndoSteps<Request, Result, Local> {
   /** Rejects a request whose options contradict each other. */
   check: (request: Request) => void;
   /** Compares the backups with the cluster in this process. */
-  plan: (request: Request, context: Local) => Promise<HeldPlan<Request, Result>>;
+  plan: (request: Request, context: Local) => Promise<LoadedPlan<Request, Result>>;
   volumes: (context: Local) => VolumeAccess;
   /** Asks the restorer service to plan the request and, if there is a confirmation, to apply it. */
   askRestorers: (

@@ -1,7 +1,7 @@
 import { isEtcdOpsError, monotonicMs, systemClock } from '@etcd-ops/core';
 import { requestFields } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteProgress } from './undelete-result.ts';
-import type { HeldPlan, RemoteUndoContext, UndoContext, UndoPlan, UndoRequest, UndoResult } from './undo-plan.ts';
+import type { LoadedPlan, RemoteUndoContext, UndoContext, UndoPlan, UndoRequest, UndoResult } from './undo-plan.ts';
 import { isRemote, type UndoSequence } from './undo-sequence.ts';
 
 /** The interval at which terminating PersistentVolumeClaims and namespaces are checked. */
@@ -74,7 +74,7 @@ export class UndoPreparation<
     return this.#sequence.plan(request, { ...this.#context, beforeWait: () => this.#keepVolumesEarly(request) });
   }
 
-  #planAgain(plan: UndoPlan<Request, Result> | HeldPlan<Request, Result>): Promise<UndoPlan<Request, Result>> {
+  #planAgain(plan: UndoPlan<Request, Result> | LoadedPlan<Request, Result>): Promise<UndoPlan<Request, Result>> {
     return 'refresh' in plan ? plan.refresh() : this.#plan(plan.request);
   }
 

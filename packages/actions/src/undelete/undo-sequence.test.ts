@@ -9,7 +9,7 @@ import { undeleteFailure } from './missing-keys.ts';
 import { checkDestination } from './relocate.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
-import type { HeldPlan, UndoContext, UndoPlan, UndoSteps } from './undo-plan.ts';
+import type { LoadedPlan, UndoContext, UndoPlan, UndoSteps } from './undo-plan.ts';
 import { UndoPreparation } from './undo-preparation.ts';
 import { UndoSequence } from './undo-sequence.ts';
 import type { VolumeAccess } from './volumes/volume-access.ts';
@@ -53,7 +53,7 @@ class Scene {
     );
   };
 
-  plan(request: UndeleteRequest, facts: Partial<UndeleteResult>): HeldPlan<UndeleteRequest, UndeleteResult> {
+  plan(request: UndeleteRequest, facts: Partial<UndeleteResult>): LoadedPlan<UndeleteRequest, UndeleteResult> {
     const volumes = this.#disks.map(({ hasGitOps }, index) => ({
       key: `/registry/persistentvolumes/disk-${index}`,
       claim: `/registry/persistentvolumeclaims/shop/data-db-${index}`,
@@ -222,7 +222,7 @@ test('a restorer gets the approval of a plan', async () => {
   expect(askRestorers.mock.calls).toEqual([[{}, context, 'approved']]);
 });
 
-const heldFor = (seconds: number) => ({
+const blockedFor = (seconds: number) => ({
   since: new Date(Date.UTC(2026, 0) - seconds * 1_000).toISOString(),
   holders: [],
 });
@@ -231,10 +231,10 @@ const SKIPPING = { terminating: ['shop'], skipsTerminating: true };
 test.for<[facts: object, waitMs: number, waits: boolean]>([
   [{ pendingDeletions: [{ action: 'await' }] }, 300_000, true],
   [{ pendingDeletions: [{ action: 'cancel' }] }, 300_000, false],
-  [{ ...SKIPPING, heldNamespaces: [heldFor(61)] }, 300_000, false],
-  [{ ...SKIPPING, heldNamespaces: [heldFor(61)] }, 600_000, true],
-  [{ ...SKIPPING, heldNamespaces: [heldFor(61), heldFor(59)] }, 300_000, true],
-  [{ terminating: ['shop'], heldNamespaces: [heldFor(61)] }, 300_000, true],
+  [{ ...SKIPPING, heldNamespaces: [blockedFor(61)] }, 300_000, false],
+  [{ ...SKIPPING, heldNamespaces: [blockedFor(61)] }, 600_000, true],
+  [{ ...SKIPPING, heldNamespaces: [blockedFor(61), blockedFor(59)] }, 300_000, true],
+  [{ terminating: ['shop'], heldNamespaces: [blockedFor(61)] }, 300_000, true],
   [SKIPPING, 300_000, true],
   [SKIPPING, 0, false],
 ])('with %j and %i ms to wait, the plan is made again: %s', async ([first, waitMs, waits]) => {

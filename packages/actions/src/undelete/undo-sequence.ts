@@ -2,7 +2,7 @@ import { ONLY_VOLUMES } from '@etcd-ops/bus';
 import { planOutdated } from './confirm-plan.ts';
 import type {
   ApprovedRequest,
-  HeldPlan,
+  LoadedPlan,
   RemoteUndoContext,
   UndoContext,
   UndoPlan,
@@ -13,7 +13,7 @@ import type {
 import { hasVolumeWork, keepVolumes, returnVolumes } from './volumes/keep-volumes.ts';
 import { assertOwnCluster } from './write-to-etcd.ts';
 
-type Approved<Request, Result> = ApprovedRequest<Request> | HeldPlan<Request, Result>;
+type Approved<Request, Result> = ApprovedRequest<Request> | LoadedPlan<Request, Result>;
 
 /**
  * Runs the sequence that undelete and rollback share: plan, protect volumes, write, and restore the volumes' reclaim policies. To "keep" a
@@ -67,7 +67,7 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
     return await audited(plan, context, () => this.#write(plan, context));
   }
 
-  #planHere(request: Request, context: Local): Promise<HeldPlan<Request, Result>> {
+  #planHere(request: Request, context: Local): Promise<LoadedPlan<Request, Result>> {
     return this.#steps.plan(request, { ...context, skipsWait: request.atOnce });
   }
 
@@ -80,7 +80,7 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
     else this.#steps.assertAllowed({ request, result });
   }
 
-  async #write(plan: HeldPlan<Request, Result>, context: Local): Promise<Result> {
+  async #write(plan: LoadedPlan<Request, Result>, context: Local): Promise<Result> {
     const disks = { access: this.#steps.volumes(context), signal: context.signal };
     const { volumes, pendingDeletions } = await keepVolumes(plan.result, plan.request, disks);
     this.#steps.assertAllowed(plan);

@@ -3,7 +3,7 @@ import { reserveNodePorts, writeSteps, type UndeleteOptions } from '@etcd-ops/un
 import { collectorPause } from './await-collector.ts';
 import { blockedWorkloads } from './blocked-workloads.ts';
 import type { EtcdPlan } from './etcd-plan.ts';
-import { objectsInEtcd } from './held-namespaces.ts';
+import { objectsInEtcd } from './blocked-namespaces.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
 import { namespaceFailure, type Awaiting, type IncompleteCode } from './missing-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';

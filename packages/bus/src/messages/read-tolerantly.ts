@@ -62,15 +62,15 @@ export function newerVersion(message: string): EtcdOpsError {
 }
 
 function removeField(root: unknown, path: readonly PropertyKey[]): UnknownField {
-  const holder = path.slice(0, -1).reduce<unknown>(inside, root) as Record<PropertyKey, unknown>;
+  const parent = path.slice(0, -1).reduce<unknown>(inside, root) as Record<PropertyKey, unknown>;
   const key = path.at(-1)!;
-  const { [key]: value } = holder;
-  delete holder[key];
+  const { [key]: value } = parent;
+  delete parent[key];
   return { path, value };
 }
 
-function inside(holder: unknown, key: PropertyKey): unknown {
-  return (holder as Record<PropertyKey, unknown>)[key];
+function inside(parent: unknown, key: PropertyKey): unknown {
+  return (parent as Record<PropertyKey, unknown>)[key];
 }
 
 /**
@@ -81,22 +81,22 @@ export function withUnknown<T>(changed: T, before: Read<T>): unknown {
   const target = structuredClone(changed) as unknown;
   for (const { path, value } of before.unknown) {
     const key = path.at(-1)!;
-    const holder = parentIn(target, path, { changed, before: before.value });
-    if (isObject(holder) && !Array.isArray(holder) && !(key in holder)) Object.assign(holder, { [key]: value });
+    const parent = parentIn(target, path, { changed, before: before.value });
+    if (isObject(parent) && !Array.isArray(parent) && !(key in parent)) Object.assign(parent, { [key]: value });
   }
   return target;
 }
 
 function parentIn(target: unknown, path: readonly PropertyKey[], versions: Record<string, unknown>): unknown {
-  let holder = target;
+  let parent = target;
   let { changed, before } = versions;
   for (const key of path.slice(0, -1)) {
-    if (!isObject(holder) || !isObject(changed) || !isObject(before)) return undefined;
-    const isList = Array.isArray(holder);
-    [holder, changed, before] = [inside(holder, key), inside(changed, key), inside(before, key)];
+    if (!isObject(parent) || !isObject(changed) || !isObject(before)) return undefined;
+    const isList = Array.isArray(parent);
+    [parent, changed, before] = [inside(parent, key), inside(changed, key), inside(before, key)];
     if (isList && !isDeepStrictEqual(changed, before)) return undefined;
   }
-  return holder;
+  return parent;
 }
 
 function isObject(value: unknown): value is object {

@@ -11,7 +11,7 @@ import type { Uses } from '../options/command-uses.ts';
 import type { Options } from '../store/places.ts';
 import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type KnownClusters } from './list-known.ts';
-import { describeStore, holdsRepository } from '../store/places.ts';
+import { containsRepository, describeStore } from '../store/places.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
 /** The state of the search for the cluster that a command works on. Each step fills in more of the options. */
@@ -54,7 +54,7 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   }
 
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
-  const isInLocalFolder = isLocal && holdsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
+  const isInLocalFolder = isLocal && containsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
   const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;

@@ -9,7 +9,7 @@ import { flagsOf } from '../options/flag-index.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
 import type { Options } from '../store/places.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
-import { holdsRepository } from '../store/places.ts';
+import { containsRepository } from '../store/places.ts';
 import { isCloudVariable } from '../store/store-env.ts';
 import { readVariables } from '../settings/read-variables.ts';
 import { readServiceOptions } from '../settings/saved-settings.ts';
@@ -33,7 +33,7 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const options = withAbsolutePaths({ ...etcdctlOptions(saved, environment), ...saved }, state);
   const name = String(options['clusterName']);
   const isLocal = options['storageProvider'] === 'Local';
-  if (isLocal && !holdsRepository(String(options['bucket']), name)) return [];
+  if (isLocal && !containsRepository(String(options['bucket']), name)) return [];
   const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
   const { clusterName: _, storeSse: mode, storeSseKmsKeyId: kmsKeyId, ...place } = picked(options, repositoryFlags);
   const configuredSse = kmsKeyId === undefined ? { mode } : { mode, kmsKeyId };

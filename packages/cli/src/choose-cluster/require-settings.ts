@@ -5,7 +5,7 @@ import { UsageError } from '@etcd-ops/texts';
 import { usesOfCall, type Call } from '../options/call.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { defaultConfigPaths, isReadable } from '../settings/service-folders.ts';
-import { holdsRepository } from '../store/places.ts';
+import { containsRepository } from '../store/places.ts';
 import { storedClusters } from '../store/stored-clusters.ts';
 import { etcdctlEndpoints } from './known-cluster.ts';
 import { fleetOfEnvironment, type Host } from './list-known.ts';
@@ -56,7 +56,7 @@ async function hasOwnBackups({ options }: Call, host: Host): Promise<boolean> {
   if (registeredDaemons(host.environment).length > 0 || fleetOfEnvironment(host) !== undefined) return true;
   if (options.bucket === undefined) return false;
   return (
-    holdsRepository(options.bucket, options.clusterName ?? DEFAULT_CLUSTER) ||
+    containsRepository(options.bucket, options.clusterName ?? DEFAULT_CLUSTER) ||
     (await storedClusters(options, host)).length > 0
   );
 }

@@ -123,8 +123,10 @@ async function chooseRecipients(
     return given.filesRecipients === undefined ? separate : (await checkRecipients(given.filesRecipients)).texts;
   }
   const all = draft.values.get('encryptionRecipients') ?? [];
-  const held = (await identitiesOf(await draft.options()))?.recipients;
+  const decryptable = (await identitiesOf(await draft.options()))?.recipients;
   // The recovery keys are the recipients whose private key this host does not hold. A host that holds no private key cannot tell that way,
   // so it uses the list of recovery keys in the bucket.
-  return all.filter((one) => (held === undefined ? [...recorded, ...earlier].includes(one) : !held.includes(one)));
+  return all.filter((one) =>
+    decryptable === undefined ? [...recorded, ...earlier].includes(one) : !decryptable.includes(one),
+  );
 }

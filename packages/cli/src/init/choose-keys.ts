@@ -109,7 +109,7 @@ export async function obtainKey(
   };
   if (encryption === undefined && (await checkKey(undefined)) === undefined && !expectsEncryption(context)) {
     if (etcd !== undefined && encryptionRecipients !== undefined) {
-      await chooseRecipients(context, store, { cluster, recorded, confirmed: encryptionRecipients, held: [] });
+      await chooseRecipients(context, store, { cluster, recorded, confirmed: encryptionRecipients, decryptable: [] });
     }
     return undefined;
   }
@@ -163,7 +163,7 @@ export async function obtainKey(
     await chooseRecipients(context, store, {
       ...evidence,
       confirmed,
-      held: ofKeys,
+      decryptable: ofKeys,
       isAuthentic: secrets?.isAuthentic === true,
     });
   }

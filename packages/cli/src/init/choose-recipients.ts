@@ -24,22 +24,22 @@ export async function readOwnRecipients(draft: SettingsDraft): Promise<readonly 
 export async function chooseRecipients(
   context: InitContext,
   store: ObjectStore,
-  options: ConfirmOptions & { confirmed: readonly string[]; held: readonly string[]; isAuthentic?: boolean },
+  options: ConfirmOptions & { confirmed: readonly string[]; decryptable: readonly string[]; isAuthentic?: boolean },
 ): Promise<void> {
   const { given, draft, warnings } = context;
-  const { cluster, recorded, confirmed, held, key, fingerprint } = options;
+  const { cluster, recorded, confirmed, decryptable, key, fingerprint } = options;
   const named = given.encryptionRecipients ?? [];
   let recipients = [...(draft.values.get('encryptionRecipients') ?? []), ...named];
   if (!draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
-    const holdsNothing = key === undefined && fingerprint === undefined && named.length === 0;
+    const hasNoKey = key === undefined && fingerprint === undefined && named.length === 0;
     // Ansible playbooks add hosts without any key, and expect one recovery key to decrypt all backups.
-    recipients = [...(holdsNothing ? ((await recipientsInUse(store, options)) ?? recorded) : confirmed)];
+    recipients = [...(hasNoKey ? ((await recipientsInUse(store, options)) ?? recorded) : confirmed)];
     if (recipients.length === 0 && !given.encrypt) return;
     if (recipients.length === 0) throw noRecipient(cluster);
-    if (holdsNothing) warnings.push(unconfirmedRecipients(recipients));
+    if (hasNoKey) warnings.push(unconfirmedRecipients(recipients));
   } else if (!draft.has('encryptionRecipientsFile')) {
     const missing = confirmed.filter((one) => recorded.includes(one) && !recipients.includes(one));
-    const lockedOut = missing.filter((one) => !held.includes(one));
+    const lockedOut = missing.filter((one) => !decryptable.includes(one));
     // The hosts share secrets through the bucket. If these secrets are not authenticated (they have no MAC), the list of confirmed
     // recipients omits the key of the host that was set up first. That first host must be allowed to keep its key anyway.
     const isOutdated = (options.isAuthentic === true ? missing : lockedOut).length > 0;

@@ -32,11 +32,11 @@ export async function updateKeyFile(
   if (keyLines.length === 0 && !files.includes(path)) return;
   const earlier = existsSync(path) && !draft.hasNewKeyFile ? decodeLines(readFileSync(path)).split('\n') : [];
   const lines = [...earlier, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
-  const held = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });
-  const endorser = recoveryKey?.only(confirmed.filter((one) => !held.recipients.includes(one)));
+  const ownIdentities = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });
+  const endorser = recoveryKey?.only(confirmed.filter((one) => !ownIdentities.recipients.includes(one)));
   const comments = [
     ...(secrets?.isAuthentic === true ? findEndorsements(secrets.fields['identity']!) : []),
-    ...held.only(confirmed).recipients.flatMap((one) => (endorser ? endorse(endorser, cluster, one) : [])),
+    ...ownIdentities.only(confirmed).recipients.flatMap((one) => (endorser ? endorse(endorser, cluster, one) : [])),
     `${CONFIRMED_COMMENT} ${confirmed.join(' ')}`,
   ];
   draft.setSecret('identityFile', [...new Set([...lines, ...comments])].join('\n'));

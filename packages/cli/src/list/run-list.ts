@@ -84,7 +84,7 @@ export async function runList(
     emitText([...foreignLines(foreign), renderInventory(inventory, { all })].join('\n'));
   }
   // Print the tables only if they have content. Empty tables would distract from the error message that follows.
-  else if (holdsAnything(inventory)) {
+  else if (hasAnything(inventory)) {
     const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
     emitText(
       [
@@ -118,7 +118,7 @@ function describeAudit({ store, retention }: Audit): LocalizedText {
   return { en: `Store: ${store}\nRetention: ${en}\n`, zh: `存储：${store}\n保留策略：${zh}\n` };
 }
 
-function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): boolean {
+function hasAnything({ timelines, incomplete, damaged, foreign }: Inventory): boolean {
   return timelines.length + incomplete.length + damaged.length + foreign.length > 0;
 }
 

@@ -24,7 +24,7 @@ const HEAD = {
 };
 const NO_CHANGE = { en: 'The backups contain no changes to the selected keys.\n', zh: '备份中没有所选 key 的变更。\n' };
 /** The memory limit for the previous values that --diff keeps for comparison. */
-const HELD_BYTES_MAX = 512 * 1024 * 1024;
+const CACHED_BYTES_MAX = 512 * 1024 * 1024;
 
 /** Prints the entries of `etcd-ops history`, each as soon as it is found, because a history may be long. */
 export async function printHistory(
@@ -81,11 +81,11 @@ class LastValues {
     this.#bytes += (put?.value.length ?? 0) - (before?.value.length ?? 0);
     if (put === undefined) this.#values.delete(name);
     else this.#values.set(name, put);
-    if (this.#bytes <= HELD_BYTES_MAX) return before;
+    if (this.#bytes <= CACHED_BYTES_MAX) return before;
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: {
-        en: `The values of the selected keys exceed ${formatBytes(HELD_BYTES_MAX)}, which is too much to compare`,
-        zh: `这些 key 的值超过 ${formatBytes(HELD_BYTES_MAX)}`,
+        en: `The values of the selected keys exceed ${formatBytes(CACHED_BYTES_MAX)}, which is too much to compare`,
+        zh: `这些 key 的值超过 ${formatBytes(CACHED_BYTES_MAX)}`,
       },
       remedy: { en: 'Use a more specific prefix, or omit --diff.', zh: '请指定更长的前缀，或去掉 --diff。' },
     });

@@ -66,6 +66,6 @@ test.for([
   }
   cpSync(scratch.file('backups'), scratch.file('far'), { recursive: true });
   await typeCommand(gcCommand, ...line.split(' '), ...backups.flags);
-  const held = standingRetentions((await readClusterRecord(store, 'test'))!, Date.now());
-  expect(held.map(({ destination = 'first' }) => destination)).toEqual(expected);
+  const pending = standingRetentions((await readClusterRecord(store, 'test'))!, Date.now());
+  expect(pending.map(({ destination = 'first' }) => destination)).toEqual(expected);
 });

@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { readClusterRecord, standingRetentions, type ObjectStore } from '@etcd-ops/core';
 import {
-  endHeldRetentions,
+  endPendingRetentions,
   isSameRetention,
   parseRecordedSpec,
   retentionInForce,
@@ -51,10 +51,10 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
     const what = inEachLanguage((language) => changes.map((change) => change[language]).join('\n'));
     await confirm({ what, yes: options.yes });
   }
-  const holds = waiting.map(({ held }) => held);
+  const confirmed = waiting.map(({ pending }) => pending);
   // Clearing a warning deletes nothing, so it needs no confirmation prompt.
   const allWarningsAtMs = only === undefined ? Date.now() : undefined;
-  const hadWarning = await endHeldRetentions(store, cluster, holds, { allWarningsAtMs });
+  const hadWarning = await endPendingRetentions(store, cluster, confirmed, { allWarningsAtMs });
   if (options.output === 'json') {
     return emitJson({ cluster, confirmed: waiting.map(({ destination, retention }) => ({ destination, retention })) });
   }
@@ -74,7 +74,7 @@ export async function confirmApplied(
   const { clusterName: cluster, destination } = options;
   const waiting = (await readWaiting(store, cluster)).find((one) => one.destination === destination);
   if (waiting === undefined || !isSameRetention(waiting.retention, applied)) return;
-  await endHeldRetentions(await openGivenStore(storeSpec(options)), cluster, [waiting.held]);
+  await endPendingRetentions(await openGivenStore(storeSpec(options)), cluster, [waiting.pending]);
 }
 
 async function readWaiting(store: ObjectStore, cluster: string) {
@@ -82,7 +82,7 @@ async function readWaiting(store: ObjectStore, cluster: string) {
   const spec = parseRecordedSpec(record?.spec);
   if (record === undefined || spec === undefined) return [];
   return storesOf(spec).flatMap((own) => {
-    const held = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
-    return held === undefined ? [] : { ...own, held, inForce: retentionInForce(record, own, Date.now()) };
+    const pending = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
+    return pending === undefined ? [] : { ...own, pending, inForce: retentionInForce(record, own, Date.now()) };
   });
 }

@@ -22,7 +22,7 @@ export const rangeSchema = z.object({
   fromTime: z.string().optional(),
   toTime: z.string().optional(),
 });
-const holder = z.object({
+const location = z.object({
   kind: z
     .string()
     .describe(
@@ -37,7 +37,7 @@ const losses = {
       timeline: z.int(),
       revision: z.int(),
       rewritten: z.object({ fulls: z.int(), deltas: z.int() }),
-      heldBy: z.array(holder),
+      heldBy: z.array(location),
       uncertainTo: z
         .int()
         .describe(

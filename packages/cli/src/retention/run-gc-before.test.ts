@@ -39,9 +39,9 @@ const gc = (action: string, moment: string, ...more: string[]) =>
 async function apply(moment: string, ...more: string[]): Promise<string[]> {
   const { printed, error } = await gc('apply', moment, ...more);
   if (printed === '') throw error!;
-  const held = gcAppliedSchema.parse(JSON.parse(printed)).before!.heldBy.filter(({ isBackup }) => isBackup);
-  expect(error !== undefined).toBe(held.length > 0);
-  return held.map(({ kind }) => kind);
+  const locations = gcAppliedSchema.parse(JSON.parse(printed)).before!.heldBy.filter(({ isBackup }) => isBackup);
+  expect(error !== undefined).toBe(locations.length > 0);
+  return locations.map(({ kind }) => kind);
 }
 
 test.for([

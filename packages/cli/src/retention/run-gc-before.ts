@@ -38,7 +38,7 @@ import { growingBackups } from '../store/flush-captured.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
 import { fixedMoment, planElsewhere, resolveElsewhere, type Removal } from './cutoff-elsewhere.ts';
-import { findHolders, holderLines, type Holder } from './data-holders.ts';
+import { findOldDataLocations, oldDataLines, type OldDataLocation } from './old-data-locations.ts';
 import { countObjects, describeRemoval, emitApplied, emitPlan } from './report-gc.ts';
 import { ORPHAN_GRACE_MS } from './run-gc.ts';
 import { resolvePoint } from './run-pin.ts';
@@ -76,17 +76,17 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const scope = scopeFlags({ ...options, includeOffsite: options.includeOffsite || offsite !== undefined });
   const looking = { ...context, isFlushed, scope, includesOffsite: offsite !== undefined };
   const heading = describeCutoff(cutoff, planned, offsite?.planned);
-  const reportOf = (holders: readonly Holder[]) => ({
+  const reportOf = (locations: readonly OldDataLocation[]) => ({
     settings: SETTINGS,
     output,
     before: {
       heading: ownText(heading),
-      lines: holderLines(holders),
+      lines: oldDataLines(locations),
       document: {
         timeline: cutoff.timeline,
         revision: cutoff.revision,
         rewritten: { fulls: planned.rebuild.length, deltas: planned.trim.length },
-        heldBy: holders.map(({ text, ...holder }) => ({ ...holder, message: text.en })),
+        heldBy: locations.map(({ text, ...location }) => ({ ...location, message: text.en })),
         uncertainTo: cutoff.uncertainTo,
         includesOffsite: looking.includesOffsite,
         warnings: cutoff.warnings,
@@ -95,7 +95,7 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   });
   if (output !== 'json') sayWarnings(cutoff.warnings);
   if (action === 'plan') {
-    return emitPlan(planned, reportOf(await findHolders(planned, { ...looking, isPreview: true })));
+    return emitPlan(planned, reportOf(await findOldDataLocations(planned, { ...looking, isPreview: true })));
   }
 
   const plans = offsite === undefined ? [planned] : [planned, offsite.planned];
@@ -111,9 +111,9 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   }
   const { collection, report } = await remove(cutoff, removing);
   const failure = offsite && (await orError(() => removeOffsite(offsite, removing)));
-  const holders = await findHolders(await planCutoff(cutoff, context), { ...looking, isPreview: false });
-  emitApplied(collection, report, reportOf(holders));
-  if (failure !== undefined || holders.some(({ isBackup }) => isBackup)) {
+  const locations = await findOldDataLocations(await planCutoff(cutoff, context), { ...looking, isPreview: false });
+  emitApplied(collection, report, reportOf(locations));
+  if (failure !== undefined || locations.some(({ isBackup }) => isBackup)) {
     const again = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
       message: `Some backups of ${cluster} that are older than --before may still exist`,

@@ -40,8 +40,8 @@ const EN = {
     `${formatCount(created!)} to restore, ${formatCount(reverted!)} to revert, ${formatCount(deleted!)} to delete; ${formatCount(present)} unchanged, ${formatCount(leftOut)} left out.`,
   question: (changes: number, deleted: number, target: string) =>
     `${keys(changes)} in ${target} will be changed${deleted === 0 ? '' : `, and ${formatCount(deleted)} of them will be deleted`}.`,
-  verified: (planned: number, held: number) =>
-    `${formatCount(held)} of ${formatNumberOf(planned, 'change')} applied and verified.`,
+  verified: (planned: number, applied: number) =>
+    `${formatCount(applied)} of ${formatNumberOf(planned, 'change')} applied and verified.`,
   remaining: (names: string) => (names === '' ? 'not removed yet' : `not removed yet: waiting for ${names}`),
   pinned: (revision: string, until: string) =>
     `The state before the rollback (revision ${revision}) is pinned until ${until}. To undo this rollback:`,
@@ -76,7 +76,7 @@ const ZH: typeof EN = {
     `将恢复 ${formatCount(created!)} 个，还原 ${formatCount(reverted!)} 个，删除 ${formatCount(deleted!)} 个；${formatCount(present)} 个已一致，${formatCount(leftOut)} 个不改动。`,
   question: (changes, deleted, target) =>
     `将改动 ${target} 的 ${formatCount(changes)} 个 key${deleted === 0 ? '' : `，其中删除 ${formatCount(deleted)} 个`}。`,
-  verified: (planned, held) => `共 ${formatCount(planned)} 项改动，${formatCount(held)} 项已生效并通过验证。`,
+  verified: (planned, applied) => `共 ${formatCount(planned)} 项改动，${formatCount(applied)} 项已生效并通过验证。`,
   remaining: (names) => (names === '' ? '尚未删除' : `尚未删除：正在等待 ${names}`),
   pinned: (revision, until) => `回滚前的状态（revision ${revision}）已固定至 ${until}。撤销本次回滚：`,
   interrupted: '回滚尚未完成。重新执行同一命令即可完成；以下命令可撤销它：',

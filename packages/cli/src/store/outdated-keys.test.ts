@@ -12,18 +12,23 @@ test.for([
   ['missed a rotation', { current: 'DR' }, true],
   ['missed a rotation that kept the escrow key', { used: 'dre', confirmed: 'dre', current: 'DRe' }, true],
   ['missed a new recovery key', { current: 'dR' }, true],
-  ['has no private key, and missed a rotation', { held: '', confirmed: '', current: 'DR' }, true],
+  ['has no private key, and missed a rotation', { decryptable: '', confirmed: '', current: 'DR' }, true],
   ['is a workstation of 0.6', { used: 'd', confirmed: 'd', current: 'dr' }, true],
   ['is up to date', { current: 'dr' }, false],
   ['finds no encrypted backup', { current: '' }, false],
   ['finds a further recipient', { current: 'dre' }, false],
   ['finds another key of the daemons', { current: 'Dr' }, false],
-  ['has rotated before the others', { used: 'DR', held: 'dD', confirmed: 'DR', current: 'dr' }, false],
+  ['has rotated before the others', { used: 'DR', decryptable: 'dD', confirmed: 'DR', current: 'dr' }, false],
   ['got a new recovery key by an edit', { used: 'dR', current: 'dr' }, false],
-  ['has only the recovery key', { used: 'r', held: 'r', confirmed: 'r', current: 'dr' }, false],
+  ['has only the recovery key', { used: 'r', decryptable: 'r', confirmed: 'r', current: 'dr' }, false],
 ] as const)('a machine that %s', ([, given, expected]) => {
-  const { used, held, confirmed, current } = { used: 'dr', held: 'd', confirmed: 'dr', ...given };
-  const keys = { used: used.split(''), held: held.split(''), confirmed: confirmed.split(''), ofDaemons: ['d'] };
+  const { used, decryptable, confirmed, current } = { used: 'dr', decryptable: 'd', confirmed: 'dr', ...given };
+  const keys = {
+    used: used.split(''),
+    decryptable: decryptable.split(''),
+    confirmed: confirmed.split(''),
+    ofDaemons: ['d'],
+  };
   expect(areOutdated(keys, current.split(''))).toBe(expected);
 });
 

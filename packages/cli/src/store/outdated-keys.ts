@@ -36,20 +36,23 @@ interface MachineKeys {
   /** The keys to which the backup would be encrypted. */
   used: readonly string[];
   /** The keys whose private keys are in the saved settings. */
-  held: readonly string[];
+  decryptable: readonly string[];
   /** The keys that `init` has confirmed. Any other key in `used` was added to the configuration file by hand. */
   confirmed: readonly string[];
   ofDaemons: readonly string[];
 }
 
 /** Returns whether the machine's keys are older than the `current` recipients of the cluster. It has no side effects. */
-export function areOutdated({ used, held, confirmed, ofDaemons }: MachineKeys, current: readonly string[]): boolean {
+export function areOutdated(
+  { used, decryptable, confirmed, ofDaemons }: MachineKeys,
+  current: readonly string[],
+): boolean {
   const omitted = current.filter((one) => !used.includes(one));
   // If the store lists a key that this machine has already replaced, then the store's list is outdated and the machine is up to date. A key
   // counts as replaced if the machine no longer encrypts to it, but still holds its private key.
-  if (omitted.length === 0 || omitted.some((one) => held.includes(one))) return false;
+  if (omitted.length === 0 || omitted.some((one) => decryptable.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
-  const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !held.includes(one));
+  const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !decryptable.includes(one));
   return isRecoveryKeyRetired || retired.length === used.length || used.every((one) => ofDaemons.includes(one));
 }
 
@@ -74,7 +77,7 @@ export async function requireCurrentKeys(
   const key = saved.includes('identityFile') ? await identitiesOf(options).catch(() => undefined) : undefined;
   const keys: MachineKeys = {
     used: recipients.map(fingerprintOf),
-    held: key?.fingerprints ?? [],
+    decryptable: key?.fingerprints ?? [],
     confirmed: key?.confirmed.map(fingerprintOf) ?? [],
     ofDaemons: (key && (await openHostSecrets(record, { cluster, key })))?.keys.fingerprints ?? [],
   };

@@ -17,7 +17,7 @@ export function repositoriesIn(bucket: string): string[] {
 }
 
 /** Returns whether a local bucket has anything under the name of a cluster, in any layout. */
-export function holdsRepository(bucket: string, cluster: string): boolean {
+export function containsRepository(bucket: string, cluster: string): boolean {
   try {
     return readdirSync(bucket).some((name) => name === cluster.split('/')[0] || decodeClusterName(name) === cluster);
   } catch {

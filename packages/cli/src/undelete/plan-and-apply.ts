@@ -15,7 +15,7 @@ import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { emitJson, emitText, emitUnprefixed } from '../output/emit.ts';
 import { writeStderr } from '../output/say.ts';
 import type { CheckRegistry } from './registry-choice.ts';
-import { holderLines } from './report-namespaces.ts';
+import { blockerLines } from './report-namespaces.ts';
 import { reportOf, type ReportStyle } from './report-undelete.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
@@ -91,7 +91,7 @@ export function sayProgress(progress: UndeleteProgress): void {
       { ...progress, revision: 0 },
       { language: terminalLanguage(), showAll: false, nowMs: Date.now() },
     );
-    for (const line of holderLines(progress, report)) say(line);
+    for (const line of blockerLines(progress, report)) say(line);
   }
   if (progress.phase === 'await-claims') say(VOLUME_TEXTS[terminalLanguage()].awaitClaims(progress.keys));
   if (progress.phase === 'await-deletions') say(texts.awaitDeletions(progress.keys));

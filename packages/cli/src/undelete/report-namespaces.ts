@@ -2,14 +2,14 @@ import type { UndeleteResult } from '@etcd-ops/actions/undelete';
 import { formatCount, formatNumberOf, oneLine, type Language } from '@etcd-ops/texts';
 import type { Style } from './report-accident.ts';
 
-const HOLDERS_MAX = 3;
+const BLOCKERS_MAX = 3;
 
 const EN = {
   awaited: (names: string) =>
     `The namespace ${names} is still being deleted. The steps of this plan can run only after the deletion has finished.`,
   skipped: (names: string, keys: number) =>
     `The namespace ${names} is still being deleted, so this plan leaves out its ${formatNumberOf(keys, 'object')}. Run the command again when the deletion has finished.`,
-  holder: (object: string, finalizers: string) => `  ${object} blocks the deletion with the finalizer ${finalizers}`,
+  blocker: (object: string, finalizers: string) => `  ${object} blocks the deletion with the finalizer ${finalizers}`,
   more: (namespace: string) => `  ... and more in ${namespace}; --show-all lists them`,
   message: (namespace: string, message: string) => `  Kubernetes reports for ${namespace}: ${message}`,
 };
@@ -18,7 +18,7 @@ const ZH: typeof EN = {
   awaited: (names) => `命名空间 ${names} 仍在删除中。以下是删除完成后的计划。`,
   skipped: (names, keys) =>
     `命名空间 ${names} 仍在删除中，因此本计划不包含其中的 ${formatCount(keys)} 个对象。请在它删除完成后重新执行本命令。`,
-  holder: (object, finalizers) => `  ${object} 的 finalizer ${finalizers} 阻止了删除`,
+  blocker: (object, finalizers) => `  ${object} 的 finalizer ${finalizers} 阻止了删除`,
   more: (namespace) => `  ……${namespace} 中还有其他对象；--show-all 可列出`,
   message: (namespace, message) => `  Kubernetes 对 ${namespace} 的说明：${message}`,
 };
@@ -34,21 +34,21 @@ export function namespaceLines(result: Waiting, style: Style): string[] {
   const skipped = result.leftOut.filter((one) => isSkipped(one, result)).length;
   return [
     result.skipsTerminating === true ? texts.skipped(names, skipped) : texts.awaited(names),
-    ...holderLines(result, style),
+    ...blockerLines(result, style),
   ];
 }
 
 /** Lists the objects whose finalizers keep a namespace in Terminating. */
-export function holderLines(
+export function blockerLines(
   { heldNamespaces = [] }: Pick<Waiting, 'heldNamespaces'>,
   { language, showAll, fullNameOf }: Style,
 ): string[] {
   const texts = TEXTS[language];
   return heldNamespaces.flatMap(({ name, holders, message }) => [
     ...holders
-      .slice(0, showAll ? undefined : HOLDERS_MAX)
-      .map(({ key, finalizers }) => texts.holder(fullNameOf(key), oneLine(finalizers.join(', ')))),
-    ...(!showAll && holders.length > HOLDERS_MAX ? [texts.more(name)] : []),
+      .slice(0, showAll ? undefined : BLOCKERS_MAX)
+      .map(({ key, finalizers }) => texts.blocker(fullNameOf(key), oneLine(finalizers.join(', ')))),
+    ...(!showAll && holders.length > BLOCKERS_MAX ? [texts.more(name)] : []),
     ...(message === undefined ? [] : [texts.message(name, oneLine(message))]),
   ]);
 }

@@ -100,11 +100,11 @@ const howToStore = ({ hosts = [] }: EndFacts): string =>
 function adviceOnUnstored(facts: EndFacts, say: Surface): string {
   const { stage, revision, hosts = [] } = facts;
   if (stage === undefined) return '';
-  const holder = hosts.length === 0 ? 'the data of NATS' : `the state directory on ${hosts.join(' and ')}`;
+  const backlogLocation = hosts.length === 0 ? 'the data of NATS' : `the state directory on ${hosts.join(' and ')}`;
   return {
     planned: ` To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports, and repeat this command.`,
     restored: ` To save them in the backups, ${howToStore(facts)}.`,
-    recovered: ` The recovered cluster does not have changes made after revision ${revision}. If you need them, keep ${holder}, and etcd's old data.`,
+    recovered: ` The recovered cluster does not have changes made after revision ${revision}. If you need them, keep ${backlogLocation}, and etcd's old data.`,
   }[stage];
 }
 

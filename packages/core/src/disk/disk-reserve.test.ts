@@ -22,7 +22,7 @@ afterEach(() => {
 /** Judges a write to a disk whose default reserve is 2,048 MiB. */
 function judge(freeMib: number, mib: number, write: Partial<Write>, isInMemory = false) {
   const space = { freeBytes: freeMib * MIB, totalBytes: 20_480 * MIB, isInMemory };
-  const usual = { folder: '/', kind: 'scratch', purpose: 'routine', heldBytes: () => 0 } as const;
+  const usual = { folder: '/', kind: 'scratch', purpose: 'routine', existingBytes: () => 0 } as const;
   return judgeWrite(space, { ...usual, bytes: mib * MIB, ...write });
 }
 
@@ -62,13 +62,13 @@ test.for([
 ] as const)('on a disk of %i MiB of the host %j, many small objects leave %i MiB', ([totalMib, host, leftMib]) => {
   using _host = fakeHost(host);
   const space = { freeBytes: 150 * MIB, totalBytes: totalMib * MIB, isInMemory: false };
-  const write = { folder: '/', bytes: MIB / 8, kind: 'stored', purpose: 'routine', heldBytes: () => 0 } as const;
+  const write = { folder: '/', bytes: MIB / 8, kind: 'stored', purpose: 'routine', existingBytes: () => 0 } as const;
   while (judgeWrite(space, write).shortage === undefined) space.freeBytes -= write.bytes;
   expect(space.freeBytes / MIB).toBe(leftMib);
 });
 
 test('the limit stays the same while our files grow', () => {
-  const write = { heldBytes: () => 150 * MIB };
+  const write = { existingBytes: () => 150 * MIB };
   expect(largestMib(1_750, write)).toBe(40);
   expect(judge(1_750, 30, write).leftBytes).toBe(10 * MIB);
 });
@@ -95,7 +95,7 @@ test('temporary files take at most half of the available memory', () => {
   vi.spyOn(os, 'freemem').mockReturnValue(50 * MIB);
   syncBuiltinESMExports();
   expect(largestMib(3_000, {}, true)).toBe(25);
-  expect(largestMib(3_000, { heldBytes: () => 10 * MIB }, true)).toBe(20);
+  expect(largestMib(3_000, { existingBytes: () => 10 * MIB }, true)).toBe(20);
   expect(largestMib(3_000, { kind: 'stored' }, true)).toBe(952);
   expect(judge(3_000, 26, {}, true).shortage).toMatchObject({ isMemoryLimited: true });
 });

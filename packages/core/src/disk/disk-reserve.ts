@@ -15,7 +15,7 @@ import { freemem } from 'node:os';
 import { evictCaches } from './cache-folders.ts';
 import { readDiskSpace, type DiskSpace } from './disk-space.ts';
 import { EtcdOpsError } from '../base/errors.ts';
-import { holdsEtcd } from './etcd-disk.ts';
+import { containsEtcd } from './etcd-disk.ts';
 import type { PodLimit } from './pod-limits.ts';
 import { WAL_FILE_BYTES } from './wal-size.ts';
 import type { Purpose } from './work-purpose.ts';
@@ -62,7 +62,7 @@ export interface Write {
    * Returns the size of the existing files that count towards the same size limit as this write. Measuring them requires reading
    * directories. This function is therefore called only if the write would use the reserved disk space, or goes to a tmpfs.
    */
-  heldBytes: () => number;
+  existingBytes: () => number;
 }
 
 /** Describes a write that was rejected for lack of space. All sizes include the existing files that share a size limit with the write. */
@@ -107,7 +107,7 @@ export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind
  */
 function walSpaceBytes({ totalBytes }: DiskSpace, folder: string): number {
   const shareBytes = totalBytes * WAL_SPACE.shareMax;
-  return shareBytes < WAL_SPACE.bytes && holdsEtcd(folder) !== 'yes' ? shareBytes : WAL_SPACE.bytes;
+  return shareBytes < WAL_SPACE.bytes && containsEtcd(folder) !== 'yes' ? shareBytes : WAL_SPACE.bytes;
 }
 
 /** Returns whether so little of the reserved disk space is left that an etcd on this disk may soon fail. */
@@ -140,12 +140,12 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
 
   // Some existing files count towards the same size limit as this write. Treat their space as free when calculating the limit, which would
   // otherwise shrink as those files grow.
-  const heldBytes = write.heldBytes();
-  const freeBytes = space.freeBytes + heldBytes;
-  const neededBytes = bytes + heldBytes;
+  const existingBytes = write.existingBytes();
+  const freeBytes = space.freeBytes + existingBytes;
+  const neededBytes = bytes + existingBytes;
   const withinReserveBytes = isDefaultReserve ? usableInReserve({ ...space, freeBytes }, write) : -Infinity;
   const diskLimitBytes = Math.max(freeBytes - reserveBytes, withinReserveBytes);
-  const memoryLimitBytes = usesMemory ? (freemem() + heldBytes) * SHARE_OF_MEMORY : Infinity;
+  const memoryLimitBytes = usesMemory ? (freemem() + existingBytes) * SHARE_OF_MEMORY : Infinity;
   const usableBytes = Math.floor(Math.min(diskLimitBytes, memoryLimitBytes));
   if (neededBytes <= usableBytes) return { leftBytes: usableBytes - neededBytes };
   const isMemoryLimited = memoryLimitBytes < diskLimitBytes;
@@ -164,7 +164,7 @@ function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): nu
   const forTemporaryFiles = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
   const byKind = kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : forTemporaryFiles;
   const forRecovery = purpose === 'routine' ? 0 : aboveTwoWalFiles;
-  const withoutEtcd = holdsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0;
+  const withoutEtcd = containsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0;
   return Math.max(byKind, forRecovery, withoutEtcd);
 }
 

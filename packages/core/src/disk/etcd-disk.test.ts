@@ -1,6 +1,6 @@
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { holdsEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
+import { containsEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 import { mountAt, readMounts } from './mounts.ts';
 import { fakeHost, type FakeHostOptions } from './testing/fake-host.ts';
 
@@ -31,22 +31,22 @@ test.for<[string, FakeHostOptions, string, string[][]?]>([
     members: record?.map(([data, wal]) => ({ clientPorts: [], dataDir: host.path(data!), walDir: host.path(wal!) })),
   });
   symlinkSync('the ssd', host.path('link'));
-  expect(['wall', 'link/new/file', 'wal'].map((name) => holdsEtcd(host.path(name))).join(' ')).toBe(expected);
+  expect(['wall', 'link/new/file', 'wal'].map((name) => containsEtcd(host.path(name))).join(' ')).toBe(expected);
 });
 
 test('nothing is known without /proc, or without its list of locks', () => {
-  expect(holdsEtcd('/')).toBe('unknown');
+  expect(containsEtcd('/')).toBe('unknown');
   using host = fakeHost();
   rmSync(host.path('proc/locks'));
-  expect(holdsEtcd('/')).toBe('unknown');
+  expect(containsEtcd('/')).toBe('unknown');
 });
 
 test('the disk of an etcd that restarts is not taken for a free one', () => {
   using host = fakeHost({ mounts, etcd });
-  expect(holdsEtcd(host.path('the ssd'))).toBe('yes');
+  expect(containsEtcd(host.path('the ssd'))).toBe('yes');
   host.write('proc/locks', '');
   host.record({});
-  expect(holdsEtcd(host.path('the ssd'))).toBe('unknown');
+  expect(containsEtcd(host.path('the ssd'))).toBe('unknown');
 });
 
 test('a unit notices that the data has moved away from its WAL', () => {
@@ -55,7 +55,7 @@ test('a unit notices that the data has moved away from its WAL', () => {
   symlinkSync('pid:[4026531836]', host.path('proc/self/ns/pid'));
   const answers = ['wal', 'the ssd'].map((data) => {
     host.record({ members: [{ clientPorts: [], dataDir: host.path(data), walDir: host.path('wal') }] });
-    return holdsEtcd(host.path('the ssd'));
+    return containsEtcd(host.path('the ssd'));
   });
   expect(answers).toEqual(['unknown', 'yes']);
 });
@@ -64,7 +64,7 @@ test.for(['', '{"members":[', '[]', '{"members":[{}]}'])('the damaged record %j 
   using host = fakeHost({ hidesProcesses: true });
   host.record({ members: [] });
   host.write('config.disks.json', text);
-  expect(holdsEtcd('/')).toBe('unknown');
+  expect(containsEtcd('/')).toBe('unknown');
 });
 
 test('a mount hides the deeper mounts of its parent', () => {

@@ -67,7 +67,7 @@ export function isHostWithoutEtcd(): boolean {
 }
 
 /** Returns whether the file system of a path holds the data or the WAL of an etcd. The path need not exist yet. */
-export function holdsEtcd(path: string): Answer {
+export function containsEtcd(path: string): Answer {
   const survey = currentSurvey();
   return compareWithEtcd(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
 }

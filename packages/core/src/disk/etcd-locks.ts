@@ -45,7 +45,7 @@ export function readEtcdLocks(): EtcdLocks | undefined {
     databases: flocks.filter(({ pid }) => isMember(pid)),
     possibleDatabases: hasPidsOfHost() ? flocks.map(({ device }) => device) : undefined,
     possibleWals: [...wals.keys()],
-    likelyWals: [...wals].filter(([, held]) => held.length >= WAL_LOCKS_MIN).map(([device]) => device),
+    likelyWals: [...wals].filter(([, walLocks]) => walLocks.length >= WAL_LOCKS_MIN).map(([device]) => device),
   };
 }
 

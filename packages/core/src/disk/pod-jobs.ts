@@ -14,7 +14,7 @@ const WAIT = { everyMs: 250, timeoutMs: 30 * 60_000 };
 
 /** One attempt of a job, or a temporary directory that belongs to no job. */
 export interface PodJob {
-  holdsMemory?: boolean;
+  usesMemory?: boolean;
   hasEnded?: boolean;
 }
 

@@ -35,8 +35,8 @@ function write(scratch: ScratchDirectory, mib: number): void {
 /** Returns work that holds one scratch directory of each size. */
 function writing(...sizes: number[]) {
   return vi.fn<() => Promise<void>>(async () => {
-    await using held = new AsyncDisposableStack();
-    for (const mib of sizes) write(held.use(await makeScratch(spool)), mib);
+    await using resources = new AsyncDisposableStack();
+    for (const mib of sizes) write(resources.use(await makeScratch(spool)), mib);
   });
 }
 

@@ -13,21 +13,21 @@ const USABLE_SHARE = 0.9;
 const UNCHECKED_BYTES = 16 * 2 ** 20;
 
 /**
- * Checks that there is enough memory to enlarge an in-memory table, such as an index of all keys, by `bytes`. `heldBytes` is the table's
- * current size.
+ * Checks that there is enough memory to enlarge an in-memory table, such as an index of all keys, by `bytes`. `existingBytes` is the
+ * table's current size.
  * @throws EtcdOpsError MEMORY_FULL if the pod is close to its memory limit.
  */
-export function requireMemory(bytes: number, heldBytes: number): void {
+export function requireMemory(bytes: number, existingBytes: number): void {
   const limit = podLimits()?.memory;
-  if (limit === undefined || bytes + heldBytes < UNCHECKED_BYTES) return;
+  if (limit === undefined || bytes + existingBytes < UNCHECKED_BYTES) return;
   using active = markJobActive();
-  active.job.holdsMemory = true;
+  active.job.usesMemory = true;
   const fits = (): boolean => process.memoryUsage.rss() + bytes <= limit.bytes * USABLE_SHARE;
   if (fits()) return;
   // Collect garbage first, because the in-memory tables of finished jobs count as used memory until they are collected.
   exposedGc()();
   if (fits()) return;
-  const crowdedBy = otherActiveJobs(active.job).filter(({ holdsMemory }) => holdsMemory).length;
+  const crowdedBy = otherActiveJobs(active.job).filter(({ usesMemory }) => usesMemory).length;
   throw new EtcdOpsError('MEMORY_FULL', {
     message: {
       en: `The keys of this database need more memory than the container's limit of ${formatBytes(limit.bytes)}`,

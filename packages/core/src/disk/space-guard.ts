@@ -103,10 +103,10 @@ export class SpaceGuard implements Disposable {
     const others = [...guards].filter((guard) => guard !== this && guard.#device === this.#device);
     const promisedBytes = others.reduce((sum, guard) => sum + guard.#promisedBytes, 0);
     const paths = [this, ...others].map((guard) => guard.#path);
-    const heldBytes = (): number => promisedBytes + measureTemporaryFiles(paths, this.#device);
+    const existingBytes = (): number => promisedBytes + measureTemporaryFiles(paths, this.#device);
     return judgeWrite(
       { ...space, freeBytes: space.freeBytes - promisedBytes },
-      { folder, bytes, kind: this.#kind, purpose: this.#purpose, heldBytes },
+      { folder, bytes, kind: this.#kind, purpose: this.#purpose, existingBytes },
     );
   }
 

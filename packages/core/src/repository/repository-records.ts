@@ -95,10 +95,10 @@ export const clusterRecordSchema = lazily(() =>
 );
 export type ClusterRecord = z.infer<ReturnType<typeof clusterRecordSchema>>;
 export type Weakening = NonNullable<ClusterRecord['weakened']>[number];
-export type HeldRetention = NonNullable<ClusterRecord['heldRetentions']>[number];
+export type PendingRetention = NonNullable<ClusterRecord['heldRetentions']>[number];
 
 /** Returns the previous retention policies that are still in force, because the change to a shorter policy is pending. */
-export function standingRetentions({ heldRetentions = [] }: ClusterRecord, nowMs: number): HeldRetention[] {
+export function standingRetentions({ heldRetentions = [] }: ClusterRecord, nowMs: number): PendingRetention[] {
   return heldRetentions.filter(({ at, until }) => until !== at && nowMs < Date.parse(until));
 }
 

@@ -49,17 +49,17 @@ async function hostWithBacklog(signal: AbortSignal) {
   const awaitEnds = (...ends: string[]) => eventually(async () => expect(await readEnds()).toEqual(ends), WAIT);
 
   await writeUpTo(2);
-  const hold: { error?: EtcdOpsError } = {};
-  await using first = await startDaemon({ ...optionsOf('first'), uploadHold: () => hold.error });
+  const pause: { error?: EtcdOpsError } = {};
+  await using first = await startDaemon({ ...optionsOf('first'), uploadPause: () => pause.error });
   await awaitEnds('1@2');
   await flushEvents(first.bus, 'test');
-  hold.error = new EtcdOpsError('STORE_UNREACHABLE', { message: 'The store is down' });
+  pause.error = new EtcdOpsError('STORE_UNREACHABLE', { message: 'The store is down' });
   await writeUpTo(5, first);
   await first.stop();
   {
     await using own = await openPrivateBus(optionsOf('first'));
     await endWriter(repository.store, { cluster: 'test', writer: await fleetId(own.bus), signal });
-    // NATS would deliver the held delta task again only after 30 seconds.
+    // NATS would deliver the paused delta task again only after 30 seconds.
     await (await own.bus.jsm()).streams.purge(TASKS_STREAM);
   }
 

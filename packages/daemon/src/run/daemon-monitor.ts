@@ -155,7 +155,7 @@ export class DaemonMonitor implements AsyncDisposable {
       throw error;
     });
     this.#daemon = daemon;
-    this.#markExpected = markingExpectedDelay(options.uploadHold, systemClock);
+    this.#markExpected = markingExpectedDelay(options.uploadPause, systemClock);
     this.#failure = undefined;
     void daemon.ended
       .catch((error: unknown) => void (this.#failure = error))

@@ -15,9 +15,9 @@ test.for<[string, EtcdOpsError | undefined, number, string[]]>([
   ['when the wait goes on and on', new WriterWait(), 181, []],
   ['while the store itself is busy', new EtcdOpsError('STORE_BUSY', { message: 'HTTP 503' }), 0, []],
   ['without a hold', undefined, 0, []],
-])('the expected problems %s', ([, hold, seconds, expected]) => {
+])('the expected problems %s', ([, pause, seconds, expected]) => {
   const clock = new ManualClock(0);
-  const mark = markingExpectedDelay(() => hold, clock);
+  const mark = markingExpectedDelay(() => pause, clock);
   mark(OBSERVED);
   clock.skip(seconds * 1_000);
   const { findings } = mark(OBSERVED);
@@ -26,8 +26,8 @@ test.for<[string, EtcdOpsError | undefined, number, string[]]>([
 });
 
 test('the alert of a failed task is not resolved before the tasks run again', () => {
-  const resolves = (hold: EtcdOpsError | undefined, id: string): boolean => {
-    const mark = markingExpectedDelay(() => hold, new ManualClock(0));
+  const resolves = (pause: EtcdOpsError | undefined, id: string): boolean => {
+    const mark = markingExpectedDelay(() => pause, new ManualClock(0));
     return mark({ ...OBSERVED, wouldShow: () => true }).wouldShow({ cluster: 'prod', id });
   };
   expect(resolves(new WriterWait(), 'backup-fails')).toBe(false);

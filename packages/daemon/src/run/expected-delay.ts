@@ -11,12 +11,12 @@ import { WriterWait, type ServiceContext } from '@etcd-ops/service-kit';
  * which is how late an upload may normally be before it is reported.
  */
 export function markingExpectedDelay(
-  uploadHold: ServiceContext['uploadHold'],
+  uploadPause: ServiceContext['uploadPause'],
   clock: Clock,
 ): (observation: Observation) => Observation {
   let beganMs: number | undefined;
   return (observation) => {
-    if (!(uploadHold?.() instanceof WriterWait)) return observation;
+    if (!(uploadPause?.() instanceof WriterWait)) return observation;
     beganMs ??= monotonicMs(clock);
     if (monotonicMs(clock) - beganMs > UNSTORED_MS) return observation;
     const findings = observation.findings.map((finding) => {

@@ -95,7 +95,7 @@ export interface DaemonOptions {
   nats?: NatsAccess | undefined;
   /** True if this daemon runs with --standby, and is starting because it was elected as the active daemon. */
   isElected?: boolean;
-  uploadHold?: ServiceContext['uploadHold'];
+  uploadPause?: ServiceContext['uploadPause'];
   /**
    * The error with which the private NATS has repeatedly stopped the daemon, if it has. If this is set, the NATS data directory is moved
    * aside, and the daemon starts with an empty one.
@@ -136,7 +136,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 }
 
 async function start(options: DaemonOptions): Promise<Daemon> {
-  const { logger, stateDir, uploadHold } = options;
+  const { logger, stateDir, uploadPause } = options;
   await using starting = new AsyncDisposableStack();
   const isSingleBackup = (options.services ?? 'all') !== 'all';
   for (const { name: cluster, encryption, store } of options.clusters) {
@@ -204,7 +204,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   const fenced =
     server === undefined
       ? context
-      : withFences({ ...context, uploadHold }, { ...fenceOptions, writer: await fleetId(bus) });
+      : withFences({ ...context, uploadPause }, { ...fenceOptions, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({
     bus,
     clusters: () => (isOutdated ? [] : known()),
@@ -222,7 +222,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       createPrivateServerGuard({ server, stateDir, clock: context.clock, onLost, takesWrites: () => takesWrites(bus) }),
     );
   }
-  const probed = uploadHold === undefined ? services : [...services, healthOfHold(uploadHold)];
+  const probed = uploadPause === undefined ? services : [...services, healthOfPause(uploadPause)];
   const health = await startHealthServer({ ...options.http, services: probed, metrics, logger });
   starting.use(health);
 
@@ -243,7 +243,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   const end = async (): Promise<void> => {
     stopping.abort();
     // Wait for the last uploads, unless uploads are paused.
-    if (uploadHold?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
+    if (uploadPause?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
     leavingStores.abort();
     await ended.catch(() => {});
     await resources.disposeAsync();
@@ -275,11 +275,11 @@ async function start(options: DaemonOptions): Promise<Daemon> {
 }
 
 /** Reports the daemon as not ready if it has never reached its store, so that a rollout with wrong credentials stops. */
-function healthOfHold(hold: NonNullable<DaemonOptions['uploadHold']>): Service {
+function healthOfPause(pause: NonNullable<DaemonOptions['uploadPause']>): Service {
   return {
     name: 'uploads',
     run: () => Promise.resolve(),
-    health: () => ({ live: true, ready: hold() === undefined, detail: hold()?.message ?? 'admitted' }),
+    health: () => ({ live: true, ready: pause() === undefined, detail: pause()?.message ?? 'admitted' }),
   };
 }
 
@@ -374,7 +374,9 @@ async function checkBacklogs(
     if (services !== 'all') {
       const failure = await check.discardIfReplaced(signal);
       if (failure !== undefined) throw failure.error;
-    } else if (options.uploadHold?.() === undefined) await check.discardIfReplaced(responseTimeout(BACKLOG_TIMEOUT_MS));
+    } else if (options.uploadPause?.() === undefined) {
+      await check.discardIfReplaced(responseTimeout(BACKLOG_TIMEOUT_MS));
+    }
     return [cluster.name, check];
   };
   return new Map(await Promise.all(options.clusters.map(open)));

@@ -16,7 +16,7 @@ interface Scene {
   head?: { clusterId?: bigint; revision?: number } | 'lost';
   /** The space that etcd is missing for a WAL file. A stream of this test has 20 kB. */
   lacksBytes?: number;
-  holdsEtcd?: 'yes' | 'no';
+  containsEtcd?: 'yes' | 'no';
   ageMs?: number;
   isDrained?: boolean;
   deltaPeriodMs?: number;
@@ -57,7 +57,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     const { bus } = fixture;
     const {
       lacksBytes = 1_000,
-      holdsEtcd = 'unknown',
+      containsEtcd = 'unknown',
       isDrained = false,
       ageMs = 3_600_000,
       deltaPeriodMs = 1_000,
@@ -90,7 +90,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
       reserveBytes: 1_000 * MIB,
     });
     const poll = () =>
-      new StreamGuard(context as never, readFreeSpace, () => holdsEtcd).relieveDisk(new AbortController().signal);
+      new StreamGuard(context as never, readFreeSpace, () => containsEtcd).relieveDisk(new AbortController().signal);
     await poll();
     // If a stalled NATS fails the read of a stream, the guard decides nothing until its next poll.
     if (unread.size > 0) await poll();
@@ -106,7 +106,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
 
   test.for<[string, Scene]>([
     ['etcd has exactly these', {}],
-    ['etcd is known to use this disk', { holdsEtcd: 'yes' }],
+    ['etcd is known to use this disk', { containsEtcd: 'yes' }],
     ['etcd has only just space', { lacksBytes: -1_000 }],
     ['etcd has gone on', { head: { revision: 6 } }],
     ['two delta periods have passed', { ageMs: 2_000 }],
@@ -121,7 +121,7 @@ describe('on a disk that etcd is about to fill', skipFor(missingServers()), () =
     ['etcd is lost', { head: 'lost' }],
     ['etcd has space for a WAL file', { lacksBytes: -MIB }],
     ['their space would not make a WAL file', { lacksBytes: 30_000 }],
-    ['etcd has another disk', { holdsEtcd: 'no' }],
+    ['etcd has another disk', { containsEtcd: 'no' }],
     ['their second delta period has not ended', { ageMs: 1_999 }],
     ['they have not waited for 20 s of a long period', { ageMs: 19_999, deltaPeriodMs: 60_000 }],
   ])('waiting changes stay if %s', async ([, scene]) => {

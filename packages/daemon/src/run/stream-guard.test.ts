@@ -6,13 +6,13 @@ import { dropSavesEtcd, StreamGuard } from './stream-guard.ts';
 const MIB = 2 ** 20;
 
 /** Returns a function that checks whether a frame is admitted to a disk with a reserve of 1,000 MiB. */
-function guardOf({ waitingMib = 8, messages = 2, clusters = 1, holdsEtcd = 'unknown' as 'no' | 'unknown' }) {
+function guardOf({ waitingMib = 8, messages = 2, clusters = 1, containsEtcd = 'unknown' as 'no' | 'unknown' }) {
   const info = async () => ({ state: { messages, bytes: waitingMib * MIB }, config: {} });
   const bus = { jsm: async () => ({ streams: { info } }) };
   const guard = new StreamGuard(
     { bus, stateDir: '/dev/null/state', clusters: { size: clusters } } as never,
     undefined,
-    () => holdsEtcd,
+    () => containsEtcd,
   );
   return async (freeMib: number | 'gone', frameMib: number, cluster = 'prod'): Promise<boolean> => {
     using _disk = freeMib === 'gone' ? undefined : fakeDisk(() => freeMib * MIB);
@@ -35,10 +35,10 @@ test.for([
   [71, { waitingMib: 0, messages: 1 }, false],
   // etcd has just allocated a WAL file, and is about to remove an old one.
   [10, { waitingMib: 1 }, false],
-  [3, { waitingMib: 1, holdsEtcd: 'no' }, true],
-  [2.5, { waitingMib: 1, holdsEtcd: 'no' }, false],
-  [66, { holdsEtcd: 'no' }, true],
-  [65, { holdsEtcd: 'no' }, false],
+  [3, { waitingMib: 1, containsEtcd: 'no' }, true],
+  [2.5, { waitingMib: 1, containsEtcd: 'no' }, false],
+  [66, { containsEtcd: 'no' }, true],
+  [65, { containsEtcd: 'no' }, false],
   ['gone', {}, true],
 ] as const)(
   'with %s MiB free and the stream %j, a frame of 2 MiB is admitted: %s',

@@ -15,7 +15,7 @@ import { lastEvent, streamFacts, trimEvents, type ClusterSpec } from '@etcd-ops/
 import {
   configuredReserve,
   EtcdOpsError,
-  holdsEtcd,
+  containsEtcd,
   freeUpSpace,
   monotonicMs,
   repeatEvery,
@@ -73,15 +73,15 @@ export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean 
 export class StreamGuard {
   readonly #context: ServiceContext;
   readonly #readFreeSpace: (directory: string, bytes: number) => Promise<FreeSpace>;
-  readonly #holdsEtcd: typeof holdsEtcd;
+  readonly #containsEtcd: typeof containsEtcd;
   /** For each cluster whose capture is paused, the size of the frame that could not be written. */
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
-  constructor(context: ServiceContext, readFreeSpace = freeUpSpace, isOfEtcd = holdsEtcd) {
+  constructor(context: ServiceContext, readFreeSpace = freeUpSpace, isOfEtcd = containsEtcd) {
     this.#context = context;
     this.#readFreeSpace = readFreeSpace;
-    this.#holdsEtcd = isOfEtcd;
+    this.#containsEtcd = isOfEtcd;
   }
 
   /** @throws EtcdOpsError DISK_FAILED */
@@ -92,7 +92,7 @@ export class StreamGuard {
     const neededBytes = frameBytes + (refusedBytes === undefined ? 0 : RESUME_BYTES);
     // Ignore errors here, because `private-server-guard.ts` reports a missing state directory.
     const space = await this.#readFreeSpace(stateDir, neededBytes).catch(() => undefined);
-    const hasNoEtcd = (): boolean => this.#holdsEtcd(stateDir) === 'no';
+    const hasNoEtcd = (): boolean => this.#containsEtcd(stateDir) === 'no';
     const fits =
       space === undefined ||
       space.freeBytes - neededBytes >= space.reserveBytes ||
@@ -132,7 +132,7 @@ export class StreamGuard {
   async relieveDisk(signal: AbortSignal): Promise<void> {
     const { bus, clusters, stateDir, clock, logger } = this.#context;
     const readFreeBytes = async (): Promise<number> => (await this.#readFreeSpace(stateDir, 0)).freeBytes;
-    if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#holdsEtcd(stateDir) === 'no') return;
+    if ((await readFreeBytes()) >= WAL_FILE_BYTES + MARGIN_BYTES || this.#containsEtcd(stateDir) === 'no') return;
     const skip = (error: unknown): Backlog[] => {
       this.#warn(error, signal);
       return [];

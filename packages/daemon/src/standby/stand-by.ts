@@ -20,7 +20,7 @@ import { findLack } from './find-lack.ts';
 export interface StandbyOptions extends Omit<CandidateOptions, 'own' | 'clock' | 'signal' | 'hasYielded'> {
   http: { host: string; port: number };
   addMetrics?: DaemonOptions['addMetrics'];
-  start: (options: Pick<DaemonOptions, 'isElected' | 'uploadHold'>) => Promise<Daemon>;
+  start: (options: Pick<DaemonOptions, 'isElected' | 'uploadPause'>) => Promise<Daemon>;
   /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
   run: (daemon: Daemon) => Promise<boolean>;
   /** Called each time the daemon begins to wait as a standby. Aborting the returned signal ends the wait. */
@@ -37,7 +37,7 @@ const POLL_PERIOD_MS = 10_000;
  * While a daemon's uploads are paused, its poll interval is divided by this number. The daemon can then resume uploading before a standby
  * takes over.
  */
-const HOLDING_POLLS = 5;
+const PAUSED_POLL_DIVISOR = 5;
 const STORE_TIMEOUT_MS = 30_000;
 
 /**
@@ -136,10 +136,10 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
   const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
   // If this daemon never became active, keep its uploads paused during shutdown too. It must not upload the usual final delta.
-  const now = { role: first, isHeld: first !== 'active', hasYielded: false, own: '', saved: '' };
+  const now = { role: first, isPaused: first !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
-    uploadHold: () => (now.isHeld ? candidate.doubt : undefined),
+    uploadPause: () => (now.isPaused ? candidate.doubt : undefined),
   });
   const noteWriterId = async (): Promise<void> => {
     now.own = await fleetId(daemon.bus);
@@ -157,16 +157,16 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
     if (now.role === 'standby') return;
     // Ignore write errors, because a full disk must not prevent this daemon from handing over.
     await noteWriterId().catch(() => undefined);
-    const situation = now.isHeld ? await candidate.observe() : await observeAsActive();
+    const situation = now.isPaused ? await candidate.observe() : await observeAsActive();
     const role = nextRole(now.role, situation);
     if (role === now.role || signal.aborted) return;
     now.role = role;
     if (role === 'active') {
-      now.isHeld = false;
+      now.isPaused = false;
       return logTakeover(term);
     }
     const { rival, successor } = situation;
-    now.hasYielded = !now.isHeld && successor !== undefined;
+    now.hasYielded = !now.isPaused && successor !== undefined;
     if (now.hasYielded) {
       logger.warn('yielding', { cluster: cluster.name, host: successor, lacks: handover.lack });
     } else if (rival !== undefined) {
@@ -176,7 +176,7 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   };
   void noteWriterId().catch(() => undefined);
   // Errors of a poll are ignored: no decision is possible while the store is unreachable, and the services report the outage.
-  const everyMs = (): number => (now.isHeld ? pollPeriodMs / HOLDING_POLLS : pollPeriodMs);
+  const everyMs = (): number => (now.isPaused ? pollPeriodMs / PAUSED_POLL_DIVISOR : pollPeriodMs);
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
   const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
     const error = firstFailure(thrown);

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { outcomeOfLoss } from './byte-outcome.ts';
 import { ByteCall, type ByteCallOptions } from './byte-call.ts';
 import { FLOW_CONTROL_WINDOW_BYTES } from './channel-options.ts';
-import { close, flood, GRPC, listen, respond, whenHeldBack } from '../testing/http2-answers.ts';
+import { close, flood, GRPC, listen, respond, whenBlocked } from '../testing/http2-answers.ts';
 import type { CallStatus } from './etcd-failure.ts';
 
 /** Starts a server whose only call is handled by `answer`. */
@@ -194,7 +194,7 @@ test('a reader that pauses holds back the server', async () => {
     },
   });
   await eventually(() => got.bytes > 0);
-  await whenHeldBack(() => taken.bytes);
+  await whenBlocked(() => taken.bytes);
   expect(taken.bytes).toBeLessThanOrEqual(FLOW_CONTROL_WINDOW_BYTES + piece.length);
   call.resume();
   await eventually(() => got.bytes > 4 * FLOW_CONTROL_WINDOW_BYTES);

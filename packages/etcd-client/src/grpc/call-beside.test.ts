@@ -2,7 +2,7 @@ import { constants, createServer, type ServerHttp2Session, type ServerHttp2Strea
 import { status } from '@grpc/grpc-js';
 import { eventually, useRealTimeouts } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { close, flood, listen, respond, whenHeldBack } from '../testing/http2-answers.ts';
+import { close, flood, listen, respond, whenBlocked } from '../testing/http2-answers.ts';
 import type { CallBesideOptions } from './call-beside.ts';
 import { prefixed } from './call-frame.ts';
 import { FLOW_CONTROL_WINDOW_BYTES } from './channel-options.ts';
@@ -59,7 +59,7 @@ async function scene(answer: (stream: ServerHttp2Stream, session: ServerHttp2Ses
 
 test('a small call is answered over the connection of a long one whose reader has paused', async () => {
   await using world = await scene((stream) => respond(stream, OK, prefixed(ANSWER)));
-  await whenHeldBack(() => world.flooded.bytes);
+  await whenBlocked(() => world.flooded.bytes);
   for (let times = 0; times < 3; times++) {
     expect(await world.beside({ requireLeader: true })).toEqual({ ok: true, message: ANSWER });
   }

@@ -40,7 +40,7 @@ export function flood(stream: ServerHttp2Stream, piece: Buffer, taken: { bytes: 
 }
 
 /** Waits until no more bytes move: the flow-control window is full, and so are the server's own buffers. */
-export async function whenHeldBack(takenBytes: () => number): Promise<void> {
+export async function whenBlocked(takenBytes: () => number): Promise<void> {
   let before = -1;
   await eventually(
     () => {

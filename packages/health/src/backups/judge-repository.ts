@@ -4,8 +4,8 @@ import {
   standingRetentions,
   standingWeakenings,
   type ClusterRecord,
-  type HeldRetention,
   type LostState,
+  type PendingRetention,
   type Remedy,
   type Weakening,
 } from '@etcd-ops/core';
@@ -104,13 +104,13 @@ export function judgeRecord({ record }: Pick<BackupFacts, 'record'>, nowMs: numb
   const losses = (record.losses ?? []).filter(
     ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
   );
-  const held = standingRetentions(record, nowMs)
+  const pending = standingRetentions(record, nowMs)
     .filter(({ isLonger }) => isLonger !== true)
     .toSorted((left, right) => left.until.localeCompare(right.until));
-  const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || held.length === 0);
+  const weakened = standingWeakenings(record, nowMs).filter(({ what }) => what !== 'retention' || pending.length === 0);
   return [
     ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
-    ...held.slice(0, 1).map((one) => problemOfHold(one, record)),
+    ...pending.slice(0, 1).map((one) => problemOfPendingRetention(one, record)),
     ...weakened.map((one) => problemOfWeakening(one, record)),
   ];
 }
@@ -122,8 +122,8 @@ function problemOfWeakening({ what, at, host, before }: Weakening, record: Clust
   return { id: 'settings-weakened', since: at, facts };
 }
 
-function problemOfHold(held: HeldRetention, record: ClusterRecord): HealthProblem {
-  const { at, host, until, destination, isEdit } = held;
+function problemOfPendingRetention(pending: PendingRetention, record: ClusterRecord): HealthProblem {
+  const { at, host, until, destination, isEdit } = pending;
   const spec = parseRecordedSpec(record.spec);
   const to = spec && storesOf(spec).find((one) => one.destination === destination)?.retention;
   const facts = {
@@ -131,7 +131,7 @@ function problemOfHold(held: HeldRetention, record: ClusterRecord): HealthProble
     host,
     heldUntil: until,
     ...(destination !== undefined && { destination }),
-    ...(to && { retentions: { from: parseRetention(held.retention), to } }),
+    ...(to && { retentions: { from: parseRetention(pending.retention), to } }),
     ...(isEdit && { isEdit }),
   };
   return { id: 'settings-weakened', since: at, facts };

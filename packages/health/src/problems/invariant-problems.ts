@@ -88,7 +88,10 @@ function describeBoth(retentions: WeakenedFacts['retentions']): LocalizedText {
   return { en: ` Previous: ${from.en}. New: ${to.en}.`, zh: `原策略：${from.zh}。新策略：${to.zh}。` };
 }
 
-function describeHeldRetention({ host, destination, retentions, isEdit }: WeakenedFacts, until: string): ProblemTexts {
+function describePendingRetention(
+  { host, destination, retentions, isEdit }: WeakenedFacts,
+  until: string,
+): ProblemTexts {
   const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
     ? {
@@ -200,7 +203,7 @@ export const INVARIANT_PROBLEMS = {
     page: SETTINGS_PAGE,
     describe: (facts) => {
       const { what, host, heldUntil } = facts;
-      if (heldUntil !== undefined) return describeHeldRetention(facts, formatTime(heldUntil));
+      if (heldUntil !== undefined) return describePendingRetention(facts, formatTime(heldUntil));
       const { en, zh } = WEAKENINGS[what] ?? {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',

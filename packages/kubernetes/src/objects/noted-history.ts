@@ -9,7 +9,7 @@ const FIELDS_MAX = 10;
  * The size limit of the cache of each object's previous value. When the limit is exceeded, the cache is cleared. The next change of each
  * object is then listed without its changed fields and field managers (`ChangeNote`).
  */
-const HELD_BYTES_MAX = 256 * 1024 * 1024;
+const CACHED_BYTES_MAX = 256 * 1024 * 1024;
 /**
  * The number of etcd keys for which the object's uid is remembered. A remembered uid shows when a deleted object was brought back by an
  * undelete.
@@ -125,7 +125,7 @@ class LastObjects {
     if (value === undefined && this.#values.size === 0) return undefined;
     const name = key.toString('latin1');
     this.#bytes += (value?.length ?? 0) - (this.#values.get(name)?.length ?? 0);
-    if (this.#bytes > HELD_BYTES_MAX) {
+    if (this.#bytes > CACHED_BYTES_MAX) {
       this.#values.clear();
       this.#bytes = value?.length ?? 0;
     }

@@ -102,8 +102,8 @@ function selectedBy(value: JsonValue | undefined, plural: string): NamedReferenc
   return { plural, name: secretName ?? name, isOptional: optional === true };
 }
 
-function pullSecretsIn(holder: JsonObject): NamedReference[] {
-  return objectsIn(holder['imagePullSecrets']).map((one) => selectedBy(one, 'secrets'));
+function pullSecretsIn(parent: JsonObject): NamedReference[] {
+  return objectsIn(parent['imagePullSecrets']).map((one) => selectedBy(one, 'secrets'));
 }
 
 /**

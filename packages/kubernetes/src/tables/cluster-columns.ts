@@ -158,7 +158,7 @@ export const CLUSTER_COLUMNS: Readonly<Record<string, Columns>> = {
       };
       return (
         Object.entries(states)
-          .flatMap(([state, holds]) => (holds ? state : []))
+          .flatMap(([state, isTrue]) => (isTrue ? state : []))
           .join(',') || 'pending'
       );
     },

@@ -132,9 +132,9 @@ export class SecretFiles implements AsyncDisposable {
         if (signal.aborted) return;
         if (usedBefore.has(relativePath) && !used.has(relativePath)) continue;
         const hadFiles = cached.written !== undefined;
-        const isHeld = cached.isTransient || monotonicMs(clock) < (cached.keptUntilMs ?? -Infinity);
+        const keepsCached = cached.isTransient || monotonicMs(clock) < (cached.keptUntilMs ?? -Infinity);
         try {
-          await (used.has(relativePath) || (isHeld && hadFiles)
+          await (used.has(relativePath) || (keepsCached && hadFiles)
             ? this.#refresh(relativePath, cached)
             : this.#drop(relativePath));
         } catch (error) {

@@ -9,7 +9,7 @@ export function isRepository(path: string): boolean {
 }
 
 /** Returns whether a folder is a local bucket with backups. */
-export function holdsRepositories(folder: string): boolean {
+export function containsRepositories(folder: string): boolean {
   return namesIn(folder).some((name) => isRepository(join(folder, name)));
 }
 
@@ -35,7 +35,7 @@ export interface OldPlace {
  */
 export function oldBucket(written: string, now: string | undefined, directory = '.'): OldPlace | undefined {
   const old = resolve(directory, written);
-  if (old === now || !holdsRepositories(old)) return undefined;
+  if (old === now || !containsRepositories(old)) return undefined;
   const typed = written.startsWith('/') ? written : `./${written}`;
   return {
     message: {

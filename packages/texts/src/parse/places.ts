@@ -9,7 +9,7 @@ import {
 import { refuseControl, parsePath } from './paths.ts';
 import { ValueError } from '../usage-error.ts';
 import type { LocalizedText } from '../language.ts';
-import { holdsRepositories } from './old-places.ts';
+import { containsRepositories } from './old-places.ts';
 import { azureAccount, intendedLocation, isServerAddress, isStoreAddress } from './store-addresses.ts';
 
 /** Location of repositories, parsed from one text. */
@@ -70,10 +70,10 @@ export function parsePlace(text: string, provider: StoreProvider | undefined, di
       (provider !== 'Local' && isStoreAddress(plain)) ||
       (provider === undefined && (isServerAddress(plain) || OTHER_HOST.test(plain))));
   // Earlier versions treated a mistyped URL as the name of a local folder. If that folder has backups, keep using it.
-  if (isMistyped && isLocal && holdsRepositories(resolve(directory, text))) {
+  if (isMistyped && isLocal && containsRepositories(resolve(directory, text))) {
     return { provider: 'Local', bucket: text, mistakenFor: text };
   }
-  if (SECRET.test(plain)) throw holdsCredentials();
+  if (SECRET.test(plain)) throw credentialsInLocation();
   if (hasScheme(plain)) return placeOfUrl(/^file:/i.test(text) ? text : plain, provider);
   if (provider === 'ABS' && azureAccount(plain.split('/', 1)[0]!) !== undefined) return bucketOf(provider, plain);
   if (isMistyped) throw OTHER_HOST.test(plain) ? otherHost(text) : notABucket(plain, isLocal ? text : undefined);
@@ -161,7 +161,7 @@ function providerOfScheme(scheme: string): StoreProvider | undefined {
 }
 
 function bucketOf(provider: RemoteProviderName, path: string): Place {
-  if (/[?#@]/.test(path)) throw holdsCredentials();
+  if (/[?#@]/.test(path)) throw credentialsInLocation();
   const parts = path.split('/').filter((part) => part !== '');
   const azure = provider === 'ABS' ? azureAccount(parts[0] ?? '') : undefined;
   if (azure === undefined && (isStoreAddress(path) || /^[^/]*:\d/.test(path))) throw notABucket(path);
@@ -176,7 +176,7 @@ function bucketOf(provider: RemoteProviderName, path: string): Place {
   return { provider, bucket, ...azure, ...(folders.length === 0 ? {} : { folder: folders.join('/') }) };
 }
 
-function holdsCredentials(): ValueError {
+function credentialsInLocation(): ValueError {
   const explanation = {
     en: 'A location must not contain a query (?...), fragment or credentials; write only the bucket and a folder. Pass a SAS token in AZURE_STORAGE_SAS_TOKEN. Pass access keys in the environment variables of your cloud provider, or in a credentials file.',
     zh: '存储位置不能包含查询参数（?...）、片段或凭证：请只写 bucket 与目录。SAS 令牌请通过 AZURE_STORAGE_SAS_TOKEN 给出，密钥请通过该云的环境变量或凭证文件给出。',
@@ -188,7 +188,7 @@ function holdsCredentials(): ValueError {
  * Builds the error for a server address that was given instead of a bucket. `folder` is the user's text, if it could name a local folder.
  */
 function notABucket(address: string, folder?: string): ValueError {
-  if (/[?#@]/.test(address)) return holdsCredentials();
+  if (/[?#@]/.test(address)) return credentialsInLocation();
   const intended = intendedLocation(address);
   const forms = REMOTE_PROVIDER_NAMES.map((name) => `${schemeOf(name)}bucket/folder`);
   const write =

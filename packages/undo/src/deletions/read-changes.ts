@@ -88,10 +88,10 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   const unsummarized = without(span, summaries.toSorted(byFirst));
   let unread: UnreadSpan[] = unsummarized.flatMap((one) => without(one, runs));
   for (const full of options.fulls) {
-    const held = { first: Math.max(1, full.manifest.compactRevision) + 1, last: full.revision };
+    const covered = { first: Math.max(1, full.manifest.compactRevision) + 1, last: full.revision };
     try {
-      for (const one of unread.filter((other) => held.first <= held.last && overlaps(other, held))) {
-        const part = { first: Math.max(one.first, held.first), last: Math.min(one.last, held.last) };
+      for (const one of unread.filter((other) => covered.first <= covered.last && overlaps(other, covered))) {
+        const part = { first: Math.max(one.first, covered.first), last: Math.min(one.last, covered.last) };
         add(await scanFull(store, full, part, options));
         unread = unread.flatMap((other) => without(other, [part]));
       }

@@ -114,9 +114,9 @@ class RollbackPlanner {
    */
   #leavesLeased(key: Buffer, then: bigint, today = 0n): boolean {
     const { leasedKeys } = this.#input.options;
-    const isHeld = leasedKeys === undefined && today !== 0n && today !== then && !isOwnLease(today);
-    const isLeft = isHeld || (leasedKeys === 'leave-out' && (then !== 0n || today !== 0n));
-    if (isLeft) this.#plan.leftOut.push({ key, object: undefined, reason: isHeld ? 'held' : 'lease' });
+    const hasOtherLease = leasedKeys === undefined && today !== 0n && today !== then && !isOwnLease(today);
+    const isLeft = hasOtherLease || (leasedKeys === 'leave-out' && (then !== 0n || today !== 0n));
+    if (isLeft) this.#plan.leftOut.push({ key, object: undefined, reason: hasOtherLease ? 'held' : 'lease' });
     return isLeft;
   }
 

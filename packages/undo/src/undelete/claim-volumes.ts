@@ -44,12 +44,12 @@ function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefin
   if (volumeNameOf(claim) === '') return 'unbound';
   if (volume === undefined) return 'gone';
   if (volume === 'returning' || !('object' in volume)) return 'unknown';
-  const holder = objectIn(fieldAt(volume.object, 'spec', 'claimRef'));
+  const claimRef = objectIn(fieldAt(volume.object, 'spec', 'claimRef'));
   const { name, namespace } = claim.location;
   const isOurs =
-    textIn(holder['uid']) === ''
-      ? textIn(holder['name']) === '' || (holder['name'] === name && holder['namespace'] === namespace)
-      : holder['uid'] === factsOf(claim.stored.object).uid;
+    textIn(claimRef['uid']) === ''
+      ? textIn(claimRef['name']) === '' || (claimRef['name'] === name && claimRef['namespace'] === namespace)
+      : claimRef['uid'] === factsOf(claim.stored.object).uid;
   if (!isOurs) return 'taken';
   return factsOf(volume.object).isBeingDeleted || (isReleased(volume.object) && !isRetained(volume))
     ? 'deleting'

@@ -6,9 +6,9 @@ import {
   type ObjectLocation,
   type StoredObject,
 } from '@etcd-ops/kubernetes/objects';
+import { namespaceOf } from './blocked-namespace.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { openValue, type SavedObject } from './decode-key.ts';
-import { namespaceOf } from './held-namespace.ts';
 import { nameOfKey, type LiveKey, type LeftOutCause, type UndeleteOptions } from './undelete-types.ts';
 
 export function isNamespaceOrCrd({ location: { kind } }: { location: ObjectLocation }): boolean {

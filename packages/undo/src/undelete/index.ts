@@ -26,7 +26,7 @@ export { volumeKeyOf } from './claim-volumes.ts';
 export { encryptionOf, keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
 export { findDependentRanges } from './collect-dependents.ts';
 export { collectKeys, type RangeSelection } from './collect-keys.ts';
-export { findHolders, namespaceOf, reachesBeyond, type StoredKind } from './held-namespace.ts';
+export { findBlockers, namespaceOf, reachesBeyond, type StoredKind } from './blocked-namespace.ts';
 export { findRegistries, settleRegistries } from './find-registries.ts';
 export { gatherEvidence } from './gather-evidence.ts';
 export { resolveSelection, type SelectionWords, type ResolvedSelection } from './resolve-selection.ts';

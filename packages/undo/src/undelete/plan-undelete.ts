@@ -11,7 +11,7 @@ import { encryptionOf, type ClusterEvidence } from './cluster-evidence.ts';
 import { compareWithLive } from './compare-live.ts';
 import { Containers, isNamespaceOrCrd } from './containers.ts';
 import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
-import { reachesBeyond } from './held-namespace.ts';
+import { reachesBeyond } from './blocked-namespace.ts';
 import { firstRisk } from './judge-object.ts';
 import { openValue, plainValue, type SavedObject, type DecodedKey } from './decode-key.ts';
 import { hasFinished, isOver } from './object-endings.ts';

@@ -182,8 +182,8 @@ export class VolumePlanner {
     const isStayingClaim = kind === 'PersistentVolumeClaim' && !isNamespaceTerminating;
     if (isStayingClaim) this.#notePending(claim, old);
     const location = locateIn(key, this.#input.options.registryPrefixes);
-    const holder = volume && location && claimOf(volume, location);
-    if (volume === undefined || holder?.key !== name) return;
+    const boundClaim = volume && location && claimOf(volume, location);
+    if (volume === undefined || boundClaim?.key !== name) return;
     if (isStayingClaim) this.#replaced.push(...replacementOf(name, old, current));
     const now = current && factsOf(current);
     const hasLostOwner =
@@ -195,7 +195,7 @@ export class VolumePlanner {
       isCondemnedSince(old, current!) ||
       isNamespaceTerminating ||
       (hasLostOwner && now.owners.length > 0);
-    const verdict = judgeVolume(volume, isGoing && holder.uid === uid);
+    const verdict = judgeVolume(volume, isGoing && boundClaim.uid === uid);
     if (verdict !== undefined) this.#volumes.set(key, { key, claim: name, ...verdict });
   }
 

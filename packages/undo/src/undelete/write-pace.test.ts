@@ -17,15 +17,15 @@ function answerOf(pace: WritePace, { wayMs, workMs }: Etcd): number {
 }
 
 /** Time for 10,000 keys, and the longest time that their transactions keep etcd from other work at one go. */
-function writeAll(etcd: Etcd, pace = new WritePace()): { totalMs: number; heldMs: number } {
-  let [totalMs, heldMs] = [0, 0];
+function writeAll(etcd: Etcd, pace = new WritePace()): { totalMs: number; blockedMs: number } {
+  let [totalMs, blockedMs] = [0, 0];
   for (let keys = 0; keys < 10_000;) {
     keys += Math.ceil(KEYS_MAX * pace.share);
-    heldMs = Math.max(heldMs, etcd.workMs * pace.share * pace.atOnce);
+    blockedMs = Math.max(blockedMs, etcd.workMs * pace.share * pace.atOnce);
     const { atOnce } = pace;
     totalMs += answerOf(pace, etcd) / atOnce + pace.restMs;
   }
-  return { totalMs, heldMs };
+  return { totalMs, blockedMs };
 }
 
 test.each([
@@ -33,10 +33,10 @@ test.each([
   { kind: 'near, of slow work', wayMs: 1, workMs: 8, withinMs: 4_000 },
   { kind: 'distant', wayMs: 50, workMs: 3, withinMs: 4_000 },
 ])('10,000 keys take seconds, and no other writer waits long, where etcd is $kind', ({ withinMs, ...etcd }) => {
-  const { totalMs, heldMs } = writeAll(etcd);
+  const { totalMs, blockedMs } = writeAll(etcd);
   expect(totalMs).toBeLessThan(withinMs);
   // What others then wait for us is no more than about what an answer takes without us.
-  expect(heldMs).toBeLessThanOrEqual(Math.max(etcd.wayMs, etcd.workMs / 4) * 2);
+  expect(blockedMs).toBeLessThanOrEqual(Math.max(etcd.wayMs, etcd.workMs / 4) * 2);
 });
 
 test('transactions overlap only where the way to etcd is long', () => {

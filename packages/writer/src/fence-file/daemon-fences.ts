@@ -30,7 +30,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
         store,
         cluster,
         clock,
-        hold: context.uploadHold,
+        uploadPause: context.uploadPause,
         process: ownProcess(),
         files: new FenceFiles(stateDir, spec),
         compare: () => compareStoredEnd(store, clusters.get(cluster) ?? spec, options),

@@ -30,7 +30,7 @@ async function createSite() {
       place = `boot ${++boots}`,
       isOnce = false,
       rows = 'same',
-      hold = (): EtcdOpsError | undefined => undefined,
+      uploadPause = (): EtcdOpsError | undefined => undefined,
       isBacklogReplaced = async (): Promise<boolean> => false,
     } = {},
   ) => {
@@ -56,7 +56,7 @@ async function createSite() {
       files,
       process: { place, pid: 1, start: '1' },
       clock,
-      hold,
+      uploadPause,
       isBacklogReplaced,
       compare: async () => end,
       onWaiting: () => undefined,
@@ -157,8 +157,8 @@ test.for([
 );
 
 test('a daemon writes nothing until the election has admitted it', async () => {
-  const holds = [new EtcdOpsError('STORE_BUSY', { message: 'It waits' })];
-  const host = (await createSite()).boot('original', { hold: () => holds.pop() });
+  const pauses = [new EtcdOpsError('STORE_BUSY', { message: 'It waits' })];
+  const host = (await createSite()).boot('original', { uploadPause: () => pauses.pop() });
   await expect(host.write()).rejects.toThrow('It waits');
   expect(await host.write()).toBe('created');
 });

@@ -58,7 +58,7 @@ export interface WriterFenceOptions {
    */
   onOutdated?: (() => void) | undefined;
   /** If this daemon may not upload yet because it has not become the active daemon, returns the reason. */
-  hold?: (() => EtcdOpsError | undefined) | undefined;
+  uploadPause?: (() => EtcdOpsError | undefined) | undefined;
   /** Returns whether another daemon has uploaded the revisions of this daemon's backlog. If so, the state directory is outdated. */
   isBacklogReplaced?: ((cluster: string) => Promise<boolean>) | undefined;
   /** Cancels the wait to see whether another process is still renewing this daemon's writer record. */
@@ -152,7 +152,7 @@ export class WriterFence {
   }
 
   async #check(): Promise<void> {
-    const refusal = this.#outdated ?? this.#options.hold?.() ?? (await this.#options.files.readRefusal());
+    const refusal = this.#outdated ?? this.#options.uploadPause?.() ?? (await this.#options.files.readRefusal());
     if (refusal !== undefined) throw refusal;
     if ((await this.#options.isBacklogReplaced?.(this.#options.cluster)) === true) this.#stopAsOutdated();
     const record = await this.#readForeign();

@@ -110,7 +110,7 @@ test.for([
   for (const id of ['not-captured', 'backup-fails']) expect(textOf(id, { failure })).toMatch(advice);
 });
 
-test('a held retention names both values, the date and its confirmation', () => {
+test('a pending retention change names both values, the date and its confirmation', () => {
   const within = (keepWithinMs: number) => ({ maxBackups: 240, keepWithinMs });
   const retentions = { from: within(180 * 86_400_000), to: within(60_000) };
   expect(textOf('settings-weakened', { retentions, isEdit: true, heldUntil: '2027-01-09T12:00:00.000Z' })).toMatch(

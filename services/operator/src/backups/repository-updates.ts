@@ -1,6 +1,6 @@
 import { askFleetPage, fleetId } from '@etcd-ops/bus';
 import { endSuspension, readClusterRecord, standingRetentions } from '@etcd-ops/core';
-import { clusterOfBackup, endHeldRetentions } from '@etcd-ops/service-kit';
+import { clusterOfBackup, endPendingRetentions } from '@etcd-ops/service-kit';
 import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
@@ -63,7 +63,7 @@ async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise
   const standing = record === undefined ? [] : standingRetentions(record, context.clock.now());
   const confirmed = standing.filter(({ until }) => Date.parse(until) === untilMs);
   if (confirmed.length === 0) return;
-  await endHeldRetentions(store, cluster, confirmed);
+  await endPendingRetentions(store, cluster, confirmed);
   // Make the restorer service read the repository again. Otherwise it would keep reporting the change as pending until its next scheduled
   // read.
   await askFleetPage(context.ops, { after: undefined, confirm: cluster });

@@ -26,7 +26,7 @@ interface RoleOrBinding {
 
 /** The Secrets in one namespace that are needed for one purpose, such as connecting to etcd. */
 interface Grant {
-  /** The names of the needed Secrets, by the cluster or other holder that needs them. */
+  /** The names of the needed Secrets, by the cluster or other consumer that needs them. */
   needs: Map<string, string[]>;
   /** The Role's Secret names, joined by commas. It is undefined if there is no Role, and empty if the Role must be written again. */
   secrets?: string | undefined;
@@ -42,14 +42,14 @@ interface Grant {
  * Gives each service permission to read exactly the Secrets that it needs for the registered clusters. There is one Role with
  * `resourceNames` for each namespace and use. The services have no other permissions in the API server.
  *
- * In this class, a `holder` is anything that needs Secrets, such as a cluster. A `place` is the key of one Role, `<namespace>/<use>`, such
- * as `team-a/etcd`.
+ * In this class, a `consumer` is anything that needs Secrets, such as a cluster. A `place` is the key of one Role, `<namespace>/<use>`,
+ * such as `team-a/etcd`.
  */
 export class SecretGrants {
   readonly #operator: Operator;
   /** The state of each Role, by `<namespace>/<use>`. */
   readonly #grants = new Map<string, Grant>();
-  readonly #placesByHolder = new Map<string, string[]>();
+  readonly #rolesByConsumer = new Map<string, string[]>();
   readonly #compared = Promise.withResolvers<void>();
   #owner: ReturnType<typeof ownerReference> | undefined;
 
@@ -60,10 +60,10 @@ export class SecretGrants {
     }
   }
 
-  /** Sets the Secrets that `holder` needs, and resolves when the Roles are updated. Without a spec, the holder needs no Secrets. */
-  async set(holder: string, spec: ClusterSpec | undefined): Promise<void> {
+  /** Sets the Secrets that `consumer` needs, and resolves when the Roles are updated. Without a spec, it needs no Secrets. */
+  async set(consumer: string, spec: ClusterSpec | undefined): Promise<void> {
     await this.#compared.promise;
-    await Promise.all(this.#recordNeeds(holder, spec).map((place) => this.#write(place)));
+    await Promise.all(this.#recordNeeds(consumer, spec).map((place) => this.#write(place)));
   }
 
   async run(): Promise<void> {
@@ -80,12 +80,12 @@ export class SecretGrants {
   }
 
   /**
-   * Records which Secrets `holder`, such as a cluster, needs. Returns the keys of the Roles that may have to be updated, which are the
+   * Records which Secrets `consumer`, such as a cluster, needs. Returns the keys of the Roles that may have to be updated, which are the
    * Roles for its previous and its current Secrets.
    */
-  #recordNeeds(holder: string, spec: ClusterSpec | undefined): string[] {
-    const before = this.#placesByHolder.get(holder) ?? [];
-    for (const place of before) this.#grantAt(place).needs.delete(holder);
+  #recordNeeds(consumer: string, spec: ClusterSpec | undefined): string[] {
+    const before = this.#rolesByConsumer.get(consumer) ?? [];
+    for (const place of before) this.#grantAt(place).needs.delete(consumer);
     const used = spec && secretsOf(spec);
     const needed = USES.flatMap((use) =>
       (used?.[use] ?? []).map(({ namespace, name }) => ({ place: `${namespace}/${use}`, name })),
@@ -93,12 +93,12 @@ export class SecretGrants {
     const places = Map.groupBy(needed, ({ place }) => place);
     for (const [place, secrets] of places) {
       this.#grantAt(place).needs.set(
-        holder,
+        consumer,
         secrets.map(({ name }) => name),
       );
     }
-    if (places.size === 0) this.#placesByHolder.delete(holder);
-    else this.#placesByHolder.set(holder, [...places.keys()]);
+    if (places.size === 0) this.#rolesByConsumer.delete(consumer);
+    else this.#rolesByConsumer.set(consumer, [...places.keys()]);
     return [...new Set([...before, ...places.keys()])];
   }
 

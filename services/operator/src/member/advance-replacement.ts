@@ -10,9 +10,9 @@ import { describeFailedJob, measureBesideMembers, refuseBeforeStop } from '../re
 import { takeFull } from '../tasks/queued-tasks.ts';
 import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
-import { holdPod, releasePod } from './held-pod.ts';
 import { applyRecovery, observeMember, planRecovery } from './member-recovery.ts';
 import { approvesRemovals, joinsAsVoter, planReplacement } from './plan-replacement.ts';
+import { releasePod, stopPod } from './stopped-pod.ts';
 
 const POLL_MS = 1_000;
 /** Delay before a failed step is retried. It is long, because a step may compare hashes, and members serve no writes while they hash. */
@@ -126,7 +126,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
 async function stop(run: TaskRun): Promise<number> {
   await new VolumeJobs(run).removeStep('measure');
   const set = await sameStatefulSet(run);
-  if (await holdPod(run)) {
+  if (await stopPod(run)) {
     return await goTo(run, 'Add', { message: 'Replacing the old member with a new one in the member list of etcd.' });
   }
   // The pod is created if it is missing, because only an existing pod can get the finalizer.
@@ -137,7 +137,7 @@ async function stop(run: TaskRun): Promise<number> {
 async function add(run: TaskRun): Promise<number> {
   const member = memberOf(run);
   const asVoter = joinsAsVoter(run, await sameStatefulSet(run));
-  if (!(await holdPod(run))) {
+  if (!(await stopPod(run))) {
     return POLL_MS;
   }
   const recovery = await planRecovery(run, member, { isDown: true, asVoter });
@@ -159,20 +159,20 @@ async function add(run: TaskRun): Promise<number> {
 
 async function swap(run: TaskRun): Promise<number> {
   const set = await sameStatefulSet(run);
-  if (!(await holdPod(run))) {
+  if (!(await stopPod(run))) {
     return POLL_MS;
   }
-  const { done, failed, heldUp } = await new VolumeJobs(run).ensure('join', set);
+  const { done, failed, blocked } = await new VolumeJobs(run).ensure('join', set);
   if (failed !== undefined) {
     throw new TaskFailure(describeFailedJob(run, failed));
   }
-  if (heldUp?.isRefused === true) {
-    throw new TaskFailure(`${heldUp.why} Use replaceMember.jobs to set the resources and scheduling of the Job.`);
+  if (blocked?.isRefused === true) {
+    throw new TaskFailure(`${blocked.why} Use replaceMember.jobs to set the resources and scheduling of the Job.`);
   }
   if (done === 1) {
     return await goTo(run, 'Check', { message: 'Waiting for the member to join the cluster.' });
   }
-  await run.showProgress('Swap', `Preparing the volume. ${heldUp?.why ?? ''}`.trim());
+  await run.showProgress('Swap', `Preparing the volume. ${blocked?.why ?? ''}`.trim());
   return POLL_MS;
 }
 

@@ -9,8 +9,8 @@ import { findStatefulSet } from '../restore/plan-restore.ts';
 import { corePath, type StatefulSet } from '../restore/stateful-set.ts';
 import { planSpace } from '../restore/volume-space.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
-import { findPod } from './held-pod.ts';
 import { observeMember, planRecovery } from './member-recovery.ts';
+import { findPod } from './stopped-pod.ts';
 
 /** Plans a `replaceMember` task, and checks that the other members keep a quorum. It only reads the StatefulSet and its etcd. */
 export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {

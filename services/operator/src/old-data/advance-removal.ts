@@ -15,7 +15,7 @@ const POLL_MS = 1_000;
  * Timeouts for the Jobs that remove old data. They are longer than the timeouts of a restore's optional Jobs. During a restore, any waiting
  * prolongs the outage of etcd.
  */
-const PATIENCE = { heldUpMs: 120_000, idleMs: 300_000 };
+const PATIENCE = { blockedMs: 120_000, idleMs: 300_000 };
 
 /**
  * Reconciles a `removeOldData` task, and returns the delay until the next reconciliation. Jobs list the folders of old data on the members'
@@ -52,7 +52,7 @@ async function propose(run: TaskRun): Promise<number | undefined> {
   const jobs = new VolumeJobs(run, members);
   const state = await jobs.ensure('measure', set, nodes);
   if (!isSettled(run, state, PATIENCE)) {
-    await run.showProgress(`${state.done}/${nodes.size}`, `${doing} ${state.heldUp?.why ?? ''}`.trim());
+    await run.showProgress(`${state.done}/${nodes.size}`, `${doing} ${state.blocked?.why ?? ''}`.trim());
     return POLL_MS;
   }
   await jobs.removeStep('measure');
@@ -83,7 +83,7 @@ async function remove(run: TaskRun): Promise<number | undefined> {
   if (!isSettled(run, state, PATIENCE)) {
     await run.showProgress(
       `${state.done}/${concerned.length}`,
-      `Removing the old data. ${state.heldUp?.why ?? ''}`.trim(),
+      `Removing the old data. ${state.blocked?.why ?? ''}`.trim(),
     );
     return POLL_MS;
   }

@@ -50,10 +50,10 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
 }
 
 /** Explains why some Jobs of the task have not completed, and what the user can do. */
-export function describeObstacle({ failed, heldUp }: JobsState): string {
+export function describeObstacle({ failed, blocked }: JobsState): string {
   const why =
     failed === undefined
-      ? (heldUp?.why ?? 'No Job reported its result before the timeout.')
+      ? (blocked?.why ?? 'No Job reported its result before the timeout.')
       : `The Job ${failed.name} failed: ${failed.why}`;
   return `${why} Use removeOldData.jobs to set the resources of the Jobs. If the Jobs cannot mount a volume while etcd uses it, scale the StatefulSet to 0 first.`;
 }

@@ -21,7 +21,7 @@ const FIELDS = Object.entries(resourceDefinitions()).flatMap(([file, definition]
   const fields = fieldsOf(spec.versions[0].schema.openAPIV3Schema, file.replace('.yaml', ''));
   return fields.filter(([path]) => /^\w+\.(?:spec|status)/.test(path));
 });
-const pathsWhere = (holds: (field: Schema) => boolean) => FIELDS.flatMap(([path, field]) => (holds(field) ? path : []));
+const pathsWhere = (isMet: (field: Schema) => boolean) => FIELDS.flatMap(([path, field]) => (isMet(field) ? path : []));
 
 test('each field has a description', () => {
   expect(FIELDS.map(([path]) => path)).toContain('etcdtasks.status.plan.members.data.claim');

@@ -142,7 +142,7 @@ async function probe(run: TaskRun): Promise<number> {
       );
     }
     const jobs = await new VolumeJobs(run).ensure('probe', set);
-    if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
+    if (jobs.blocked?.isRefused === true) throw new TaskFailure(`${jobs.blocked.why} ${JOBS_REMEDY}`);
     if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
   }
   const pinning = hasSource(run)
@@ -153,13 +153,13 @@ async function probe(run: TaskRun): Promise<number> {
 
 /** Shows the progress of a step's Jobs and what blocks them. Returns whether all have completed. @throws TaskFailure */
 async function areDone(run: TaskRun, jobs: JobsState, doing: string): Promise<boolean> {
-  const { done, isRunning, failed, heldUp } = jobs;
+  const { done, isRunning, failed, blocked } = jobs;
   if (failed !== undefined) throw new TaskFailure(describeFailedJob(run, failed));
   if (done === memberCount(run)) return true;
-  if (!isRunning && heldUp !== undefined && idleMs(run, jobs) > JOB_START_MS_MAX) {
-    throw new TaskFailure(`No Job could start for ${JOB_START_MS_MAX / 60_000} minutes. ${heldUp.why} ${JOBS_REMEDY}`);
+  if (!isRunning && blocked !== undefined && idleMs(run, jobs) > JOB_START_MS_MAX) {
+    throw new TaskFailure(`No Job could start for ${JOB_START_MS_MAX / 60_000} minutes. ${blocked.why} ${JOBS_REMEDY}`);
   }
-  await run.showProgress(`${run.status.step}: ${done}/${memberCount(run)}`, `${doing} ${heldUp?.why ?? ''}`.trim());
+  await run.showProgress(`${run.status.step}: ${done}/${memberCount(run)}`, `${doing} ${blocked?.why ?? ''}`.trim());
   return false;
 }
 
@@ -280,7 +280,7 @@ async function swap(run: TaskRun): Promise<number | undefined> {
   // Delete the Jobs of the step Fill before creating new Jobs, because the namespace's quota may allow only one Job per member. The earlier
   // step Probe has tested only that one Job per member can run.
   await jobs.removeStep('fill');
-  const { done, failed, heldUp } = await jobs.ensure('swap', set);
+  const { done, failed, blocked } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
   const progress = `Swap: ${done}/${memberCount(run)}`;
   const state = `etcd stays stopped until all members have the restored data. So far, ${done} of ${memberCount(run)} members have it.`;
@@ -292,7 +292,7 @@ async function swap(run: TaskRun): Promise<number | undefined> {
     await jobs.remove(failed.name);
     return SWAP_AGAIN_MS;
   }
-  await run.showProgress(progress, heldUp && `${state} ${heldUp.why} ${describeOldData(run)}`);
+  await run.showProgress(progress, blocked && `${state} ${blocked.why} ${describeOldData(run)}`);
   return POLL_MS;
 }
 

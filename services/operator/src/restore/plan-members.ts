@@ -39,9 +39,9 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
       `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
     );
   }
-  const isHeld =
+  const isRolloutStalled =
     set.status?.currentRevision !== set.status?.updateRevision && set.spec.updateStrategy?.rollingUpdate?.partition;
-  if (isOrdered(set) && isHeld) {
+  if (isOrdered(set) && isRolloutStalled) {
     throw new TaskFailure(
       `${name} starts its pods one at a time, and its rolling update has a partition. The task therefore cannot start all members together. Set its updateStrategy.rollingUpdate.partition to 0.`,
     );

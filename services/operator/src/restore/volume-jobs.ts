@@ -37,10 +37,10 @@ const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, 
 /** The steps whose Jobs are optional. If the API server rejects such a Job, the task reports that and continues. */
 const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
 /**
- * The default timeouts for optional Jobs, which are short because a restore or a member replacement is urgent. `heldUpMs` applies to a Job
+ * The default timeouts for optional Jobs, which are short because a restore or a member replacement is urgent. `blockedMs` applies to a Job
  * that is known to be blocked. `idleMs` is the upper limit for all Jobs.
  */
-const PATIENCE = { heldUpMs: 30_000, idleMs: 120_000 };
+const PATIENCE = { blockedMs: 30_000, idleMs: 120_000 };
 /**
  * The time after which Kubernetes deletes a finished `measure` Job. This is needed because a task that is aborted during planning does not
  * delete its Jobs. Their pods would then block the deletion of the PersistentVolumeClaims.
@@ -75,7 +75,7 @@ export interface JobsState {
   /** The first Job that has failed permanently. */
   failed?: { name: string; why: string; member: PlannedMember; isOutOfSpace: boolean };
   /** Why the first blocked Job has no running pod. `isRefused` is true if waiting will not help. */
-  heldUp?: { why: string; isRefused: boolean };
+  blocked?: { why: string; isRefused: boolean };
 }
 
 /** Returns the name of the Secret that a task's Jobs use to read the backups from the operator. */
@@ -98,9 +98,9 @@ export function idleMs(run: TaskRun, { doneAtMs }: JobsState): number {
 
 /** Returns whether all Jobs have ended, or the remaining Jobs have exceeded the timeouts in `patience`. */
 export function isSettled(run: TaskRun, jobs: JobsState, patience = PATIENCE): boolean {
-  const heldUp = jobs.isRunning ? undefined : jobs.heldUp;
-  const limitMs = heldUp === undefined ? patience.idleMs : patience.heldUpMs;
-  return jobs.open === 0 || heldUp?.isRefused === true || idleMs(run, jobs) > limitMs;
+  const blocked = jobs.isRunning ? undefined : jobs.blocked;
+  const limitMs = blocked === undefined ? patience.idleMs : patience.blockedMs;
+  return jobs.open === 0 || blocked?.isRefused === true || idleMs(run, jobs) > limitMs;
 }
 
 /**
@@ -124,7 +124,7 @@ export class VolumeJobs {
     if (readsBackups(step)) await this.#ensureAccess();
     const state: JobsState = { open: 0, reports: [], done: 0, doneAtMs: 0, isRunning: false };
     const reportBlocked = (what: string, why: string | undefined): void => {
-      if (why !== undefined) state.heldUp ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
+      if (why !== undefined) state.blocked ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
     };
     const jobs = new Map<PlannedMember, Job>();
     for (const [index, member] of this.#members.entries()) {

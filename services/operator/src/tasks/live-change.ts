@@ -96,11 +96,11 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
-    const held = leftOut.flatMap(({ key, reason }) => (reason === 'held' ? key : []));
+    const leasedKeys = leftOut.flatMap(({ key, reason }) => (reason === 'held' ? key : []));
     const kept =
-      held.length === 0
+      leasedKeys.length === 0
         ? ''
-        : ` These keys were not changed, because they are now attached to a different, active lease: ${shortened(held).join(', ')}.`;
+        : ` These keys were not changed, because they are now attached to a different, active lease: ${shortened(leasedKeys).join(', ')}.`;
     const message = `Nothing is left to write to bring the selected keys back to revision ${revision}.${kept}`;
     return await run.finish(
       'Succeeded',

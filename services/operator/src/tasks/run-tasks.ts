@@ -217,9 +217,9 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
   }
   // Check whether the task has begun to restore a cluster or replace a member. Such a task must not be marked as failed here, because it
   // has to run its cleanup steps first.
-  const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
-  if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
-  if (!isHolding && isEtcdOpsError(error) && !error.retriable) {
+  const hasBegun = run.status.phase === 'Running' && run.status.step !== undefined;
+  if (!hasBegun && error instanceof TaskFailure) return await run.finish('Failed', error.message);
+  if (!hasBegun && isEtcdOpsError(error) && !error.retriable) {
     return await run.finish('Failed', describeThrown(error, run.surface));
   }
   const isOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');

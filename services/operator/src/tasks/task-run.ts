@@ -242,10 +242,10 @@ export class TaskRun {
 }
 
 function findingsOf({ phase = 'Pending', plan, message = '' }: TaskStatus): Record<string, Finding> {
-  const is = (holds: boolean): Finding => ({
-    status: holds ? 'True' : 'False',
+  const is = (isTrue: boolean): Finding => ({
+    status: isTrue ? 'True' : 'False',
     reason: phase,
-    message: holds ? message : '',
+    message: isTrue ? message : '',
   });
   return {
     ...(plan === undefined ? {} : { Planned: { status: 'True', reason: 'Planned', message: plan.summary } }),

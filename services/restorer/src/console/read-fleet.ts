@@ -186,7 +186,7 @@ function emptyRecords(): ClusterRecords {
 }
 
 async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, ClusterRecords>> {
-  const [held, state, restores] = await Promise.all([
+  const [ownerEntries, state, restores] = await Promise.all([
     owners(bus).all(),
     positions(bus).scan(),
     // Read the last restores from the clients' NATS account (`ops`), where they are recorded.
@@ -203,7 +203,7 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
     known.set(cluster, found);
     return found;
   };
-  for (const { key, value } of held) of(key).owner = value;
+  for (const { key, value } of ownerEntries) of(key).owner = value;
   for (const { key, value } of durable) of(key.split('.')[1]!).position = value;
   for (const { key, value } of watches) of(key.split('.')[1]!).watch = value;
   for (const { key, value } of [...done, ...restores]) {

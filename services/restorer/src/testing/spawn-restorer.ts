@@ -8,12 +8,12 @@ import {
 import { join } from 'node:path';
 import type { RestorerFixture } from './restorer-fixture.ts';
 
-/** Starts a restorer as a separate process. With `heldUntil`, its restores pause halfway until a file with that name exists. */
+/** Starts a restorer as a separate process. With `pausedUntil`, its restores pause halfway until a file with that name exists. */
 export async function spawnRestorer(
   { dir, root, nats }: RestorerFixture,
-  { heldUntil, ...settings }: { heldUntil?: string } & Record<`ETCD_OPS_${string}`, string> = {},
+  { pausedUntil, ...settings }: { pausedUntil?: string } & Record<`ETCD_OPS_${string}`, string> = {},
 ): Promise<GuardedProcess> {
-  const main = heldUntil === undefined ? serviceMain('restorer') : [join(import.meta.dirname, 'held-restorer.ts')];
+  const main = pausedUntil === undefined ? serviceMain('restorer') : [join(import.meta.dirname, 'paused-restorer.ts')];
   return await spawnGuarded(process.execPath, [...SERVICE_NODE_FLAGS, ...main], {
     env: {
       PATH: process.env['PATH'],
@@ -26,7 +26,7 @@ export async function spawnRestorer(
       ETCD_OPS_HTTP_PORT: '0',
       ETCD_OPS_RESTORE_ROOTS: root,
       ...settings,
-      ...(heldUntil === undefined ? {} : { HELD_UNTIL: heldUntil }),
+      ...(pausedUntil === undefined ? {} : { PAUSED_UNTIL: pausedUntil }),
     },
   });
 }

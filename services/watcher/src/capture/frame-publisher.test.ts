@@ -16,7 +16,7 @@ function fixture(
   options: {
     compacted?: number;
     guardBacklogs?: boolean;
-    holdAcks?: boolean;
+    pauseAcks?: boolean;
     lingerMs?: number;
     busyLingerMs?: number;
     clock?: Clock;
@@ -52,7 +52,7 @@ function fixture(
   const writer = {
     async publish(message: EventMessage) {
       published.push(message);
-      if (options.holdAcks === true) await new Promise<void>((resolve) => acks.push(resolve));
+      if (options.pauseAcks === true) await new Promise<void>((resolve) => acks.push(resolve));
       return { sequence: published.length };
     },
   } as unknown as EventWriter;
@@ -115,7 +115,7 @@ const span = (message: EventMessage | undefined) =>
 
 describe('FramePublisher', () => {
   it('keeps one message in flight and collects the next meanwhile', async () => {
-    const { batch, published, acks, done, closed } = fixture({ holdAcks: true });
+    const { batch, published, acks, done, closed } = fixture({ pauseAcks: true });
     batch([5], 5);
     batch([6], 6);
     await eventually(() => published.length === 1);

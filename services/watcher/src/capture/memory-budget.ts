@@ -69,26 +69,26 @@ export class MemoryBudget {
    * Returns an empty reservation. A request that exceeds the whole budget is capped at the budget, so that every request can be granted.
    */
   reserve(): Reservation {
-    let heldBytes = 0;
+    let ownBytes = 0;
     let queued: Request | undefined;
-    const hold = (bytes: number): void => {
-      this.#reservedBytes += bytes - heldBytes;
-      heldBytes = bytes;
+    const resize = (bytes: number): void => {
+      this.#reservedBytes += bytes - ownBytes;
+      ownBytes = bytes;
     };
     const release = (): void => {
       if (queued !== undefined) this.#queue.splice(this.#queue.indexOf(queued), 1);
       queued?.grant();
-      hold(0);
+      resize(0);
     };
     return {
       get bytes() {
-        return heldBytes;
+        return ownBytes;
       },
       tryResize: (wanted) => {
         const bytes = Math.min(wanted, this.#buffersBytes);
         const isNext = bytes < (this.#queue[0]?.bytes ?? Infinity);
-        if (bytes > heldBytes && !(isNext && this.#fits(bytes - heldBytes))) return false;
-        hold(bytes);
+        if (bytes > ownBytes && !(isNext && this.#fits(bytes - ownBytes))) return false;
+        resize(bytes);
         this.#grant();
         return true;
       },
@@ -98,7 +98,7 @@ export class MemoryBudget {
           const bytes = Math.min(wanted, this.#buffersBytes);
           const grant = (): void => {
             queued = undefined;
-            hold(bytes);
+            resize(bytes);
             resolve();
           };
           queued = { bytes, grant };

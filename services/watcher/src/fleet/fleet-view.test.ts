@@ -4,7 +4,7 @@ import { FleetView } from './fleet-view.ts';
 const OWN = 'watcher.own';
 const OTHER = 'watcher.other';
 const SILENCE_MS = 4_000;
-const HELD_MS = 22_000;
+const SILENT_MS = 22_000;
 
 /** The snapshot of the bucket is complete at 0 ms. */
 function fixture() {
@@ -13,12 +13,12 @@ function fixture() {
   view.heartbeat(OTHER, 0);
   view.setOwner('a', { watcher: OTHER, revision: 7, lastSeenMs: 0 });
   view.settle(0);
-  const isFree = (nowMs: number) => view.freeSince('a', { nowMs, silentMs: HELD_MS }) !== undefined;
+  const isFree = (nowMs: number) => view.freeSince('a', { nowMs, silentMs: SILENT_MS }) !== undefined;
   /** Sends a heartbeat of each given watcher every second. */
   const speak = (who: readonly string[], fromMs: number, toMs: number) => {
     for (let nowMs = fromMs; nowMs <= toMs; nowMs += 1_000) {
       for (const key of who) view.heartbeat(key, nowMs);
-      view.checkExpiry(nowMs, HELD_MS);
+      view.checkExpiry(nowMs, SILENT_MS);
     }
   };
   const freed: number[] = [];
@@ -63,8 +63,8 @@ describe('FleetView', () => {
   it('treats a key as expired that was not renewed within its TTL, even when its watcher is alive', () => {
     const { isFree, speak, view } = fixture();
     speak([OWN, OTHER], 0, 30_000);
-    expect(isFree(HELD_MS)).toBe(false);
-    expect(isFree(HELD_MS + 1)).toBe(true);
+    expect(isFree(SILENT_MS)).toBe(false);
+    expect(isFree(SILENT_MS + 1)).toBe(true);
     // A live owner's key is not replaced: who asks has to create it.
     expect(view.abandoned('a')).toBeUndefined();
   });
@@ -90,7 +90,7 @@ describe('FleetView', () => {
 
   it('knows how long a cluster has been free, which determines the stagger between its candidates', () => {
     const { view, speak } = fixture();
-    const since = (key: string, nowMs: number) => view.freeSince(key, { nowMs, silentMs: HELD_MS });
+    const since = (key: string, nowMs: number) => view.freeSince(key, { nowMs, silentMs: SILENT_MS });
     expect(since('never held', 100)).toBe(0);
     view.setOwner('b', { watcher: OTHER, revision: 8, lastSeenMs: 500 });
     view.deleted('b', 700);
@@ -102,7 +102,7 @@ describe('FleetView', () => {
     expect(since('a', 12_000)).toBe(10_000);
     view.heartbeat(OTHER, 12_000);
     expect(since('a', 12_000)).toBeUndefined();
-    expect(since('a', HELD_MS + 10)).toBe(HELD_MS);
+    expect(since('a', SILENT_MS + 10)).toBe(SILENT_MS);
   });
 
   it('ranks after live watchers, and before none of them when they are gone', () => {

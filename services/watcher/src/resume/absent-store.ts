@@ -19,7 +19,7 @@ import type { Tools } from './session-tools.ts';
 const PROBE_WAIT_MS = 4_000;
 
 type StoreTools = Tools<'spec' | 'signal'> & {
-  context: Pick<ServiceContext, 'clock' | 'openStore' | 'successesOf' | 'uploadHold'>;
+  context: Pick<ServiceContext, 'clock' | 'openStore' | 'successesOf' | 'uploadPause'>;
 };
 
 /**
@@ -31,8 +31,8 @@ export async function tryListRepository(tools: StoreTools): Promise<RepositoryNa
   const { context, spec } = tools;
   // Treat paused uploads like an outage of the store. In both cases, this daemon cannot upload the record that marks it as the repository's
   // active writer, and capture continues anyway.
-  const hold = context.uploadHold?.();
-  if (hold !== undefined) return hold;
+  const pause = context.uploadPause?.();
+  if (pause !== undefined) return pause;
   const ended = new AbortController();
   const signal = AbortSignal.any([tools.signal, ended.signal]);
   try {

@@ -166,13 +166,13 @@ function tokenIndex(keys: readonly string[], token: string): number {
   return firstIndex(keys, (candidate) => !isAfter(key, candidate));
 }
 
-/** Returns the first index for which `holds` is true; it must be false before that index and true after it. */
-function firstIndex(keys: readonly string[], holds: (key: string) => boolean): number {
+/** Returns the first index for which `isMet` is true; it must be false before that index and true after it. */
+function firstIndex(keys: readonly string[], isMet: (key: string) => boolean): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if (holds(keys[middle]!)) high = middle;
+    if (isMet(keys[middle]!)) high = middle;
     else low = middle + 1;
   }
   return low;

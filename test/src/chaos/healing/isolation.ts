@@ -97,8 +97,8 @@ async function beginJob(bus: Bus, work: Work, { name: cluster }: SiteCluster, { 
   });
 }
 
-async function until<T>(holds: Parameters<typeof eventually<T>>[0]): Promise<Exclude<T, false>> {
-  return await eventually<T>(holds, { timeoutMs: GIVE_UP_MS, intervalMs: POLL_MS });
+async function until<T>(isMet: Parameters<typeof eventually<T>>[0]): Promise<Exclude<T, false>> {
+  return await eventually<T>(isMet, { timeoutMs: GIVE_UP_MS, intervalMs: POLL_MS });
 }
 
 function withoutElections({ faults }: Round, fromMs: number, toMs: number): number {

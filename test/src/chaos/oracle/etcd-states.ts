@@ -10,7 +10,7 @@ const CATCH_UP_MS_MAX = 180_000;
 /** Records each state of an etcd through etcd's API, and when the state ended. The record survives a revert or a compaction of etcd. */
 export class EtcdStates implements Disposable {
   readonly #keys: Keys;
-  readonly #heldUntilMs = new Map<string, number>();
+  readonly #currentUntilMs = new Map<string, number>();
   readonly #stop = new AbortController();
   /** When the last complete reading began. */
   #readMs = 0;
@@ -36,8 +36,8 @@ export class EtcdStates implements Disposable {
   }
 
   /** Returns a time shortly after etcd left this state, Infinity for the present one, and undefined for one that it never had. */
-  heldUntilMs(state: readonly StoredKey[]): number | undefined {
-    return this.#heldUntilMs.get(digestState(state));
+  currentUntilMs(state: readonly StoredKey[]): number | undefined {
+    return this.#currentUntilMs.get(digestState(state));
   }
 
   [Symbol.dispose](): void {
@@ -68,9 +68,9 @@ export class EtcdStates implements Disposable {
       found.unshift({ revision, digest: digestState(state) });
     }
     for (const next of found) {
-      if (this.#last !== undefined) this.#heldUntilMs.set(this.#last.digest, seenMs);
+      if (this.#last !== undefined) this.#currentUntilMs.set(this.#last.digest, seenMs);
       this.#last = next;
-      this.#heldUntilMs.set(this.#last.digest, Infinity);
+      this.#currentUntilMs.set(this.#last.digest, Infinity);
     }
     this.#readMs = beganMs;
   }

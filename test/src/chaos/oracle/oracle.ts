@@ -121,16 +121,16 @@ export class Oracle implements AsyncDisposable {
       this.#lastRestore = { remains: claim, state: restoreOnNewMachine(claim, this.#options.through) };
     }
     const state = await this.#lastRestore.state;
-    if (this.#states.heldUntilMs(state) === undefined) {
+    if (this.#states.currentUntilMs(state) === undefined) {
       await this.#states.catchUp(claim.atMs);
     }
-    const heldUntilMs = this.#states.heldUntilMs(state);
+    const currentUntilMs = this.#states.currentUntilMs(state);
     const newest = state.toSorted((left, right) => left.modRevision - right.modRevision).at(-1);
     const restored = `${state.length} keys, the newest ${newest?.key} of revision ${newest?.modRevision}`;
-    if (heldUntilMs === undefined) return `etcd never had the restored state (${restored})`;
-    const lagMs = claim.atMs - heldUntilMs;
+    if (currentUntilMs === undefined) return `etcd never had the restored state (${restored})`;
+    const lagMs = claim.atMs - currentUntilMs;
     this.#verdict.lagMsMax = Math.max(this.#verdict.lagMsMax, lagMs);
-    return heldUntilMs >= claim.untilMs
+    return currentUntilMs >= claim.untilMs
       ? undefined
       : `the restored state is ${Math.round(lagMs / 1_000)} s old (${restored})`;
   }

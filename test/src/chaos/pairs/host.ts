@@ -85,7 +85,7 @@ export class Host {
   }
 
   /** Returns whether a value lies in a message block of the private NATS. Files come and go while it looks. */
-  async holds(value: string): Promise<boolean> {
+  async contains(value: string): Promise<boolean> {
     for (const path of await this.stateFiles().catch(() => [])) {
       if (path.endsWith('.blk') && (await readFile(path).catch(() => '')).includes(value)) return true;
     }

@@ -189,8 +189,8 @@ export class Round {
     const last = this.#ledger.waiting.at(-1);
     if (last === undefined) return true;
     return await this.#await('the capture', async () => {
-      const held = await Promise.all(this.#site.hosts.map((host) => host.holds(last.value)));
-      return held.includes(true) || (await this.#areRestorable([last.revision]));
+      const found = await Promise.all(this.#site.hosts.map((host) => host.contains(last.value)));
+      return found.includes(true) || (await this.#areRestorable([last.revision]));
     });
   }
 

@@ -139,9 +139,9 @@ async function readStatus({ operator }: Fleet): Promise<ClusterStatus[]> {
   return (await callApi(operator, 'status', {}, { answer: statusAnswerSchema, timeoutMs: 60_000 })).clusters;
 }
 
-async function untilAll(fleet: Fleet, holds: (status: ClusterStatus) => boolean): Promise<void> {
+async function untilAll(fleet: Fleet, isMet: (status: ClusterStatus) => boolean): Promise<void> {
   await eventually(async () => {
-    const late = (await readStatus(fleet)).find((status) => !holds(status));
+    const late = (await readStatus(fleet)).find((status) => !isMet(status));
     assert.ok(late === undefined, JSON.stringify(late));
   }, WAIT);
 }

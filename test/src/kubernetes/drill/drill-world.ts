@@ -7,7 +7,7 @@ import { Repository, runCli, startDaemon, type CliOptions, type CliResult, type 
 import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
 import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';
 import { KmsPlugin } from './kms-plugin.ts';
-import { CUSTOM_KINDS, definitionOf, DEFINITIONS, HOLD } from './shop.ts';
+import { CUSTOM_KINDS, definitionOf, DEFINITIONS, FINALIZER } from './shop.ts';
 
 export const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const;
 
@@ -162,8 +162,8 @@ export class DrillWorld implements AsyncDisposable {
       for (const { path, object } of state.values()) {
         const { metadata, spec, status } = object as typeof object & Record<'spec' | 'status', Record<string, unknown>>;
         const finalizers = (metadata['finalizers'] ?? []) as string[];
-        if (metadata.deletionTimestamp !== undefined && finalizers.includes(HOLD)) {
-          const others = finalizers.filter((finalizer) => finalizer !== HOLD);
+        if (metadata.deletionTimestamp !== undefined && finalizers.includes(FINALIZER)) {
+          const others = finalizers.filter((finalizer) => finalizer !== FINALIZER);
           await call('PUT', path, { ...object, metadata: { ...metadata, finalizers: others } });
         }
         const isDeleted = object.kind === 'PersistentVolume' && spec['persistentVolumeReclaimPolicy'] === 'Delete';

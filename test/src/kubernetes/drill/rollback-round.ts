@@ -11,7 +11,7 @@ import { killedAtFirstWrite, undoArguments } from '../../rollback/run-rollback.t
 import type { KubernetesObject } from '../start-kubernetes.ts';
 import { isTracked, lasting, PATIENCE, type ClusterState, type Listed } from './cluster-state.ts';
 import type { DrillWorld } from './drill-world.ts';
-import { CONFIG_MAP, CUSTOM_KINDS, definitionOf, DEFINITIONS, DEPLOYMENT, HOLD, SECRET, Shop } from './shop.ts';
+import { CONFIG_MAP, CUSTOM_KINDS, definitionOf, DEFINITIONS, DEPLOYMENT, FINALIZER, SECRET, Shop } from './shop.ts';
 
 export const ROLLBACK_SCOPES = ['tenant', 'namespace', 'release'] as const;
 
@@ -87,21 +87,23 @@ export async function runRollbackRound(world: DrillWorld, { seed, scope, isKille
   if (isKilled) {
     await killedAtFirstWrite([...args, ...ALLOW_ALL], { keys, prefix: `${root}configmaps/${namespace}/`, run });
   }
-  const held = shop.pathOf(CONFIG_MAP, 'news-2');
+  const blocked = shop.pathOf(CONFIG_MAP, 'news-2');
   const finalizing = async (running: Promise<CliResult>): Promise<{ result: CliResult; hasRun: boolean }> => {
     const state = { hasEnded: false, hasRun: false };
     const ended = running.finally(() => (state.hasEnded = true));
     for (; !state.hasEnded; await delay(300)) {
-      const object = await call('GET', held).catch(() => undefined);
+      const object = await call('GET', blocked).catch(() => undefined);
       if (object?.metadata.deletionTimestamp === undefined) continue;
       state.hasRun = true;
       // After a conflict with another writer, the next turn reads it again.
-      await call('PUT', held, { ...object, metadata: { ...object.metadata, finalizers: [] } }).catch(() => undefined);
+      await call('PUT', blocked, { ...object, metadata: { ...object.metadata, finalizers: [] } }).catch(
+        () => undefined,
+      );
     }
     return { result: await ended, hasRun: state.hasRun };
   };
   const { result, hasRun } = await finalizing(run([...args, ...ALLOW_ALL]));
-  if (!hasRun) faults.push(`${held} went without its finalizer`);
+  if (!hasRun) faults.push(`${blocked} went without its finalizer`);
   const entriesOf = (state: ClusterState, isWanted: boolean) =>
     [...state].filter(([, one]) => isSelected(one) === isWanted);
   await judge('rollback', result, new Map([...entriesOf(then, true), ...entriesOf(now, false)]));
@@ -127,7 +129,7 @@ async function installChart(world: DrillWorld, namespace: string, version: 1 | 2
       ? []
       : [
           role(`${namespace}-2`),
-          { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'news-2', finalizers: [HOLD] } },
+          { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'news-2', finalizers: [FINALIZER] } },
         ]),
   ];
   await mkdir(join(chart, 'templates'), { recursive: true });

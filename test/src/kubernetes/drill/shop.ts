@@ -3,7 +3,7 @@ import { eventually } from '@etcd-ops/test-kit';
 import type { KubernetesObject, TestKubernetes } from '../start-kubernetes.ts';
 import { PATIENCE } from './cluster-state.ts';
 
-export const HOLD = 'drill.example/hold';
+export const FINALIZER = 'drill.example/hold';
 export const DEFINITIONS = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 interface Kind {
@@ -83,7 +83,7 @@ export class Shop {
       () => this.make(kindOf('v1', 'Service'), 'web', { spec: this.#nodePort() }),
       () => this.make(kindOf('v1', 'Pod'), 'alone', { spec: templateOf('alone').spec }),
       () => this.make(kindOf('apps/v1', 'DaemonSet'), 'agent', { spec: workloadOf('agent') }),
-      () => this.make(CONFIG_MAP, 'held', { metadata: { finalizers: [HOLD] } }),
+      () => this.make(CONFIG_MAP, 'held', { metadata: { finalizers: [FINALIZER] } }),
       () => this.make(kindOf('resource.k8s.io/v1', 'ResourceClaimTemplate'), 'gpu', { spec: { spec: {} } }),
     ];
     for (const extra of extras) if (this.#random.fraction() < 0.7) await extra();

@@ -48,8 +48,8 @@ export async function openStoppedMember(
   const { dataDir } = given;
   const walDir = given.walDir === join(dataDir, 'member', 'wal') ? undefined : given.walDir;
   requireDataDirectory(dataDir);
-  await using held = new AsyncDisposableStack();
-  if (!isPreview && held.use(await holdLock(dataDir)) === undefined) {
+  await using resources = new AsyncDisposableStack();
+  if (!isPreview && resources.use(await holdLock(dataDir)) === undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
         en: `Another restore is replacing the data in ${dataDir}`,
@@ -68,7 +68,7 @@ export async function openStoppedMember(
     throw inUse;
   }
   const facts = folder === undefined ? {} : await readMember(folder, walDir);
-  const kept = held.move();
+  const kept = resources.move();
   const hasData = folder !== undefined;
   return { dataDir, walDir, hasData, owner, inUse, ...facts, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }

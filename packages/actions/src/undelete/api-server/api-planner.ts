@@ -285,15 +285,15 @@ class ApiPlanner {
     const volume = await this.#context.api
       .get<ServedObject>(stablePath(location))
       .catch((error: unknown) => void refusalInPlan(error));
-    const [key, holder] = [claim.key.toString('latin1'), volume && claimOf(volume, location)];
-    if (volume === undefined || holder?.key !== key) return;
+    const [key, boundClaim] = [claim.key.toString('latin1'), volume && claimOf(volume, location)];
+    if (volume === undefined || boundClaim?.key !== key) return;
     if (oldVolumeOf(claim) !== undefined) this.#replaced.push(...replacementOf(key, source.stored.object, today));
     const isGoing =
       today === undefined ||
-      today.metadata.uid !== holder.uid ||
+      today.metadata.uid !== boundClaim.uid ||
       factsOf(today).isBeingDeleted ||
       condemningPodOf(today) !== undefined;
-    const verdict = judgeVolume(volume, isGoing && [oldUidOf(claim), today?.metadata.uid].includes(holder.uid));
+    const verdict = judgeVolume(volume, isGoing && [oldUidOf(claim), today?.metadata.uid].includes(boundClaim.uid));
     if (verdict !== undefined) this.#volumes.push({ key: volumeKey!, claim: key, ...verdict });
   }
 
@@ -344,11 +344,12 @@ class ApiPlanner {
       return note(returning.ending === 'erased' ? 'gone' : 'unknown');
     }
     if (volume === undefined || factsOf(volume).isBeingDeleted) return note((await this.#isCopy()) ? 'empty' : 'gone');
-    const holder = objectIn(fieldAt(volume, 'spec', 'claimRef'));
-    const isReleased = holder['uid'] === oldUidOf(claim);
+    const boundClaim = objectIn(fieldAt(volume, 'spec', 'claimRef'));
+    const isReleased = boundClaim['uid'] === oldUidOf(claim);
     const isFree =
-      textIn(holder['uid']) === '' &&
-      (textIn(holder['name']) === '' || (holder['name'] === object.name && holder['namespace'] === object.namespace));
+      textIn(boundClaim['uid']) === '' &&
+      (textIn(boundClaim['name']) === '' ||
+        (boundClaim['name'] === object.name && boundClaim['namespace'] === object.namespace));
     note(isReleased || isFree ? 'kept' : 'taken');
     return isReleased ? volume : undefined;
   }

@@ -11,8 +11,8 @@ import {
   type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
 import { oldUidOf, type LeftOutKey } from '@etcd-ops/undo/undelete';
+import { objectsThroughApi } from '../blocked-namespaces.ts';
 import { blockedWorkloads } from '../blocked-workloads.ts';
-import { objectsThroughApi } from '../held-namespaces.ts';
 import { describeKey } from '../plan-in-etcd.ts';
 import type { UndeleteResult, VanishedKey } from '../undelete-result.ts';
 import type { ApiContext, ApiStep, PlannedObjects } from './api-planner.ts';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { heldNamespaces, objectsThroughApi } from '../held-namespaces.ts';
+import { findBlockedNamespaces, objectsThroughApi } from '../blocked-namespaces.ts';
 import { missingReferences } from '../missing-references.ts';
 import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describeChosenMoment, type SavedKeys } from '../read-saved-keys.ts';
@@ -48,7 +48,7 @@ export async function planThroughApi(
     })),
     ...describeGuards(facts, { saved, head: undefined, notFound: await namesNotFound(request, saved, emptyStore) }),
     ...(await describeVolumes({ ...facts, steps }, saved, encryption)),
-    ...(await heldNamespaces(facts.terminatingNamespaces, saved, objectsThroughApi(api))),
+    ...(await findBlockedNamespaces(facts.terminatingNamespaces, saved, objectsThroughApi(api))),
   };
   return { ...planned, request, result, confirmation: confirmationOf(planned, api.server) };
 }

@@ -144,20 +144,20 @@ async function restorePolicy(
   const volume = await access(location);
   if (volume === undefined) return 'lost';
   if (volume === 'unreadable') return 'kept';
-  const holder = claimOf(volume.object, location);
-  if (holder === undefined) return 'kept';
+  const boundClaim = claimOf(volume.object, location);
+  if (boundClaim === undefined) return 'kept';
   const [claim, namespace] = [
-    await access(locate(holder.key, report)),
-    await access(locate(holder.namespaceKey, report)),
+    await access(locate(boundClaim.key, report)),
+    await access(locate(boundClaim.namespaceKey, report)),
   ];
   if (typeof claim !== 'object') return 'kept';
   const isGoing = [volume, claim, namespace].some(
     (one) => typeof one === 'object' && factsOf(one.object).isBeingDeleted,
   );
   const { uid } = factsOf(claim.object);
-  const isOurs = volumeNameOf(claim.object) === location.name && [uid, ''].includes(holder.uid);
+  const isOurs = volumeNameOf(claim.object) === location.name && [uid, ''].includes(boundClaim.uid);
   if (isGoing || !isOurs || condemningPodOf(claim.object) !== undefined) return 'kept';
-  if (holder.uid !== uid || !isBound(volume.object)) return 'unbound';
+  if (boundClaim.uid !== uid || !isBound(volume.object)) return 'unbound';
   const former = formerPolicyOf(volume.object);
   if (former !== undefined && (keptFrom !== undefined || wasReleased === true)) return 'bound-and-kept';
   return former === undefined || (await volume.setPolicies(returning(former))) ? 'bound' : 'unbound';

@@ -25,7 +25,7 @@ interface SyntaxNode {
 }
 
 /** Lists of words are commands where they have such a name, or are given to or returned by such a function. */
-const COMMAND_HOLDER = /^(?:command|words|runCommand|rejoin\w+)$/;
+const COMMAND_NAME = /^(?:command|words|runCommand|rejoin\w+)$/;
 const OTHER_PROGRAMS = new Set(['etcd', 'etcdctl', 'kubectl', 'kubeadm', 'nats', 'sudo']);
 /** Matches a command in backquotes, and a text that is a command with a flag. */
 const QUOTED = /`(?:sudo )?etcd-ops ([a-z][^`]*)`|^\s*(?:sudo )?etcd-ops ([a-z-]+(?: \S+)? --?[a-z].*)$/g;
@@ -33,10 +33,10 @@ const QUOTED = /`(?:sudo )?etcd-ops ([a-z][^`]*)`|^\s*(?:sudo )?etcd-ops ([a-z-]
 /** Finds the commands and options of etcd-ops that a source file suggests. */
 export function findSuggestions(source: string, lang: 'ts' | 'tsx' = 'ts'): Suggestion[] {
   const found: Suggestion[] = [];
-  const visit = (value: unknown, holder: string): void => {
+  const visit = (value: unknown, outerName: string): void => {
     if (typeof value !== 'object' || value === null) return;
     const node = value as SyntaxNode;
-    const name = (node.callee?.property ?? node.callee ?? node.key ?? node.id)?.name ?? holder;
+    const name = (node.callee?.property ?? node.callee ?? node.key ?? node.id)?.name ?? outerName;
     for (const [kind, words] of suggestionsOf(node, name)) {
       if ((words[0] ?? UNKNOWN) !== UNKNOWN) {
         found.push({ kind, words, line: source.slice(0, node.start).split('\n').length });
@@ -57,7 +57,7 @@ function suggestionsOf(node: SyntaxNode, name: string): [Suggestion['kind'], str
     const at = words.indexOf('etcd-ops');
     if (at >= 0) return textOf(node.elements[at + 1]) === UNKNOWN ? [] : [['quote', words.slice(at + 1)]];
     const first = textOf(node.elements[0]);
-    return COMMAND_HOLDER.test(name) && /^[a-z]/.test(first) && !OTHER_PROGRAMS.has(first) ? [['command', words]] : [];
+    return COMMAND_NAME.test(name) && /^[a-z]/.test(first) && !OTHER_PROGRAMS.has(first) ? [['command', words]] : [];
   }
   return [...textOf(node).matchAll(QUOTED)].map(([, quoted, whole]) => {
     const words = (quoted ?? whole)!.match(/(?:'[^']*'|"[^"]*"|\S)+/g)!;

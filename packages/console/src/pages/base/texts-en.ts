@@ -65,8 +65,8 @@ export const TEXTS_EN = {
     gaps === 0
       ? `The backups go back to ${time}, without gaps.`
       : `The backups go back to ${time}, with ${count(gaps, 'gap')}.`,
-  fileHolds: (from: string, to: string) => `Revisions ${from} to ${to}`,
-  fileHoldsWhy: 'A snapshot file has no timestamps, so choose a revision instead of a time.',
+  fileRevisions: (from: string, to: string) => `Revisions ${from} to ${to}`,
+  fileRevisionsWhy: 'A snapshot file has no timestamps, so choose a revision instead of a time.',
   range: 'Range',
   rangeNames: {
     fiveMinutes: '5 min',

@@ -61,8 +61,8 @@ export const TEXTS_ZH: Texts = {
   nothingRestorable: '尚无可恢复的内容',
   nothingRestorableWhy: '没有完整的全量备份。',
   anySince: (time, gaps) => (gaps === 0 ? `备份始于 ${time}，没有缺口。` : `备份始于 ${time}，有 ${gaps} 处缺口。`),
-  fileHolds: (from, to) => `Revision ${from} 至 ${to}`,
-  fileHoldsWhy: '快照文件不记录时间，请选择 revision。',
+  fileRevisions: (from, to) => `Revision ${from} 至 ${to}`,
+  fileRevisionsWhy: '快照文件不记录时间，请选择 revision。',
   range: '范围',
   rangeNames: {
     fiveMinutes: '5 分',

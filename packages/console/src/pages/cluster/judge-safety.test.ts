@@ -2,8 +2,8 @@ import type { Timeline } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
 import { judgeSafety, lastTest } from './judge-safety.ts';
 
-const HOLDING = { chain: 'yes', history: 'yes', keys: 'yes', records: 'yes', etcd: 'yes', alerts: 'yes' } as const;
-const CALM = { invariants: HOLDING, problems: 0, isAsking: false };
+const ALL_TRUE = { chain: 'yes', history: 'yes', keys: 'yes', records: 'yes', etcd: 'yes', alerts: 'yes' } as const;
+const CALM = { invariants: ALL_TRUE, problems: 0, isAsking: false };
 
 test('only evidence without a problem makes a cluster well', () => {
   expect(judgeSafety(CALM)).toBe('well');
@@ -13,12 +13,12 @@ test('only evidence without a problem makes a cluster well', () => {
 });
 
 test.for(['chain', 'history', 'etcd'])('without evidence of %s, the state is unknown, also beside a warning', (id) => {
-  const invariants = { ...HOLDING, [id]: 'unknown' } as const;
+  const invariants = { ...ALL_TRUE, [id]: 'unknown' } as const;
   for (const problems of [0, 1]) expect(judgeSafety({ ...CALM, invariants, problems })).toBe('unknown');
 });
 
-test.for(Object.keys(HOLDING))('a broken invariant %s is a risk', (id) => {
-  expect(judgeSafety({ ...CALM, invariants: { ...HOLDING, [id]: 'no' } })).toBe('at-risk');
+test.for(Object.keys(ALL_TRUE))('a broken invariant %s is a risk', (id) => {
+  expect(judgeSafety({ ...CALM, invariants: { ...ALL_TRUE, [id]: 'no' } })).toBe('at-risk');
 });
 
 const [EARLY, LATE] = ['2027-01-01T00:00:00Z', '2027-01-02T00:00:00Z'];

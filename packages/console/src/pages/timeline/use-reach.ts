@@ -19,7 +19,7 @@ export function useReach(
   }
   if (newest.time === undefined) {
     const [from, to] = [first.from.toLocaleString(language), newest.revision.toLocaleString(language)];
-    return { title: texts.fileHolds(from, to), note: texts.fileHoldsWhy };
+    return { title: texts.fileRevisions(from, to), note: texts.fileRevisionsWhy };
   }
   // Round the start time up to a whole second, as `etcd-ops list` does. Rounding down would show a time that cannot be restored.
   const since = shortTime(Math.ceil(Date.parse(first.fromTime ?? newest.time) / 1_000) * 1_000, language);

@@ -21,7 +21,7 @@ export function PlanNeeds({ plan }: { plan: Needs }): ReactNode {
       {terminating !== undefined && (
         <p className="plan-warning">
           {(mustWait(plan) ? texts.terminating : texts.skipped)(terminating)}
-          {holders.map(({ name, finalizers }) => ` ${texts.holder(name, finalizers.join(', '))}`).join('')}
+          {holders.map(({ name, finalizers }) => ` ${texts.blocker(name, finalizers.join(', '))}`).join('')}
         </p>
       )}
       {missingReferences !== undefined && <p className="plan-warning">{texts.missingReferences(missingReferences)}</p>}

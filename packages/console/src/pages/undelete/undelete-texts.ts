@@ -40,7 +40,7 @@ const EN = {
       : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone, or Kubernetes will delete these keys again.`,
   skipped: (names: readonly string[]) =>
     `These namespaces are skipped because they are still being deleted: ${names.join(', ')}. Try again after they have been deleted.`,
-  holder: (name: string, finalizers: string) =>
+  blocker: (name: string, finalizers: string) =>
     `${name} blocks the deletion of its namespace with the finalizer ${finalizers}.`,
   missingReferences: (names: readonly string[]) =>
     `The restored objects refer to other objects that are missing. The restored objects will not work until you undelete or create the following: ${names.join(', ')}.`,
@@ -87,7 +87,7 @@ const ZH: UndeleteTexts = {
   terminating: (names) => `命名空间 ${names.join('、')} 仍在删除中。请等待删除完成，否则这些 key 会被一并删除。`,
   changedSince: '此后已变更且保持不变的内容',
   skipped: (names) => `命名空间 ${names.join('、')} 仍在删除中，因此不在本计划内。请在删除完成后重新比较。`,
-  holder: (name, finalizers) => `${name} 的 finalizer ${finalizers} 阻止了删除。`,
+  blocker: (name, finalizers) => `${name} 的 finalizer ${finalizers} 阻止了删除。`,
   missingReferences: (names) => `在找回或创建以下对象之前，依赖它们的对象无法工作：${names.join('、')}。`,
   lostByOverwriting: '将被覆盖的内容',
   andMore: (value) => `另有 ${number(value)} 个 key。全部差异见 Key 页面。`,

@@ -16,7 +16,7 @@ export interface FakeHostOptions {
 }
 
 /**
- * Gives this process another /proc and /sys, until the result is disposed of. Without it, `holdsEtcd` says "unknown" in
+ * Gives this process another /proc and /sys, until the result is disposed of. Without it, `containsEtcd` says "unknown" in
  * tests. It says "no" with `fakeHost()`, and "yes" with `fakeHost({ etcd: { data: '8:1' } })`.
  */
 export function fakeHost({ mounts = {}, etcd, hidesProcesses = false, files }: FakeHostOptions = {}) {

@@ -113,8 +113,10 @@ export async function openAgeHeader(
     throw damagedAge('its header fails its authentication', cause);
   });
   if (unwrapped !== 'no-identity') return { ...unwrapped, facts };
-  const holder = facts?.recipients.find((fingerprint) => identities.fingerprints.includes(fingerprint));
-  if (holder !== undefined) throw damagedAge(`the private key for its recipient ${holder} cannot decrypt its header`);
+  const recipient = facts?.recipients.find((fingerprint) => identities.fingerprints.includes(fingerprint));
+  if (recipient !== undefined) {
+    throw damagedAge(`the private key for its recipient ${recipient} cannot decrypt its header`);
+  }
   throw identityMissing(name, facts, identities);
 }
 

@@ -77,11 +77,11 @@ async function* byBlocks(
 
 /** Cuts a stream of bytes into blocks of one size. A block that may be the last is held back until more bytes arrive. */
 class BlockCutter {
-  readonly #held: Buffer;
-  #heldBytes = 0;
+  readonly #buffer: Buffer;
+  #bufferedBytes = 0;
 
   constructor(blockBytes: number) {
-    this.#held = Buffer.allocUnsafeSlow(blockBytes);
+    this.#buffer = Buffer.allocUnsafeSlow(blockBytes);
   }
 
   /**
@@ -89,21 +89,21 @@ class BlockCutter {
    * ends.
    */
   *add(bytes: Buffer): Generator<Buffer, void, undefined> {
-    const size = this.#held.length;
+    const size = this.#buffer.length;
     let offset = 0;
-    if (this.#heldBytes > 0) {
-      offset = bytes.copy(this.#held, this.#heldBytes);
-      this.#heldBytes += offset;
+    if (this.#bufferedBytes > 0) {
+      offset = bytes.copy(this.#buffer, this.#bufferedBytes);
+      this.#bufferedBytes += offset;
       if (offset === bytes.length) return;
-      this.#heldBytes = 0;
-      yield this.#held;
+      this.#bufferedBytes = 0;
+      yield this.#buffer;
     }
     for (; bytes.length - offset > size; offset += size) yield bytes.subarray(offset, offset + size);
-    this.#heldBytes = bytes.copy(this.#held, 0, offset);
+    this.#bufferedBytes = bytes.copy(this.#buffer, 0, offset);
   }
 
   /** Returns the last block, which is empty only if there were no bytes at all. */
   last(): Buffer {
-    return this.#held.subarray(0, this.#heldBytes);
+    return this.#buffer.subarray(0, this.#bufferedBytes);
   }
 }

@@ -94,13 +94,13 @@ export class LiveRows {
     const slots = this.#slots;
     const mask = slots.length - 1;
     let slot = (hash * SLOT_WORDS) & mask;
-    while (slots[slot] !== 0 && (slots[slot + 1] !== hash || !this.#holds(slots[slot]! - 1, buffer, key))) {
+    while (slots[slot] !== 0 && (slots[slot + 1] !== hash || !this.#hasKeyAt(slots[slot]! - 1, buffer, key))) {
       slot = (slot + SLOT_WORDS) & mask;
     }
     return slot;
   }
 
-  #holds(address: number, buffer: Uint8Array, { start, end }: KeySpan): boolean {
+  #hasKeyAt(address: number, buffer: Uint8Array, { start, end }: KeySpan): boolean {
     const { bytes, words } = this.#chunks[address >>> CHUNK_SHIFT]!;
     const unit = address & (CHUNK_UNITS - 1);
     if (words[unit * 2 + 3] !== end - start) return false;

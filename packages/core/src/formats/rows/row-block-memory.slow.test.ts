@@ -7,14 +7,14 @@ import { RowBlockBuilder } from './row-block.ts';
 test('a builder releases the memory of a large block after a small one', () => {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
-  const heldBytes = (): number => {
+  const retainedBytes = (): number => {
     // Unreachable buffers are freed in the background; the second collection waits for that.
     collect();
     collect();
     return bufferBytes();
   };
   const builders = Array.from({ length: 100 }, () => new RowBlockBuilder());
-  const before = heldBytes();
+  const before = retainedBytes();
   const take = (valueBytes: number): void => {
     for (const builder of builders) {
       builder.append(1, 0, false, Buffer.alloc(valueBytes));
@@ -22,8 +22,8 @@ test('a builder releases the memory of a large block after a small one', () => {
     }
   };
   take(100);
-  expect(heldBytes() - before).toBeLessThan(builders.length * 2_000);
+  expect(retainedBytes() - before).toBeLessThan(builders.length * 2_000);
   take(100_000);
   take(100);
-  expect(heldBytes() - before).toBeLessThan(builders.length * 2_000);
+  expect(retainedBytes() - before).toBeLessThan(builders.length * 2_000);
 });

@@ -180,15 +180,15 @@ class ObjectChecksum {
       if (this.#item.kind === 'full') this.#hash.update(chunk);
       return;
     }
-    const held = Buffer.concat([this.#tail, chunk.subarray(Math.max(0, chunk.length - DELTA_SHA256_BYTES))]);
+    const joined = Buffer.concat([this.#tail, chunk.subarray(Math.max(0, chunk.length - DELTA_SHA256_BYTES))]);
     if (chunk.length >= DELTA_SHA256_BYTES) {
       this.#hash.update(this.#tail).update(chunk.subarray(0, chunk.length - DELTA_SHA256_BYTES));
-      this.#tail = Buffer.from(held.subarray(held.length - DELTA_SHA256_BYTES));
+      this.#tail = Buffer.from(joined.subarray(joined.length - DELTA_SHA256_BYTES));
       return;
     }
-    const over = Math.max(0, held.length - DELTA_SHA256_BYTES);
-    this.#hash.update(held.subarray(0, over));
-    this.#tail = Buffer.from(held.subarray(over));
+    const over = Math.max(0, joined.length - DELTA_SHA256_BYTES);
+    this.#hash.update(joined.subarray(0, over));
+    this.#tail = Buffer.from(joined.subarray(over));
   }
 
   /** @throws ObjectProblem */

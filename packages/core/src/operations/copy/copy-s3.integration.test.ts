@@ -72,12 +72,12 @@ describe('from a directory to S3', () => {
   test.each(['UploadPart', 'CompleteMultipartUpload', 'PutObject'])(
     'killed at %s: no incomplete object is visible, and the next run finishes the copy',
     async (operation) => {
-      const held = Promise.withResolvers<void>();
+      const paused = Promise.withResolvers<void>();
       let arrived = false;
       s3.server.faults.add({
         operation,
         matches: () => (arrived = true),
-        effect: { kind: 'hold', until: held.promise },
+        effect: { kind: 'hold', until: paused.promise },
       });
       const specs = [{ provider: 'Local', bucket: fixture.source.root }, s3.spec()].map((spec) => JSON.stringify(spec));
       const child = spawn(process.execPath, [join(import.meta.dirname, 'testing', 'copier.ts'), CLUSTER, ...specs], {
@@ -88,7 +88,7 @@ describe('from a directory to S3', () => {
       await eventually(() => arrived);
       child.kill('SIGKILL');
       await once(child, 'close');
-      held.resolve();
+      paused.resolve();
       expect(told).toBe('');
 
       const target = await s3.open();

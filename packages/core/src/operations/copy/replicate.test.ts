@@ -35,7 +35,7 @@ async function pin(store: ObjectStore, revision: number): Promise<string> {
   return record.id;
 }
 
-async function held(store: ObjectStore) {
+async function contentsOf(store: ObjectStore) {
   const { retention, timelines, foreign } = await readInventory(store, cluster);
   const fulls = timelines[0]!.fulls.map(({ revision }) => revision);
   return { pins: retention?.pins.map(({ record }) => record.revision) ?? [], fulls, foreign };
@@ -45,11 +45,11 @@ test('a pin arrives with its backup, and its removal spares the pins of the repl
   await using stores = await TwoStores.make(FULLS);
   const id = await pin(stores.source, 10);
   await send(stores);
-  expect(await held(stores.target)).toEqual({ pins: [10], fulls: [10, 30], foreign: [] });
+  expect(await contentsOf(stores.target)).toEqual({ pins: [10], fulls: [10, 30], foreign: [] });
   await pin(stores.target, 30);
   await removePin(stores.source, { cluster, id });
   await send(stores, 'cp2');
-  expect((await held(stores.target)).pins).toEqual([30]);
+  expect((await contentsOf(stores.target)).pins).toEqual([30]);
 });
 
 test('a pin that the source has lost stays in the replica', async () => {
@@ -67,7 +67,7 @@ test('a pin that the source has lost stays in the replica', async () => {
   await expect(send(stores, 'rehearsal')).rejects.toMatchObject({ code: 'STORE_EXISTS' });
   await send(stores);
   await send(stores);
-  expect((await held(target)).pins).toEqual([10]);
+  expect((await contentsOf(target)).pins).toEqual([10]);
 });
 
 test('a full that the replica has lost is copied again, unless the manifest there is another', async () => {
@@ -77,7 +77,7 @@ test('a full that the replica has lost is copied again, unless the manifest ther
   const { key } = (await readInventory(target, cluster)).timelines[0]!.fulls[0]!;
   await target.delete([key]);
   await send(stores);
-  expect((await held(target)).fulls).toEqual([30]);
+  expect((await contentsOf(target)).fulls).toEqual([30]);
 
   await target.delete([key]);
   await target.put(`${key}.json`, Buffer.from('{}'));
@@ -111,13 +111,13 @@ test('a release waits for each replica, outlasts a copy back, and leaves nothing
   await removePin(source, { cluster, id });
   await send(stores);
   await copyRepository({ source: late, target: source, cluster });
-  expect(await Promise.all([source, target, late].map(held))).toMatchObject([
+  expect(await Promise.all([source, target, late].map(contentsOf))).toMatchObject([
     { pins: [], foreign: [] },
     { pins: [] },
     { pins: [10] },
   ]);
   await sendLate();
-  expect((await held(late)).pins).toEqual([]);
+  expect((await contentsOf(late)).pins).toEqual([]);
   expect([...(await contentOf(source)).keys()].filter((key) => key.includes(id))).toEqual([]);
 });
 
@@ -127,7 +127,7 @@ test('a damaged receipt does not keep another host of the same store from copyin
   await stores.source.put(receiptKey(cluster, 'far'), Buffer.from('torn'));
   await putFull(stores.source, { revision: 40 });
   await send(stores, 'cp2');
-  expect((await held(stores.target)).fulls).toEqual([30, 40]);
+  expect((await contentsOf(stores.target)).fulls).toEqual([30, 40]);
 });
 
 test.for([{ dryRun: true }, { pins: false }, { scope: { kind: 'newest' } }] as const)(
@@ -139,9 +139,9 @@ test.for([{ dryRun: true }, { pins: false }, { scope: { kind: 'newest' } }] as c
     await send(stores);
     await removePin(source, { cluster, id });
     await replicate({ source, target, cluster, destination: 'far', host: 'cp1', ...part });
-    expect((await held(target)).pins).toEqual([10]);
+    expect((await contentsOf(target)).pins).toEqual([10]);
     await send(stores);
-    expect((await held(target)).pins).toEqual([]);
+    expect((await contentsOf(target)).pins).toEqual([]);
   },
 );
 
@@ -155,7 +155,7 @@ test('a pin that was made again after its release stays in the replica', async (
   await removePin(source, { cluster, id });
   await source.put(key, body);
   await send(stores);
-  expect((await held(target)).pins).toEqual([10]);
+  expect((await contentsOf(target)).pins).toEqual([10]);
 });
 
 test.for<[Partial<CopyReceipt> | undefined, Partial<CopyReceipt>, boolean]>([
@@ -229,8 +229,8 @@ test.for(['STORE_DENIED', 'STORE_REFUSED'] as const)(
         { ...refusal, call: 'delete' },
       ]),
     });
-    expect((await held(target)).pins).toEqual([10]);
+    expect((await contentsOf(target)).pins).toEqual([10]);
     await send(stores);
-    expect((await held(target)).pins).toEqual([]);
+    expect((await contentsOf(target)).pins).toEqual([]);
   },
 );

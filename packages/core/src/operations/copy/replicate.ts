@@ -44,7 +44,7 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
     await ifPermitted(async () => {
       // Before removing a pin from the off-site copy, check that the source still does not have it. A removed pin may have been created
       // again under the same ID, because the pins for a dispute (disputes.ts) have fixed IDs.
-      if ((await holdsPin(target, pinKey)) && !(await holdsPin(source, pinKey))) await endRecord(target, pinKey);
+      if ((await hasPin(target, pinKey)) && !(await hasPin(source, pinKey))) await endRecord(target, pinKey);
       await source.delete([noteKey]);
     });
   }
@@ -107,7 +107,7 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   });
 }
 
-async function holdsPin(store: ObjectStore, key: string): Promise<boolean> {
+async function hasPin(store: ObjectStore, key: string): Promise<boolean> {
   const found = await store.stat(key);
   return found !== undefined && found.bytes !== ENDED_RECORD.length;
 }

@@ -48,22 +48,22 @@ export async function* readDeltaJson(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Buffer, void, undefined> {
   const hash = createHash('sha256');
-  let held: Buffer = NOTHING;
+  let tail: Buffer = NOTHING;
   const stored = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal });
   for await (const chunk of decompressed(stored, codec)) {
     // Always hold back the last bytes, because they are the hash if the file ends here.
-    const bytes = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
+    const bytes = tail.length === 0 ? chunk : Buffer.concat([tail, chunk]);
     const end = Math.max(0, bytes.length - SHA256_BYTES);
     const body = bytes.subarray(0, end);
-    held = Buffer.from(bytes.subarray(end));
+    tail = Buffer.from(bytes.subarray(end));
     if (body.includes(0)) throw wrong('it contains zero bytes before the SHA-256 at its end, so it is not JSON');
     hash.update(body);
     if (end > 0) yield body;
   }
-  if (held.length < SHA256_BYTES) throw wrong('it is too short to end with a SHA-256 checksum');
+  if (tail.length < SHA256_BYTES) throw wrong('it is too short to end with a SHA-256 checksum');
   const found = hash.digest('hex');
-  if (found !== held.toString('hex')) {
-    throw wrong(`its SHA-256 is ${found}, but the checksum at its end is ${held.toString('hex')}`);
+  if (found !== tail.toString('hex')) {
+    throw wrong(`its SHA-256 is ${found}, but the checksum at its end is ${tail.toString('hex')}`);
   }
 }
 

@@ -36,8 +36,8 @@ async function addDeltas(
     const first = Math.max(rows[0]!.main, part[0]!.main - (options.back ?? 0));
     const last = part.at(-1)!.main;
     const lease: LeaseRecord = { id: BigInt(last % 5), grantedTtlSeconds: 60, askedAtRevision: last, source: 'ttl' };
-    const held = rows.filter(({ main }) => main >= first && main <= last);
-    await repository.addDelta(held, { leases: [lease], lastObservedMs: (timeMs += 20_000) });
+    const inRange = rows.filter(({ main }) => main >= first && main <= last);
+    await repository.addDelta(inRange, { leases: [lease], lastObservedMs: (timeMs += 20_000) });
   }
 }
 

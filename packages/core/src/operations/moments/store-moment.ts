@@ -15,9 +15,9 @@ export function revisionMissing(
   source: string,
   { lowest, newest, wanted }: { lowest: Revision; newest: Revision; wanted: Revision },
 ): EtcdOpsError {
-  const held = lowest === newest ? `only revision ${newest}` : `the revisions ${lowest} to ${newest}`;
+  const covered = lowest === newest ? `only revision ${newest}` : `the revisions ${lowest} to ${newest}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
-    message: `${source} contains ${held}, not ${wanted}`,
+    message: `${source} contains ${covered}, not ${wanted}`,
     remedy:
       lowest === newest
         ? { en: 'Specify the revision that is available, or omit the revision.', zh: '请指定该 revision，或将其省略。' }

@@ -36,11 +36,12 @@ test('a request of the old API changes no key of the new one', () => {
 test('merged spans contain the same keys, without gaps', () => {
   const key = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), minLength: 1, maxLength: 3 });
   const span = fc.tuple(key, fc.oneof(key, fc.constantFrom('', '\0'))).map(([from, end]) => spanOf(from, end));
-  const holds = ({ from, to }: KeySpan, wanted: string): boolean => wanted >= from && (to === undefined || wanted < to);
+  const contains = ({ from, to }: KeySpan, wanted: string): boolean =>
+    wanted >= from && (to === undefined || wanted < to);
   const property = fc.property(fc.array(span, { maxLength: 6 }), key, (spans, wanted) => {
     const merged = mergeSpans(spans);
-    const expected = spans.some((one) => holds(one, wanted));
-    expect(merged.some((one) => holds(one, wanted))).toBe(expected);
+    const expected = spans.some((one) => contains(one, wanted));
+    expect(merged.some((one) => contains(one, wanted))).toBe(expected);
     expect(covers(merged, spanOf(wanted, ''))).toBe(expected);
     for (const [index, { to }] of merged.slice(0, -1).entries()) expect(to! < merged[index + 1]!.from).toBe(true);
   });

@@ -270,9 +270,12 @@ async function isEmptyDirectory(target: string): Promise<boolean> {
   if (type === undefined) return false;
   if (type === 'other') throw occupied(target, 'it is not a directory');
   if (type === 'dangling') throw occupied(target, 'it is a symbolic link whose target does not exist');
-  const held = readdirSync(target).filter(occupies);
-  if (held.length > 0) {
-    throw occupied(target, `it contains '${held[0]}'${held.length > 1 ? ` and ${held.length - 1} more` : ''}`);
+  const occupants = readdirSync(target).filter(occupies);
+  if (occupants.length > 0) {
+    throw occupied(
+      target,
+      `it contains '${occupants[0]}'${occupants.length > 1 ? ` and ${occupants.length - 1} more` : ''}`,
+    );
   }
   return true;
 }

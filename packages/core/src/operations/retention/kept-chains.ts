@@ -47,7 +47,7 @@ export function keptChains(
   );
   const keys = new Set(all.map(({ key }) => key));
   const unusable = unusableObjects(inventory);
-  const held: RequiredFulls = {
+  const required: RequiredFulls = {
     newest: newestChain?.full.key,
     newestTrusted: all.findLast(({ key }) => !unusable.has(key))?.key,
     newestCounted: counted.at(-1)?.key,
@@ -55,7 +55,9 @@ export function keptChains(
     wanted,
     hosts: newestHostFiles(all),
   };
-  const forced = new Set([...wanted.keys(), held.newest, held.proven?.record.full].filter((key) => key !== undefined));
+  const forced = new Set(
+    [...wanted.keys(), required.newest, required.proven?.record.full].filter((key) => key !== undefined),
+  );
   const windowMs = policy.windowMs;
   const needs =
     windowMs > 0
@@ -66,7 +68,7 @@ export function keptChains(
       const own = chainsOf.get(timeline)!;
       const window = needs.get(timeline);
       const pins = (options.pins ?? []).filter((pin) => pin.timeline === timeline);
-      const kept = keptOf(own, held, { window, pins, withBase: policy.deltaRetention === 'with-base' });
+      const kept = keptOf(own, required, { window, pins, withBase: policy.deltaRetention === 'with-base' });
       return [timeline, { ...kept, chains: own, window, isClosed: timeline < (lastWithFull?.timeline ?? 0) }];
     }),
   );

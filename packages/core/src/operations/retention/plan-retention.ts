@@ -137,12 +137,12 @@ export function keepLockedObjects(plan: RetentionPlan, locked: ReadonlyMap<strin
   if (locked === undefined || locked.size === 0) return plan;
   const lockOf = ({ keys }: RetentionDecision): string | undefined =>
     keys.map((key) => locked.get(key)).find((lock) => lock !== undefined);
-  const held = plan.remove.flatMap((decision): RetentionDecision[] => {
+  const keptByLock = plan.remove.flatMap((decision): RetentionDecision[] => {
     const lock = lockOf(decision);
     return lock === undefined ? [] : [{ ...decision, code: 'locked', reason: `${lock}; ${decision.reason}` }];
   });
   return {
-    keep: [...plan.keep, ...held],
+    keep: [...plan.keep, ...keptByLock],
     remove: plan.remove.filter((decision) => lockOf(decision) === undefined),
   };
 }

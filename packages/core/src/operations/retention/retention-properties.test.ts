@@ -11,13 +11,13 @@ import type { RetentionOptions } from './retention-options.ts';
 import type { RetentionPlan } from './retention-decision.ts';
 import type { RetentionPolicy, RetentionRule } from './policy.ts';
 import {
-  heldOptions,
   leaseEntry,
   NOW_MS,
-  retentionHeld,
+  protectionOptions,
   retentionHistory,
   retentionHistoryOnTime,
   retentionPolicy,
+  retentionProtections,
 } from './testing/retention-arbitrary.ts';
 
 /** The same histories in every run of the suite; another seed gives others. */
@@ -190,8 +190,8 @@ function resolve(
   const seen = new Map(
     timelines.map(({ timeline, deltas }) => {
       const before = whole.timelines.find((one) => one.timeline === timeline)!.deltas;
-      const held = before.filter(({ first, last }) => deltas.some((one) => one.first <= first && one.last >= last));
-      const times = held.map(({ last, lastObservedMs }) => ({ revision: last, observedMs: lastObservedMs }));
+      const covered = before.filter(({ first, last }) => deltas.some((one) => one.first <= first && one.last >= last));
+      const times = covered.map(({ last, lastObservedMs }) => ({ revision: last, observedMs: lastObservedMs }));
       return [timeline, times.filter(({ observedMs }) => observedMs > 0)] as const;
     }),
   );
@@ -207,7 +207,7 @@ const scenario = fc.noBias(
   fc.record({
     inventory: retentionHistory,
     policy: retentionPolicy,
-    held: retentionHeld,
+    protections: retentionProtections,
     /** Position of a crash. */
     cut: fc.double({ min: 0, max: 1, noNaN: true }),
     /** Selects the deletions that one run performs. The others are pending, rejected or not yet due. */
@@ -218,8 +218,8 @@ const scenario = fc.noBias(
 describe('over random histories', () => {
   test('no plan breaks a guarantee, wherever it is interrupted', { timeout: 600_000 }, () => {
     fc.assert(
-      fc.property(scenario, ({ inventory, policy, held, cut, some }) => {
-        const options = heldOptions(inventory, held);
+      fc.property(scenario, ({ inventory, policy, protections, cut, some }) => {
+        const options = protectionOptions(inventory, protections);
         const plan = planRetention(inventory, policy, options);
         expectWholeAndOnce(inventory, plan);
         const going = new Set(plan.remove.flatMap(({ keys }) => keys));
@@ -244,7 +244,7 @@ describe('over random histories', () => {
 
   test('the leases of what stays are kept, and so are captured revisions that no full has reached yet', () => {
     fc.assert(
-      fc.property(scenario, ({ inventory, policy, held, some }) => {
+      fc.property(scenario, ({ inventory, policy, protections, some }) => {
         for (const one of inventory.timelines) {
           const ends = [
             ...one.fulls.map(({ revision }) => revision),
@@ -255,7 +255,10 @@ describe('over random histories', () => {
             .sort((a, b) => a - b)
             .map((end) => leaseEntry(one.timeline, end, some.next().value === true ? NOW_MS : 0));
         }
-        const { remove } = planRetention(inventory, policy, { ...heldOptions(inventory, held), locked: new Map() });
+        const { remove } = planRetention(inventory, policy, {
+          ...protectionOptions(inventory, protections),
+          locked: new Map(),
+        });
         const gone = new Set(remove.flatMap(({ keys }) => keys));
         const stays = ({ key }: { key: string }): boolean => !gone.has(key);
         const open = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
@@ -281,7 +284,7 @@ describe('over random histories', () => {
 
   test('the newest files of each host are kept, and other files go with their full, before its data', () => {
     fc.assert(
-      fc.property(scenario, ({ inventory, policy, held, some }) => {
+      fc.property(scenario, ({ inventory, policy, protections, some }) => {
         const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
         for (const full of fulls) {
           const hosts = ['a', 'b'].filter(() => some.next().value === true);
@@ -293,7 +296,9 @@ describe('over random histories', () => {
             modifiedAtMs: 0,
           }));
         }
-        const gone = planRetention(inventory, policy, heldOptions(inventory, held)).remove.flatMap(({ keys }) => keys);
+        const gone = planRetention(inventory, policy, protectionOptions(inventory, protections)).remove.flatMap(
+          ({ keys }) => keys,
+        );
         for (const { key, hostFiles = [] } of fulls) {
           for (const files of hostFiles) {
             const newest = fulls.findLast((one) => one.hostFiles!.some(({ host }) => host === files.host))!;
@@ -308,9 +313,9 @@ describe('over random histories', () => {
 
   test('moments in the window stay restorable', { timeout: 600_000 }, () => {
     fc.assert(
-      fc.property(retentionHistoryOnTime, retentionPolicy, retentionHeld, (inventory, policy, held) => {
+      fc.property(retentionHistoryOnTime, retentionPolicy, retentionProtections, (inventory, policy, protections) => {
         fc.pre(policy.windowMs > 0);
-        const plan = planRetention(inventory, policy, heldOptions(inventory, held));
+        const plan = planRetention(inventory, policy, protectionOptions(inventory, protections));
         const left = after(inventory, plan.remove);
         const startMs = agingMs(inventory) - policy.windowMs;
         for (let part = 0; part <= 8; part++) {

@@ -75,9 +75,9 @@ test('the newest proof of an existing chain keeps that chain as far as it was pr
       ...OPTIONS,
       proven: fulls.map((full) => ({ record: { full }, provenTo })),
     });
-  const held = planned(['prod/gone', old!, middle!]);
-  expect(held.keep.find(({ keys }) => keys[1] === old)?.reason).toBe('the last chain that was proved');
-  expect(names(held.remove)).toEqual([expect.stringContaining('20-'), expect.stringContaining('5-9-')]);
+  const withProofs = planned(['prod/gone', old!, middle!]);
+  expect(withProofs.keep.find(({ keys }) => keys[1] === old)?.reason).toBe('the last chain that was proved');
+  expect(names(withProofs.remove)).toEqual([expect.stringContaining('20-'), expect.stringContaining('5-9-')]);
   expect(names(planned([old!], 15).remove)).toContainEqual(expect.stringContaining('16-20-'));
   expect(planned([middle!]).remove.map(({ kind }) => kind)).toEqual(['full', 'delta', 'delta', 'delta']);
 });

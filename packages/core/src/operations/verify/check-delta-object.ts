@@ -75,9 +75,9 @@ export async function checkDeltaObject(options: CheckDeltaOptions): Promise<Chec
         const digest = await digestOfRevisionIn(reader, claim.revision, signal);
         if (!digestFits(claim.digest, digest.hex())) contradicted.push(claim);
       }
-      const held: CheckedDelta['shared'] = [];
-      for (const span of shared) held.push({ span, digest: await digestOfSpan(reader, span, signal) });
-      return { lastRevisionDigest, clusterId, contradicted, shared: held };
+      const digests: CheckedDelta['shared'] = [];
+      for (const span of shared) digests.push({ span, digest: await digestOfSpan(reader, span, signal) });
+      return { lastRevisionDigest, clusterId, contradicted, shared: digests };
     });
   }
   throw new DamagedObjectError('STORE_NOT_FOUND', entry.key, { rule: 'it does not exist' });

@@ -214,9 +214,9 @@ test('a full made from the deltas settles nothing: the next one from the cluster
   const rows = rowsOfHistory(Array.from({ length: 40 }, (_, index) => [{ key: `k${index % 4}` }]));
   const told = tell(rows, 'another byte', 15)!;
   const repository = new TestRepository(scratch.file());
-  const add = async (held: typeof rows, day: number, cause?: string) => {
+  const add = async (storedRows: typeof rows, day: number, cause?: string) => {
     const path = scratch.file();
-    writeModelStore(path, held);
+    writeModelStore(path, storedRows);
     const given = cause === undefined ? {} : { cause };
     return { path, key: await repository.addFull(path, { createdAtMs: Date.UTC(2026, 10, day), ...given }) };
   };

@@ -16,7 +16,7 @@ interface Cuts {
   /** The revisions at which the timeline is split, in ascending order. */
   revisions: number[];
   /** For each span between two consecutive `revisions`, the number of deltas that contain it. */
-  holders: number[];
+  deltaCounts: number[];
 }
 
 /**
@@ -33,15 +33,18 @@ export class SharedRevisions<Entry extends DeltaRange> {
 
   constructor(deltas: readonly Entry[]) {
     this.#cuts = new Map(
-      [...Map.groupBy(deltas, ({ timeline }) => timeline)].map(([timeline, held]) => [timeline, cutsOf(held)]),
+      [...Map.groupBy(deltas, ({ timeline }) => timeline)].map(([timeline, ofTimeline]) => [
+        timeline,
+        cutsOf(ofTimeline),
+      ]),
     );
   }
 
   /** Yields, in ascending order, the revision ranges of a delta that other deltas also contain. */
   *spansOf({ timeline, first, last }: Entry): Generator<RevisionSpan> {
-    const { revisions, holders } = this.#cuts.get(timeline)!;
+    const { revisions, deltaCounts } = this.#cuts.get(timeline)!;
     for (let cut = indexOf(revisions, first); revisions[cut]! <= last; cut++) {
-      if (holders[cut]! > 1) yield { from: revisions[cut]!, to: revisions[cut + 1]! - 1 };
+      if (deltaCounts[cut]! > 1) yield { from: revisions[cut]!, to: revisions[cut + 1]! - 1 };
     }
   }
 
@@ -61,9 +64,9 @@ function cutsOf(deltas: readonly DeltaRange[]): Cuts {
     changes.set(last + 1, (changes.get(last + 1) ?? 0) - 1);
   }
   const revisions = [...changes.keys()].sort((left, right) => left - right);
-  const holders: number[] = [];
-  for (const revision of revisions) holders.push((holders.at(-1) ?? 0) + changes.get(revision)!);
-  return { revisions, holders };
+  const deltaCounts: number[] = [];
+  for (const revision of revisions) deltaCounts.push((deltaCounts.at(-1) ?? 0) + changes.get(revision)!);
+  return { revisions, deltaCounts };
 }
 
 /** Returns the index of `wanted` in the sorted list `revisions`, which must contain it. */

@@ -31,7 +31,7 @@ let fulls: string[];
 let deltas: string[];
 
 /** Stores full snapshots at revisions 21 and 41, and deltas of 10 revisions each up to revision 61. */
-async function build(told = ROWS, held = ROWS): Promise<void> {
+async function build(told = ROWS, storedRows = ROWS): Promise<void> {
   repository = new TestRepository(scratch.file());
   fulls = [];
   deltas = [];
@@ -39,7 +39,7 @@ async function build(told = ROWS, held = ROWS): Promise<void> {
     const path = scratch.file();
     writeModelStore(
       path,
-      held.filter(({ main }) => main <= end),
+      storedRows.filter(({ main }) => main <= end),
     );
     fulls.push(await repository.addFull(path, { createdAtMs: Date.UTC(2026, 10, 20) + index * DAY_MS }));
   }
@@ -106,11 +106,11 @@ describe('a sound repository', () => {
 describe('derived fulls', () => {
   const made = async (end: number, cause = 'compact'): Promise<string> => {
     const path = scratch.file();
-    const held = compacted(
+    const storedRows = compacted(
       ROWS.filter(({ main }) => main <= end),
       end,
     );
-    writeModelStore(path, held, { scheduled: end, finished: end });
+    writeModelStore(path, storedRows, { scheduled: end, finished: end });
     const key = await repository.addFull(path, { createdAtMs: Date.UTC(2026, 10, 25), cause });
     fulls.push(key);
     return key;

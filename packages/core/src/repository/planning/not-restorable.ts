@@ -95,7 +95,7 @@ export function revisionNotRestorable(
     below === undefined ? undefined : `${below.to}${inTimeline(below.timeline, timelines)} before it`,
     above === undefined ? undefined : `${above.from}${inTimeline(above.timeline, timelines)} after it`,
   ].filter((text) => text !== undefined);
-  const holder = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
+  const otherTimeline = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
   const raise = timelines
     .flatMap((timeline) => raisesOf(timeline))
     .find(({ origin, after }) => revision > Math.max(after, origin.revision) && revision < origin.startsAt);
@@ -104,10 +104,10 @@ export function revisionNotRestorable(
   const message = `Revision ${revision} cannot be restored.${why} Nearest restorable revisions: ${neighbours.join(', ')}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message,
-    remedy: (say) => `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, holder, all, say)}`,
+    remedy: (say) => `Restorable: ${describeRanges(ranges)}.${adviseTimeline(revision, otherTimeline, all, say)}`,
     facts: {
       revision,
-      heldBy: holder,
+      heldBy: otherTimeline,
       timelines: all.length,
       below: below?.to,
       above: above?.from,
@@ -121,12 +121,12 @@ export function revisionNotRestorable(
 
 function adviseTimeline(
   revision: number,
-  holder: number | undefined,
+  otherTimeline: number | undefined,
   all: readonly TimelineInventory[],
   say: Surface,
 ): string {
-  if (holder !== undefined) {
-    return ` Timeline ${holder} contains revision ${revision}: use ${say.option('timeline', holder)}.`;
+  if (otherTimeline !== undefined) {
+    return ` Timeline ${otherTimeline} contains revision ${revision}: use ${say.option('timeline', otherTimeline)}.`;
   }
   return all.length > 1 ? ` Use ${say.option('timeline')} to select another timeline.` : '';
 }

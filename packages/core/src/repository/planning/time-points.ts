@@ -104,9 +104,9 @@ export function deltaOfCatchUp(
 }
 
 function nextDelta({ deltas }: TimelineInventory, reached: number, bound: number): DeltaEntry | undefined {
-  const holding = deltas.filter(({ first, last }) => last > reached && first <= bound);
+  const overlapping = deltas.filter(({ first, last }) => last > reached && first <= bound);
   // Choose the delta with the lowest revisions, because it directly follows the last revision whose time is known.
-  return holding.reduce<DeltaEntry | undefined>(
+  return overlapping.reduce<DeltaEntry | undefined>(
     (best, delta) => (best === undefined || delta.last < best.last ? delta : best),
     undefined,
   );

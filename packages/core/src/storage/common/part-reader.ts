@@ -29,7 +29,7 @@ export class PartReader {
   #parts = 0;
   #ended = false;
   /** The first part, if `whole` has read it already. The next call of `next` returns it. */
-  #held: Buffer | undefined;
+  #firstPart: Buffer | undefined;
 
   constructor(fill: Fill) {
     this.#fill = fill;
@@ -41,7 +41,7 @@ export class PartReader {
    */
   async next(buffer: Buffer, signal: AbortSignal | undefined): Promise<Part | undefined> {
     using _turn = await this.#turn.take(signal);
-    if (this.#held !== undefined) return this.#giveHeld(buffer);
+    if (this.#firstPart !== undefined) return this.#takeFirstPart(buffer);
     if (this.#ended) return undefined;
     const filled = await this.#fill(buffer, signal);
     this.#ended = filled < buffer.length;
@@ -53,15 +53,15 @@ export class PartReader {
   async whole(buffer: Buffer, signal: AbortSignal | undefined): Promise<Buffer | undefined> {
     const first = await this.next(buffer, signal);
     if (this.#ended) return first?.body ?? buffer.subarray(0, 0);
-    this.#held = first?.body;
+    this.#firstPart = first?.body;
     return undefined;
   }
 
-  #giveHeld(buffer: Buffer): Part {
-    const held = this.#held!;
-    this.#held = undefined;
-    held.copy(buffer);
-    return { partNumber: 1, body: buffer.subarray(0, held.length) };
+  #takeFirstPart(buffer: Buffer): Part {
+    const firstPart = this.#firstPart!;
+    this.#firstPart = undefined;
+    firstPart.copy(buffer);
+    return { partNumber: 1, body: buffer.subarray(0, firstPart.length) };
   }
 }
 

@@ -27,7 +27,13 @@ export async function requireObjectSpace({ key, folder }: Target, bytes: number,
   let space = await readDiskSpace(folder);
   const lackingBytes = bytes + withReserve(space, folder).reserveBytes - space.freeBytes;
   if (evictCaches(folder, lackingBytes)) space = await readDiskSpace(folder);
-  const write = { folder, bytes, kind: 'stored', purpose: currentPurpose(), heldBytes: () => writtenBytes } as const;
+  const write = {
+    folder,
+    bytes,
+    kind: 'stored',
+    purpose: currentPurpose(),
+    existingBytes: () => writtenBytes,
+  } as const;
   const { leftBytes, shortage } = judgeWrite(space, write);
   if (shortage === undefined) return leftBytes;
   const details = describeShortage(folder, shortage, ADVICE);

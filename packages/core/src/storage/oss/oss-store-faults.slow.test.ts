@@ -108,11 +108,11 @@ describe('a single fault', () => {
 
   it('an aborted upload gives CANCELLED and leaves nothing', async () => {
     const abort = new AbortController();
-    const held = Promise.withResolvers<void>();
+    const paused = Promise.withResolvers<void>();
     server.faults.add({
       operation: 'UploadPart',
       times: 3,
-      effect: { kind: 'hold', until: held.promise },
+      effect: { kind: 'hold', until: paused.promise },
       matches: () => {
         abort.abort();
         return true;
@@ -121,7 +121,7 @@ describe('a single fault', () => {
     await expect(store.putStream('large', pieces(), { bytesMax, signal: abort.signal })).rejects.toMatchObject({
       code: 'CANCELLED',
     });
-    held.resolve();
+    paused.resolve();
     expect(bucket().keys()).toEqual([]);
     expect(bucket().uploads.size).toBe(0);
   });
@@ -137,11 +137,11 @@ describe('a single fault', () => {
   });
 
   it('parts are uploaded in parallel, up to the limit', async () => {
-    const held = Promise.withResolvers<void>();
-    server.faults.add({ operation: 'UploadPart', times: 3, effect: { kind: 'hold', until: held.promise } });
+    const paused = Promise.withResolvers<void>();
+    server.faults.add({ operation: 'UploadPart', times: 3, effect: { kind: 'hold', until: paused.promise } });
     const done = store.putStream('large', pieces(), { bytesMax });
     while (server.count('UploadPart') < 3) await new Promise((resolve) => setTimeout(resolve, 5));
-    held.resolve();
+    paused.resolve();
     await done;
     expect(server.inFlightMax).toBe(3);
   });

@@ -72,12 +72,12 @@ describe('an uploader killed in the middle of a large object', () => {
 
   test.each([1, 4, 8])('at part %i leaves nothing visible, and the sweep removes its parts', async (partNumber) => {
     const { server, directory } = service;
-    const held = Promise.withResolvers<void>();
+    const paused = Promise.withResolvers<void>();
     let arrived = false;
     server.faults.add({
       operation: 'UploadPart',
       matches: ({ query }) => query.get('partNumber') === String(partNumber) && (arrived = true),
-      effect: { kind: 'hold', until: held.promise },
+      effect: { kind: 'hold', until: paused.promise },
     });
     const child = spawn(
       process.execPath,
@@ -93,7 +93,7 @@ describe('an uploader killed in the middle of a large object', () => {
     await eventually(() => arrived);
     child.kill('SIGKILL');
     await once(child, 'close');
-    held.resolve();
+    paused.resolve();
     expect(told).toBe('');
     const store = await service.open();
     expect(await collect(store.list(''))).toEqual([]);

@@ -328,10 +328,10 @@ async function explainRetention(
 async function explainDestinations(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
   const texts: LocalizedText[] = [];
-  const holderIn = (spec: ClusterSpec, store: ClusterSpec['store']) =>
+  const findStoreIn = (spec: ClusterSpec, store: ClusterSpec['store']) =>
     [spec, ...(spec.destinations ?? [])].find((one) => storePlace(one.store) === storePlace(store));
   for (const { store } of before.destinations ?? []) {
-    if (holderIn(after, store) !== undefined) continue;
+    if (findStoreIn(after, store) !== undefined) continue;
     const place = describeStoreSpec(store);
     texts.push(
       { en: `Backups are no longer copied to ${place}.`, zh: `停止复制到 ${place}。` },
@@ -339,7 +339,7 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
     );
   }
   for (const { store, retention } of after.destinations ?? []) {
-    const old = holderIn(before, store);
+    const old = findStoreIn(before, store);
     const place = describeStoreSpec(store);
     if (old === undefined || old === before) {
       texts.push({

@@ -52,12 +52,12 @@ export function requireNatsCapacity({ shortage, neededBytes, clusters }: FleetPl
  */
 export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
   if (overfull.length === 0) return;
-  const held = overfull.map(({ cluster, bytes }) => `${cluster} (${formatBytes(bytes)})`).join(', ');
+  const usage = overfull.map(({ cluster, bytes }) => `${cluster} (${formatBytes(bytes)})`).join(', ');
   const value = `${Math.ceil(Math.max(...overfull.map(({ bytes }) => bytes)) / MIB)}MiB`;
   throw new NatsCapacityError(
     {
-      en: `The new eventBytesMax would drop changes in NATS that are not yet uploaded: ${held}`,
-      zh: `新的 eventBytesMax 会丢弃 NATS 中待上传的变更：${held}`,
+      en: `The new eventBytesMax would drop changes in NATS that are not yet uploaded: ${usage}`,
+      zh: `新的 eventBytesMax 会丢弃 NATS 中待上传的变更：${usage}`,
     },
     {
       en: `Wait until these changes are uploaded, or set eventBytesMax to at least ${value}.`,

@@ -218,8 +218,8 @@ export class ModelCluster {
   }
 
   #require(action: string, conditions: Record<string, boolean>): void {
-    for (const [condition, holds] of Object.entries(conditions)) {
-      if (!holds) this.violations.push(`${action} before ${condition}`);
+    for (const [condition, isTrue] of Object.entries(conditions)) {
+      if (!isTrue) this.violations.push(`${action} before ${condition}`);
     }
   }
 

@@ -168,7 +168,7 @@ export const retentionPolicy: fc.Arbitrary<RetentionPolicy> = fc.record({
 });
 
 /** Generates pins, verification records and locks as indexes. The generated history determines which objects they refer to. */
-export const retentionHeld = fc.record({
+export const retentionProtections = fc.record({
   proven: fc.array(fc.nat(12), { maxLength: 2 }),
   pins: fc.array(fc.record({ full: fc.nat(12), above: fc.integer({ min: -4, max: 8 }), isFullGone: fc.boolean() }), {
     maxLength: 3,
@@ -177,20 +177,20 @@ export const retentionHeld = fc.record({
 });
 
 /** Resolves the indexes in this history. A pin may name a revision that cannot be restored. */
-export function heldOptions(
+export function protectionOptions(
   inventory: Inventory,
-  held: typeof retentionHeld extends fc.Arbitrary<infer T> ? T : never,
+  protections: typeof retentionProtections extends fc.Arbitrary<infer T> ? T : never,
 ): RetentionOptions {
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const all = [...fulls, ...inventory.timelines.flatMap(({ deltas }) => deltas)];
-  const locked = held.locked.flatMap((index) => (all[index] === undefined ? [] : [all[index].key]));
+  const locked = protections.locked.flatMap((index) => (all[index] === undefined ? [] : [all[index].key]));
   return {
     nowMs: NOW_MS,
     orphanGraceMs: HOUR_MS,
-    proven: [{ key: 'gone', revision: 1 }, ...held.proven.flatMap((index) => fulls[index] ?? [])].map(
+    proven: [{ key: 'gone', revision: 1 }, ...protections.proven.flatMap((index) => fulls[index] ?? [])].map(
       ({ key, revision }) => ({ record: { full: key }, provenTo: revision + 3 }),
     ),
-    pins: held.pins.flatMap(({ full, above, isFullGone }) => {
+    pins: protections.pins.flatMap(({ full, above, isFullGone }) => {
       const found = fulls[full % fulls.length];
       if (found === undefined) return [];
       return [{ timeline: found.timeline, revision: found.revision + above, full: isFullGone ? 'gone' : found.key }];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
-import { findHolders } from './held-namespace.ts';
+import { findBlockers } from './blocked-namespace.ts';
 
 const OBJECTS: Record<string, JsonObject> = {
   '/registry/argoproj.io/applications/argocd/shop': { metadata: { finalizers: ['argoproj.io/resources'] } },
@@ -8,10 +8,10 @@ const OBJECTS: Record<string, JsonObject> = {
   '/registry/pods/argocd/stopping': { metadata: {} },
 };
 
-async function holdersWith(open: Record<string, string>, finalizers: string[] = []) {
+async function blockersWith(open: Record<string, string>, finalizers: string[] = []) {
   const conditions = Object.entries(open).map(([type, message]) => ({ type, message, status: 'True' }));
   const metadata = { deletionTimestamp: '2026-11-20T06:00:00Z', finalizers };
-  return await findHolders(
+  return await findBlockers(
     'argocd',
     { metadata, spec: { finalizers: ['kubernetes'] }, status: { conditions } },
     {
@@ -25,7 +25,7 @@ async function holdersWith(open: Record<string, string>, finalizers: string[] = 
 test('the kinds that the namespace controller names lead to the objects and their finalizers', async () => {
   const remaining = ['applications.argoproj.io', 'pods.', 'services.'].map((one) => `${one} has 1 resource instances`);
   const message = `Some resources are remaining: ${remaining.join(', ')}`;
-  expect(await holdersWith({ NamespaceContentRemaining: message })).toEqual({
+  expect(await blockersWith({ NamespaceContentRemaining: message })).toEqual({
     name: 'argocd',
     since: '2026-11-20T06:00:00.000Z',
     holders: [
@@ -36,7 +36,7 @@ test('the kinds that the namespace controller names lead to the objects and thei
 });
 
 test('before the controller reports, the likely kinds and the namespace itself are searched', async () => {
-  expect((await holdersWith({}, ['example.com/billing'])).holders.map(({ key }) => key)).toEqual([
+  expect((await blockersWith({}, ['example.com/billing'])).holders.map(({ key }) => key)).toEqual([
     '/registry/namespaces/argocd',
     '/registry/services/specs/argocd/web',
   ]);
@@ -44,5 +44,5 @@ test('before the controller reports, the likely kinds and the namespace itself a
 
 test('a namespace that no object holds has the words of the controller', async () => {
   const message = 'Discovery failed for some groups, 1 failing: metrics.k8s.io/v1beta1';
-  expect(await holdersWith({ NamespaceDeletionDiscoveryFailure: message })).toMatchObject({ holders: [], message });
+  expect(await blockersWith({ NamespaceDeletionDiscoveryFailure: message })).toMatchObject({ holders: [], message });
 });

@@ -5,7 +5,7 @@ import { createRestorerService } from '../service.ts';
 import { restorerSettings } from '../settings.ts';
 
 /** A restorer whose restores pause halfway, after creating their targets, until a file with this name exists. */
-const gate = process.env['HELD_UNTIL']!;
+const gate = process.env['PAUSED_UNTIL']!;
 
 await runMain({
   name: 'restorer',

@@ -27,7 +27,7 @@ import { countObjects } from './report-gc.ts';
 import { stateDirectory } from '@etcd-ops/daemon';
 
 /** A location that contains, or may contain, data from before the cutoff of `gc --before`. */
-export interface Holder {
+export interface OldDataLocation {
   kind: string;
   /**
    * Whether the location is part of the backups. If any such location remains, `gc --before` has not finished deleting the backups from
@@ -50,10 +50,10 @@ interface Looking extends Removal {
 }
 
 const { command } = TERMINAL;
-const backup = (kind: string, text: LocalizedText): Holder => ({ kind, isBackup: true, text });
-const other = (kind: string, text: LocalizedText): Holder => ({ kind, isBackup: false, text });
+const backup = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: true, text });
+const other = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: false, text });
 
-export async function findHolders(collection: CutoffCollection, looking: Looking): Promise<Holder[]> {
+export async function findOldDataLocations(collection: CutoffCollection, looking: Looking): Promise<OldDataLocation[]> {
   return [
     ...inRepository(collection, looking),
     ...inDisplacedStores(collection),
@@ -64,9 +64,9 @@ export async function findHolders(collection: CutoffCollection, looking: Looking
   ];
 }
 
-export function holderLines(holders: readonly Holder[]): string[] {
+export function oldDataLines(locations: readonly OldDataLocation[]): string[] {
   const section = (isBackup: boolean, title: LocalizedText): string[] => {
-    const lines = holders.filter((one) => one.isBackup === isBackup).map(({ text }) => `- ${ownText(text)}`);
+    const lines = locations.filter((one) => one.isBackup === isBackup).map(({ text }) => `- ${ownText(text)}`);
     return lines.length === 0 ? [] : ['', ownText(title), ...lines];
   };
   return [
@@ -78,9 +78,9 @@ export function holderLines(holders: readonly Holder[]): string[] {
 function inRepository(
   { pins, plan }: CutoffCollection,
   { options: { destination }, isPreview, isFlushed }: Looking,
-): Holder[] {
+): OldDataLocation[] {
   const there = destination === undefined ? [] : ['--destination', destination];
-  const holders = pins.map(({ id, name = id, revision, reason }) =>
+  const locations = pins.map(({ id, name = id, revision, reason }) =>
     backup('pin', {
       en: `A pin keeps revision ${revision} (${reason}). Remove the pin with ${command('unpin', name, ...there)}.`,
       zh: `固定点保留着 revision ${revision}（${reason}）。可用 ${command('unpin', name, ...there)} 解除。`,
@@ -97,7 +97,7 @@ function inRepository(
     const [last, count] = [group.at(-1), countObjects(group)];
     if (last === undefined) continue;
     const key = last.keys.at(-1);
-    holders.push(
+    locations.push(
       backup(kind, {
         en: `${count.en}, such as ${key}: ${describeReason(last).en}.`,
         zh: `${count.zh}，如 ${key}：${describeReason(last).zh}。`,
@@ -105,14 +105,14 @@ function inRepository(
     );
   }
   if (!isFlushed) {
-    holders.push(
+    locations.push(
       backup('unstored', {
         en: 'Some changes from etcd are still queued in NATS, and will be uploaded to the backups later.',
         zh: '已捕获的变更仍在 NATS 中等待，之后会被上传。',
       }),
     );
   }
-  return holders;
+  return locations;
 }
 
 /**
@@ -120,7 +120,7 @@ function inRepository(
  * repositories. Its cutoff refers to a timeline, and each repository numbers its timelines independently. In addition, each of those
  * repositories may be the only backup of its host.
  */
-function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): Holder[] {
+function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): OldDataLocation[] {
   return displaced.map((folder) =>
     backup('displaced', {
       en: `${folder} contains the backups of a host whose history diverged from that of the other hosts. Delete that directory once ${command('status')} no longer reports diverged histories.`,
@@ -136,7 +136,7 @@ function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection):
 async function inVersions(
   { inventory, plan }: CutoffCollection,
   { store, cluster, cutoff, isPreview, signal }: Omit<Looking, 'cutoff'> & { cutoff: Cutoff },
-): Promise<Holder[]> {
+): Promise<OldDataLocation[]> {
   const { versions } = store;
   const versioning = versions && (await store.bucketFacts?.({ signal }))?.versioning;
   if (versions === undefined || versioning === 'off') return [];
@@ -179,7 +179,7 @@ async function inVersions(
  * known only from the cluster's record in the bucket. An attacker could forge that record, and so make this command send the user's
  * credentials to the attacker's server.
  */
-async function inOtherStores(looking: Looking): Promise<Holder[]> {
+async function inOtherStores(looking: Looking): Promise<OldDataLocation[]> {
   const { options, spec, cutoff } = looking;
   const { offsite, destination } = options;
   const copies = new Map(
@@ -189,12 +189,12 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
     ),
   );
   if (offsite !== undefined) copies.set(offsite.name, offsite.store);
-  const holders: Holder[] = [];
+  const locations: OldDataLocation[] = [];
   for (const [name, place] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
     const isPlanned = looking.isPreview && looking.includesOffsite && name === offsite?.name;
-    const holds =
-      place && (await orError(async () => await holdsOlder(await openGivenStore(place), looking, isPlanned)));
-    if (holds === false) continue;
+    const hasOlder =
+      place && (await orError(async () => await hasOlderData(await openGivenStore(place), looking, isPlanned)));
+    if (hasOlder === false) continue;
     const there = name === undefined ? [] : ['--destination', name];
     const needsOffsiteFlag = looking.scope.length === 0 && name === offsite?.name;
     const again = command(
@@ -204,21 +204,21 @@ async function inOtherStores(looking: Looking): Promise<Holder[]> {
       fixedMoment(cutoff),
       ...(needsOffsiteFlag ? ['--include-offsite'] : there),
     );
-    holders.push(
+    locations.push(
       backup('destination', {
-        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${holds === true ? 'has older backups' : 'was not read, and may have older backups'}. Run ${again}.`,
-        zh: `${name === undefined ? '主存储' : `复制目标 ${name} `}${holds === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
+        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${hasOlder === true ? 'has older backups' : 'was not read, and may have older backups'}. Run ${again}.`,
+        zh: `${name === undefined ? '主存储' : `复制目标 ${name} `}${hasOlder === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
       }),
     );
   }
-  return holders;
+  return locations;
 }
 
 /**
  * Returns whether a store has data from before the cutoff, or undefined if that is unknown. If `isPlanned` is true, data that the planned
  * deletion will remove is ignored.
  */
-async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
+async function hasOlderData(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
   const found = await planElsewhere(store, looking);
   if (found === undefined) return undefined;
   const { plan, cutoff } = found;
@@ -232,7 +232,7 @@ async function holdsOlder(store: ObjectStore, looking: Looking, isPlanned: boole
  * Lists changes that the daemon received from etcd with a delay, so that their exact time is unknown. Only the user can know whether they
  * happened before the cutoff time of `gc --before`. These changes are therefore reported, but do not make the command fail.
  */
-function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): Holder[] {
+function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): OldDataLocation[] {
   if (uncertainTo === undefined) return [];
   const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
   return [
@@ -243,7 +243,7 @@ function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking
   ];
 }
 
-function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: Looking): Holder[] {
+function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: Looking): OldDataLocation[] {
   const nats = join(options.stateDir ?? stateDirectory(options), 'nats');
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const revision = fulls.at(-1)?.timeline === cutoff.timeline ? cutoff.revision : fulls.at(-1)?.revision;
@@ -279,5 +279,5 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
       en: 'Also check any other NATS server, the cache of `etcd-ops get` and `etcd-ops at` (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
       zh: '其他 NATS 的文件、get 与 at 的缓存（~/.cache/etcd-ops）、镜像，以及你自己做的副本与恢复。',
     }),
-  ].filter((holder) => holder !== false);
+  ].filter((location) => location !== false);
 }

@@ -3,8 +3,8 @@
 // it comes from the same NATS installation as the settings that are recorded in the repository.
 //
 // Any other shorter policy may come from an outdated file. It becomes a pending retention change, and the recorded policy stays in force
-// for a week. The code calls this a "hold". An edit that cuts a duration to less than a day also starts a hold, because the user has often
-// just typed the wrong unit.
+// for a week. An edit that cuts a duration to less than a day is also left pending, because the user has often just typed the
+// wrong unit.
 //
 // The snapshot schedule does not affect this decision, because on-demand backups add full snapshots outside the schedule.
 import { isDeepStrictEqual } from 'node:util';
@@ -19,18 +19,18 @@ import {
   standingWeakenings,
   storePlace,
   type ClusterRecord,
-  type HeldRetention,
   type ObjectStore,
+  type PendingRetention,
 } from '@etcd-ops/core';
 import { isSameRetention, isShorter } from './compare-retentions.ts';
 import { parseRecordedSpec, schedulesOf } from './weakened-settings.ts';
 
 type Retention = ClusterSpec['retention'];
 type RetainedStore = Pick<ClusterSpec, 'store' | 'retention'> & { destination?: string };
-type Hold = Omit<HeldRetention, 'destination'>;
+type PendingChange = Omit<PendingRetention, 'destination'>;
 
 const DAY_MS = 86_400_000;
-const HELD_MS = 7 * DAY_MS;
+const PENDING_MS = 7 * DAY_MS;
 const AMOUNTS = [
   'keepLast',
   'keepHourly',
@@ -59,10 +59,10 @@ interface Change {
   /** The policy in the settings that are being replaced. */
   recorded: Retention;
   /**
-   * A change to a shorter retention policy can be left pending for a time (a hold). This is the earlier policy, which stays in force during
-   * that time. The hold may already have expired.
+   * A change to a shorter retention policy can be left pending for a time. This is the earlier policy, which stays in force during that
+   * time. That time may already have expired.
    */
-  held: Retention | undefined;
+  earlier: Retention | undefined;
   /** The policy that applies now. It is the recorded policy, combined with the earlier policy if a retention change is still pending. */
   inForce: Retention;
   /** Whether the new settings are an edit of the recorded settings, which means that both come from the same NATS installation. */
@@ -70,35 +70,35 @@ interface Change {
 }
 
 /**
- * The rules for a pending retention change (a hold) when new settings arrive. The first matching rule decides whether the hold begins,
- * stays or ends.
+ * The rules for a pending retention change when new settings arrive. The first matching rule decides whether it begins, stays or ends.
  */
-const CASES: Record<string, { applies: (change: Change) => boolean; hold: 'begins' | 'stays' | 'ends' | 'none' }> = {
+const CASES: Record<string, { applies: (change: Change) => boolean; effect: 'begins' | 'stays' | 'ends' | 'none' }> = {
   unchanged: {
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
-    hold: 'stays',
+    effect: 'stays',
   },
   shorterUnconfirmed: {
     applies: ({ arriving, inForce, isEdit }) => !isEdit && isShorter(arriving, inForce),
-    hold: 'begins',
+    effect: 'begins',
   },
   cutBelowDay: {
     applies: ({ arriving, recorded }) => cutsBelowDay(arriving, recorded) && isShorter(arriving, recorded),
-    hold: 'begins',
+    effect: 'begins',
   },
-  keepsAllThatIsHeld: {
-    applies: ({ arriving, held }) => held === undefined || !isShorter(arriving, held, { windowReplacesCount: false }),
-    hold: 'none',
+  keepsAllOfEarlier: {
+    applies: ({ arriving, earlier }) =>
+      earlier === undefined || !isShorter(arriving, earlier, { windowReplacesCount: false }),
+    effect: 'none',
   },
   // A shorter policy is pending, and the user has edited it again. If the new edit keeps more backups in any respect, leave the change
   // pending. The user may be trying to revert the shorter policy, so the edit must not count as a confirmation of that policy.
   keepsSomethingMore: {
     applies: ({ arriving, recorded }) => isShorter(recorded, arriving, { windowReplacesCount: false }),
-    hold: 'stays',
+    effect: 'stays',
   },
   shorterConfirmed: {
     applies: () => true,
-    hold: 'ends',
+    effect: 'ends',
   },
 };
 
@@ -111,61 +111,65 @@ export function continuesRecord({ specSource }: ClusterRecord, source: SpecArriv
 }
 
 /** Returns the pending retention changes (`heldRetentions`) to save in `cluster.json` when `spec` replaces the settings in that file. */
-export function findHeldRetentions(record: ClusterRecord, spec: ClusterSpec, arrival: SpecArrival): HeldRetention[] {
+export function findPendingRetentions(
+  record: ClusterRecord,
+  spec: ClusterSpec,
+  arrival: SpecArrival,
+): PendingRetention[] {
   const { copied } = arrival;
   const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
   return storesOf(spec).flatMap((own) => {
     const { destination } = own;
-    const held = findHeld(record, own, spec, arrival);
-    if (destination === undefined) return held ?? [];
-    const found = held ?? (isBegunAnew ? findHeld(copied, own, spec, arrival) : undefined);
+    const pending = findPendingChange(record, own, spec, arrival);
+    if (destination === undefined) return pending ?? [];
+    const found = pending ?? (isBegunAnew ? findPendingChange(copied, own, spec, arrival) : undefined);
     return found === undefined ? [] : { ...found, destination };
   });
 }
 
-function findHeld(
+function findPendingChange(
   record: ClusterRecord,
   store: RetainedStore,
   spec: ClusterSpec,
   { atMs, host, source }: SpecArrival,
-): Hold | undefined {
+): PendingChange | undefined {
   const recorded = findRecorded(record, store) ?? store;
   const listed = record.heldRetentions?.find(({ destination }) => destination === recorded.destination);
-  const hold = listed && withoutDestination(listed);
+  const pending = listed && withoutDestination(listed);
   const change: Change = {
     arriving: store.retention,
     recorded: recorded.retention,
-    held: hold && parseRetention(hold.retention),
+    earlier: pending && parseRetention(pending.retention),
     inForce: retentionInForce(record, recorded, atMs),
     isEdit: continuesRecord(record, source),
   };
-  switch (Object.values(CASES).find(({ applies }) => applies(change))!.hold) {
+  switch (Object.values(CASES).find(({ applies }) => applies(change))!.effect) {
     case 'begins':
       return {
         retention: change.inForce,
         host,
         at: new Date(atMs).toISOString(),
-        until: new Date(atMs + HELD_MS).toISOString(),
+        until: new Date(atMs + PENDING_MS).toISOString(),
         ...(change.isEdit && { isEdit: true }),
         ...(reachesAsFar(change, record, spec) && { isLonger: true }),
       };
     case 'stays':
-      return hold?.isLonger === true && isShortened(change, record, spec) ? withWarning(hold) : hold;
+      return pending?.isLonger === true && isShortened(change, record, spec) ? withWarning(pending) : pending;
     case 'ends':
-      return hold && ended(hold);
+      return pending && ended(pending);
     case 'none':
       return undefined;
   }
 }
 
-function withWarning(held: Hold): Hold {
-  const { isLonger: _, ...hold } = held;
-  return hold;
+function withWarning(pending: PendingChange): PendingChange {
+  const { isLonger: _, ...rest } = pending;
+  return rest;
 }
 
-function withoutDestination(held: HeldRetention): Hold {
-  const { destination: _, ...hold } = held;
-  return hold;
+function withoutDestination(pending: PendingRetention): PendingChange {
+  const { destination: _, ...rest } = pending;
+  return rest;
 }
 
 /**
@@ -188,27 +192,27 @@ export function retentionInForce(
   { retention, destination }: { retention: Retention; destination?: string | undefined },
   nowMs: number,
 ): Retention {
-  const held = standingRetentions(record, nowMs).find((one) => one.destination === destination);
-  return held === undefined ? retention : combine(retention, parseRetention(held.retention));
+  const pending = standingRetentions(record, nowMs).find((one) => one.destination === destination);
+  return pending === undefined ? retention : combine(retention, parseRetention(pending.retention));
 }
 
 /**
- * Confirms the given pending retention changes (holds). It ends the holds and their warnings in one write. A hold that was recorded after
+ * Confirms the given pending retention changes. It ends them and their warnings in one write. A change that was recorded after
  * the caller read the list stays pending.
  *
  * With `allWarningsAtMs`, the function also ends other warnings about a shorter retention policy or a removed destination, if they are
- * active at that time. It returns whether it found any. Holds that are not in the list stay pending, and keep their own warnings.
+ * active at that time. It returns whether it found any. Changes that are not in the list stay pending, and keep their own warnings.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED
  */
-export async function endHeldRetentions(
+export async function endPendingRetentions(
   store: ObjectStore,
   cluster: string,
-  confirmed: readonly HeldRetention[],
+  confirmed: readonly PendingRetention[],
   { allWarningsAtMs }: { allWarningsAtMs?: number | undefined } = {},
 ): Promise<boolean> {
   const stored = await readClusterRecord(store, cluster);
   if (stored === undefined) return false;
-  const released = withoutHolds(stored, confirmed);
+  const released = withoutPendingChanges(stored, confirmed);
   const record = allWarningsAtMs === undefined ? released : withoutRetentionWarnings(released, allWarningsAtMs);
   if (record !== stored) await store.put(clusterRecordKey(cluster), encodeClusterRecord(record));
   return record !== released;
@@ -218,10 +222,10 @@ export async function endHeldRetentions(
  * Returns the cluster record with the confirmed retention changes marked as no longer pending. If there are none, it returns the same
  * object.
  */
-function withoutHolds(record: ClusterRecord, confirmed: readonly HeldRetention[]): ClusterRecord {
+function withoutPendingChanges(record: ClusterRecord, confirmed: readonly PendingRetention[]): ClusterRecord {
   if (record.heldRetentions === undefined || confirmed.length === 0) return record;
-  const heldRetentions = record.heldRetentions.map((held) =>
-    confirmed.some((one) => isDeepStrictEqual(one, held)) ? ended(held) : held,
+  const heldRetentions = record.heldRetentions.map((pending) =>
+    confirmed.some((one) => isDeepStrictEqual(one, pending)) ? ended(pending) : pending,
   );
   const kinds = new Set<string>(
     confirmed.map(({ destination }) => (destination === undefined ? 'retention' : 'destinations')),
@@ -243,11 +247,11 @@ export function storesOf({ store, retention, destinations = [] }: ClusterSpec): 
 }
 
 /**
- * Marks a pending retention change (a hold) as ended, but does not remove it from the cluster record (`cluster.json`). A secondary store
- * may have an outdated copy of that record. If the hold were removed, it would be started again from that copy.
+ * Marks a pending retention change as ended, but does not remove it from the cluster record (`cluster.json`). A secondary store
+ * may have an outdated copy of that record. If the change were removed, it would be started again from that copy.
  */
-function ended(held: HeldRetention): HeldRetention {
-  return { ...held, until: held.at };
+function ended(pending: PendingRetention): PendingRetention {
+  return { ...pending, until: pending.at };
 }
 
 /**
@@ -292,10 +296,10 @@ export function parseRetention(recorded: unknown): Retention {
 }
 
 /** Returns a policy that keeps every backup that either policy keeps. */
-function combine(own: Retention, held: Retention): Retention {
-  const both = [own, held];
+function combine(own: Retention, earlier: Retention): Retention {
+  const both = [own, earlier];
   const combined: Retention = { ...own, policy: 'KeepRules' };
-  for (const key of AMOUNTS) combined[key] = Math.max(own[key] ?? 0, held[key] ?? 0);
+  for (const key of AMOUNTS) combined[key] = Math.max(own[key] ?? 0, earlier[key] ?? 0);
   for (const one of both) {
     const name = policyNameOf(one);
     if (name === 'LimitBased') combined.keepLast = Math.max(combined.keepLast ?? 0, one.maxBackups);

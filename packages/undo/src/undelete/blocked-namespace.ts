@@ -8,7 +8,7 @@ import {
   type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
 
-const HOLDERS_MAX = 20;
+const BLOCKERS_MAX = 20;
 const MESSAGE_LENGTH_MAX = 400;
 /** The namespace controller removes this finalizer when the namespace is empty. */
 const OWN_FINALIZER = 'kubernetes';
@@ -23,7 +23,7 @@ const REMAINING_KIND = /(?<![a-z0-9.-])([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resou
 export type StoredKind = Pick<ObjectLocation, 'plural' | 'group' | 'kindPrefix'>;
 
 /** A namespace that is still Terminating. Its `holders` are the objects whose finalizers block it, with etcd keys as latin1 text. */
-export interface HeldNamespace {
+export interface BlockedNamespace {
   name: string;
   /** When its deletion began. */
   since?: string;
@@ -42,11 +42,11 @@ interface NamespaceSearch {
 }
 
 /** Finds the objects and finalizers that block the deletion of a namespace. */
-export async function findHolders(
+export async function findBlockers(
   name: string,
   namespace: JsonObject,
   { root, likelyKinds, list }: NamespaceSearch,
-): Promise<HeldNamespace> {
+): Promise<BlockedNamespace> {
   const conditions = listIn(fieldAt(namespace, 'status', 'conditions')).map(objectIn);
   const activeConditions = new Map(
     conditions.flatMap(({ type, status, message }) => (status === 'True' ? [[textIn(type), textIn(message)]] : [])),
@@ -57,15 +57,15 @@ export async function findHolders(
   for (const kind of kinds) {
     for (const [key, object] of await list(kind)) holders.push({ key, finalizers: finalizersIn(object, 'metadata') });
   }
-  const held = holders.filter(({ finalizers }) => finalizers.length > 0);
-  if (held.some((one) => one !== holders[0])) {
+  const blocked = holders.filter(({ finalizers }) => finalizers.length > 0);
+  if (blocked.some((one) => one !== holders[0])) {
     for (const type of [CONTENT_REMAINING, FINALIZERS_REMAINING]) activeConditions.delete(type);
   }
   const sinceMs = Date.parse(textIn(fieldAt(namespace, 'metadata', 'deletionTimestamp')));
   return {
     name,
     ...(Number.isNaN(sinceMs) ? {} : { since: new Date(sinceMs).toISOString() }),
-    holders: held.slice(0, HOLDERS_MAX),
+    holders: blocked.slice(0, BLOCKERS_MAX),
     ...(activeConditions.size > 0 && {
       message: [...activeConditions.values()].join('; ').slice(0, MESSAGE_LENGTH_MAX),
     }),

@@ -2,7 +2,7 @@ import { latin1KeyText } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { normalPrefix, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import {
-  findHolders,
+  findBlockers,
   openValue,
   type StoredKind,
   type ReadableStore,
@@ -26,25 +26,25 @@ export interface LiveObjects {
 }
 
 /** Finds the objects and finalizers that block each terminating namespace. */
-export async function heldNamespaces(
+export async function findBlockedNamespaces(
   names: readonly string[],
   saved: Pick<SavedKeys, 'keys' | 'registryPrefixes'>,
   live: LiveObjects,
 ): Promise<Pick<UndeleteResult, 'heldNamespaces'>> {
-  const held: NonNullable<UndeleteResult['heldNamespaces']> = [];
+  const blocked: NonNullable<UndeleteResult['heldNamespaces']> = [];
   for (const name of names.slice(0, NAMESPACES_MAX)) {
     const own = saved.keys.flatMap(({ location }) => (location?.namespace === name ? [location] : []));
     const likelyKinds = [...new Map(own.map((one) => [one.kindPrefix, one])).values()];
     for (const root of saved.registryPrefixes.map(normalPrefix)) {
       const namespace = await live.namespace(`${root}/namespaces/${name}`, name);
       if (namespace === undefined) continue;
-      const found = await findHolders(name, namespace, { root, likelyKinds, list: (kind) => live.list(kind, name) });
+      const found = await findBlockers(name, namespace, { root, likelyKinds, list: (kind) => live.list(kind, name) });
       const holders = found.holders.map((one) => ({ ...one, key: latin1KeyText(one.key) }));
-      held.push({ ...found, holders });
+      blocked.push({ ...found, holders });
       break;
     }
   }
-  return held.length === 0 ? {} : { heldNamespaces: held };
+  return blocked.length === 0 ? {} : { heldNamespaces: blocked };
 }
 
 export function objectsInEtcd(store: ReadableStore, encryption: UndeleteOptions['encryption']): LiveObjects {

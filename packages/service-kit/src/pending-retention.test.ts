@@ -7,13 +7,13 @@ import {
   readClusterRecord,
   retentionPolicyOf,
   standingRetentions,
-  type HeldRetention,
+  type PendingRetention,
 } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { isShorter } from './compare-retentions.ts';
-import { endHeldRetentions, retentionInForce } from './held-retention.ts';
 import { recordSpec, settleRetention } from './kept-spec.ts';
+import { endPendingRetentions, retentionInForce } from './pending-retention.ts';
 import { addActiveWriter } from './testing/active-writer.ts';
 
 const DAY_MS = 86_400_000;
@@ -210,7 +210,7 @@ test('a destination keeps its retention for one week after the first store and i
   expect([await keptOn(0), await keptOn(6), await keptOn(7), await keptOn(8)]).toEqual([9, 9, 2, 2]);
 });
 
-test('each store holds its own retention, and a confirmation ends only the one that was shown', async () => {
+test('each store has its own pending retention, and a confirmation ends only the one that was shown', async () => {
   await using dir = tempDir();
   const store = await begin(dir.path);
   const keeping = (first: number, far: number, name = 'far') =>
@@ -218,14 +218,14 @@ test('each store holds its own retention, and a confirmation ends only the one t
       retention: { keepLast: first },
       destinations: [{ name, store: { ...STORE, bucket: '/far' }, retention: { keepLast: far } }],
     });
-  const readHeld = async () => standingRetentions((await readClusterRecord(store, 'prod'))!, 0);
+  const readPending = async () => standingRetentions((await readClusterRecord(store, 'prod'))!, 0);
   await recordSpec(store, keeping(9, 30), arrival('a'));
   await recordSpec(store, keeping(2, 3, 'renamed'), arrival('b'));
-  const [ofFirst, ofFar] = await readHeld();
+  const [ofFirst, ofFar] = await readPending();
   expect(ofFirst).toMatchObject({ retention: { keepLast: 9 } });
   expect(ofFar).toMatchObject({ retention: { keepLast: 30 }, destination: 'renamed' });
-  await endHeldRetentions(store, 'prod', [{ ...ofFirst!, host: 'earlier' }, ofFar!]);
-  expect(await readHeld()).toEqual([ofFirst]);
+  await endPendingRetentions(store, 'prod', [{ ...ofFirst!, host: 'earlier' }, ofFar!]);
+  expect(await readPending()).toEqual([ofFirst]);
 });
 
 test('a destination that becomes the first store keeps its own longer retention', async () => {
@@ -320,7 +320,7 @@ test.for<[object, object, object]>([
   [{ policy: 'KeepAlways' }, { policy: 'Exponential' }, { policy: 'KeepAlways' }],
   [{ policy: 'Exponential' }, { keepLast: 3 }, { policy: 'Exponential', keepLast: 3 }],
   [{ keepLast: 2 }, { policy: 'OfALaterVersion' }, { policy: 'KeepAlways' }],
-])('%j beside the held %j keeps %j', ([own, retention, expected]) => {
+])('%j beside the earlier %j keeps %j', ([own, retention, expected]) => {
   const record = {
     heldRetentions: [{ retention, at: new Date(0).toISOString(), until: new Date(DAY_MS).toISOString() }],
   };
@@ -335,15 +335,15 @@ test.for([
   const store = await begin(dir.path);
   await recordSpec(store, keepingInEach(10, 20), arrival('a'));
   await recordSpec(store, keepingInEach(1, 2), arrival('b'));
-  await endHeldRetentions(store, 'prod', [(await readClusterRecord(store, 'prod'))!.heldRetentions![index]!]);
+  await endPendingRetentions(store, 'prod', [(await readClusterRecord(store, 'prod'))!.heldRetentions![index]!]);
   expect(await readClusterRecord(store, 'prod')).toMatchObject({ weakened: [{ what }] });
 });
 
 const windowOf = (days: number, maxBackups: number) => ({ pointInTimeWindowMs: days * DAY_MS, maxBackups });
 
-test.for<[string, [held: object, outdated: object, edited: object], string]>([
+test.for<[string, [pending: object, outdated: object, edited: object], string]>([
   ['raises only the window', [windowOf(30, 100), windowOf(7, 7), windowOf(30, 7)], 'stands'],
-  ['raises the window beyond the held one', [windowOf(30, 100), windowOf(7, 7), windowOf(60, 7)], 'stands'],
+  ['raises the window beyond the earlier one', [windowOf(30, 100), windowOf(7, 7), windowOf(60, 7)], 'stands'],
   ['raises only the count', [windowOf(30, 100), windowOf(7, 7), windowOf(7, 100)], 'stands'],
   ['adds a first window', [{}, { maxBackups: 2 }, windowOf(1, 2)], 'stands'],
   ['adds a rule', [{ keepDaily: 9 }, { keepDaily: 2 }, { keepDaily: 2, keepMonthly: 1 }], 'stands'],
@@ -351,7 +351,7 @@ test.for<[string, [held: object, outdated: object, edited: object], string]>([
   ['raises the count and lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 100)], 'stands'],
   ['replaces a count by days', [{ maxBackups: 100 }, { maxBackups: 7 }, { keepDaily: 30 }], 'stands'],
   ['only lowers the window', [windowOf(30, 100), windowOf(7, 7), windowOf(3, 7)], 'has ended'],
-])('the holds of both stores after an edit that %s', async ([, retentions, expected]) => {
+])('the pending changes of both stores after an edit that %s', async ([, retentions, expected]) => {
   await using dir = tempDir();
   const store = await begin(dir.path);
   for (const [step, retention] of retentions.entries()) {
@@ -367,15 +367,15 @@ const SCHEDULES = ['*/20 * * * *', '@daily', '@weekly'];
 
 type Arrival = [fleet: string, schedule: string, retention: object];
 
-async function holdsAfter(...arrivals: Arrival[]) {
+async function pendingAfter(...arrivals: Arrival[]) {
   await using dir = tempDir();
   const store = await begin(dir.path);
   for (const [fleet, schedule, retention] of arrivals) {
     await recordSpec(store, specOf({ retention, snapshots: { schedule } }), arrival(fleet));
   }
   const record = (await readClusterRecord(store, 'prod'))!;
-  const warns = (hold: HeldRetention): string => (hold.isLonger === true ? 'silent' : 'warns');
-  return { holds: standingRetentions(record, 0).map(warns), isWeakened: record.weakened !== undefined };
+  const warns = (change: PendingRetention): string => (change.isLonger === true ? 'silent' : 'warns');
+  return { pending: standingRetentions(record, 0).map(warns), isWeakened: record.weakened !== undefined };
 }
 
 test.for<[object, object, number]>([
@@ -385,11 +385,14 @@ test.for<[object, object, number]>([
   [{ maxBackups: 7 }, { keepDaily: 30 }, 1],
   [windowOf(7, 7), windowOf(30, 7), 0],
   [{ keepDaily: 7 }, { keepDaily: 7, keepLast: 2 }, 0],
-])('after %j, another host with %j leaves %i holds under every schedule', async ([recorded, arriving, count]) => {
-  for (const schedule of SCHEDULES) {
-    expect((await holdsAfter(['a', schedule, recorded], ['b', schedule, arriving])).holds).toHaveLength(count);
-  }
-});
+])(
+  'after %j, another host with %j leaves %i pending changes under every schedule',
+  async ([recorded, arriving, count]) => {
+    for (const schedule of SCHEDULES) {
+      expect((await pendingAfter(['a', schedule, recorded], ['b', schedule, arriving])).pending).toHaveLength(count);
+    }
+  },
+);
 
 test.for<[string, Arrival, Arrival, string]>([
   ['30 days for 7 fulls', ['a', '@daily', { maxBackups: 7 }], ['b', '@daily', { keepDaily: 30 }], 'silent'],
@@ -397,8 +400,8 @@ test.for<[string, Arrival, Arrival, string]>([
   ['8 fulls for a week', ['a', '@daily', windowOf(7, 7)], ['b', '@daily', { maxBackups: 8 }], 'warns'],
   ['7 fulls for 7 days', ['a', '@daily', { keepDaily: 7 }], ['b', '@daily', { keepLast: 7 }], 'warns'],
   ['a week for single backups', ['a', '*/20 * * * *', { maxBackups: 30 }], ['b', '@daily', windowOf(7, 7)], 'warns'],
-])('the hold after a host that keeps %s', async ([, recorded, arriving, expected]) => {
-  expect((await holdsAfter(recorded, arriving)).holds).toEqual([expected]);
+])('the pending change after a host that keeps %s', async ([, recorded, arriving, expected]) => {
+  expect((await pendingAfter(recorded, arriving)).pending).toEqual([expected]);
 });
 
 const HALF_DAY = { keepWithinMs: DAY_MS / 2 };
@@ -430,27 +433,27 @@ test.for<[string, string, { fleet?: string; isScheduled?: boolean }, object[]]>(
   expect(isShorter(inForce, first.retention)).toBe(false);
 });
 
-test('a second outdated host does not silence the warning of a hold', async () => {
-  const { holds } = await holdsAfter(
+test('a second outdated host does not silence the warning of a pending change', async () => {
+  const { pending } = await pendingAfter(
     ['a', '@daily', { maxBackups: 100 }],
     ['b', '@hourly', { keepDaily: 30 }],
     ['c', '@hourly', { keepDaily: 31 }],
   );
-  expect(holds).toEqual(['warns']);
+  expect(pending).toEqual(['warns']);
 });
 
 test('an edit to a longer retention of another kind neither waits nor warns', async () => {
-  const found = await holdsAfter(['a', '@daily', { maxBackups: 7 }], ['a', '@daily', { keepDaily: 30 }]);
-  expect(found).toEqual({ holds: [], isWeakened: false });
+  const found = await pendingAfter(['a', '@daily', { maxBackups: 7 }], ['a', '@daily', { keepDaily: 30 }]);
+  expect(found).toEqual({ pending: [], isWeakened: false });
 });
 
-test('the end of the warnings of retention ends no hold, and no warning of encryption', async () => {
+test('the end of the warnings of retention ends no pending change, and no warning of encryption', async () => {
   await using dir = tempDir();
   const store = await begin(dir.path);
   await recordSpec(store, { ...keepingInEach(10, 20), encryption: { recipientsFile: '/keys' } }, arrival('a'));
   await recordSpec(store, keepingInEach(1), arrival('b'));
-  expect(await endHeldRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(true);
-  expect(await endHeldRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(false);
+  expect(await endPendingRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(true);
+  expect(await endPendingRetentions(store, 'prod', [], { allWarningsAtMs: 0 })).toBe(false);
   const record = (await readClusterRecord(store, 'prod'))!;
   expect(record.weakened).toMatchObject([{ what: 'encryption' }]);
   expect(standingRetentions(record, 0)).toHaveLength(1);
@@ -479,21 +482,21 @@ test.for<[string, boolean, object[]]>([
       { keepLast: 2, ...MINUTE },
     ],
   ],
-])('an edit to %s: held is %s', async ([, isHeld, edits]) => {
-  for (const schedule of SCHEDULES) await expectHoldAfterEdits(edits, schedule, isHeld);
+])('an edit to %s: pending is %s', async ([, isPending, edits]) => {
+  for (const schedule of SCHEDULES) await expectPendingAfterEdits(edits, schedule, isPending);
 });
 
-async function expectHoldAfterEdits(edits: object[], schedule: string, isHeld: boolean): Promise<void> {
+async function expectPendingAfterEdits(edits: object[], schedule: string, isPending: boolean): Promise<void> {
   await using dir = tempDir();
   const store = await begin(dir.path);
   const specs = edits.map((retention) => specOf({ retention, snapshots: { schedule } }));
   for (const spec of specs) await recordSpec(store, spec, arrival('a'));
   const last = specs.at(-1)!;
   const inForce = await settleRetention(store, last, arrival('a', { day: 6 }));
-  if (isHeld) expect(isShorter(inForce, specs[0]!.retention)).toBe(false);
+  if (isPending) expect(isShorter(inForce, specs[0]!.retention)).toBe(false);
   else expect(inForce).toEqual(last.retention);
   expect(standingRetentions((await readClusterRecord(store, 'prod'))!, 0)).toMatchObject(
-    isHeld ? [{ isEdit: true }] : [],
+    isPending ? [{ isEdit: true }] : [],
   );
   expect(await settleRetention(store, last, arrival('a', { day: 7 }))).toEqual(last.retention);
 }
