@@ -180,7 +180,7 @@ async function restoreInto(
       ...(step && { steps: [step.line] }),
       ...(expiresAt !== undefined && { expiresAt }),
     });
-    return { ...summary, ...(startFiles.length > 0 && { startTexts }) };
+    return { ...summary, startTexts: startFiles.length > 0 ? startTexts : undefined };
   };
   const members = {
     initialCluster: taskPlan.members.initialCluster,

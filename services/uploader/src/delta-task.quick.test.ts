@@ -101,7 +101,7 @@ describe('delta tasks', skipFor(missingServers()), () => {
     const options = fixture.taskOptions();
     using info = vi.spyOn(options.logger, 'info');
     const outcome = await runDeltaTask(deltaTask((await streamFacts(fixture.bus, CLUSTER)).lastSequence), options);
-    expect(outcome.summary?.['starts']).toHaveLength(3);
+    expect(outcome.summary.starts).toHaveLength(3);
     const switches = info.mock.calls.filter(([event]) => event === 'timeline-followed').map(([, fields]) => fields);
     expect(switches).toMatchObject([{ cause: 'first' }, { timeline: 2 }]);
   });

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 
+/** A count, size, duration or revision in a summary. */
 export const amountSchema = z.number().min(0);
 
 /** Describes what a task has uploaded. */

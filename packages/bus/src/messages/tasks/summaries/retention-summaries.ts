@@ -32,7 +32,7 @@ const collectionSchema = lazily(() => {
     lost: z.array(z.object({ ...range, fromTime: z.string(), toTime: z.string() }).partial()),
     swept: amountSchema,
     locksExtended: amountSchema,
-    /** Set if a pending retention change is in effect. A copy task does not report it. */
+    /** Set while a shorter retention policy is pending. A copy task does not report it. */
     isRetentionHeld: z.boolean(),
   });
 });
