@@ -154,9 +154,9 @@ async function start(name: string, args: readonly string[], environment: Record<
   return { process: child, [Symbol.asyncDispose]: async () => await child.stop(10_000) };
 }
 
-async function untilAnswered(place: string, child: GuardedProcess): Promise<void> {
+async function untilAnswered(pageUrl: string, child: GuardedProcess): Promise<void> {
   const isUp = async (): Promise<boolean> =>
-    await fetch(place).then(
+    await fetch(pageUrl).then(
       ({ ok }) => ok,
       () => false,
     );

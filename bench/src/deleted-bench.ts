@@ -18,7 +18,7 @@ import { timedRun } from './timed-run.ts';
 const { values } = parseArgs({ options: { megabytes: { type: 'string', default: '3000' } } });
 const ROWS_A_DELTA = 8_000;
 const DAY_MS = 86_400_000;
-const PLACE = { cluster: 'bench', timeline: 1 };
+const POSITION = { cluster: 'bench', timeline: 1 };
 
 const field = (number: number, bytes: Buffer): Buffer =>
   Buffer.concat([Buffer.of((number << 3) | 2, (bytes.length & 0x7f) | 0x80, bytes.length >> 7), bytes]);
@@ -69,21 +69,21 @@ for (let index = 0; index < deltas; index++) {
   const times = [first - 1, last].map((revision) => ({ revision, observedMs }));
   const summary = scanner.take(first, last, times);
   await listDeletions(removalsOf([summary], new KnownRegistries()), {
-    ...PLACE,
+    ...POSITION,
     times: summary.times,
   });
   const isLast = index === deltas - 1;
-  if (!isLast) await putSummary(store, summary, PLACE);
+  if (!isLast) await putSummary(store, summary, POSITION);
   scanMs += cpuMs() - begunMs;
   const encoder = new DeltaEncoder({ clusterId: 1n, timeline: 1, epoch: '0'.repeat(32), codec: 'none' });
   if (isLast) encoder.addRows(rows);
-  const key = deltaKey({ ...PLACE, first, last, lastObservedMs: observedMs });
+  const key = deltaKey({ ...POSITION, first, last, lastObservedMs: observedMs });
   await store.put(key, isLast ? encoder.finish().bytes : Buffer.alloc(1_024));
 }
 console.log(`looking for deletions: ${((scanMs * 1e6) / (deltas * ROWS_A_DELTA)).toFixed(0)} ns of CPU for each row`);
 
 const program = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
-const command = [program, 'deleted', '--bucket', scratch.file('store'), '--cluster-name', PLACE.cluster];
+const command = [program, 'deleted', '--bucket', scratch.file('store'), '--cluster-name', POSITION.cluster];
 for (let run = 0; run < 3; run++) {
   const { wallMs, cpuMs: usedMs, stdout } = await timedRun(command);
   assert.match(stdout, /shop-[0-9]/, 'The command lists no deleted namespace');

@@ -95,8 +95,8 @@ async function backUpAndLose(): Promise<{ full: FullEntry; hash: string }> {
     daemon.kill();
     await ended;
   });
-  const place = { bucket: NAME, region: REGION, endpoint: minio.endpoint };
-  const store = await openStore({ provider: 'S3', ...place, credentials: { directory: minio.root.directory } });
+  const location = { bucket: NAME, region: REGION, endpoint: minio.endpoint };
+  const store = await openStore({ provider: 'S3', ...location, credentials: { directory: minio.root.directory } });
   running.defer(() => store.close?.());
   const deadlineMs = performance.now() + BACKUP_MS_MAX;
   const stored = async <Found>(find: (timeline: TimelineInventory) => Found | undefined): Promise<Found> => {

@@ -28,7 +28,7 @@ await using opened = new AsyncDisposableStack();
 const scratch = opened.adopt(await mkdtemp(join(tmpdir(), 'etcd-ops-bench-')), (path) => rm(path, { recursive: true }));
 const etcd = opened.use(await startEtcd());
 const keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
-const place = ['--endpoints', etcd.endpoint, '--bucket', join(scratch, 'store'), '--cluster-name', 'bench'];
+const storeFlags = ['--endpoints', etcd.endpoint, '--bucket', join(scratch, 'store'), '--cluster-name', 'bench'];
 
 /** Gives all keys a value, apart from one third, which it deletes. */
 async function fill(letter: string, absent: number): Promise<number> {
@@ -52,7 +52,7 @@ const load = fork(join(import.meta.dirname, 'put-load-process.ts'), [JSON.string
 const all = { calm: [] as number[], busy: [] as number[] };
 for (let run = 0; run < Number(values.runs); run++) {
   await fill('b', 1);
-  await timedRun([program, 'snapshot', '--once', ...place]);
+  await timedRun([program, 'snapshot', '--once', ...storeFlags]);
   await latenciesOf(load);
   await delay(CALM_MS);
   const calm = await latenciesOf(load);
@@ -64,7 +64,7 @@ for (let run = 0; run < Number(values.runs); run++) {
     '--cache-dir',
     join(scratch, `cache-${run}`),
   ];
-  const { wallMs, cpuMs, rssMb } = await timedRun([program, 'rollback', ...selection, ...place, '--yes']);
+  const { wallMs, cpuMs, rssMb } = await timedRun([program, 'rollback', ...selection, ...storeFlags, '--yes']);
   const busy = await latenciesOf(load);
   all.calm.push(...calm);
   all.busy.push(...busy);

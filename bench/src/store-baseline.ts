@@ -37,8 +37,8 @@ async function compress(path: string, target: string): Promise<void> {
 
 async function upload(path: string, endpoint: string, bucket: string, key: string): Promise<void> {
   const client = new S3Client({ endpoint, region: 'us-east-1', forcePathStyle: true });
-  const place = { Bucket: bucket, Key: key };
-  const { UploadId } = await client.send(new CreateMultipartUploadCommand(place));
+  const object = { Bucket: bucket, Key: key };
+  const { UploadId } = await client.send(new CreateMultipartUploadCommand(object));
   const file = await open(path);
   const { size } = await file.stat();
   const parts: CompletedPart[] = [];
@@ -48,14 +48,14 @@ async function upload(path: string, endpoint: string, bucket: string, key: strin
       const PartNumber = next++;
       const body = await readPart(file, (PartNumber - 1) * PART_BYTES, size);
       if (body.length === 0) return;
-      const { ETag } = await client.send(new UploadPartCommand({ ...place, UploadId, PartNumber, Body: body }));
+      const { ETag } = await client.send(new UploadPartCommand({ ...object, UploadId, PartNumber, Body: body }));
       parts.push({ PartNumber, ETag });
     }
   };
   await Promise.all(Array.from({ length: PARTS_IN_FLIGHT }, work));
   await file.close();
   const Parts = parts.toSorted((left, right) => left.PartNumber! - right.PartNumber!);
-  await client.send(new CompleteMultipartUploadCommand({ ...place, UploadId, MultipartUpload: { Parts } }));
+  await client.send(new CompleteMultipartUploadCommand({ ...object, UploadId, MultipartUpload: { Parts } }));
   client.destroy();
 }
 

@@ -28,7 +28,7 @@ const noWallClockDeadline: Rule = {
     const operations: Binary[] = [];
 
     /** Identifies a variable by its declaration, and a field by its name. */
-    function placeOf(node: Node): unknown {
+    function assignmentTarget(node: Node): unknown {
       if (node.type === 'MemberExpression') return sourceCode.getText(node.property);
       if (node.type !== 'Identifier') return node;
       let scope = sourceCode.getScope(node);
@@ -36,8 +36,8 @@ const noWallClockDeadline: Rule = {
       return scope.set.get(node.name) ?? node;
     }
 
-    function assign(place: unknown, value: Node | null): void {
-      if (value !== null) assigned.set(place, [...(assigned.get(place) ?? []), value]);
+    function assign(target: unknown, value: Node | null): void {
+      if (value !== null) assigned.set(target, [...(assigned.get(target) ?? []), value]);
     }
 
     function isWall(node: Node, seen = new Set<Node>()): boolean {
@@ -59,7 +59,7 @@ const noWallClockDeadline: Rule = {
         case 'TSNonNullExpression':
           return [node.expression];
         default:
-          return assigned.get(placeOf(node)) ?? [];
+          return assigned.get(assignmentTarget(node)) ?? [];
       }
     }
 
@@ -69,8 +69,8 @@ const noWallClockDeadline: Rule = {
     }
 
     return {
-      VariableDeclarator: ({ id, init }) => assign(placeOf(id), init),
-      AssignmentExpression: ({ left, right }) => assign(placeOf(left), right),
+      VariableDeclarator: ({ id, init }) => assign(assignmentTarget(id), init),
+      AssignmentExpression: ({ left, right }) => assign(assignmentTarget(left), right),
       Property: ({ key, value }) => assign(sourceCode.getText(key), value),
       PropertyDefinition: ({ key, value }) => assign(sourceCode.getText(key), value),
       BinaryExpression: (node) => void operations.push(node),

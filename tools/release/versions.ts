@@ -4,7 +4,7 @@ import { join } from 'node:path';
 const ROOT = join(import.meta.dirname, '..', '..');
 
 /** The files that contain the version of etcd-ops, with a regular expression for each way in which it is written. */
-const PLACES: readonly { readonly files: readonly string[]; readonly version: RegExp }[] = [
+const VERSION_SITES: readonly { readonly files: readonly string[]; readonly version: RegExp }[] = [
   {
     files: ['package.json', '{packages,services,test,tools}/*/package.json', 'test/package.json', 'bench/package.json'],
     version: /(?<=^ {2}"version": ")[^"]+/gm,
@@ -19,7 +19,7 @@ const PLACES: readonly { readonly files: readonly string[]; readonly version: Re
 
 /** Returns each occurrence of the version with its file, for example `package.json` and `0.2.0`. */
 export function versions(): { path: string; version: string }[] {
-  return PLACES.flatMap(({ files, version }) =>
+  return VERSION_SITES.flatMap(({ files, version }) =>
     filesOf(files).flatMap((path) =>
       [...readFileSync(join(ROOT, path), 'utf8').matchAll(version)].map(([found]) => ({ path, version: found })),
     ),
@@ -27,7 +27,7 @@ export function versions(): { path: string; version: string }[] {
 }
 
 function setVersion(wanted: string): void {
-  for (const { files, version } of PLACES) {
+  for (const { files, version } of VERSION_SITES) {
     for (const path of filesOf(files)) {
       const text = readFileSync(join(ROOT, path), 'utf8');
       const changed = text.replace(version, wanted);

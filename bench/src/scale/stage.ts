@@ -147,8 +147,8 @@ export class ScaleStage implements AsyncDisposable {
 }
 
 function storeOf(endpoint: string, credentials: string): object {
-  const place = { provider: 'S3', bucket: SCALE_BUCKET, endpoint, region: 'us-east-1' };
-  return { ...place, credentials: { file: credentials } };
+  const location = { provider: 'S3', bucket: SCALE_BUCKET, endpoint, region: 'us-east-1' };
+  return { ...location, credentials: { file: credentials } };
 }
 
 /** Returns the defaults of a fleet: a daily full, and deltas where the head has changed. */

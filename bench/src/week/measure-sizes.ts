@@ -53,14 +53,23 @@ export async function measureSizes({
   const bucket = join(scratch, 'backups');
   const store = new LocalStore(bucket);
   const read = async (): Promise<TimelineInventory | undefined> => (await readInventory(store, CLUSTER)).timelines[0];
-  const place = ['--endpoints', etcd.endpoint, '--bucket', bucket, '--cluster-name', CLUSTER, '--http', '127.0.0.1:0'];
+  const storeFlags = [
+    '--endpoints',
+    etcd.endpoint,
+    '--bucket',
+    bucket,
+    '--cluster-name',
+    CLUSTER,
+    '--http',
+    '127.0.0.1:0',
+  ];
   const chainBytesMin = Math.round(CHAIN_BYTES_MIN * (objects / USUAL_OBJECTS));
   const env = {
     ...process.env,
     ...settings,
     ...(objects < USUAL_OBJECTS && { ETCD_OPS_SCHEDULER_CHAIN_BYTES_MIN: String(chainBytesMin) }),
   };
-  const daemon = await spawnGuarded(join(root, 'bin', 'etcd-ops'), ['snapshot', ...place], { env });
+  const daemon = await spawnGuarded(join(root, 'bin', 'etcd-ops'), ['snapshot', ...storeFlags], { env });
   try {
     const first = await eventually(async () => (await read())?.fulls[0] ?? false, WAIT);
     const writesBefore = load.writes;

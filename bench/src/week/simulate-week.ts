@@ -98,10 +98,10 @@ class Repository {
   #revision = 1;
 
   addFull({ storedBytes: bytes, plainBytes }: Size, kind: 'full' | 'merge', isInterim: boolean): void {
-    const place = { timeline: 1, revision: this.#revision, createdAtMs: this.nowMs };
-    const key = fullKey({ cluster: CLUSTER, codec: 'none', ...place });
+    const position = { timeline: 1, revision: this.#revision, createdAtMs: this.nowMs };
+    const key = fullKey({ cluster: CLUSTER, codec: 'none', ...position });
     const manifest = { compactRevision: this.#revision, cause: 'schedule', ...(isInterim && { interim: true }) };
-    this.timeline.fulls.push({ ...place, key, bytes, modifiedAtMs: this.nowMs, manifest: manifest as FullManifest });
+    this.timeline.fulls.push({ ...position, key, bytes, modifiedAtMs: this.nowMs, manifest: manifest as FullManifest });
     const full = { key, revision: this.#revision, bytes, plainBytes };
     if (kind === 'full') this.reads++;
     this.#report(

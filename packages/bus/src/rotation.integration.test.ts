@@ -17,8 +17,8 @@ const NEW = 'the-new-one-is-long-enough';
 const LIMIT_MS = 30_000;
 
 const FILES = ['caFile', 'certFile', 'keyFile'] as const;
-const install = (files: CertificateFiles, places: CertificateFiles): void => {
-  for (const name of FILES) copyFileSync(files[name], places[name]);
+const install = (files: CertificateFiles, certificates: CertificateFiles): void => {
+  for (const name of FILES) copyFileSync(files[name], certificates[name]);
 };
 
 function disconnected(bus: Bus): Promise<void> {
@@ -55,12 +55,12 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   test('new certificates are read from their files', async (context) => {
     if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
     await using dir = tempDir();
-    const places = (who: string): CertificateFiles => ({
+    const certificates = (who: string): CertificateFiles => ({
       caFile: dir.file(`${who}-ca.pem`),
       certFile: dir.file(`${who}.pem`),
       keyFile: dir.file(`${who}.key`),
     });
-    const [server, client] = [places('server'), places('client')];
+    const [server, client] = [certificates('server'), certificates('client')];
     const rotate = (name: string): void => {
       const authority = createAuthority(dir.path, name);
       install(authority.issue('server'), server);

@@ -184,10 +184,10 @@ export {
 } from './storage/store-environment.ts';
 export {
   describeStoreSpec,
-  placeOfObject,
+  objectLocation,
   resolveStorePaths,
   PART_BYTES_MIN,
-  storePlace,
+  storeLocationKey,
   storeSpecSchema,
   type StoreSpec,
 } from './storage/common/store-spec.ts';
@@ -195,7 +195,7 @@ export { DURATION_PATTERN, durationMs } from './base/duration.ts';
 export { hasPossiblePort } from './base/endpoint-port.ts';
 export { exitProcess } from './base/exit-process.ts';
 export { makeDirectories, makeDirectoriesSync } from './base/make-directories.ts';
-export { machineId, placeOfPids, processStart, UNKNOWN_START } from './base/process-start.ts';
+export { machineId, pidNamespaceId, processStart, UNKNOWN_START } from './base/process-start.ts';
 export { diskRecordPath, type DiskRecord, type EtcdFolders, type MemberFolders } from './disk/disk-record.ts';
 export {
   containsEtcd,

@@ -59,7 +59,7 @@ export { sharedEndpoints } from './fleet/cluster-warnings.ts';
 export { clusterFileWarnings, settingsFileWarnings } from './fleet/file-warnings.ts';
 export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fleet-file.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
-export { defaultStateDir, natsOfFile } from './fleet/places-of-file.ts';
+export { defaultStateDir, natsOfFile } from './fleet/addresses-of-file.ts';
 
 // The clusters of a running fleet.
 export { applyFleet, connectForApply, recordApplyFailure, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';

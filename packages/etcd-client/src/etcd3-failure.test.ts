@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { etcd3Failure } from './etcd3-failure.ts';
 
-const place = { endpoint: '10.0.0.1:2379', call: 'Txn', user: 'reader', needs: 'write access to these keys' };
+const callSite = { endpoint: '10.0.0.1:2379', call: 'Txn', user: 'reader', needs: 'write access to these keys' };
 
 test.each([
   ['EtcdPermissionDeniedError: 7 PERMISSION_DENIED: etcdserver: permission denied', 'ETCD_AUTH'],
@@ -9,9 +9,9 @@ test.each([
   ['14 UNAVAILABLE: No connection established. Last error: connect ECONNREFUSED', 'ETCD_UNREACHABLE'],
   ['Execution prevented because the circuit breaker is open', 'ETCD_UNREACHABLE'],
   ['GRPCFailedPreconditionError: 9 FAILED_PRECONDITION: etcdserver: role name already exists', 'ETCD_FAILED'],
-])('understands %s', (message, code) => expect(etcd3Failure(place, new Error(message)).code).toBe(code));
+])('understands %s', (message, code) => expect(etcd3Failure(callSite, new Error(message)).code).toBe(code));
 
 test('names the right that a user lacks', () =>
-  expect(etcd3Failure(place, new Error('7 PERMISSION_DENIED: etcdserver: permission denied')).message).toBe(
+  expect(etcd3Failure(callSite, new Error('7 PERMISSION_DENIED: etcdserver: permission denied')).message).toBe(
     'Txn at 10.0.0.1:2379: the user reader is missing a permission: it needs write access to these keys (etcd: etcdserver: permission denied)',
   ));

@@ -21,8 +21,12 @@ test.each(distinctEtcdVersions())('of etcd %s, only a proxy with a namespace is 
   await using proxies = new AsyncDisposableStack();
   const startProxy = async (...flags: string[]): Promise<string> => {
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-    const places = [`--endpoints=${etcd.endpoint}`, `--listen-addr=${address}`, `--advertise-client-url=${address}`];
-    const words = ['grpc-proxy', 'start', ...places, `--data-dir=${scratch.path}`, ...flags];
+    const addressFlags = [
+      `--endpoints=${etcd.endpoint}`,
+      `--listen-addr=${address}`,
+      `--advertise-client-url=${address}`,
+    ];
+    const words = ['grpc-proxy', 'start', ...addressFlags, `--data-dir=${scratch.path}`, ...flags];
     const proxy = await spawnGuarded(findBinary('etcd', version)!, words);
     proxies.defer(() => proxy.kill());
     return `http://${address}`;

@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
-import { placeOfPids, processStart, type Inventory, type WriterEntry, type WriterRecord } from '@etcd-ops/core';
+import { pidNamespaceId, processStart, type Inventory, type WriterEntry, type WriterRecord } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { isUnattended, judgeAbsence, judgeLease, type AbsentServices, type Lease } from './absent-daemon.ts';
 import { describeProblem } from './describe-problem.ts';
 
 const NOW_MS = Date.parse('2026-03-01T12:00:00Z');
-const OWN_PROCESS = { place: placeOfPids(), pid: process.pid, start: processStart(process.pid)! };
+const OWN_PROCESS = { place: pidNamespaceId(), pid: process.pid, start: processStart(process.pid)! };
 
 function writer(ageS: number, record: Partial<WriterRecord> = {}): WriterEntry {
   const modifiedAtMs = NOW_MS - ageS * 1_000;

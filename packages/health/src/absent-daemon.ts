@@ -10,7 +10,7 @@ import {
   etcdSilentMs,
   isLiveWriter,
   lastWriter,
-  placeOfPids,
+  pidNamespaceId,
   type Inventory,
   type StandbyRecord,
   type WriterEntry,
@@ -181,7 +181,7 @@ function judgeAsked(services: AbsentServices, leases: readonly Lease[]): HealthP
 
 function isHeldByOthers(leases: readonly Lease[], ownPid: number): boolean {
   const isOther = ({ process, host }: WriterRecord): boolean =>
-    process !== undefined && (process.pid !== ownPid || (process.place !== placeOfPids() && host !== hostname()));
+    process !== undefined && (process.pid !== ownPid || (process.place !== pidNamespaceId() && host !== hostname()));
   return leases.every((lease) => lease.state === 'held' && lease.holders.some(isOther));
 }
 

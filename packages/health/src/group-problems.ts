@@ -62,11 +62,11 @@ export function describeClusters(
   let length = 0;
   const shown = names.filter((name, index) => (length += name.length + 2) <= lengthMax || index === 0);
   const [count, rest] = [formatCount(names.length), names.length - shown.length];
-  const place =
+  const where =
     store === undefined ? { en: '', zh: '' } : { en: ` with the store ${store}`, zh: `使用存储 ${store} 的 ` };
   const more = rest === 0 ? { en: '', zh: '' } : { en: ` and ${formatCount(rest)} more`, zh: ' 等' };
   return {
-    en: `${count} clusters${place.en} (${shown.join(', ')}${more.en})`,
-    zh: `${place.zh}${count} 个集群（${shown.join('、')}${more.zh}）`,
+    en: `${count} clusters${where.en} (${shown.join(', ')}${more.en})`,
+    zh: `${where.zh}${count} 个集群（${shown.join('、')}${more.zh}）`,
   }[language];
 }

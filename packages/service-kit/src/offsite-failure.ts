@@ -1,5 +1,5 @@
 import type { DestinationSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, firstFailure, isEtcdOpsError, storePlace, type Surface } from '@etcd-ops/core';
+import { EtcdOpsError, firstFailure, isEtcdOpsError, storeLocationKey, type Surface } from '@etcd-ops/core';
 import { inEachLanguage, type LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 
@@ -22,7 +22,7 @@ export function withOffsiteFlags<Thrown>(
   const error = firstFailure(thrown);
   if (destination?.name !== OFFSITE || destination.replica !== true || !isEtcdOpsError(error)) return thrown;
   const { code, message, facts, cause, retriable } = error;
-  if (facts['store'] !== storePlace(destination.store) || facts['failedStore'] !== undefined) return thrown;
+  if (facts['store'] !== storeLocationKey(destination.store) || facts['failedStore'] !== undefined) return thrown;
   const remedy = (say: Surface): LocalizedText => {
     // Replace the usual advice about credentials. It names environment variables and profiles that apply only to the primary store.
     if (code === 'STORE_CREDENTIALS') return GIVE_CREDENTIALS;

@@ -17,7 +17,7 @@ import {
   retentionPolicyOf,
   standingRetentions,
   standingWeakenings,
-  storePlace,
+  storeLocationKey,
   type ClusterRecord,
   type ObjectStore,
   type PendingRetention,
@@ -262,7 +262,7 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
   const spec = parseRecordedSpec(record.spec);
   const stores = spec === undefined ? [] : storesOf(spec);
   return (
-    stores.find((one) => storePlace(one.store) === storePlace(store)) ??
+    stores.find((one) => storeLocationKey(one.store) === storeLocationKey(store)) ??
     stores.find((one) => one.destination === destination)
   );
 }

@@ -34,17 +34,17 @@ export class RepositoryPresence {
 
   /** Forgets what was seen of a cluster, because a cluster that is added with the same name may have an empty repository. */
   forget(cluster: string): void {
-    for (const place of this.#seen.keys()) if (place.endsWith(`\n${cluster}`)) this.#seen.delete(place);
+    for (const repository of this.#seen.keys()) if (repository.endsWith(`\n${cluster}`)) this.#seen.delete(repository);
   }
 
   async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
-    const place = repositoryId(spec, store);
-    const known = this.#seen.get(place) ?? readSummary('full', await this.#lastFull(spec)).key;
+    const repository = repositoryId(spec, store);
+    const known = this.#seen.get(repository) ?? readSummary('full', await this.#lastFull(spec)).key;
     let found = known !== undefined && (await store.stat(known)) !== undefined ? known : undefined;
     // The object that was seen earlier may have expired and been deleted, so look for another object.
     found ??= await findLastingKey(store, spec.name);
-    if (found !== undefined) this.#seen.set(place, found);
+    if (found !== undefined) this.#seen.set(repository, found);
     return found !== undefined;
   }
 

@@ -126,9 +126,9 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   // With a machine name, the instances of a service check which of them has the credential files for each cluster. Pods that read
   // Kubernetes Secrets all have the same files, so they get no machine name.
   const machine = secretsDir === undefined ? hostname() : undefined;
-  const places = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
+  const ofHost = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
   await using context = await orCancelled(
-    retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...places }), {
+    retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...ofHost }), {
       signal,
       onRetry: ({ error, delayMs }) => logger.warn('clusters-awaited', { error, delayMs }),
     }),

@@ -16,8 +16,8 @@ test(
     await using fixture = await ServiceFixture.start({ spec: { name: 'prod', endpoints: ['127.0.0.1:1'] } });
     const context = await fixture.createContext('test');
     vi.spyOn(context.secrets, 'resolve').mockResolvedValue(secret.path);
-    const place = { provider: 'S3', bucket: 'backups', endpoint: s3.endpoint, region: 'us-east-1' } as const;
-    const store = await context.openStore({ ...place, credentials: { directory: 'secret://shop/store' } });
+    const location = { provider: 'S3', bucket: 'backups', endpoint: s3.endpoint, region: 'us-east-1' } as const;
+    const store = await context.openStore({ ...location, credentials: { directory: 'secret://shop/store' } });
     const other = await context.openStore(fixture.spec.store);
     await store.put('a', Buffer.from('a'));
     expect([context.successesOf(store), context.successesOf(other)]).toEqual([1, 0]);

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { clusterRecordKey, EtcdOpsError, isStoreOutage, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { clusterRecordKey, EtcdOpsError, isStoreOutage, storeLocationKey, type ObjectStore } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
 import { StoreBreaker } from './store-breaker.ts';
@@ -16,7 +16,7 @@ interface BreakersOptions {
 
 /** Returns a name for the bucket or folder of a store. Clusters whose stores differ only in the prefix get the same name. */
 export function bucketName(spec: StoreSpec): string {
-  return storePlace(spec.provider === 'Local' ? spec : { ...spec, prefix: '' })
+  return storeLocationKey(spec.provider === 'Local' ? spec : { ...spec, prefix: '' })
     .replace(/ {2}/, ' ')
     .trim();
 }

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/bus';
-import { standingWeakenings, storePlace, type ClusterRecord, type Weakening } from '@etcd-ops/core';
+import { standingWeakenings, storeLocationKey, type ClusterRecord, type Weakening } from '@etcd-ops/core';
 import { isShorter, type Schedules } from './compare-retentions.ts';
 
 /**
@@ -15,7 +15,9 @@ const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => bool
   retention: (spec, before) => isShorter(spec.retention, before.retention, { schedules: schedulesOf(spec, before) }),
   destinations: (spec, before) =>
     (before.destinations ?? []).some((old) => {
-      const kept = [spec, ...(spec.destinations ?? [])].find((one) => storePlace(one.store) === storePlace(old.store));
+      const kept = [spec, ...(spec.destinations ?? [])].find(
+        (one) => storeLocationKey(one.store) === storeLocationKey(old.store),
+      );
       return kept === undefined || isShorter(kept.retention, old.retention, { schedules: schedulesOf(spec, before) });
     }),
 };

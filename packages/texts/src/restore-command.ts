@@ -16,11 +16,11 @@ export interface RestoreCommandRequest {
 }
 
 /**
- * Returns the arguments of the `etcd-ops restore` command that is equivalent to a request. `placeFlags` locate the backups, such as
+ * Returns the arguments of the `etcd-ops restore` command that is equivalent to a request. `locationFlags` locate the backups, such as
  * `--bucket /backups`. A new option needs no code here, because each field is named like its flag.
  */
-export function restoreCommandWords(placeFlags: readonly string[], request: RestoreCommandRequest): string[] {
-  return ['etcd-ops', 'restore', ...placeFlags, ...restoreFlagWords(request)];
+export function restoreCommandWords(locationFlags: readonly string[], request: RestoreCommandRequest): string[] {
+  return ['etcd-ops', 'restore', ...locationFlags, ...restoreFlagWords(request)];
 }
 
 /** Returns the flags of `etcd-ops restore` that correspond to the fields of the request. */

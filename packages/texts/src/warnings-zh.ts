@@ -82,10 +82,10 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `还有更新的备份：bucket 的历史版本中，已被删除的备份到达时间线 ${timeline} 的 revision ${revision}。读取方法见 ${say.command('check')}。`,
   changesNotStored: (facts, say) => {
     const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
-    const place = hosts.length === 0 ? 'NATS 中' : `${hosts.join(' 或 ')} 上`;
+    const where = hosts.length === 0 ? 'NATS 中' : `${hosts.join(' 或 ')} 上`;
     const advice = adviceOnUnstored(facts, say);
     const whereabouts =
-      facts.stage === 'recovered' ? '' : `变更可能仍在 ${place}等待上传，也可能只存在于 etcd 自己的数据中。`;
+      facts.stage === 'recovered' ? '' : `变更可能仍在 ${where}等待上传，也可能只存在于 etcd 自己的数据中。`;
     if (reached !== undefined) {
       return `${unstoredHeadline(facts, true)}：etcd 在 ${reached.at} 已到达 revision ${reached.revision}，而${backupsEnd(facts)}${reason && `；原因：${reason}`}。${whereabouts}${advice}`;
     }

@@ -24,7 +24,7 @@ function readsOf(answers: readonly object[]): { reads: RemoteReads; asked: strin
     return { string: () => JSON.stringify(body), headers: { get: () => ('error' in body ? '400' : '') } };
   };
   const bus = { nc: { request } } as unknown as Bus;
-  return { reads: new RemoteReads({ bus, lines: new FleetLines(bus), place: 'nats', flags: [] }), asked };
+  return { reads: new RemoteReads({ bus, lines: new FleetLines(bus), location: 'nats', flags: [] }), asked };
 }
 
 test.for([

@@ -26,7 +26,7 @@ import type {
   SnapshotPlan,
   SnapshotState,
 } from '@etcd-ops/actions/browse/schemas';
-import type { MomentPlace, Reads, PageBackups, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
+import type { MomentRef, Reads, PageBackups, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
 import { receiveKeys, type SentKeys } from '@etcd-ops/actions/undelete';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
@@ -38,7 +38,7 @@ export interface RemoteReadsOptions {
   bus: Bus;
   lines: FleetLines;
   /** The location that the console shows as the source of the data. */
-  place: string;
+  location: string;
   /** The flags that a printed command needs to connect to the same NATS, such as `--nats nats://...`. */
   flags: readonly string[];
   /** Set if the console runs on the same host as a daemon, and can read its stores directly. */
@@ -46,7 +46,7 @@ export interface RemoteReadsOptions {
 }
 
 /**
- * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. The type `MomentPlace`
+ * Reads backups over NATS through the restorer service, which has the store credentials and the decryption keys. The type `MomentRef`
  * names a cluster and a point in time.
  */
 export class RemoteReads implements Reads {
@@ -59,7 +59,7 @@ export class RemoteReads implements Reads {
   }
 
   async clusters(): Promise<Cluster[]> {
-    const { lines, place, nearby } = this.#options;
+    const { lines, location, nearby } = this.#options;
     // A daemon stops responding when it becomes a standby. Its clusters stay listed, so that their pages can show the verdict.
     const { clusters } = await lines
       .read()
@@ -67,7 +67,7 @@ export class RemoteReads implements Reads {
     return clusters.map(({ cluster }) => ({
       name: cluster,
       source: 'fleet',
-      place,
+      place: location,
       ...(nearby && { hasDownloads: true }),
     }));
   }
@@ -84,32 +84,32 @@ export class RemoteReads implements Reads {
     return await this.#ask({ cluster, view: 'findMoment', query });
   }
 
-  async open(place: MomentPlace): Promise<Opening> {
-    return await this.#ask({ ...place, view: 'open' });
+  async open(momentRef: MomentRef): Promise<Opening> {
+    return await this.#ask({ ...momentRef, view: 'open' });
   }
 
-  async tree(place: MomentPlace, query: TreeQuery): Promise<TreePage> {
-    return await this.#ask({ ...place, view: 'tree', query });
+  async tree(momentRef: MomentRef, query: TreeQuery): Promise<TreePage> {
+    return await this.#ask({ ...momentRef, view: 'tree', query });
   }
 
-  async packedTree(place: MomentPlace, query: TreeQuery): Promise<Buffer> {
-    return await this.#packed({ ...place, view: 'tree', query });
+  async packedTree(momentRef: MomentRef, query: TreeQuery): Promise<Buffer> {
+    return await this.#packed({ ...momentRef, view: 'tree', query });
   }
 
-  async usage(place: MomentPlace, query: UsageQuery): Promise<Usage> {
-    return await this.#ask({ ...place, view: 'usage', query });
+  async usage(momentRef: MomentRef, query: UsageQuery): Promise<Usage> {
+    return await this.#ask({ ...momentRef, view: 'usage', query });
   }
 
-  async search(place: MomentPlace, query: SearchQuery): Promise<SearchPage> {
-    return await this.#ask({ ...place, view: 'search', query });
+  async search(momentRef: MomentRef, query: SearchQuery): Promise<SearchPage> {
+    return await this.#ask({ ...momentRef, view: 'search', query });
   }
 
-  async searchValues(place: MomentPlace, query: ValueSearchQuery): Promise<SearchPage> {
-    return await this.#ask({ ...place, view: 'searchValues', query });
+  async searchValues(momentRef: MomentRef, query: ValueSearchQuery): Promise<SearchPage> {
+    return await this.#ask({ ...momentRef, view: 'searchValues', query });
   }
 
-  async value(place: MomentPlace, query: ValueQuery): Promise<Value> {
-    return await this.#ask({ ...place, view: 'value', query });
+  async value(momentRef: MomentRef, query: ValueQuery): Promise<Value> {
+    return await this.#ask({ ...momentRef, view: 'value', query });
   }
 
   async history(cluster: string, query: HistoryQuery): Promise<History> {
@@ -131,33 +131,37 @@ export class RemoteReads implements Reads {
     return await this.#ask({ cluster, view: 'deleted', query });
   }
 
-  async planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary> {
+  async planAgainstBackup(momentRef: MomentRef, request: PlanRequest): Promise<UndeleteSummary> {
     // By default, compare with the newest backup. In a fleet, it is only seconds behind the running cluster.
-    const now = request.now ?? (await this.#newest(place.cluster));
-    const plan = await this.#ask<UndeleteSummary>({ ...place, view: 'plan', query: { ...request, now } });
-    return { ...plan, command: [...plan.command, ...commandReach(this.#options, place.cluster).flags] };
+    const now = request.now ?? (await this.#newest(momentRef.cluster));
+    const plan = await this.#ask<UndeleteSummary>({ ...momentRef, view: 'plan', query: { ...request, now } });
+    return { ...plan, command: [...plan.command, ...commandReach(this.#options, momentRef.cluster).flags] };
   }
 
   async withBackups<Result>(
-    place: MomentPlace,
+    momentRef: MomentRef,
     { select, generated, registryPrefix }: PlanRequest,
     use: (opened: PageBackups) => Promise<Result>,
   ): Promise<Result> {
-    const sent = await this.#ask<SentKeys>({ ...place, view: 'past', query: { select, generated, registryPrefix } });
-    const flags = ['--cluster-name', place.cluster, ...commandReach(this.#options, place.cluster).flags];
+    const sent = await this.#ask<SentKeys>({
+      ...momentRef,
+      view: 'past',
+      query: { select, generated, registryPrefix },
+    });
+    const flags = ['--cluster-name', momentRef.cluster, ...commandReach(this.#options, momentRef.cluster).flags];
     return await use({ backups: receiveKeys(sent), flags });
   }
 
-  async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {
-    return await this.#snapshots().planSnapshot(place, choice);
+  async planSnapshot(momentRef: MomentRef, choice: SnapshotChoice): Promise<SnapshotPlan> {
+    return await this.#snapshots().planSnapshot(momentRef, choice);
   }
 
-  async snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState> {
-    return await this.#snapshots().snapshot(place, choice);
+  async snapshot(momentRef: MomentRef, choice: SnapshotChoice): Promise<SnapshotState> {
+    return await this.#snapshots().snapshot(momentRef, choice);
   }
 
-  async openSnapshot(place: MomentPlace, choice: SnapshotChoice): ReturnType<Reads['openSnapshot']> {
-    return await this.#snapshots().openSnapshot(place, choice);
+  async openSnapshot(momentRef: MomentRef, choice: SnapshotChoice): ReturnType<Reads['openSnapshot']> {
+    return await this.#snapshots().openSnapshot(momentRef, choice);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -58,9 +58,9 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   // A restore writes its receipt last, so a newer database or WAL file means that etcd has been started on the data.
   const receipt = await lstat(join(folder, RECEIPT_NAME));
   const isUsed = files.some(({ mtimeMs }) => mtimeMs > receipt.mtimeMs);
-  const places = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
+  const paths = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
   // If a user has moved or copied a restore, or put its WAL on another disk, the user intends to use it, so it must not expire.
-  const mayExpire = !isUsed && places.includes(await realpath(path)) && (isFile || names.includes('wal'));
+  const mayExpire = !isUsed && paths.includes(await realpath(path)) && (isFile || names.includes('wal'));
   const parts = (await containsOnly(path, own)) ? [path] : own.map((name) => join(path, name));
   const start = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
   if (start !== undefined && (await containsOnly(start.directory, start.files))) parts.push(start.directory);

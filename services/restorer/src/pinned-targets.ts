@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import { mkdir, open, rmdir, stat, type FileHandle } from 'node:fs/promises';
 import { join, relative, sep } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { assertBelowRoots, refused, type PlaceBelowRoot } from './restore-roots.ts';
+import { assertBelowRoots, refused, type PathBelowRoot } from './restore-roots.ts';
 
 /**
  * The directory in which Linux lists a process's open file descriptors. A path through it always refers to the opened directory, even if
@@ -39,9 +39,9 @@ export async function withPinnedTargets<Result>(
   await using pins = new AsyncDisposableStack();
   const names = new Map<string, string>();
   const pin = async (path: string): Promise<string> => {
-    const place = await assertBelowRoots(path, roots);
-    const pinned = await openPlace(place, pins);
-    if (pinned !== place.path) names.set(pinned, place.path);
+    const target = await assertBelowRoots(path, roots);
+    const pinned = await openBelowRoot(target, pins);
+    if (pinned !== target.path) names.set(pinned, target.path);
     return pinned;
   };
   const pinned: Target[] = [];
@@ -63,7 +63,7 @@ async function canPin(): Promise<boolean> {
   );
 }
 
-async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableStack): Promise<string> {
+async function openBelowRoot({ root, path }: PathBelowRoot, pins: AsyncDisposableStack): Promise<string> {
   if (inUse.has(path)) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: {

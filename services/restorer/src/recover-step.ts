@@ -57,10 +57,10 @@ export function recoverStep(
   // environment variables as the restorer.
   const ownPrefix = shell === '' ? commandPrefix() : `${shell} etcd-ops`;
   const prefix = compose === undefined ? ownPrefix : `${compose} run --rm -T cli`;
-  const place =
+  const where =
     compose === undefined ? "with the restorer's environment variables" : 'in the directory of the Compose project';
   const advice = [
-    `Next: run the command in the field "steps" of this reply. Run it on ${hostname()}, ${place}.`,
+    `Next: run the command in the field "steps" of this reply. Run it on ${hostname()}, ${where}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
     // The bumped revision must exceed the revisions of all writes up to the recovery, so it cannot be calculated in advance (see
     // `planSafeBump`).

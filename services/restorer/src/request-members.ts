@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { isAbsolute, join } from 'node:path';
-import { placeFor, planMemberDirectories, recordedMemberOptions } from '@etcd-ops/actions/restore';
+import { expandMemberPath, planMemberDirectories, recordedMemberOptions } from '@etcd-ops/actions/restore';
 import { fileName } from '@etcd-ops/actions/start-files';
 import type { RestoreRequest, RestoreTask } from '@etcd-ops/bus';
 import { parseInitialCluster, type RecordedMember } from '@etcd-ops/core';
@@ -60,7 +60,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
     // Use a new token by default, because etcd derives the cluster id from the token and the members. With the old cluster id, an old
     // member that is still running would join the restored cluster.
     token: token ?? `restored-${shortId}`,
-    startFiles: request.startFiles ?? placeFor(dataDir, 'start', true),
+    startFiles: request.startFiles ?? expandMemberPath(dataDir, 'start', true),
   };
 }
 

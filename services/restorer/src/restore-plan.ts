@@ -152,12 +152,12 @@ export function startDirectoriesOf({ startFiles, dataDirs }: RestoreTask): strin
 
 function membersOf({ dataDirs, token, ...task }: RestoreTask): MemberPlan {
   const initialCluster = parseInitialCluster(task.initialCluster);
-  const members = dataDirs.map((place) => {
-    const spec = initialCluster.find(({ name }) => name === place.member);
-    if (spec !== undefined) return { ...place, spec };
+  const members = dataDirs.map((target) => {
+    const spec = initialCluster.find(({ name }) => name === target.member);
+    if (spec !== undefined) return { ...target, spec };
     throw usage({
-      en: `The field initialCluster has no member ${place.member}`,
-      zh: `initialCluster 中没有成员 ${place.member}`,
+      en: `The field initialCluster has no member ${target.member}`,
+      zh: `initialCluster 中没有成员 ${target.member}`,
     });
   });
   return { initialCluster, token, members };

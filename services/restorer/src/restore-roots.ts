@@ -6,7 +6,7 @@ import { basename, dirname, isAbsolute, join, normalize, sep } from 'node:path';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 /** The path of a restore target, with symbolic links resolved. */
-export interface PlaceBelowRoot {
+export interface PathBelowRoot {
   /** The real path of the restore root that contains the target. */
   root: string;
   /** The path of the target, with symbolic links resolved in the part that already exists. */
@@ -18,7 +18,7 @@ export interface PlaceBelowRoot {
  * changed after this check, so code that writes to the target must use `withPinnedTargets`.
  * @throws EtcdOpsError TARGET_REFUSED
  */
-export async function assertBelowRoots(target: string, roots: readonly string[]): Promise<PlaceBelowRoot> {
+export async function assertBelowRoots(target: string, roots: readonly string[]): Promise<PathBelowRoot> {
   if (!isAbsolute(target)) throw refused(target, 'it is not an absolute path');
   if (target.includes('\0')) throw refused(target, 'it is not a valid path, because it contains a NUL character');
   if (roots.length === 0) {

@@ -75,8 +75,8 @@ test('each member gets the moment, the cluster and the places of its request, an
 
   await restore([second, first]);
   const { clusterId, members } = computeMembership(parseInitialCluster(initialCluster), 'own');
-  for (const place of [first, second]) {
-    const memberId = members.find(({ name }) => name === place.member)!.id;
-    expect(await inspectDataDir(place)).toMatchObject({ facts: { clusterId, memberId, revision: 103 } });
+  for (const target of [first, second]) {
+    const memberId = members.find(({ name }) => name === target.member)!.id;
+    expect(await inspectDataDir(target)).toMatchObject({ facts: { clusterId, memberId, revision: 103 } });
   }
 });

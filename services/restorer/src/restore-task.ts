@@ -77,8 +77,8 @@ export async function findUnreportedRestore(
   if (task.refusal !== undefined) return undefined;
   return await withPinnedTargets(task.dataDirs, roots, async (dataDirs) => {
     const file = snapshotFileOf(task, dataDirs);
-    const places = file === undefined ? dataDirs : [{ member: dataDirs[0]!.member, dataDir: file }];
-    if (await isBeingRestored(places, task.id)) return 'working';
+    const targets = file === undefined ? dataDirs : [{ member: dataDirs[0]!.member, dataDir: file }];
+    if (await isBeingRestored(targets, task.id)) return 'working';
     const summary =
       file === undefined ? await finishKilledRestore(dataDirs, task.id) : await finishKilledSnapshot(file, task.id);
     return summary && (await finishRestore(task, summary, roots));
@@ -121,9 +121,9 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan)
     steps.push('Stop all old members first.');
   }
   if (startFiles !== undefined) {
-    const place = startDataDir ?? 'the same path as on this host (set "startDataDir" to change it)';
+    const startPath = startDataDir ?? 'the same path as on this host (set "startDataDir" to change it)';
     steps.push(
-      `The generated files for starting etcd expect the data at ${place}. If you start etcd with its existing settings instead, copy only the subdirectory "member" of the restored data to the etcd host.`,
+      `The generated files for starting etcd expect the data at ${startPath}. If you start etcd with its existing settings instead, copy only the subdirectory "member" of the restored data to the etcd host.`,
     );
   }
   steps.push(

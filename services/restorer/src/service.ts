@@ -109,7 +109,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
     async run(signal) {
       // Use the configured temporary directory, because the /tmp of a container is too small for a database.
       const folder = (): string => scratchRootOf(context, settings);
-      using _place = useTemporaryFolder({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
+      using _temporaryFolder = useTemporaryFolder({ folder, settings: ['ETCD_OPS_SCRATCH_DIR'] });
       using memory = new ProgressMemory(context.ops);
       await using reads = openReads(context, settings);
       const identitiesAtHand = createIdentityLoader(context, settings);

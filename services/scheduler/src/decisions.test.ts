@@ -88,14 +88,14 @@ describe('jitterMs', () => {
   it('is zero for a single cluster, and otherwise bounded, stable and spread', () => {
     const options = { clusters: 500, jitterMsMax: 60_000, periodMs: 1_200_000 };
     expect(jitterMs('a', { ...options, clusters: 1 })).toBe(0);
-    const places = Array.from({ length: 500 }, (_, index) => jitterMs(`cluster-${index}`, options));
-    expect(Math.max(...places)).toBeLessThan(60_000);
-    expect(Math.min(...places)).toBeGreaterThanOrEqual(0);
+    const jitters = Array.from({ length: 500 }, (_, index) => jitterMs(`cluster-${index}`, options));
+    expect(Math.max(...jitters)).toBeLessThan(60_000);
+    expect(Math.min(...jitters)).toBeGreaterThanOrEqual(0);
     for (let tenth = 0; tenth < 10; tenth++) {
-      const inTenth = places.filter((place) => Math.floor(place / 6_000) === tenth).length;
+      const inTenth = jitters.filter((jitter) => Math.floor(jitter / 6_000) === tenth).length;
       expect(inTenth).toBeGreaterThan(25);
     }
-    expect(jitterMs('cluster-7', options)).toBe(places[7]);
+    expect(jitterMs('cluster-7', options)).toBe(jitters[7]);
     expect(jitterMs('cluster-7', { ...options, periodMs: 1_000 })).toBeLessThan(500);
   });
 });

@@ -76,7 +76,7 @@ export class TickDispatcher {
       ...(kind === 'verify' ? SCHEDULED_PROOF : {}),
       // The task's fields depend on `kind`, which the compiler cannot verify here. The `bus` package validates the task at runtime.
     } as TaskInput;
-    const place = destination === undefined ? cluster : `${cluster}/${destination}`;
+    const target = destination === undefined ? cluster : `${cluster}/${destination}`;
     const facts = {
       cluster,
       kind,
@@ -85,7 +85,7 @@ export class TickDispatcher {
       ...(tick === undefined ? {} : { tick }),
     };
     try {
-      const outcome = await retry(() => this.#queue(task, `${kind}/${place}/${occasion}`), {
+      const outcome = await retry(() => this.#queue(task, `${kind}/${target}/${occasion}`), {
         signal,
         clock: this.#clock,
         deadlineMs: request.deadlineMs,

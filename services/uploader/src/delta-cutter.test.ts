@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { cutDeltas, type CutPosition, type CutStep } from './delta-cutter.ts';
 
 const ORIGIN: CutPosition = { timeline: 1, revision: 10, digest: null, sequence: 0 };
-const PLACE = { timeline: 1, clusterId: 7n, epoch: 'e'.repeat(32), contiguous: true };
+const POSITION = { timeline: 1, clusterId: 7n, epoch: 'e'.repeat(32), contiguous: true };
 
 interface Shape {
   revisions: number;
@@ -32,7 +32,7 @@ function eventsOf(shapes: readonly Shape[]): EventRead[] {
       source: 'ttl' as const,
     }));
     return {
-      ...PLACE,
+      ...POSITION,
       kind: 'rows',
       first,
       last: revision,
@@ -100,7 +100,7 @@ async function contentOf(steps: readonly CutStep[]) {
 }
 
 const start = (overrides: object): EventRead => ({
-  ...PLACE,
+  ...POSITION,
   kind: 'start',
   revision: 50,
   digest: null,

@@ -56,7 +56,7 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
       // This must run before any `await`. In a daemon, the restorer service also registers a temporary directory. It must register after
       // the uploader does, because the directory that is registered last takes precedence.
       let folder = context.spoolDir;
-      using _place = useTemporaryFolder({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
+      using _temporaryFolder = useTemporaryFolder({ folder: () => folder, settings: ['ETCD_OPS_SPOOL_DIR'] });
       await using spool = await Spool.open(folder);
       folder = spool.directory;
       const metrics = createUploaderMetrics(context.metrics);

@@ -87,7 +87,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
   expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
   expect(daemon.errors()).not.toContain(s3.secret);
 
-  const places = {
+  const flagsByStore = {
     first: ['--bucket', scratch.file('first')],
     near: ['--bucket', scratch.file('near')],
     far: s3.flags,
@@ -104,10 +104,10 @@ test('two destinations, each with its own retention: an unavailable one delays n
   }
   expect((await runCli(['list', ...named, 'moon'])).stderr).toContain('its copy destinations are near, far');
   const hashes: string[] = [];
-  for (const [name, place] of Object.entries(places)) {
+  for (const [name, storeFlags] of Object.entries(flagsByStore)) {
     const data = scratch.file(`restored-${name}`);
     const args = ['--cluster-name', 'prod', '--revision', '3', '--data-dir', data];
-    const restored = await runCli(['restore', ...place, ...args]);
+    const restored = await runCli(['restore', ...storeFlags, ...args]);
     expect(restored.exitCode, restored.stderr).toBe(0);
     const hashed = await runCli(['hash', `${data}/member/snap/db`, '-o', 'json']);
     expect(hashed.exitCode, hashed.stderr).toBe(0);

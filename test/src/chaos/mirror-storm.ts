@@ -16,7 +16,7 @@ export interface Follower extends AsyncDisposable {
   lastLog?(): Promise<string>;
 }
 
-export interface MirrorPlaces {
+export interface MirrorSetup {
   world: ChaosWorld;
   /** Proxies between the follower and each of these. */
   nats: FaultProxy;
@@ -28,7 +28,7 @@ export interface MirrorStormOptions {
   seed: number;
   /** The number of rounds. Each round has every fault once. */
   rounds: number;
-  follower: (places: MirrorPlaces) => Follower;
+  follower: (setup: MirrorSetup) => Follower;
   /** How long the sides may take to become equal. */
   settleMsMax?: number;
   pauseMs?: number;

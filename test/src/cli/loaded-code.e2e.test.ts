@@ -19,8 +19,8 @@ const LIBRARIES = {
 async function librariesOf(program: string, args: readonly string[]): Promise<string[]> {
   await using scratch = tempDir();
   const env = { NODE_COMPILE_CACHE: scratch.file('cache'), XDG_STATE_HOME: scratch.path };
-  const place = ['--bucket', scratch.path, '--cluster-name', 'none'];
-  spawnSync(process.execPath, [program, ...args, ...place], { env, cwd: scratch.path });
+  const storeFlags = ['--bucket', scratch.path, '--cluster-name', 'none'];
+  spawnSync(process.execPath, [program, ...args, ...storeFlags], { env, cwd: scratch.path });
   const lib = dirname(program);
   const code = readFileSync(join(env.NODE_COMPILE_CACHE, 'etcd-ops', basename(dirname(lib)), args[0]!), 'latin1');
   return Object.entries(LIBRARIES)

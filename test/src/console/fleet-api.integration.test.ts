@@ -71,7 +71,7 @@ describe('the HTTP API over a fleet', skipFor(reason), () => {
     const lines = new FleetLines(reader);
     remote = opened.use(
       await createGateway({
-        reads: new RemoteReads({ bus: reader, lines, place: 'nats', flags: FLAGS }),
+        reads: new RemoteReads({ bus: reader, lines, location: 'nats', flags: FLAGS }),
         fleet: { bus: reader, lines, flags: FLAGS },
         version: '0.0.0',
         describeFailure: (language, { message, remedy }) => ({

@@ -194,8 +194,8 @@ describe('the console beside a daemon', skipFor(reason), () => {
     }, WAIT);
     await etcd.etcdctl('lease', 'revoke', lease);
     await etcd.etcdctl('del', 'jobs/plain');
-    const place = new URLSearchParams({ cluster: 'shop', at: `${header.revision}@1`, select: '{"prefix":"jobs/"}' });
-    const page = await writing.open(browser, `#/undelete?${place.toString()}`);
+    const query = new URLSearchParams({ cluster: 'shop', at: `${header.revision}@1`, select: '{"prefix":"jobs/"}' });
+    const page = await writing.open(browser, `#/undelete?${query.toString()}`);
     await pressByKeyboard(page, page.getByRole('button', { name: 'Undelete 2 keys', disabled: false }));
     await page.getByText('2 keys are back').waitFor(WAIT_PAGE);
     expect(await etcd.etcdctl('get', '--prefix', 'jobs/', '--print-value-only')).toBe('runs\nwaits\n');

@@ -153,8 +153,8 @@ describe('the service gateway', skipFor(reason), () => {
     const [name = '', value = ''] = at.cookie.split('=');
     await page.context().addCookies([{ name, value, url: at.address }]);
     const select = JSON.stringify({ prefix: 'config/' });
-    const place = new URLSearchParams({ cluster: 'prod', at: whole, select });
-    await page.goto(`${at.address}/#/undelete?${place.toString()}`);
+    const query = new URLSearchParams({ cluster: 'prod', at: whole, select });
+    await page.goto(`${at.address}/#/undelete?${query.toString()}`);
     return page;
   }
 

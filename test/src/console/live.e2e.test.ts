@@ -213,8 +213,8 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await etcd.etcdctl('del', 'config/motd');
     await new Keys(etcd).put('config/limits', 'broken');
     const select = JSON.stringify({ prefix: 'config/' });
-    const place = new URLSearchParams({ cluster: 'kept.db', at: `${kept}@0`, select });
-    await page.goto(`${address}/#/undelete?${place.toString()}`);
+    const query = new URLSearchParams({ cluster: 'kept.db', at: `${kept}@0`, select });
+    await page.goto(`${address}/#/undelete?${query.toString()}`);
     await page.getByText('compared with the running cluster').waitFor();
     await page.getByRole('button', { name: 'Undelete 1 key' }).waitFor();
     await pressByKeyboard(page, page.locator('.difference').getByText('config/limits'));

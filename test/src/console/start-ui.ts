@@ -12,7 +12,7 @@ export interface RunningUi extends AsyncDisposable {
   send: (path: string, body?: object) => Promise<Response>;
   ask: <Answer>(path: string, body?: object) => Promise<Answer>;
   /** Opens a page, such as `#/restore?cluster=prod`, in a new browser context. */
-  open(browser: Browser, place: string, options?: BrowserContextOptions): Promise<Page>;
+  open(browser: Browser, fragment: string, options?: BrowserContextOptions): Promise<Page>;
 }
 
 /** Starts `etcd-ops ui`, and opens its link. */
@@ -45,12 +45,12 @@ export async function enterUi(started: RunningCli): Promise<RunningUi> {
     errors: () => ui.errors(),
     send,
     ask: async <Answer>(path: string, body?: object) => (await (await send(path, body)).json()) as Answer,
-    open: async (browser, place, options = {}) => {
+    open: async (browser, fragment, options = {}) => {
       const page = await newPage(browser, options);
       const [name = '', value = ''] = cookie.split('=');
       await page.context().addCookies([{ name, value, url: origin }]);
 
-      await page.goto(`${origin}/${place}`);
+      await page.goto(`${origin}/${fragment}`);
       await page.getByRole('heading', { level: 1 }).waitFor();
       return page;
     },

@@ -28,15 +28,15 @@ test(
     const own = ['--endpoints', etcd.endpoint, '--cluster-name', 'shop', '--state-dir', scratch.file('state')];
     await using daemon = await startWithUi('snapshot', ...flags, ...own, '--schedule', QUIET_SCHEDULE, '--ui');
     await using browser = await openBrowser();
-    const place = '#/timeline?cluster=shop';
-    const page = await daemon.open(browser, place, { viewport: { width: 1440, height: 900 } });
+    const fragment = '#/timeline?cluster=shop';
+    const page = await daemon.open(browser, fragment, { viewport: { width: 1440, height: 900 } });
     await page.getByRole('heading', { name: /^All is well|^Backed up/ }).waitFor(WAIT_PAGE);
     expect(await page.getByText(/backup host/).count()).toBe(0);
 
     await toStore.close();
     await etcd.etcdctl('put', 'a', 'waits');
     await page.getByText('New changes are safe on the backup host').waitFor(WAIT_PAGE);
-    const chinese = await daemon.open(browser, place, { locale: 'zh-CN', viewport: { width: 390, height: 800 } });
+    const chinese = await daemon.open(browser, fragment, { locale: 'zh-CN', viewport: { width: 390, height: 800 } });
     await chinese.getByText('新的变更已安全保存在备份主机上').waitFor(WAIT_PAGE);
     // This page has never had the timeline, so its checks appear only when the request for that has failed.
     await chinese.getByText('检查项').waitFor(WAIT_PAGE);

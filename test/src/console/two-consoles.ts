@@ -109,6 +109,6 @@ async function reachThroughRestorer(fleet: ServiceFixture, owned: AsyncDisposabl
   owned.use(await fleet.run(createRestorerService(await fleet.createContext('restorer'), settings)));
   const lines = new FleetLines(bus);
   await eventually(() => lines.read());
-  const reads = new RemoteReads({ bus, lines, place: 'nats', flags: [] });
+  const reads = new RemoteReads({ bus, lines, location: 'nats', flags: [] });
   return { reads, fleet: { bus, writer: bus, lines, flags: [] } };
 }

@@ -7,7 +7,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { ChangeScanner, putSummary } from '@etcd-ops/undo/deletions';
 import { AGE_KEY } from '../fixture/age-keys.ts';
 import { range, SteadyCluster } from './steady-cluster.ts';
-import { DAY_MS, PLACE, survivingBackups, type BackupSettings } from './surviving-backups.ts';
+import { DAY_MS, POSITION, survivingBackups, type BackupSettings } from './surviving-backups.ts';
 
 /** Kubernetes compacts etcd this often. Each compaction leaves a witness, and a `facts` record, in the repository. */
 const COMPACTION_MS = 300_000;
@@ -78,16 +78,16 @@ class ObjectWriter {
     const { cluster, write } = this.#options;
     const { startMs } = cluster;
     const [shared, at] = [{ version: 1, clusterId: this.#member.clusterId } as const, iso(startMs)];
-    const own = core.encodeClusterRecord({ ...shared, kind: 'cluster', cluster: PLACE.cluster, createdAt: at });
+    const own = core.encodeClusterRecord({ ...shared, kind: 'cluster', cluster: POSITION.cluster, createdAt: at });
     const start = {
       timeline: 1,
       cause: 'first',
       startedAt: at,
       startedAtRevision: cluster.revisionAt(startMs),
     } as const;
-    write(core.clusterRecordKey(PLACE.cluster), own, startMs);
+    write(core.clusterRecordKey(POSITION.cluster), own, startMs);
     write(
-      core.timelineRecordKey(PLACE.cluster, 1),
+      core.timelineRecordKey(POSITION.cluster, 1),
       core.encodeTimelineRecord({ ...shared, ...start, kind: 'timeline' }),
       startMs,
     );
@@ -107,7 +107,7 @@ class ObjectWriter {
     const manifest = core.encodeManifest({
       version: 1,
       kind: 'full',
-      ...PLACE,
+      ...POSITION,
       ...this.#member,
       cause: 'schedule',
       codec: 'zstd',
@@ -127,7 +127,7 @@ class ObjectWriter {
     });
     write(key, stored, createdAtMs);
     write(core.manifestKey(key), manifest, createdAtMs);
-    const span = { ...PLACE, full: key, from: revision, to: revision, provenTo: revision, provedAt: at };
+    const span = { ...POSITION, full: key, from: revision, to: revision, provenTo: revision, provedAt: at };
     for (const proof of ['edge', 'chain'] as const) {
       const sizes = { durationMs: 1, deltas: 0, rows: 0, rowBytes: 0 };
       const record = { version: 1, kind: 'proof', proof, verdict: 'ok', ...span, ...sizes } as const;
@@ -160,7 +160,7 @@ class ObjectWriter {
     if (!hasSummary) return;
     const scanner = new ChangeScanner({ remembers: false });
     scanner.add(rows, 0, rows.rowCount);
-    await putSummary(this.#storeAt(modifiedAtMs), scanner.take(first, last, times), { ...PLACE, recipients });
+    await putSummary(this.#storeAt(modifiedAtMs), scanner.take(first, last, times), { ...POSITION, recipients });
   }
 
   async witness(timeMs: number): Promise<void> {
@@ -169,7 +169,7 @@ class ObjectWriter {
     await core.writeWitness(this.#storeAt(timeMs), {
       version: 1,
       kind: 'witness',
-      ...PLACE,
+      ...POSITION,
       ...this.#member,
       ...answer,
     });
@@ -178,7 +178,7 @@ class ObjectWriter {
   facts(timeMs: number): void {
     const revision = this.#options.cluster.revisionAt(timeMs);
     const samples = [{ at: iso(timeMs), revision, compactRevision: revision, databaseBytes: 200_000 }];
-    const { key, body } = core.encodeFacts({ version: 1, kind: 'facts', ...PLACE, memberId: '1', samples });
+    const { key, body } = core.encodeFacts({ version: 1, kind: 'facts', ...POSITION, memberId: '1', samples });
     this.#options.write(key, body, timeMs);
   }
 

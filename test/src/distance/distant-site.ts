@@ -6,7 +6,7 @@ import { bootRestored } from '../fixture/repository.ts';
 import { startS3Bucket } from '../fixture/s3-bucket.ts';
 import { writeAgedRepository, type Age } from './aged-repository.ts';
 import { CountingLink } from './counting-link.ts';
-import { PLACE } from './surviving-backups.ts';
+import { POSITION } from './surviving-backups.ts';
 
 export type DistantSite = Awaited<ReturnType<typeof startDistantSite>>;
 
@@ -25,10 +25,10 @@ export async function startDistantSite(age: Age) {
   const keyFlags = age.encryption === undefined ? [] : ['--identity-file', dir.file('key')];
   const flags = [
     ...s3.flags.map((word) => (word === s3.server.endpoint ? link.endpoint : word)),
-    ...['--cluster-name', PLACE.cluster],
+    ...['--cluster-name', POSITION.cluster],
   ];
   const store = owned.adopt(await openStore(s3.spec), (used) => used.close?.());
-  const inventory = await readInventory(store, PLACE.cluster);
+  const inventory = await readInventory(store, POSITION.cluster);
   const kept = owned.move();
   return {
     bucket: s3.bucket,

@@ -4,7 +4,7 @@ import { startCli } from '../fixture/run-cli.ts';
 import type { LinkSettings, SeenRequest } from './counting-link.ts';
 import { oldestTimeMs, type DistantJob } from './distant-jobs.ts';
 import type { DistantSite } from './distant-site.ts';
-import { PLACE } from './surviving-backups.ts';
+import { POSITION } from './surviving-backups.ts';
 
 const TIMEOUT_MS = 30 * 60_000;
 
@@ -47,7 +47,7 @@ export async function runDistantJob(
     }
     const ui = opened.use(await enterUi(started));
     for (const path of requests) {
-      const response = await ui.send(`clusters/${PLACE.cluster}/${fill(path)}`);
+      const response = await ui.send(`clusters/${POSITION.cluster}/${fill(path)}`);
       stdout += await response.text();
       if (!response.ok) throw new Error(`${path} has failed: ${stdout.slice(-500)}`);
     }

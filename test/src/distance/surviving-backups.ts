@@ -13,7 +13,7 @@ import {
 import type { SteadyCluster } from './steady-cluster.ts';
 
 export const DAY_MS = 86_400_000;
-export const PLACE = { cluster: 'prod', timeline: 1 };
+export const POSITION = { cluster: 'prod', timeline: 1 };
 const MERGE_EVERY_MS = 3_600_000;
 const WINDOW_MS = 7 * DAY_MS;
 /** The default of the garbage collector: deltas that a merged one replaces stay this long. */
@@ -33,15 +33,15 @@ export function survivingBackups(cluster: SteadyCluster, settings: BackupSetting
   const { fullsKept, isMerged, encryption } = settings;
   const { snapshots, merging, retention } = clusterSpecSchema.parse({
     version: 1,
-    name: PLACE.cluster,
+    name: POSITION.cluster,
     endpoints: ['none:1'],
     store: { provider: 'Local', bucket: '/none' },
     retention: { policy: 'LimitBased', maxBackups: fullsKept, pointInTimeWindowMs: WINDOW_MS },
   });
   const timeline: TimelineInventory = { timeline: 1, fulls: [], deltas: [] };
-  const inventory: Inventory = { ...PLACE, timelines: [timeline], foreign: [], incomplete: [], damaged: [] };
+  const inventory: Inventory = { ...POSITION, timelines: [timeline], foreign: [], incomplete: [], damaged: [] };
   const addDelta = ({ first, last }: Pick<DeltaEntry, 'first' | 'last'>, modifiedAtMs: number): void => {
-    const name = { ...PLACE, first, last, lastObservedMs: cluster.timeOf(last), encryption };
+    const name = { ...POSITION, first, last, lastObservedMs: cluster.timeOf(last), encryption };
     timeline.deltas.push({ ...name, key: deltaKey(name), bytes: last - first + 1, modifiedAtMs });
   };
   const merge = (nowMs: number): void => {
@@ -55,7 +55,7 @@ export function survivingBackups(cluster: SteadyCluster, settings: BackupSetting
   for (let nowMs = startMs; ;) {
     const revision = cluster.revisionAt(nowMs);
     if ((nowMs - startMs) % DAY_MS === 0) {
-      const name = { ...PLACE, revision, createdAtMs: nowMs, codec: 'zstd' as const, encryption };
+      const name = { ...POSITION, revision, createdAtMs: nowMs, codec: 'zstd' as const, encryption };
       const manifest = { compactRevision: revision, cause: 'schedule' } as FullManifest;
       timeline.fulls.push({ ...name, key: fullKey(name), bytes: 1, modifiedAtMs: nowMs, manifest });
     }

@@ -221,18 +221,18 @@ describe('snapshot', skipFor(reason), () => {
   });
 
   test('a killed daemon leaves nothing that blocks the next one', async () => {
-    const place = ['--bucket', bucket(), '--cluster-name', 'killed'];
+    const storeFlags = ['--bucket', bucket(), '--cluster-name', 'killed'];
     {
-      await using daemon = startCli(['snapshot', ...place, '--endpoints', plain.endpoint]);
+      await using daemon = startCli(['snapshot', ...storeFlags, '--endpoints', plain.endpoint]);
       await eventually(() => daemon.errors().includes('Backing up'));
-      const second = await runCli(['snapshot', ...place, '--endpoints', plain.endpoint, '--log-level', 'error']);
+      const second = await runCli(['snapshot', ...storeFlags, '--endpoints', plain.endpoint, '--log-level', 'error']);
       expectFailure(second, { code: 'STATE_DIR_LOCKED', exitCode: 12, remedy: /--state-dir/ });
     }
     // The private NATS server exits shortly after its daemon.
     const { stateDir } = new Repository(bucket(), 'killed');
     await eventually(async () => (await readConnectionFile(stateDir)) === undefined);
-    expectFailure(await runCli(['status', ...place]), { code: 'BUS_UNREACHABLE', exitCode: 10 });
-    await using again = startCli(['snapshot', ...place, '--endpoints', plain.endpoint]);
+    expectFailure(await runCli(['status', ...storeFlags]), { code: 'BUS_UNREACHABLE', exitCode: 10 });
+    await using again = startCli(['snapshot', ...storeFlags, '--endpoints', plain.endpoint]);
     await eventually(() => again.errors().includes('Backing up'));
     again.child.kill('SIGTERM');
     expect((await again.result).exitCode, again.errors()).toBe(0);

@@ -59,8 +59,8 @@ test('from one NATS server to three, no cluster and no revision is lost', async 
     });
     await using services = new AsyncDisposableStack();
     for (const name of ['scheduler', 'uploader', 'watcher']) {
-      const places = { ETCD_OPS_STATE_DIR: scratch.file(name), ETCD_OPS_SPOOL_DIR: scratch.file(`${name}-spool`) };
-      services.use(startService(name, { ETCD_OPS_NATS_URL: url, ETCD_OPS_NATS_NKEY_FILE: nkey(name), ...places }));
+      const paths = { ETCD_OPS_STATE_DIR: scratch.file(name), ETCD_OPS_SPOOL_DIR: scratch.file(`${name}-spool`) };
+      services.use(startService(name, { ETCD_OPS_NATS_URL: url, ETCD_OPS_NATS_NKEY_FILE: nkey(name), ...paths }));
     }
     const store = new LocalStore(bucket);
     for (const cluster of ['prod', 'billing']) {

@@ -29,12 +29,12 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
     // The backups record the paths of the host's certificates, so one of those files is removed afterwards.
     const keyFile = scratch.file('key-of-host.pem');
     copyFileSync(client.keyFile, keyFile);
-    const place = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
+    const storeFlags = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
     const host = new UserShell(scratch.file('host'), {});
     const backup = await host.run([
       'snapshot',
       '--once',
-      ...place,
+      ...storeFlags,
       '--endpoints',
       endpoint,
       ...withPair({ ...client, keyFile }),
@@ -42,7 +42,7 @@ describe("a workstation without etcd's certificates", skipFor(missingServers()),
     assert.equal(backup.exitCode, 0, backup.stderr);
     rmSync(keyFile);
     shell = new UserShell(scratch.file('workstation'), {});
-    setUp = (await shell.run(['init', '--role', 'workstation', ...place, '--config', configOf(shell)])).stdout;
+    setUp = (await shell.run(['init', '--role', 'workstation', ...storeFlags, '--config', configOf(shell)])).stdout;
   });
 
   test('is told so by init', () => {

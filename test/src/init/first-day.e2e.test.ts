@@ -58,8 +58,8 @@ test(
     const files = Object.entries({ CERT: tls.certFile, KEY: tls.keyFile, TRUSTED_CA: tls.caFile });
     const variables = files.map(([kind, file]) => `ETCD_${kind}_FILE=${file}\nETCD_PEER_${kind}_FILE=${file}\n`);
     writeFileSync(scratch.file('etcd.env'), variables.join(''));
-    const places = `--start-files ${scratch.file('start')} --start-data-dir '${scratch.file('{name}.etcd')}'`;
-    const begun = await survivor.paste(`${command.join(' ')} ${places}`).result;
+    const pathFlags = `--start-files ${scratch.file('start')} --start-data-dir '${scratch.file('{name}.etcd')}'`;
+    const begun = await survivor.paste(`${command.join(' ')} ${pathFlags}`).result;
     expectStep(begun, /^Stop etcd/);
     await operator.stop('m3');
     await using rest = survivor.paste(

@@ -35,11 +35,11 @@ const STORED: readonly [string, string][] = [
 describe('selecting keys and objects', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let place: readonly string[];
+  let storeFlags: readonly string[];
   let fleet: string[];
 
-  const run = (line: string, where = place): Promise<CliResult> => runCli([...line.split(' '), ...where]);
-  async function keysOf(line: string, where = place): Promise<string[]> {
+  const run = (line: string, where = storeFlags): Promise<CliResult> => runCli([...line.split(' '), ...where]);
+  async function keysOf(line: string, where = storeFlags): Promise<string[]> {
     const { exitCode, stdout, stderr } = await run(line, where);
     expect(exitCode, stderr).toBe(0);
     return [...new Set(stdout.match(/(?<=\/registry\/)[^\s"]+/g))].toSorted();
@@ -49,7 +49,7 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
     const cluster = owned.use(await startBackedUpEtcd({ prepare: (keys) => keys.put('/app/limits', 'one') }));
     const { keys, repository, store } = cluster;
     ({ scratch, etcd } = cluster);
-    place = repository.flags;
+    storeFlags = repository.flags;
     for (const [key, value] of STORED) await keys.put(`/registry/${key}`, value);
     await keys.delete('/registry/example.com/mice/shop/gone');
     await keys.delete('/registry/apiextensions.k8s.io/customresourcedefinitions/mice.example.com');
@@ -134,7 +134,7 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
   });
 
   test('undelete takes the same words', async () => {
-    const where = [...place, '-e', etcd.endpoint, '--plan', '--accept', 'api-version', '-o', 'json'];
+    const where = [...storeFlags, '-e', etcd.endpoint, '--plan', '--accept', 'api-version', '-o', 'json'];
     const returned = async (line: string): Promise<string[]> => {
       const { stdout, stderr } = await run(`undelete ${line}`, where);
       expect(stdout, stderr).not.toBe('');

@@ -72,8 +72,8 @@ describe(
       const server = '#!/bin/sh\necho "$ROOT_ACCESS_KEY_ID $ROOT_SECRET_ACCESS_KEY"\n';
       writeFileSync(scratch.file('bin', 'versitygw'), server, { mode: 0o755 });
       mkdirSync(scratch.file('keys'));
-      const places = { S3_DATA: 'data', S3_KEYS: 'keys', S3_KEYS_OWNER: String(process.getuid!()) };
-      const start = () => sh([join(ROOT, 'deploy/compose/start-s3.sh')], places);
+      const paths = { S3_DATA: 'data', S3_KEYS: 'keys', S3_KEYS_OWNER: String(process.getuid!()) };
+      const start = () => sh([join(ROOT, 'deploy/compose/start-s3.sh')], paths);
       const keys = await start();
       expect(keys).toMatch(/^[\da-f]{20} [\da-f]{40}\n$/);
       expect(await start()).toBe(keys);

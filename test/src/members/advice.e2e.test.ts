@@ -43,8 +43,8 @@ describe('members with other data', skipFor(missingServers()), () => {
     await raise();
     const refused = await runCli(repair);
     expectFailure(refused, { code: 'PROOF_FAILED', exitCode: 11, says: /differs from the backups/ });
-    const places = ['--data-dir', scratch.file('made'), '--start-data-dir', etcd.dataDir];
-    const running = await runCli([...printedCommand(refused.stderr), ...places]);
+    const pathFlags = ['--data-dir', scratch.file('made'), '--start-data-dir', etcd.dataDir];
+    const running = await runCli([...printedCommand(refused.stderr), ...pathFlags]);
     expectStep(running, /^Stop etcd/);
     await etcd.kill();
     const made = await runCli([...printedCommand(running.stderr), '--yes', '-o', 'json']);

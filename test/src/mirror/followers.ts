@@ -1,10 +1,10 @@
 import { findBinary, spawnGuarded, type GuardedProcess } from '@etcd-ops/test-kit';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Follower, MirrorPlaces } from '../chaos/mirror-storm.ts';
+import type { Follower, MirrorSetup } from '../chaos/mirror-storm.ts';
 import { CommandProcess } from './command-process.ts';
 
 /** `etcd-ops mirror`, which reads the events and the backups of the source. */
-export function etcdOpsMirror({ world, nats, target }: MirrorPlaces): Follower {
+export function etcdOpsMirror({ world, nats, target }: MirrorSetup): Follower {
   return followerOf([
     ...['--bucket', world.bucket, '--cluster-name', world.cluster],
     ...['--nats', `nats://127.0.0.1:${nats.port}`, '--to-endpoints', target.url],
@@ -13,7 +13,7 @@ export function etcdOpsMirror({ world, nats, target }: MirrorPlaces): Follower {
 }
 
 /** Runs `etcd-ops mirror` directly from the running source cluster, like `etcdctl make-mirror`. */
-export function etcdOpsMirrorFromCluster({ source, target }: MirrorPlaces): Follower {
+export function etcdOpsMirrorFromCluster({ source, target }: MirrorSetup): Follower {
   return followerOf(['--from-cluster', '--endpoints', source.url, '--to-endpoints', target.url]);
 }
 
@@ -34,7 +34,7 @@ function followerOf(flags: readonly string[]): Follower {
 const RESTART_MS = 500;
 
 /** `etcdctl make-mirror`, restarted whenever it ends, as by a service manager. */
-export function makeMirror({ source, target }: MirrorPlaces): Follower {
+export function makeMirror({ source, target }: MirrorSetup): Follower {
   let running: GuardedProcess | undefined;
   let isWanted = false;
   const start = async (): Promise<void> => {

@@ -174,7 +174,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
   test('a second tenant gets nothing of the first', async () => {
     const own = { name: 'own' };
     const { endpoint, region } = chart.s3;
-    const place = { provider: 'S3', bucket: 'backups', endpoint, region };
+    const location = { provider: 'S3', bucket: 'backups', endpoint, region };
     const etcd = { endpoints: node.endpoints };
     await chart.apply(
       'rival',
@@ -182,8 +182,8 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
         roleARN: 'arn:aws:iam::1:role/any',
         tokenPath: '/var/run/secrets/kubernetes.io/serviceaccount/token',
       }),
-      manifest('EtcdStore', 'own', { ...place, credentials: { secretName: 'role' } }),
-      manifest('EtcdStore', 'identity', { ...place, credentials: { podIdentity: true } }),
+      manifest('EtcdStore', 'own', { ...location, credentials: { secretName: 'role' } }),
+      manifest('EtcdStore', 'identity', { ...location, credentials: { podIdentity: true } }),
       manifest('EtcdBackup', 'their-store', { etcd, store: { name: 'shared', namespace: OWN_NAMESPACE } }),
       manifest('EtcdBackup', 'their-secret', { etcd: { ...etcd, tls: { secretName: 'etcd-client' } }, store: own }),
       manifest('EtcdBackup', 'their-service', { etcd: { endpoints: ['etcd.shop.svc:2379'] }, store: own }),
@@ -217,10 +217,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
         manifest(kind, 'refused', spec),
       );
     await expect(
-      create('EtcdStore', { ...place, provider: 'Local', credentials: { secretName: 'role' } }),
+      create('EtcdStore', { ...location, provider: 'Local', credentials: { secretName: 'role' } }),
     ).rejects.toThrow('Unsupported value');
     await expect(
-      create('EtcdStore', { ...place, prefix: '../shop_etcd', credentials: { secretName: 'role' } }),
+      create('EtcdStore', { ...location, prefix: '../shop_etcd', credentials: { secretName: 'role' } }),
     ).rejects.toThrow('spec.prefix');
     await expect(
       create('EtcdBackup', { etcd: { ...etcd, tls: { secretName: '../shop/etcd-client' } } }),

@@ -76,11 +76,11 @@ describe('an EtcdBackup after a restore', skipFor(missing), () => {
     const node = await startTenant('moved');
     await chart.untilReady('moved/etcdbackups/etcd');
     const { endpoint, region } = chart.s3;
-    const place = { provider: 'S3', bucket: 'backups', endpoint, region };
+    const location = { provider: 'S3', bucket: 'backups', endpoint, region };
     await chart.apply(
       'moved',
       secret('bucket', { accessKeyID: ACCOUNT.accessKeyId, secretAccessKey: ACCOUNT.secretAccessKey }),
-      manifest('EtcdStore', 'former', { ...place, credentials: { secretName: 'bucket' } }),
+      manifest('EtcdStore', 'former', { ...location, credentials: { secretName: 'bucket' } }),
     );
     await restore('moved', node, { source: { store: { name: 'former' }, repository: 'shop_etcd' } });
     expect(await node.get('/orders/next')).toBe('paid');

@@ -54,17 +54,17 @@ export async function saveImage(image: Image, archive: string): Promise<void> {
 }
 
 async function stage(root: string, { programs, copies = {}, texts = {}, folders = {} }: Image): Promise<void> {
-  const place = async (path: string): Promise<string> => {
+  const preparePath = async (path: string): Promise<string> => {
     await mkdir(dirname(join(root, path)), { recursive: true });
     return join(root, path);
   };
   // The programs of Kubernetes need the loader, although ldd does not name it for them. It names it for the shell.
   const libraries = (await Promise.all([...Object.values(programs), '/bin/sh'].map(librariesOf))).flat();
   const links = { ...Object.fromEntries(libraries.map((path) => [path, path])), ...programs, ...copies };
-  for (const [path, source] of Object.entries(links)) await symlink(source, await place(path));
-  for (const [path, text] of Object.entries(texts)) await writeFile(await place(path), text);
+  for (const [path, source] of Object.entries(links)) await symlink(source, await preparePath(path));
+  for (const [path, text] of Object.entries(texts)) await writeFile(await preparePath(path), text);
   for (const [path, owner] of Object.entries(folders)) {
-    await mkdir(await place(path));
+    await mkdir(await preparePath(path));
     await chown(join(root, path), owner, owner);
   }
 }

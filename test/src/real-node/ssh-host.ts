@@ -112,12 +112,12 @@ export class SshHost {
 
   /** Writes a file while the host is off. */
   write(path: string, content: string | Buffer, mode = 0o644): void {
-    writeFileSync(this.#place(path), content, { mode });
+    writeFileSync(this.#preparePath(path), content, { mode });
   }
 
   /** Makes a symbolic link while the host is off. */
   link(path: string, target: string): void {
-    symlinkSync(target, this.#place(path));
+    symlinkSync(target, this.#preparePath(path));
   }
 
   /** Returns the command that runs a script on the host as root. */
@@ -159,7 +159,7 @@ export class SshHost {
     this.#init = undefined;
   }
 
-  #place(path: string): string {
+  #preparePath(path: string): string {
     mkdirSync(dirname(`${this.#disk}/changes${path}`), { recursive: true });
     return `${this.#disk}/changes${path}`;
   }

@@ -51,7 +51,7 @@ function prepare(): void {
   const addresses = ['127.0.0.1', ...[1, 2, 3, 4, 9].map((number) => `10.0.0.${number}`)];
   const subjectAltName = addresses.map((address) => `IP:${address}`).join(',');
   const { caFile, certFile, keyFile } = createAuthority(work, 'pki').issue('etcd', { subjectAltName });
-  const place = (folder: string, names: readonly string[]): void => {
+  const installCertificates = (folder: string, names: readonly string[]): void => {
     mkdirSync(folder, { recursive: true });
     copyFileSync(caFile, join(folder, 'ca.crt'));
     for (const name of names) {
@@ -59,9 +59,9 @@ function prepare(): void {
       copyFileSync(keyFile, join(folder, `${name}.key`));
     }
   };
-  place(work, ['client']);
-  place('/etc/etcd', ['server']);
-  for (const number of [1, 2, 3, 4]) place(`/hosts/${number}/kubernetes/pki/etcd`, ['server', 'peer']);
+  installCertificates(work, ['client']);
+  installCertificates('/etc/etcd', ['server']);
+  for (const number of [1, 2, 3, 4]) installCertificates(`/hosts/${number}/kubernetes/pki/etcd`, ['server', 'peer']);
   // The only user that exists in this namespace.
   appendFileSync('/etc/passwd', 'etcd:x:0:0::/:/bin/false\n');
   appendFileSync('/etc/group', 'etcd:x:0:\n');

@@ -218,8 +218,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await etcd.kill();
     await rm(plans[0]!.dataDir, { recursive: true });
 
-    const place = join(scratch.path, '{name}.etcd');
-    const again = ['quorum', '--initial-cluster', etcd.initialCluster, '--start-data-dir', place];
+    const dataDirPattern = join(scratch.path, '{name}.etcd');
+    const again = ['quorum', '--initial-cluster', etcd.initialCluster, '--start-data-dir', dataDirPattern];
     const record = async (): Promise<string> =>
       await readFile(join(scratch.file('bak'), '.etcd-ops', 'prod', 'recover-quorum.json'), 'utf8').catch(() => '');
     // Before the restorers have accepted the requests, and after it. The record has their ids only until they are done.

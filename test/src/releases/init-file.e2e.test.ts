@@ -17,7 +17,7 @@ import { Keys, runCliOk } from '../fixture/index.ts';
 /** `init --yes --role host` of each release wrote its files into `/var/tmp/init-<release>`, for an etcd at this endpoint. */
 const RECORDED_ENDPOINT = 'http://127.0.0.1:23795';
 
-function placeFiles(release: string, scratch: TempDir, endpoint: string): { config: string; text: string } {
+function writeFiles(release: string, scratch: TempDir, endpoint: string): { config: string; text: string } {
   cpSync(join(import.meta.dirname, 'fixtures', `init-${release}`), scratch.path, { recursive: true });
   const config = scratch.file('config.yaml');
   const text = readFileSync(config, 'utf8')
@@ -40,7 +40,7 @@ test.for([
     await using scratch = tempDir();
     await using etcd = await startEtcd();
     await new Keys(etcd).put('/registry/namespaces/kube-system', 'a');
-    const { config, text } = placeFiles(release, scratch, etcd.endpoint);
+    const { config, text } = writeFiles(release, scratch, etcd.endpoint);
     mkdirSync(scratch.file('etc/kubernetes/manifests'), { recursive: true });
     writeFileSync(
       scratch.file('etc/kubernetes/manifests/api.yaml'),
@@ -97,12 +97,12 @@ test.for(['0.7', '0.8', '0.9'])(
   'both stores of init %s open with the recovery key, and the copy keeps a pin that the first store loses',
   async (release) => {
     await using scratch = tempDir();
-    const { config } = placeFiles(release, scratch, 'http://etcd.invalid:2379');
+    const { config } = writeFiles(release, scratch, 'http://etcd.invalid:2379');
     execFileSync('tar', ['--no-same-owner', '-xzf', scratch.file('stores.tar.gz'), '-C', scratch.path]);
     const colorIn = async (folder: string, ...moment: string[]): Promise<string> => {
-      const place = ['--bucket', scratch.file(folder), '--cluster-name', 'etcd'];
+      const storeFlags = ['--bucket', scratch.file(folder), '--cluster-name', 'etcd'];
       const key = ['--identity-file', scratch.file('etcd-recovery-key.txt')];
-      return (await runCliOk(['get', 'color', ...place, ...key, ...moment])).stdout;
+      return (await runCliOk(['get', 'color', ...storeFlags, ...key, ...moment])).stdout;
     };
     expect(await colorIn('backups', '--snapshot', 'before-upgrade')).toMatch(/^red$/m);
 

@@ -16,13 +16,13 @@ async function fill(store: LocalStore): Promise<void> {
     const createdAtMs = START_MS + index * 6 * HOUR_MS;
     const revision = (index + 1) * 100;
     const body = `full ${index}`;
-    const place = { cluster: 'prod', timeline: 1, revision, codec: 'none' } as const;
-    const key = fullKey({ ...place, createdAtMs });
+    const position = { cluster: 'prod', timeline: 1, revision, codec: 'none' } as const;
+    const key = fullKey({ ...position, createdAtMs });
     await store.put(key, Buffer.from(body));
     const manifest = encodeManifest({
       version: 1,
       kind: 'full',
-      ...place,
+      ...position,
       compactRevision: revision,
       lastRevisionDigest: null,
       lastRevisionRows: 0,

@@ -123,9 +123,9 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
   const pki = ['--cacert=/etc/kubernetes/pki/etcd/ca.pem', '--cert=/pki/members.pem', '--key=/pki/members-key.pem'];
   const restore = ['restore', '--from-file', file, ...runbook, '--initial-cluster-token', 'ea8cfe2bfe85'];
   const dataDir = scratch.file('infra0.etcd');
-  const places = ['--data-dir', dataDir, '--wal-dir', scratch.file('wal', '{name}')];
+  const pathFlags = ['--data-dir', dataDir, '--wal-dir', scratch.file('wal', '{name}')];
   const owner = process.geteuid?.() === 0 ? ['--owner', '4321:1234'] : [];
-  const whole = await runCli([...restore, ...pki, ...places, ...owner, '-o', 'json']);
+  const whole = await runCli([...restore, ...pki, ...pathFlags, ...owner, '-o', 'json']);
   expect(whole.exitCode, whole.stderr).toBe(0);
   expect(JSON.parse(whole.stdout)).toMatchObject({
     revision: 3,

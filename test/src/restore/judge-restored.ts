@@ -25,8 +25,8 @@ export async function judgeRestored(lost: LostCluster, at: Checkpoint): Promise<
   await using scratch = tempDir();
   const members = await planMembers(1, scratch.path);
   const [{ name, dataDir }] = members as [(typeof members)[number]];
-  const place = ['--name', name, '--initial-cluster', initialClusterOf(members), '--data-dir', dataDir];
-  const { compactRevision, warnings } = await restore(lost, at, place);
+  const memberFlags = ['--name', name, '--initial-cluster', initialClusterOf(members), '--data-dir', dataDir];
+  const { compactRevision, warnings } = await restore(lost, at, memberFlags);
   const databaseBytes = statSync(databaseIn(dataDir)).size;
 
   const extraFlags = [`--quota-backend-bytes=${lost.quotaBytes}`];

@@ -77,10 +77,10 @@ test('a rollback of its prefix leaves Patroni with its present leader', NEEDS, a
   using former = startPatroni('pg1', etcd.endpoint);
   using leader = startPatroni('pg2', etcd.endpoint);
   const keys = new Keys({ endpoint: etcd.endpoint });
-  const place = ['--bucket', scratch.file('store'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
+  const storeFlags = ['--bucket', scratch.file('store'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
   expect(await former.call('attempt_to_acquire_leader()')).toBe('True');
   const revision = await keys.put('/service/pg/config', '{}');
-  await runCliOk(['snapshot', '--once', ...place]);
+  await runCliOk(['snapshot', '--once', ...storeFlags]);
   await etcd.etcdctl('del', '/service/pg/leader');
   expect(await leader.call('attempt_to_acquire_leader()')).toBe('True');
   await keys.put('/service/pg/config', '{"ttl":1}');
@@ -93,7 +93,7 @@ test('a rollback of its prefix leaves Patroni with its present leader', NEEDS, a
     String(revision),
     '--no-pin',
     '--yes',
-    ...place,
+    ...storeFlags,
   ];
   await runCliOk(rollback);
   expect([await keys.get('/service/pg/config'), await keys.get('/service/pg/leader')]).toEqual(['{}', 'pg2']);

@@ -5,14 +5,14 @@ export interface Secret {
 }
 
 /** Searched content, with the place where it was seen. */
-export type Seen = readonly [place: string, content: Buffer | string];
+export type Seen = readonly [source: string, content: Buffer | string];
 
 /** Lists each place that contains a secret, with its encoding: `log of the watcher: password of etcd's root, base64`. */
 export function findSecrets(secrets: readonly Secret[], seen: readonly Seen[]): string[] {
   const wanted = secrets.flatMap(({ name, value }) => formsOf(value).map(([form, text]) => ({ name, form, text })));
-  const found = seen.flatMap(([place, content]) => {
+  const found = seen.flatMap(([source, content]) => {
     const bytes = Buffer.from(content);
-    return wanted.filter(({ text }) => bytes.includes(text)).map(({ name, form }) => `${place}: ${name}, ${form}`);
+    return wanted.filter(({ text }) => bytes.includes(text)).map(({ name, form }) => `${source}: ${name}, ${form}`);
   });
   return [...new Set(found)];
 }

@@ -41,7 +41,7 @@ for (const { name, buckets } of STORES) {
         await using scratch = tempDir();
         await using etcd = await startEtcd();
         const keys = new Keys(etcd);
-        const place = [
+        const storeFlags = [
           `--bucket=s3://${bucket}`,
           '--cluster-name=prod',
           `--store-endpoint=${server.endpoint}`,
@@ -50,17 +50,17 @@ for (const { name, buckets } of STORES) {
         for (let index = 0; index < 6; index++) await keys.put(`large-${index}`, randomBytes(1_000_000));
 
         const [stateDir, dataDir] = [scratch.file('state'), scratch.file('restored')];
-        await using daemon = await startDaemon([...place, '--endpoints', etcd.endpoint, '--state-dir', stateDir], {
+        await using daemon = await startDaemon([...storeFlags, '--endpoints', etcd.endpoint, '--state-dir', stateDir], {
           stateDir,
         });
         await daemon.tasks.store(await keys.delete('large-3'));
         await keys.put('the-last', 'of-all');
-        const { stdout } = await runCliOk(['check', '--no-etcd', ...place]);
+        const { stdout } = await runCliOk(['check', '--no-etcd', ...storeFlags]);
         expect(/WARN +versioning/.test(stdout), stdout).toBe(bucket === 'versioned');
         const stopped = await daemon.stop();
         expect(stopped.exitCode, stopped.stderr).toBe(0);
 
-        await runCliOk(['restore', ...place, '--data-dir', dataDir]);
+        await runCliOk(['restore', ...storeFlags, '--data-dir', dataDir]);
         await using restored = await startEtcd({ dataDir, name: 'default' });
         expect(await new Keys(restored).hashKV()).toEqual(await keys.hashKV());
       });

@@ -49,12 +49,12 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   let state: HashKV;
   let asOf: string;
 
-  const place = (user = daemonUser): string[] => [
+  const storeFlags = (user = daemonUser): string[] => [
     ...['--storage-provider', 'S3', '--bucket', BUCKET, '--cluster-name', 'prod'],
     ...['--store-endpoint', minio.endpoint, '--store-credentials-dir', user.directory],
   ];
   const run = async (...args: string[]): Promise<CliResult> =>
-    await runCli([...args, ...place()], { cwd: scratch.path });
+    await runCli([...args, ...storeFlags()], { cwd: scratch.path });
   const json = async <Document>(command: string, ...args: string[]): Promise<Document> => {
     const { exitCode, stdout, stderr } = await run(command, ...args, '-o', 'json');
     expect(exitCode, stderr).toBe(0);
@@ -96,7 +96,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     await etcd.etcdctl('put', 'before', 'the full');
     const stateDir = scratch.file('state');
     const reach = ['--endpoints', etcd.endpoint, '--state-dir', stateDir];
-    await using daemon = await startDaemon(['--extend-locks', ...reach, ...place()], { stateDir });
+    await using daemon = await startDaemon(['--extend-locks', ...reach, ...storeFlags()], { stateDir });
     await daemon.tasks.runTask('gc');
     await daemon.printed('Extended the locks of backups');
     const full = (await keys()).find((key) => key.endsWith('.db'))!;
@@ -143,7 +143,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     const says = new RegExp(`deleted backups reach revision ${state.revision}\\.`);
     const expected = { code: 'NEWEST_NOT_RESTORABLE', exitCode: 5, says, remedy: /--store-as-of/ };
     for (const user of [daemonUser, reader]) {
-      expectFailure(await runCli(['restore', '--data-dir', scratch.file('never'), ...place(user)]), expected);
+      expectFailure(await runCli(['restore', '--data-dir', scratch.file('never'), ...storeFlags(user)]), expected);
     }
     const older = await run('restore', '--allow-older', '--data-dir', 'older');
     expect(older.exitCode, older.stderr).toBe(0);
@@ -166,7 +166,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   });
 
   test('ensure --allow-new begins no new cluster', async () => {
-    const args = ['ensure', '--allow-new', '--data-dir', scratch.file('lost'), ...place()];
+    const args = ['ensure', '--allow-new', '--data-dir', scratch.file('lost'), ...storeFlags()];
     const expected = { code: 'NO_BACKUP', exitCode: 6, says: /Refusing to start a new, empty cluster/ };
     expectChineseFailure(await runCli(args, { env: CHINESE }), expected);
     expect(await asDaemon.versions!.isHidden('prod/cluster.json')).toBe(true);
@@ -174,7 +174,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   });
 
   test("the restore as of that moment has etcd's HashKV, with the manual's read-only permissions", async () => {
-    const restore = ['restore', '--store-as-of', asOf, '--data-dir', scratch.file('restored'), ...place(reader)];
+    const restore = ['restore', '--store-as-of', asOf, '--data-dir', scratch.file('restored'), ...storeFlags(reader)];
     const { exitCode, stderr } = await runCli(restore);
     expect(exitCode, stderr).toBe(0);
     await using restored = await startEtcd({ dataDir: scratch.file('restored') });

@@ -32,15 +32,15 @@ describe.for(PROVIDERS)('backups in $scheme://', skipFor(missingServers()), ({ s
     await using owned = new AsyncDisposableStack();
     const server = await start();
     owned.defer(() => server.close());
-    const place = [`bucket=${scheme}://${BUCKET}`, `store-endpoint=${server.endpoint}`];
+    const storeFlags = [`bucket=${scheme}://${BUCKET}`, `store-endpoint=${server.endpoint}`];
     if (credentials !== undefined) {
       await writeFile(scratch.file('credentials.json'), JSON.stringify(credentials));
-      place.push(`store-credentials-file=${scratch.file('credentials.json')}`);
+      storeFlags.push(`store-credentials-file=${scratch.file('credentials.json')}`);
     }
     const { repository, moments } = await knownHistory();
-    await runCliOk(['copy', ...repository.flags, ...place.map((flag) => `--to-${flag}`)]);
+    await runCliOk(['copy', ...repository.flags, ...storeFlags.map((flag) => `--to-${flag}`)]);
 
-    const flags = [...place.map((flag) => `--${flag}`), `--cluster-name=${repository.cluster}`];
+    const flags = [...storeFlags.map((flag) => `--${flag}`), `--cluster-name=${repository.cluster}`];
     await using restored = await bootRestored([...flags, `--revision=${moments.deleted.revision}`]);
     expect(await new Keys(restored).moment()).toEqual(moments.deleted);
   });

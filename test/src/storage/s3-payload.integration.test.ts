@@ -134,8 +134,8 @@ describe('S3 over TLS', () => {
     await open();
     const statWith = async (bundle: string): Promise<unknown> => {
       vi.stubEnv('AWS_CA_BUNDLE', bundle);
-      const place = { provider: 'S3', bucket: 'backups', endpoint: server.endpoint } as const;
-      return await (await openStore({ ...place, credentials: { directory: scratch.path } })).stat('a');
+      const location = { provider: 'S3', bucket: 'backups', endpoint: server.endpoint } as const;
+      return await (await openStore({ ...location, credentials: { directory: scratch.path } })).stat('a');
     };
     await expect(statWith(scratch.file('missing'))).rejects.toMatchObject({ code: 'STORE_TLS' });
     await expect(statWith(caFile)).resolves.toBeUndefined();

@@ -52,8 +52,8 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
   const refused: string[] = [];
 
   const run = async (...args: string[]): Promise<CliResult> => {
-    const place = ['--storage-provider', 'OSS', '--bucket', BUCKET, '--cluster-name', 'prod'];
-    return await runCli([...args, ...place, '--store-credentials-dir', 'key'], { cwd: scratch.path });
+    const storeFlags = ['--storage-provider', 'OSS', '--bucket', BUCKET, '--cluster-name', 'prod'];
+    return await runCli([...args, ...storeFlags, '--store-credentials-dir', 'key'], { cwd: scratch.path });
   };
   const succeeds = async (...args: string[]): Promise<string> => {
     const { exitCode, stdout, stderr } = await run(...args);

@@ -12,7 +12,7 @@ export interface RollbackWorld {
   keys: EtcdKeys;
   stateBelow: (root: string) => Promise<Map<string, Stored>>;
   /** The flags that name the backups and the cluster. */
-  place: readonly string[];
+  clusterFlags: readonly string[];
   run: RunRollback;
 }
 
@@ -30,7 +30,7 @@ export async function rollbackRound(
   random: Random,
   world: RollbackWorld,
 ): Promise<string[]> {
-  const { keys, stateBelow, place, run } = world;
+  const { keys, stateBelow, clusterFlags, run } = world;
   const folder = `${root}app/`;
   const write = async (names: readonly string[], value: string | undefined, lease = 0n): Promise<number> => {
     const writes = names.map((name) => ({
@@ -89,7 +89,7 @@ export async function rollbackRound(
     }
     return stdout === '' ? undefined : (JSON.parse(stdout) as RollbackResult);
   };
-  const args = [...words, '--leased-keys', 'renew', ...place];
+  const args = [...words, '--leased-keys', 'renew', ...clusterFlags];
   if (story === 'killed') await killedAtFirstWrite(args, { keys, prefix: folder, run });
   const result = await judge(args, new Map([...[...before].filter(([key]) => !key.startsWith(folder)), ...then]));
   for await (const page of keys.scan(Buffer.from(root), { keysOnly: true })) {

@@ -34,11 +34,11 @@ export async function runUndeleteDrill({ seed, batches, rollbacks, etcdVersion }
   await using scratch = tempDir();
   await using etcd = await startEtcd(etcdVersion === undefined ? {} : { version: etcdVersion });
   using keys = new EtcdKeys({ endpoints: etcd.endpoints });
-  const place = ['--endpoints', etcd.endpoint, '--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+  const clusterFlags = ['--endpoints', etcd.endpoint, '--bucket', scratch.file('store'), '--cluster-name', 'prod'];
   await etcd.etcdctl('put', 'first', 'key');
   await using _daemon = startCli([
     'snapshot',
-    ...place,
+    ...clusterFlags,
     '--delta-snapshot-period',
     '1s',
     '--state-dir',
@@ -83,7 +83,7 @@ export async function runUndeleteDrill({ seed, batches, rollbacks, etcdVersion }
 
   const report: DrillReport = { rounds: 0, stalled: 0, findings: [] };
   const undelete = async (root: string, accident: Accident): Promise<void> => {
-    const flags = [...place, '--cache-dir', scratch.file('cache'), '--yes', '-o', 'json'];
+    const flags = [...clusterFlags, '--cache-dir', scratch.file('cache'), '--yes', '-o', 'json'];
     flags.push('--lease-unknown-ttl', `${LOCK_TTL_SECONDS}s`);
     const { exitCode, stdout, stderr } = await runCli(['undelete', ...accident.words, ...flags], PATIENCE);
     const state = await stateBelow(root);
@@ -124,7 +124,12 @@ export async function runUndeleteDrill({ seed, batches, rollbacks, etcdVersion }
     });
   const findings = await Promise.all(
     rollbacks.map((story, index) =>
-      rollbackRound(`/r${index + 1}/`, story, new Random(random.integer(0, 2 ** 31)), { keys, stateBelow, place, run }),
+      rollbackRound(`/r${index + 1}/`, story, new Random(random.integer(0, 2 ** 31)), {
+        keys,
+        stateBelow,
+        clusterFlags,
+        run,
+      }),
     ),
   );
   report.findings.push(...findings.flat());

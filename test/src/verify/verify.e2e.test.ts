@@ -78,13 +78,20 @@ describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
       forcePathStyle: true,
       credentials: { file: keys },
     };
-    const place = ['--store-endpoint', s3.endpoint, '--store-region', 'us-east-1', '--store-credentials-file', keys];
-    const to = ['--storage-provider', 'S3', '--bucket', 'repositories', ...place].map((flag) =>
+    const storeFlags = [
+      '--store-endpoint',
+      s3.endpoint,
+      '--store-region',
+      'us-east-1',
+      '--store-credentials-file',
+      keys,
+    ];
+    const to = ['--storage-provider', 'S3', '--bucket', 'repositories', ...storeFlags].map((flag) =>
       flag.replace(/^--/, '--to-'),
     );
     const copied = await runCli(['copy', '--bucket', scratch.file('bak'), '--cluster-name', 'prod', ...to]);
     expect(copied.exitCode, copied.stderr).toBe(0);
-    const there = ['--storage-provider', 'S3', ...place];
+    const there = ['--storage-provider', 'S3', ...storeFlags];
     const sound = await verify('repositories', '--prove', ...there);
     expect([sound.exitCode, sound.report.verdict]).toEqual([0, 'sound']);
     expect(sound.report.proofs.map(({ verdict }) => verdict)).toContain('ok');

@@ -11,7 +11,7 @@ export class SharedFlags {
 
   constructor(commands: readonly Command[]) {
     const all = commands.flatMap((command) => [...new Set(listed(command).map(flagId))]);
-    const isShared = (place: string): boolean => all.filter((one) => one === place).length > 1;
+    const isShared = (flagKey: string): boolean => all.filter((one) => one === flagKey).length > 1;
     this.#shared = new Set(all.filter(isShared));
     this.#groups = SECTION_NAMES.filter((section) => section !== 'own').flatMap((section) => {
       const found = commands.flatMap(listed).filter((named) => named.flag.section === section);

@@ -1,5 +1,5 @@
 export { LocalReads } from './local-reads.ts';
-export type { MomentPlace, PageBackups, Reads, SnapshotChoice } from './reads.ts';
+export type { MomentRef, PageBackups, Reads, SnapshotChoice } from './reads.ts';
 export type { ClusterSource } from './sources/cluster-source.ts';
 export type { RunningKeys } from './sources/continued-timeline.ts';
 export { FileSource } from './sources/file-source.ts';

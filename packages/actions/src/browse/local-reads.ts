@@ -27,7 +27,7 @@ import { OpenedMoments } from './keys/opened-moments.ts';
 import { searchKeys, searchValues } from './keys/search-keys.ts';
 import { readValue } from './keys/show-value.ts';
 import { usageLevel } from './keys/usage-level.ts';
-import type { MomentPlace, PageBackups, Reads, SnapshotChoice } from './reads.ts';
+import type { MomentRef, PageBackups, Reads, SnapshotChoice } from './reads.ts';
 import { isoTime, momentId, type ClusterSource } from './sources/cluster-source.ts';
 import { continuedTimeline, type RunningKeys } from './sources/continued-timeline.ts';
 import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts';
@@ -45,7 +45,7 @@ const USAGES_KEPT = 32;
 
 /**
  * Answers the console's queries by reading backup repositories and snapshot files in this process. Most queries are about a cluster's
- * keyspace at one moment. A `place` identifies the cluster and that moment.
+ * keyspace at one moment. A `momentRef` identifies the cluster and that moment.
  */
 export class LocalReads implements Reads {
   readonly #sources: Map<string, ClusterSource>;
@@ -81,49 +81,53 @@ export class LocalReads implements Reads {
     return await this.#source(cluster).findMoment(query);
   }
 
-  async open(place: MomentPlace): Promise<Opening> {
-    const source = this.#source(place.cluster);
-    const { isOpen, bytesDone, bytesTotal } = await this.#moments.progress(source, place.moment);
+  async open(momentRef: MomentRef): Promise<Opening> {
+    const source = this.#source(momentRef.cluster);
+    const { isOpen, bytesDone, bytesTotal } = await this.#moments.progress(source, momentRef.moment);
     if (!isOpen) return { state: 'opening', bytesDone, bytesTotal };
-    return await this.#moments.use(source, place.moment, async (moment) => {
+    return await this.#moments.use(source, momentRef.moment, async (moment) => {
       const { revision, timeline = 0, observedMs, warnings } = moment.facts;
       const [registry] = await registriesOf(moment);
       const first = await moment.keys(rangeOfRegistry(registry!))[Symbol.asyncIterator]().next();
       return {
         state: 'open',
         hasObjects: first.done !== true,
-        moment: { id: place.moment, timeline, revision, ...isoTime(observedMs), ...sendWarnings(warnings) },
+        moment: { id: momentRef.moment, timeline, revision, ...isoTime(observedMs), ...sendWarnings(warnings) },
       };
     });
   }
 
-  async tree(place: MomentPlace, query: TreeQuery): Promise<TreePage> {
-    const name = `${place.cluster}\n${place.moment}\n${query.since}`;
-    return await this.#withBoth(place, query.since, async (...moments) => await this.#trees.page(name, moments, query));
+  async tree(momentRef: MomentRef, query: TreeQuery): Promise<TreePage> {
+    const name = `${momentRef.cluster}\n${momentRef.moment}\n${query.since}`;
+    return await this.#withBoth(
+      momentRef,
+      query.since,
+      async (...moments) => await this.#trees.page(name, moments, query),
+    );
   }
 
-  async usage(place: MomentPlace, query: UsageQuery): Promise<Usage> {
+  async usage(momentRef: MomentRef, query: UsageQuery): Promise<Usage> {
     const { since, limit } = query;
     const measure = async (moment: StoredMoment, before: StoredMoment | undefined): Promise<Usage> =>
-      await this.#usages.to(JSON.stringify([place.cluster, place.moment, query]), async () => {
+      await this.#usages.to(JSON.stringify([momentRef.cluster, momentRef.moment, query]), async () => {
         const level = await usageLevel(moment, query);
         return await measureUsage(moment, before, { level, limit });
       });
-    if (since === undefined) return await this.#withBoth(place, undefined, measure);
-    const earlier = { ...place, moment: since };
-    return await this.#withBoth(earlier, place.moment, async (before, moment) => await measure(moment!, before));
+    if (since === undefined) return await this.#withBoth(momentRef, undefined, measure);
+    const earlier = { ...momentRef, moment: since };
+    return await this.#withBoth(earlier, momentRef.moment, async (before, moment) => await measure(moment!, before));
   }
 
-  async search(place: MomentPlace, query: SearchQuery): Promise<SearchPage> {
-    return await this.#withBoth(place, undefined, async (then) => await searchKeys(then, query));
+  async search(momentRef: MomentRef, query: SearchQuery): Promise<SearchPage> {
+    return await this.#withBoth(momentRef, undefined, async (then) => await searchKeys(then, query));
   }
 
-  async searchValues(place: MomentPlace, query: ValueSearchQuery): Promise<SearchPage> {
-    return await this.#withBoth(place, undefined, async (then) => await searchValues(then, query));
+  async searchValues(momentRef: MomentRef, query: ValueSearchQuery): Promise<SearchPage> {
+    return await this.#withBoth(momentRef, undefined, async (then) => await searchValues(then, query));
   }
 
-  async value(place: MomentPlace, { key, since }: ValueQuery): Promise<Value> {
-    return await this.#withBoth(place, since, async (then, now) => {
+  async value(momentRef: MomentRef, { key, since }: ValueQuery): Promise<Value> {
+    return await this.#withBoth(momentRef, since, async (then, now) => {
       const [before, after] = await Promise.all([then.get(keyBytes(key)), now?.get(keyBytes(key))]);
       const value = before === undefined ? undefined : readValue(before);
       const other = after === undefined ? undefined : readValue(after);
@@ -156,7 +160,7 @@ export class LocalReads implements Reads {
     return await listDeleted(request, await ownRepository(this.#source(cluster)), {});
   }
 
-  async planAgainstBackup(place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
+  async planAgainstBackup(momentRef: MomentRef, body: PlanRequest): Promise<UndeleteSummary> {
     const { now } = body;
     if (now === undefined) {
       throw new EtcdOpsError('USAGE', {
@@ -166,10 +170,10 @@ export class LocalReads implements Reads {
         },
       });
     }
-    const request = undeleteRequestAt(place, body);
+    const request = undeleteRequestAt(momentRef, body);
     using memory = SERVICE_PLANS.begin();
-    return await this.#moments.use(this.#source(place.cluster), now, (moment) =>
-      this.withBackups(place, body, async ({ backups, flags }) => {
+    return await this.#moments.use(this.#source(momentRef.cluster), now, (moment) =>
+      this.withBackups(momentRef, body, async ({ backups, flags }) => {
         const target = { kind: 'backup' as const, moment };
         const { result } = await planUndelete(request, { backups, target, memory, allowsEmpty: true });
         return {
@@ -182,12 +186,12 @@ export class LocalReads implements Reads {
   }
 
   async withBackups<Result>(
-    place: MomentPlace,
+    momentRef: MomentRef,
     _body: PlanRequest,
     use: (opened: PageBackups & { backups: UndeleteBackups }) => Promise<Result>,
   ): Promise<Result> {
-    const source = this.#source(place.cluster);
-    return await this.#moments.use(source, place.moment, async (moment) => {
+    const source = this.#source(momentRef.cluster);
+    return await this.#moments.use(source, momentRef.moment, async (moment) => {
       await using resources = new AsyncDisposableStack();
       const backups: UndeleteBackups = {
         // A deletion of many keys can span several revisions, and a key may have been edited during them. The last value of that key is
@@ -206,23 +210,23 @@ export class LocalReads implements Reads {
    * Reads the keys that were selected for an undelete, with their values. The caller is a console that can connect to the running cluster,
    * but cannot read the backups itself.
    */
-  async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentKeys> {
+  async keysToUndelete(momentRef: MomentRef, body: PlanRequest): Promise<SentKeys> {
     using memory = SERVICE_PLANS.begin();
-    return await this.withBackups(place, body, async ({ backups }) =>
-      sendKeys(await readSavedKeys(undeleteRequestAt(place, body), { backups, memory })),
+    return await this.withBackups(momentRef, body, async ({ backups }) =>
+      sendKeys(await readSavedKeys(undeleteRequestAt(momentRef, body), { backups, memory })),
     );
   }
 
-  async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {
-    return await this.#snapshots.plan(this.#wanted(place, choice));
+  async planSnapshot(momentRef: MomentRef, choice: SnapshotChoice): Promise<SnapshotPlan> {
+    return await this.#snapshots.plan(this.#wanted(momentRef, choice));
   }
 
-  async snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState> {
-    return await this.#snapshots.state(this.#wanted(place, choice));
+  async snapshot(momentRef: MomentRef, choice: SnapshotChoice): Promise<SnapshotState> {
+    return await this.#snapshots.state(this.#wanted(momentRef, choice));
   }
 
-  async openSnapshot(place: MomentPlace, choice: SnapshotChoice): ReturnType<SnapshotFiles['open']> {
-    return await this.#snapshots.open(this.#wanted(place, choice));
+  async openSnapshot(momentRef: MomentRef, choice: SnapshotChoice): ReturnType<SnapshotFiles['open']> {
+    return await this.#snapshots.open(this.#wanted(momentRef, choice));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -230,7 +234,7 @@ export class LocalReads implements Reads {
     await this.#moments[Symbol.asyncDispose]();
   }
 
-  #wanted({ cluster, moment }: MomentPlace, choice: SnapshotChoice): WantedSnapshot {
+  #wanted({ cluster, moment }: MomentRef, choice: SnapshotChoice): WantedSnapshot {
     return { source: this.#source(cluster), moment, ...choice };
   }
 
@@ -267,7 +271,7 @@ export class LocalReads implements Reads {
    * database usually also contains the revisions of the earlier state. This saves a second restore.
    */
   async #withBoth<Result>(
-    { cluster, moment }: MomentPlace,
+    { cluster, moment }: MomentRef,
     since: string | undefined,
     read: (then: StoredMoment, now: StoredMoment | undefined) => Promise<Result>,
   ): Promise<Result> {

@@ -33,7 +33,7 @@ export interface PageBackups {
 }
 
 /** Identifies a cluster and a point in time, which is written as revision@timeline: `48210377@2`. */
-export interface MomentPlace {
+export interface MomentRef {
   cluster: string;
   moment: string;
 }
@@ -49,16 +49,16 @@ export interface Reads extends AsyncDisposable {
   /** @throws EtcdOpsError TIME_NOT_RESTORABLE, REVISION_NOT_RESTORABLE if the backups do not cover the requested time or revision. */
   findMoment(cluster: string, query: FindMomentQuery): Promise<Moment>;
   /** Starts opening the state at a point in time, and returns the progress. Other reads wait until it is open. */
-  open(place: MomentPlace): Promise<Opening>;
-  tree(place: MomentPlace, query: TreeQuery): Promise<TreePage>;
+  open(momentRef: MomentRef): Promise<Opening>;
+  tree(momentRef: MomentRef, query: TreeQuery): Promise<TreePage>;
   /** Returns the result of `tree` as gzipped JSON. A class implements this method only if it already has the result in gzipped form. */
-  packedTree?(place: MomentPlace, query: TreeQuery): Promise<Buffer>;
+  packedTree?(momentRef: MomentRef, query: TreeQuery): Promise<Buffer>;
   /** Returns the space used by kind, namespace or prefix. */
-  usage(place: MomentPlace, query: UsageQuery): Promise<Usage>;
-  search(place: MomentPlace, query: SearchQuery): Promise<SearchPage>;
+  usage(momentRef: MomentRef, query: UsageQuery): Promise<Usage>;
+  search(momentRef: MomentRef, query: SearchQuery): Promise<SearchPage>;
   /** Finds keys by a text in their values. */
-  searchValues(place: MomentPlace, query: ValueSearchQuery): Promise<SearchPage>;
-  value(place: MomentPlace, query: ValueQuery): Promise<Value>;
+  searchValues(momentRef: MomentRef, query: ValueSearchQuery): Promise<SearchPage>;
+  value(momentRef: MomentRef, query: ValueQuery): Promise<Value>;
   history(cluster: string, query: HistoryQuery): Promise<History>;
   /** Returns which timeline in the backups the running cluster is continuing, or undefined if it continues none of them. */
   continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined>;
@@ -67,16 +67,19 @@ export interface Reads extends AsyncDisposable {
    * Plans an undelete without contacting the running cluster. The keys are compared with a later point in time instead, which is given in
    * `now`. For a fleet, `now` defaults to the newest backup.
    */
-  planAgainstBackup(place: MomentPlace, request: PlanRequest): Promise<UndeleteSummary>;
+  planAgainstBackup(momentRef: MomentRef, request: PlanRequest): Promise<UndeleteSummary>;
   /** Opens the backups that an undelete needs, and keeps them open while `use` runs. */
   withBackups<Result>(
-    place: MomentPlace,
+    momentRef: MomentRef,
     request: PlanRequest,
     use: (opened: PageBackups) => Promise<Result>,
   ): Promise<Result>;
-  planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan>;
+  planSnapshot(momentRef: MomentRef, choice: SnapshotChoice): Promise<SnapshotPlan>;
   /** Starts writing the state at a point in time to a snapshot file, and returns the progress. */
-  snapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotState>;
+  snapshot(momentRef: MomentRef, choice: SnapshotChoice): Promise<SnapshotState>;
   /** @throws EtcdOpsError STORE_NOT_FOUND before the file is complete. */
-  openSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<{ name: string; bytes: number; content: Readable }>;
+  openSnapshot(
+    momentRef: MomentRef,
+    choice: SnapshotChoice,
+  ): Promise<{ name: string; bytes: number; content: Readable }>;
 }

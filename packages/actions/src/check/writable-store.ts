@@ -1,4 +1,4 @@
-import { EtcdOpsError, type ObjectStore, renderOn, storePlace } from '@etcd-ops/core';
+import { EtcdOpsError, type ObjectStore, renderOn, storeLocationKey } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { judgeStore } from './judge-store.ts';
 import { readStoreFacts, type InspectOptions } from './store-facts.ts';
@@ -25,6 +25,6 @@ export async function requireWritableStore(
   throw new EtcdOpsError(code!, {
     message: { en: `${what.en}: ${why.en}`, zh: `${what.zh}：${why.zh}` },
     remedy: remedy!,
-    facts: { store: storePlace(options.spec) },
+    facts: { store: storeLocationKey(options.spec) },
   });
 }

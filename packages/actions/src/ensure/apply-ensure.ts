@@ -81,9 +81,9 @@ async function restore(
   await using planned = await (salvaged?.state === undefined
     ? planClusterRestore(wanted, { backups, signal, onProgress })
     : planDirectoryRestore(salvaged.state, wanted, { inventory: inventoryOf(backups), signal, onProgress }));
-  const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
-  const raftTerm = place.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
-  const report = await applyClusterRestore(planned, { ...place, raftTerm }, { signal, onProgress });
+  const destination = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
+  const raftTerm = destination.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
+  const report = await applyClusterRestore(planned, { ...destination, raftTerm }, { signal, onProgress });
   const stale = wanted.to.kind === 'latest' ? undefined : staleWatchesWarning(planned, asFlags);
   if (stale !== undefined) report.warnings.push(stale);
   return { report, freshness: planned.freshness };

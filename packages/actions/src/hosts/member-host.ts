@@ -5,7 +5,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { z } from 'zod';
 import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from '@etcd-ops/health/recovery';
-import type { FileState, PlacedFile } from './control-plane/place-files.ts';
+import type { FileState, PlannedFile } from './control-plane/plan-files.ts';
 import { HOST_FUNCTIONS } from './host-functions.ts';
 import { WHILE_LOCKED } from './host-lock.ts';
 import { runScript, type HostShell, type ScriptOptions } from './host-shell.ts';
@@ -31,7 +31,7 @@ export interface MemberHost extends MemberSpec {
   running: RunningCluster | undefined;
   /** Set for a blank host, whose control plane files are restored from the backups. */
   restoredFiles?: {
-    files: (PlacedFile & { state: FileState })[];
+    files: (PlannedFile & { state: FileState })[];
     skipped: string[];
     texts: Map<string, string>;
     warnings: Warning[];

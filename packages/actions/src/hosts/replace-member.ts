@@ -302,5 +302,5 @@ async function keepSnapshot(
   const { revision, dbBytes } = await member.status({ signal });
   const values = { kib: Math.ceil((dbBytes + WAL_START_BYTES) / 1024) };
   await runScript(shell, KEEP, { values, input: member.snapshot({ signal }), signal });
-  return { key: SNAPSHOT_FILE, revision, place: `${shell.label}:${SNAPSHOT_FILE}`, captured: undefined };
+  return { key: SNAPSHOT_FILE, revision, location: `${shell.label}:${SNAPSHOT_FILE}`, captured: undefined };
 }

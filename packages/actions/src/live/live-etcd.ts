@@ -58,8 +58,8 @@ export class LiveEtcd implements AsyncDisposable {
       // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- gRPC takes a date, and makes a timer of it.
       return await ask(await this.client(access), { deadline: Date.now() + stretched(timeoutMs) });
     } catch (error) {
-      const place = { endpoint: access.endpoints.join(', '), call: name };
-      throw etcd3Failure({ ...place, ...(user === undefined ? {} : { user }), ...(needs && { needs }) }, error);
+      const callSite = { endpoint: access.endpoints.join(', '), call: name };
+      throw etcd3Failure({ ...callSite, ...(user === undefined ? {} : { user }), ...(needs && { needs }) }, error);
     }
   }
 

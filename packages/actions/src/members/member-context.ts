@@ -35,7 +35,7 @@ export interface TakenFull {
   key: string;
   revision: number;
   /** The location of the snapshot, for display. */
-  place: string;
+  location: string;
   /** The last revision whose changes are in the store; undefined when only full snapshots are taken. */
   captured: number | undefined;
 }
@@ -94,10 +94,10 @@ export class ClusterSession implements Disposable {
     const full = await this.context.takeFull({
       endpoints: soundEndpoints(cluster) ?? chooseFallback(cluster, this.context.access),
     });
-    const { revision, place } = full;
+    const { revision, location } = full;
     await this.tell('done', {
-      en: `backed up revision ${revision}: ${place}`,
-      zh: `已备份到 revision ${revision}：${place}`,
+      en: `backed up revision ${revision}: ${location}`,
+      zh: `已备份到 revision ${revision}：${location}`,
     });
     return full;
   }

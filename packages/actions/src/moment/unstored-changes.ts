@@ -31,21 +31,23 @@ export function unstoredWarnings(
   const end = { ...describeEnd(range), hosts };
   const isOutdated = unstored?.leftAt !== undefined && last !== undefined && last.seen.at > unstored.leftAt;
   const flush = isOutdated ? undefined : unstored;
-  const { reached: reported, unreachable: place, captured, isPaused = false, reason = '' } = flush ?? {};
+  const { reached: reported, unreachable, captured, isPaused = false, reason = '' } = flush ?? {};
   const isCapturedAhead = captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0;
   // If a later revision was captured, use it instead of the revision that etcd last reported, because the capture is more recent.
   const knownTo = !isCapturedAhead ? revision : captured.timeline === timeline ? captured.revision - 1 : Infinity;
   const isBehind = newestAbove(knownTo, [reported, recorded]) !== undefined;
   const reached = isBehind ? findSeenAfterEnd({ inventory, unstored: flush }, range, records) : undefined;
-  const hasFailed = flush !== undefined && place === undefined && captured === undefined;
+  const hasFailed = flush !== undefined && unreachable === undefined && captured === undefined;
   const lacks: Lack[] = [];
   if (reached !== undefined || isCapturedAhead || isPaused || hasFailed) {
     const known = { ...(captured && { captured }), ...(reached && { reached }), ...(isPaused && { isPaused }) };
-    lacks.push(new Warning('changesNotStored', { ...end, ...known, reason: place === undefined ? reason : '' }));
+    lacks.push(new Warning('changesNotStored', { ...end, ...known, reason: unreachable === undefined ? reason : '' }));
   }
-  if (place !== undefined) {
+  if (unreachable !== undefined) {
     const heard = last && { heard: last.heard };
-    lacks.push(new Warning('writerUnreachable', { ...end, ...heard, cluster: inventory.cluster, place, reason }));
+    lacks.push(
+      new Warning('writerUnreachable', { ...end, ...heard, cluster: inventory.cluster, place: unreachable, reason }),
+    );
   }
   if (lacks.length > 0 || last === undefined) return lacks;
   const { state, heard, seen } = last;

@@ -18,7 +18,7 @@ export async function checkRebuild(
   backups: RestoreBackups | EtcdOpsError,
   { stateDir, signal }: { stateDir: string; signal: AbortSignal },
 ): Promise<void> {
-  checkPlaces(request, stateDir);
+  checkDirectories(request, stateDir);
   if (isEtcdOpsError(backups) && backups.code !== 'NO_BACKUP') throw backups;
   if (isEtcdOpsError(backups) || backups.kind !== 'repository') return;
   const { store, inventory, identities } = backups;
@@ -31,7 +31,7 @@ export async function checkRebuild(
  * Checks that the owner is valid, and that the data and state directories can be created.
  * @throws EtcdOpsError USAGE for an unknown owner, or a directory that cannot be written.
  */
-export function checkPlaces({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
+export function checkDirectories({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
   if (owner !== undefined) parseOwner(owner);
   // A path with `{name}` is not checked here. Each member then has its own directory, which may already exist even if its parent is not
   // writable.

@@ -22,14 +22,14 @@ test('a member that rejoins keeps its old data beside an empty place, in its own
 
 test('after an interruption between the two moves, the new data still gets into place', async () => {
   await using scratch = tempDir();
-  const [made, place] = [scratch.file('made'), scratch.file('etcd')];
+  const [made, startDataDir] = [scratch.file('made'), scratch.file('etcd')];
   makeData(made);
-  makeData(join(place, TOKEN));
-  mkdirSync(join(place, LOST, 'old'), { recursive: true });
-  const commands = hostScript({ member, made, place }, { isOnHosts: false, token: TOKEN, root: scratch.path });
+  makeData(join(startDataDir, TOKEN));
+  mkdirSync(join(startDataDir, LOST, 'old'), { recursive: true });
+  const commands = hostScript({ member, made, startDataDir }, { isOnHosts: false, token: TOKEN, root: scratch.path });
   run(commands, scratch.file('bin'), scratch.path);
-  expect(readdirSync(place)).toEqual(['member', LOST]);
-  expect(readdirSync(join(place, LOST))).toEqual(['old']);
+  expect(readdirSync(startDataDir)).toEqual(['member', LOST]);
+  expect(readdirSync(join(startDataDir, LOST))).toEqual(['old']);
 });
 
 test(
@@ -37,12 +37,14 @@ test(
   skipFor(process.geteuid?.() === 0 ? undefined : 'only root may change owners'),
   async () => {
     await using scratch = tempDir();
-    const [made, place] = [scratch.file('made'), scratch.file('etcd')];
+    const [made, startDataDir] = [scratch.file('made'), scratch.file('etcd')];
     makeData(made);
     for (const path of [made, join(made, 'member')]) chownSync(path, 998, 996);
-    const commands = hostScript({ member, made, place }, { isOnHosts: false, token: TOKEN, root: scratch.path });
+    const commands = hostScript({ member, made, startDataDir }, { isOnHosts: false, token: TOKEN, root: scratch.path });
     run(commands, scratch.file('bin'), scratch.path);
-    for (const path of [place, join(place, 'member')]) expect(statSync(path)).toMatchObject({ uid: 998, gid: 996 });
+    for (const path of [startDataDir, join(startDataDir, 'member')]) {
+      expect(statSync(path)).toMatchObject({ uid: 998, gid: 996 });
+    }
   },
 );
 
@@ -71,7 +73,10 @@ test.each(['variables', 'flags', 'file', 'pod'] as const)(
     );
     for (const path of ['data/default/member/snap/db', 'data/log/old.wal', 'made/member/wal/new.wal']) write(path, '');
     makeData(scratch.file('made'));
-    const script = hostScript({ member, made: 'made', place: undefined }, { isOnHosts: false, token: TOKEN, root });
+    const script = hostScript(
+      { member, made: 'made', startDataDir: undefined },
+      { isOnHosts: false, token: TOKEN, root },
+    );
     run(script, scratch.file('bin'), root);
     expect([data, log, `${root}/pods`].map((folder) => readdirSync(folder))).toEqual([
       ['member', LOST],
@@ -84,16 +89,20 @@ test.each(['variables', 'flags', 'file', 'pod'] as const)(
 
 test('nothing is swapped under an etcd that systemctl did not stop', async () => {
   await using scratch = tempDir();
-  const [made, place] = [scratch.file('made'), scratch.file('etcd')];
+  const [made, startDataDir] = [scratch.file('made'), scratch.file('etcd')];
   makeData(made);
-  mkdirSync(join(place, 'member', 'snap'), { recursive: true });
-  const script = `exec 5>etcd/member/snap/db; flock 5\n${hostScript({ member, made, place }, { isOnHosts: true, token: TOKEN, root: scratch.path })}`;
-  expect(() => run(script, scratch.file('bin'), scratch.path)).toThrow(`etcd still runs on ${place}`);
-  expect(readdirSync(place)).toEqual(['member']);
+  mkdirSync(join(startDataDir, 'member', 'snap'), { recursive: true });
+  const script = `exec 5>etcd/member/snap/db; flock 5\n${hostScript({ member, made, startDataDir }, { isOnHosts: true, token: TOKEN, root: scratch.path })}`;
+  expect(() => run(script, scratch.file('bin'), scratch.path)).toThrow(`etcd still runs on ${startDataDir}`);
+  expect(readdirSync(startDataDir)).toEqual(['member']);
 });
 
 test('an IPv6 address has brackets only for rsync', () => {
-  const one = { member: { name: 'm1', peerUrls: ['https://[fd00::1]:2380'] }, made: 'new', place: '/var/lib/etcd' };
+  const one = {
+    member: { name: 'm1', peerUrls: ['https://[fd00::1]:2380'] },
+    made: 'new',
+    startDataDir: '/var/lib/etcd',
+  };
   const commands = hostScript(one, { isOnHosts: false, token: 't' });
   expect(commands).toContain("rsync -aSs new/ 'root@[fd00::1]:'");
   expect(commands).toContain('ssh root@fd00::1 ');

@@ -16,18 +16,18 @@ test.each([
   skipFor(missingHostPrograms()),
   async (_, isOnHosts, hasOld) => {
     await using scratch = tempDir();
-    const [made, place] = [scratch.file('new data'), scratch.file("host's etcd")];
+    const [made, startDataDir] = [scratch.file('new data'), scratch.file("host's etcd")];
     makeData(made);
-    if (hasOld) mkdirSync(join(place, 'member', 'old'), { recursive: true });
-    const commands = hostScript({ member, made, place }, { isOnHosts, token: TOKEN, root: scratch.path });
+    if (hasOld) mkdirSync(join(startDataDir, 'member', 'old'), { recursive: true });
+    const commands = hostScript({ member, made, startDataDir }, { isOnHosts, token: TOKEN, root: scratch.path });
     run(commands, scratch.file('bin'), scratch.path);
-    expect(readdirSync(join(place, 'member'))).toEqual([RECEIPT_NAME]);
+    expect(readdirSync(join(startDataDir, 'member'))).toEqual([RECEIPT_NAME]);
     // etcd has run since: its data must survive a second call.
-    mkdirSync(join(place, 'member', 'written since'));
+    mkdirSync(join(startDataDir, 'member', 'written since'));
     run(commands, scratch.file('bin'), scratch.path);
-    expect(readdirSync(join(place, 'member'))).toContain('written since');
-    expect(readdirSync(place)).toEqual(['member', ...(hasOld ? [LOST] : [])]);
-    if (hasOld) expect(readdirSync(join(place, LOST))).toEqual(['old']);
+    expect(readdirSync(join(startDataDir, 'member'))).toContain('written since');
+    expect(readdirSync(startDataDir)).toEqual(['member', ...(hasOld ? [LOST] : [])]);
+    if (hasOld) expect(readdirSync(join(startDataDir, LOST))).toEqual(['old']);
     expect(readFileSync(scratch.file('started'), 'utf8')).toBe(`stop etcd\n${'start --no-block etcd\n'.repeat(2)}`);
   },
 );

@@ -11,7 +11,7 @@ export interface RestoredMember {
   /** The path of the restored data, either on this machine or on the member's host. */
   made: string;
   /** The path at which etcd expects its data. If it is undefined, the path is read from etcd's settings on the host. */
-  place: string | undefined;
+  startDataDir: string | undefined;
 }
 
 /**
@@ -77,12 +77,12 @@ if [ -n "$pod" ]; then start_pod "$pod"; else systemctl start --no-block etcd; f
  * copied. `token` identifies the recovery.
  */
 export function hostScript(
-  { member, made, place }: RestoredMember,
+  { member, made, startDataDir }: RestoredMember,
   { isOnHosts, token, root }: { isOnHosts: boolean; token: string; root?: string },
 ): string {
   const { hostname } = new URL(member.peerUrls[0]!);
   const peer = member.peerUrls.join(',');
-  const values = { data: place, usual: place ?? DATA_DIR, new: isOnHosts ? made : '', token, peer, root };
+  const values = { data: startDataDir, usual: startDataDir ?? DATA_DIR, new: isOnHosts ? made : '', token, peer, root };
   // ssh takes an IPv6 address without brackets, and rsync only with them.
   const ssh = `ssh ${shellWord(`root@${hostname.replaceAll(/[[\]]/g, '')}`)}`;
   const copy = `# Copy the new data, unless it is in place already.

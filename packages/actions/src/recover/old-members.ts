@@ -129,10 +129,10 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     ...hidden.filter((url) => !isDeclaredStopped(url)),
   ];
   if (unconfirmed.length > 0) {
-    const places = [...new Set(unconfirmed)].join(', ');
+    const addresses = [...new Set(unconfirmed)].join(', ');
     const message = {
-      en: `No response from ${places}: either the host is down, or etcd is still running there behind a firewall`,
-      zh: `${places} 没有响应：主机已停机，或防火墙隐藏了仍在运行的 etcd`,
+      en: `No response from ${addresses}: either the host is down, or etcd is still running there behind a firewall`,
+      zh: `${addresses} 没有响应：主机已停机，或防火墙隐藏了仍在运行的 etcd`,
     };
     return refuse(message, stop);
   }
@@ -150,15 +150,15 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
 }
 
 function stillRuns(urls: readonly string[], { unsaved }: OldCluster): LocalizedText {
-  const place = urls.join(', ');
+  const address = urls.join(', ');
   return unsaved === undefined
     ? {
-        en: `An old member is still running at ${place}, and could form a second cluster with other old members`,
-        zh: `旧成员仍在 ${place} 运行：它可能与其他成员组成第二个集群`,
+        en: `An old member is still running at ${address}, and could form a second cluster with other old members`,
+        zh: `旧成员仍在 ${address} 运行：它可能与其他成员组成第二个集群`,
       }
     : {
-        en: `An old member is still running or hanging at ${place}, and its last changes could not be backed up`,
-        zh: `旧成员仍在 ${place} 运行或已卡住，且其最后的变更未能备份`,
+        en: `An old member is still running or hanging at ${address}, and its last changes could not be backed up`,
+        zh: `旧成员仍在 ${address} 运行或已卡住，且其最后的变更未能备份`,
       };
 }
 

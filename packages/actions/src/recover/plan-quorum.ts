@@ -31,7 +31,7 @@ import { refuseOpenLoss } from '../restore/open-loss.ts';
 import { FILE_CLUSTER } from '../restore/snapshot-file.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
 import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
-import { checkPlaces, checkRebuild, newestOf } from './check-rebuild.ts';
+import { checkDirectories, checkRebuild, newestOf } from './check-rebuild.ts';
 import { chooseNewestState, inventoryOf } from './choose-state.ts';
 import type { BackupsContext } from './compare-with-backups.ts';
 import { DIRECTORY_TEXTS } from './directory-texts.ts';
@@ -269,7 +269,7 @@ async function planNewCluster(
   const members = [...old.members];
   const hosts = await planOnHosts(request, members, notes, context);
   if (isEtcdOpsError(backups) && (hosts === undefined || request.fromDataDirs.length > 0)) throw backups;
-  if (hosts === undefined && request.isPreview) checkPlaces(request, context.stateDir);
+  if (hosts === undefined && request.isPreview) checkDirectories(request, context.stateDir);
   const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
   if (restore === undefined) {
     const { timeline, revision } = hosts!.newest;
@@ -331,14 +331,14 @@ async function planNewest(
   const end = ofRestorers ?? usable;
   const full = usable?.full ?? inventory.timelines.at(-1)?.fulls.at(-1);
   const isEarlier = (request.timeline ?? Infinity) < (inventory.timelines.at(-1)?.timeline ?? 0);
-  const placesOf = (path: string): string[] =>
+  const memberPaths = (path: string): string[] =>
     [...old.members, ...old.oldMembers].map(({ name }) => pathForMember(path, name));
   const { restore, notes: more } = await chooseNewestState(
     {
-      named: request.fromDataDirs.flatMap(placesOf),
+      named: request.fromDataDirs.flatMap(memberPaths),
       // The members' usual data directories belong to the cluster's newest timeline. Their revisions cannot be compared with an earlier
       // timeline.
-      usual: isEarlier ? [] : placesOf(request.startDataDir ?? DATA_DIR),
+      usual: isEarlier ? [] : memberPaths(request.startDataDir ?? DATA_DIR),
       backups,
       timeline: request.timeline,
       ofBackups,
@@ -350,7 +350,7 @@ async function planNewest(
   );
   if (restore === undefined && isEtcdOpsError(planned)) throw planned;
   notes.push(...more);
-  for (const dataDir of new Set([...request.fromDataDirs, request.startDataDir ?? DATA_DIR].flatMap(placesOf))) {
+  for (const dataDir of new Set([...request.fromDataDirs, request.startDataDir ?? DATA_DIR].flatMap(memberPaths))) {
     const { v2Keys } = await skimLog(join(dataDir, 'member'), undefined, signal);
     notes.push(...v2Warnings(v2Keys, { dataDir }).map((warning) => warningTexts(warning)));
     if (v2Keys.length > 0) break;

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { computeMembership, makeDirectories, parseInitialCluster, tryReadJson, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
-import { placeFor } from '../restore/member-directories.ts';
+import { expandMemberPath } from '../restore/member-directories.ts';
 import { pathForMember } from './host-commands.ts';
 
 const recordSchema = z.object({
@@ -66,7 +66,7 @@ export function scriptsDirectory(stateDir: string): string {
 
 /** Returns the path of a member's restored data, which is either on this machine or on the member's host. */
 export function madeFor({ isOnHosts, dataDir }: Pick<QuorumRecord, 'isOnHosts' | 'dataDir'>, member: string): string {
-  return isOnHosts ? pathForMember(dataDir, member) : placeFor(dataDir, member, true);
+  return isOnHosts ? pathForMember(dataDir, member) : expandMemberPath(dataDir, member, true);
 }
 
 /** Returns the members whose data was completely restored on this machine, but has since been deleted. */

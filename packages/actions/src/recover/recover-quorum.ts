@@ -104,7 +104,7 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   await writeRecord(stateDir, record);
   const finished = await finishKilledRestore(dataDirs, token);
   // The new cluster token gives the cluster a new id, so the raft term can start over.
-  const place = {
+  const destination = {
     dataDirs,
     initialCluster,
     token,
@@ -116,7 +116,7 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   };
   const made =
     finished === undefined
-      ? { report: await applyClusterRestore(restore, place, { signal, onProgress }) }
+      ? { report: await applyClusterRestore(restore, destination, { signal, onProgress }) }
       : { finished };
   // An interrupted run may have been killed before it changed the owner of the files.
   await giveMembersTo(owner, dataDirs, parents);
@@ -231,11 +231,11 @@ async function writeHostScripts(
   await makeDirectories(directory, 0o700);
   const scripts = parseInitialCluster(record.initialCluster).map(async (member) => {
     const path = join(directory, `${fileName(member.name)}.sh`);
-    const places = {
+    const paths = {
       made: madeFor(record, member.name),
-      place: startDataDir && pathForMember(startDataDir, member.name),
+      startDataDir: startDataDir && pathForMember(startDataDir, member.name),
     };
-    await writeFileAtomic(path, Buffer.from(hostScript({ member, ...places }, record)));
+    await writeFileAtomic(path, Buffer.from(hostScript({ member, ...paths }, record)));
     return path;
   });
   return nextSteps(await Promise.all(scripts));

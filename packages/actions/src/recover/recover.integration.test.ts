@@ -62,7 +62,7 @@ function contextOf(etcd: TestEtcd): MemberContext & { wantedFulls: WantedFull[];
     wantedFulls,
     said,
     takeFull: (wanted) =>
-      Promise.resolve({ key: `full ${wantedFulls.push(wanted)}`, revision: 1, place: 'here', captured: 1 }),
+      Promise.resolve({ key: `full ${wantedFulls.push(wanted)}`, revision: 1, location: 'here', captured: 1 }),
     onProgress: async (event) => {
       if (event.kind === 'start') await startEmpty(etcd.members.find(({ name }) => name === event.start.name)!);
       else said.push(event.text.en);

@@ -15,7 +15,7 @@ import { giveMembersTo, missingParents, type Owner } from './owner.ts';
 import { runEngine, type RunOptions } from './run-engine.ts';
 
 /** The data directories to write, and the options that depend on their location. All directories are restored from the same backups. */
-export type RestorePlace = Pick<
+export type RestoreDestination = Pick<
   RunOptions,
   'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'raftTerm' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
 > & {
@@ -34,21 +34,21 @@ const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
  */
 export async function applyClusterRestore(
   planned: PlannedRestore,
-  { receipt, owner, ...place }: RestorePlace,
+  { receipt, owner, ...destination }: RestoreDestination,
   { signal, onProgress }: ApplyContext = {},
 ): Promise<RestoreAroundReport> {
   const { safeBump: _, ...changes } = planned.changes;
   const { target, skipHashCheck = false, maxFetchers, passwordHashes } = planned.wanted;
-  const { raftTerm, warnings: ofTerm } = planTerm(planned, place);
+  const { raftTerm, warnings: ofTerm } = planTerm(planned, destination);
   const withPlanWarnings = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
     warnings: warningsAtStage(distinctWarnings(planned.plan.warnings, report.warnings, ofTerm), 'restored'),
   });
-  const parents = missingParents(place.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
+  const parents = missingParents(destination.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const report = await outlastOutages({ signal, onProgress }, () =>
     runEngine(planned, {
       ...changes,
-      ...place,
+      ...destination,
       raftTerm,
       target,
       skipHashCheck,
@@ -59,7 +59,7 @@ export async function applyClusterRestore(
       onProgress: (phase, done, total) => onProgress?.(phase, done, total),
     }),
   );
-  const database = join(place.dataDirs[0]!.dataDir, 'member', 'snap', 'db');
+  const database = join(destination.dataDirs[0]!.dataDir, 'member', 'snap', 'db');
   await giveMembersTo(owner, report.members, parents);
   const ofKubernetes = await kubernetesWarnings(planned, { database, signal });
   return withPlanWarnings({ ...report, warnings: [...report.warnings, ...ofKubernetes] });

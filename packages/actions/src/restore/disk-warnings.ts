@@ -11,11 +11,11 @@ export async function diskWarnings(
   { bytes, unpackedBytes = 0 }: Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>,
   dataDirs: readonly string[],
 ): Promise<Warning[]> {
-  const places = dataDirs.map((dataDir) => nearestExisting(resolve(dataDir)));
+  const paths = dataDirs.map((dataDir) => nearestExisting(resolve(dataDir)));
   const warnings: Warning[] = [];
-  for (const onDisk of Map.groupBy(places, (path) => statSync(path).dev).values()) {
+  for (const onDisk of Map.groupBy(paths, (path) => statSync(path).dev).values()) {
     const path = onDisk[0]!;
-    const neededBytes = Math.max(bytes * onDisk.length, path === places[0] ? bytes + unpackedBytes : 0);
+    const neededBytes = Math.max(bytes * onDisk.length, path === paths[0] ? bytes + unpackedBytes : 0);
     const { freeBytes } = await readFreeSpace(path);
     if (neededBytes > freeBytes) warnings.push(new Warning('diskTooSmall', { path, neededBytes, freeBytes }));
   }

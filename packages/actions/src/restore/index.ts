@@ -15,7 +15,12 @@ export { ASIDE, asideName, type InPlace, STAGED, stagedName } from './in-place/f
 export { applyInPlace, planInPlace } from './in-place/restore-in-place.ts';
 export { openStoppedMember } from './in-place/stopped-member.ts';
 export { swapMember } from './in-place/swap-member.ts';
-export { type MemberPlan, placeFor, planMemberDirectories, recordedMemberOptions } from './member-directories.ts';
+export {
+  expandMemberPath,
+  type MemberPlan,
+  planMemberDirectories,
+  recordedMemberOptions,
+} from './member-directories.ts';
 export { asFlags, type FormatOptions, otherMembersWarnings, sameRevisionWarnings } from './member-warnings.ts';
 export { nextStep } from './next-step.ts';
 export { parseOwner } from './owner.ts';

@@ -14,7 +14,7 @@ import { fileName } from '../start-files/member-file-name.ts';
  * cluster slower, not safer.
  */
 const ALL_MEMBERS_MAX = 7;
-const NAME_PLACE = '{name}';
+const NAME_PLACEHOLDER = '{name}';
 
 export interface MemberOptions {
   /** The data directory. The default is `<name>.etcd`, as in etcdctl. */
@@ -112,15 +112,15 @@ function refuseShared(members: MemberPlan['members']): void {
 
 function memberAt(
   spec: MemberSpec,
-  { dataDir = `${NAME_PLACE}.etcd`, walDir }: MemberOptions,
+  { dataDir = `${NAME_PLACEHOLDER}.etcd`, walDir }: MemberOptions,
   { several }: { several: boolean },
 ): MemberPlan['members'][number] {
-  const place = (path: string): string => resolve(placeFor(path, spec.name, several));
+  const resolvePath = (path: string): string => resolve(expandMemberPath(path, spec.name, several));
   return {
     spec,
     member: spec.name,
-    dataDir: place(dataDir),
-    ...(walDir === undefined ? {} : { walDir: place(walDir) }),
+    dataDir: resolvePath(dataDir),
+    ...(walDir === undefined ? {} : { walDir: resolvePath(walDir) }),
   };
 }
 
@@ -128,9 +128,9 @@ function memberAt(
  * Returns the directory of a member by replacing `{name}` in the path. If the path has no `{name}` and there are `several` members, returns
  * `<path>-<name>`.
  */
-export function placeFor(path: string, name: string, several: boolean): string {
+export function expandMemberPath(path: string, name: string, several: boolean): string {
   const file = fileName(name);
-  if (path.includes(NAME_PLACE)) return path.replaceAll(NAME_PLACE, file);
+  if (path.includes(NAME_PLACEHOLDER)) return path.replaceAll(NAME_PLACEHOLDER, file);
   return several ? `${path.replace(/(?<!\/)\/+$/, '')}-${file}` : path;
 }
 

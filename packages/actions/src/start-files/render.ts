@@ -44,8 +44,8 @@ export function renderConfig(start: MemberStart): string {
       );
       continue;
     }
-    const place = section === undefined ? document : ((document[section] ??= {}) as Record<string, unknown>);
-    place[key] = typedValue(type, text) ?? text;
+    const parent = section === undefined ? document : ((document[section] ??= {}) as Record<string, unknown>);
+    parent[key] = typedValue(type, text) ?? text;
   }
   // etcd reads YAML 1.1, in which a member named `no` or `on` needs quotes.
   const body = stringify(document, { lineWidth: 0, version: '1.1' });

@@ -22,9 +22,9 @@ export function confirmationOf(
   liveRevision: number,
 ): string {
   const { overwrite = false, orphans = false, accept = [] } = request;
-  const place = request.toPrefix ?? request.toNamespace;
+  const destination = request.toPrefix ?? request.toNamespace;
   const hash = createHash('sha256').update(
-    JSON.stringify([overwrite, orphans, accept, ...(place === undefined ? [] : [place])]),
+    JSON.stringify([overwrite, orphans, accept, ...(destination === undefined ? [] : [destination])]),
   );
   // Each field is preceded by its length, so that different plans never hash the same bytes.
   for (const { key, value, lease } of saved.keys) {

@@ -56,9 +56,9 @@ export class EventAssembler {
     const { headers, firstSequence, lastSequence } = whole;
     const verdict = acceptEvent(this.#expected, headers);
     if (verdict.verdict === 'skip') return { reason: verdict.reason, firstSequence, lastSequence };
-    const place = { sequence: firstSequence, lastPartSequence: lastSequence, epoch: headers.epoch };
+    const position = { sequence: firstSequence, lastPartSequence: lastSequence, epoch: headers.epoch };
     if (verdict.verdict === 'reset') {
-      const event = { ...startOf(headers), ...place, contiguous: verdict.contiguous };
+      const event = { ...startOf(headers), ...position, contiguous: verdict.contiguous };
       this.#expected = verdict.next;
       return event;
     }
@@ -71,7 +71,7 @@ export class EventAssembler {
     assertContiguous(rows, headers.first, headers.last);
     this.#expected = verdict.next;
     const free = () => freeReceived(payload);
-    return { ...rowsEvent(headers, rows, leases, verdict.keepFrom), ...place, contiguous: true, free };
+    return { ...rowsEvent(headers, rows, leases, verdict.keepFrom), ...position, contiguous: true, free };
   }
 }
 

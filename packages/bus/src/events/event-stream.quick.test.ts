@@ -97,8 +97,8 @@ describe('an event stream drops nothing that is not stored elsewhere', skipFor(m
     await clusterSpecs(bus).put(clusterKey(cluster), spec);
     if (row.isRemoved) await clusterSpecs(bus).delete(clusterKey(cluster));
     if (row.stored !== undefined) {
-      const place = { timeline: 1, revision: row.stored, sequence: row.stored, digest: null };
-      await positions(bus).put(positionKey(cluster), { version: 1, ...place, updatedAt: new Date().toISOString() });
+      const position = { timeline: 1, revision: row.stored, sequence: row.stored, digest: null };
+      await positions(bus).put(positionKey(cluster), { version: 1, ...position, updatedAt: new Date().toISOString() });
     }
     await releaseStream(bus, cluster);
     expect(await revisionsIn(cluster).catch(String)).toEqual(

@@ -1,4 +1,4 @@
-import { brokenRule, hasPossiblePort, LEVEL_MAX, rule, storePlace, storeSpecSchema } from '@etcd-ops/core';
+import { brokenRule, hasPossiblePort, LEVEL_MAX, rule, storeLocationKey, storeSpecSchema } from '@etcd-ops/core';
 import { z } from 'zod';
 import { parseDuration, SPEC_DEFAULTS } from '@etcd-ops/texts/parse';
 import { deletionAlarmSpecSchema } from './deletion-alarm.ts';
@@ -259,7 +259,7 @@ export function checkClusterSpec(context: {
 }): void {
   const { store, destinations = [] } = context.value;
   for (const [index, destination] of destinations.entries()) {
-    if (storePlace(destination.store) !== storePlace(store)) continue;
+    if (storeLocationKey(destination.store) !== storeLocationKey(store)) continue;
     context.issues.push({
       ...brokenRule({
         en: "must not be the same location as the cluster's primary store",

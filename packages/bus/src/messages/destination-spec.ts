@@ -1,4 +1,4 @@
-import { rule, storePlace, storeSpecSchema } from '@etcd-ops/core';
+import { rule, storeLocationKey, storeSpecSchema } from '@etcd-ops/core';
 import { z } from 'zod';
 import { retentionSchema } from './retention-spec.ts';
 import { periodMsSchema } from './tasks/task-base.ts';
@@ -46,6 +46,6 @@ export const destinationsSchema = z
     rule({ en: 'each destination must have a unique name', zh: '每个复制目标的名称必须唯一' }),
   )
   .refine(
-    (all) => areUnique(all.map(({ store }) => storePlace(store))),
+    (all) => areUnique(all.map(({ store }) => storeLocationKey(store))),
     rule({ en: 'two destinations have the same location', zh: '有两个复制目标指向同一位置' }),
   );

@@ -20,7 +20,7 @@ type DataDirs = { member: string; dataDir: string; walDir?: string }[];
  */
 function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$ZodRawIssue[] }): void {
   const members = new Set<string>();
-  const places: string[] = [];
+  const paths: string[] = [];
   for (const [index, { member, dataDir, walDir }] of value.entries()) {
     const refuse = (field: string, input: string, message: string) =>
       issues.push({ code: 'custom', path: [index, field], message, input });
@@ -28,12 +28,13 @@ function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$Zod
     members.add(member);
     for (const [field, path] of Object.entries({ dataDir, walDir })) {
       if (path === undefined) continue;
-      const place = posix.join(path, '/');
-      if (places.includes(place)) refuse(field, path, `${path} is named twice: the directories must all be different`);
-      else if (places.some((other) => place.startsWith(other) || other.startsWith(place))) {
+      const normalized = posix.join(path, '/');
+      if (paths.includes(normalized)) {
+        refuse(field, path, `${path} is named twice: the directories must all be different`);
+      } else if (paths.some((other) => normalized.startsWith(other) || other.startsWith(normalized))) {
         refuse(field, path, `${path} and another directory are nested: no directory may be inside another`);
       }
-      places.push(place);
+      paths.push(normalized);
     }
   }
 }

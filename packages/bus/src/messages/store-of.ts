@@ -1,4 +1,4 @@
-import { EtcdOpsError, storePlace } from '@etcd-ops/core';
+import { EtcdOpsError, storeLocationKey } from '@etcd-ops/core';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
@@ -50,6 +50,6 @@ export function mistakenFolders(
  * still describes the original setup.
  */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
-  const destinations = spec.destinations?.filter((one) => storePlace(one.store) !== storePlace(store));
+  const destinations = spec.destinations?.filter((one) => storeLocationKey(one.store) !== storeLocationKey(store));
   return { ...spec, store, ...(destinations && { destinations }) };
 }

@@ -5,11 +5,11 @@ import { flagWords } from '../options/flag-words.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { offsiteSpec } from '../store/offsite-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { describeStore, type Options } from '../store/places.ts';
+import { describeStore, type Options } from '../store/locations.ts';
 import { CONNECTION_KEY } from '../store/store-spec.ts';
 import { isSameStore } from '../choose-cluster/known-cluster.ts';
 
-const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder'];
+const LOCATION_KEYS = ['bucket', 'storageProvider', 'storeFolder'];
 // Passwords and --identity-command are never printed.
 const CLUSTER_KEYS = ['clusterName', 'identityFile', 'encryptionRecipients', 'encryptionRecipientsFile'];
 const ETCD_KEYS = ['endpoints', 'cacert', 'cert', 'key', 'etcdUsername', 'etcdPasswordFile'];
@@ -40,7 +40,7 @@ export function missingFlags(flags: Flags, call: Call, saved: CallOptions, needs
   const { options, settings } = call;
   const isOwnCluster = !settings.has('clusterName') || options.clusterName === saved.clusterName;
   const keys = [
-    ...(settings.has('bucket') ? [] : PLACE_KEYS),
+    ...(settings.has('bucket') ? [] : LOCATION_KEYS),
     ...(isOwnCluster ? CLUSTER_KEYS : []),
     ...(isOwnCluster && needsEtcd && !settings.has('etcdUsername') ? ETCD_KEYS : []),
   ];

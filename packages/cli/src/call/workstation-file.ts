@@ -16,8 +16,8 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   const { writes, isDaemon } = usesOfCall(call);
   const hasRecipients = (options.encryptionRecipients ?? options.encryptionRecipientsFile) !== undefined;
   if (writes === undefined || hasRecipients) return false;
-  const place = options as RepositoryOptions;
-  const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
+  const repository = options as RepositoryOptions;
+  const { isEncrypted, isRecorded, lastHost } = await inspectRepository(repository);
   // `init` saves a private key only for encrypted backups, so a key in the local configuration proves that the backups are encrypted. An
   // attacker with access to the backup store could make the store look unencrypted, but could not change the local configuration.
   const hasKey = (options.identityFile ?? options.identityCommand) !== undefined;
@@ -29,8 +29,8 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
   };
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `The backups of ${place.clusterName} are encrypted, but this workstation's settings would write unencrypted backups`,
-      zh: `${place.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
+      en: `The backups of ${repository.clusterName} are encrypted, but this workstation's settings would write unencrypted backups`,
+      zh: `${repository.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
     },
     remedy:
       isDaemon === true
@@ -43,10 +43,10 @@ export async function needsRecordedEncryption(call: Call): Promise<boolean> {
 }
 
 async function inspectRepository(
-  place: RepositoryOptions,
+  repository: RepositoryOptions,
 ): Promise<{ isEncrypted: boolean; isRecorded: boolean; lastHost: string | undefined }> {
-  const { clusterName: cluster } = place;
-  await using store = await openStore(storeSpec(place));
+  const { clusterName: cluster } = repository;
+  await using store = await openStore(storeSpec(repository));
   await refuseReplica(store, cluster);
   const { timelines, writers = [] } = await readInventory(store, cluster);
   // All full snapshots are checked, not only the latest. Another workstation may already have added an unencrypted snapshot by mistake.

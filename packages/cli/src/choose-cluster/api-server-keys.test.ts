@@ -16,8 +16,8 @@ const MANIFEST = 'etc/kubernetes/manifests/kube-apiserver.yaml';
 const FLAG = '--encryption-provider-config';
 
 function settingsWith({ port = 2379, daemon = 'standby: true\n  control-plane-files: true' } = {}) {
-  const place = `bucket: /backups\ncluster-name: prod\nendpoints: https://127.0.0.1:${port}`;
-  return { 'config.yaml': `# See \`etcd-ops snapshot --help-all\`.\n${place}\nsnapshot:\n  ${daemon}\n` };
+  const settings = `bucket: /backups\ncluster-name: prod\nendpoints: https://127.0.0.1:${port}`;
+  return { 'config.yaml': `# See \`etcd-ops snapshot --help-all\`.\n${settings}\nsnapshot:\n  ${daemon}\n` };
 }
 
 const hostWith = (files: Record<string, string>) => fakeHost({ files: { ...settingsWith(), ...files } });

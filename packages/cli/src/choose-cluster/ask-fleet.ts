@@ -15,7 +15,7 @@ import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 import { isReadable } from '../settings/service-folders.ts';
 
 /** Where to find the NATS server of a fleet or daemon. */
-export interface FleetPlace {
+export interface FleetAddress {
   options?: NatsOptions | undefined;
   access?: NatsAccess | undefined;
   stateDir?: string | undefined;
@@ -27,7 +27,7 @@ export interface FleetPlace {
  * daemon does not answer, the configuration that it saved in its state directory at startup is used.
  * @throws EtcdOpsError of the bus.
  */
-export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlace): Promise<KnownCluster[]> {
+export async function clustersOfFleet({ options, stateDir, ...given }: FleetAddress): Promise<KnownCluster[]> {
   const record = stateDir === undefined ? undefined : readDaemonRecord(stateDir);
   const { access = record?.nats, identityFile = record?.identityFiles?.filter((file) => !isMissing(file)) } = given;
   const directory = stateDir === undefined ? {} : { stateDir };

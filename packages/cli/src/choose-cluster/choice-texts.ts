@@ -1,7 +1,7 @@
 import { nearestName } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { KnownCluster } from './known-cluster.ts';
-import { describeStore } from '../store/places.ts';
+import { describeStore } from '../store/locations.ts';
 
 type Choice = Pick<KnownCluster, 'name' | 'store'>;
 

@@ -3,9 +3,9 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { withoutUserinfo } from '../options/hide-secrets.ts';
 import type { Uses } from '../options/command-uses.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import type { KnownCluster } from './known-cluster.ts';
-import { describeStore } from '../store/places.ts';
+import { describeStore } from '../store/locations.ts';
 import type { ClusterSearch, Found } from './find-cluster.ts';
 
 /**
@@ -28,7 +28,7 @@ function describeWritten(options: Options, uses: Uses): LocalizedText | undefine
     case 'fleet':
       return describeFleet(options);
     default:
-      return describePlace(options, uses.writes);
+      return describeDestination(options, uses.writes);
   }
 }
 
@@ -113,7 +113,7 @@ function describeFleet({ nats, stateDir }: Options): LocalizedText {
 }
 
 /** Describes a target that a flag names, such as --data-dir or --to-bucket. It uses the first option in `writes.options` that is set. */
-function describePlace(
+function describeDestination(
   options: Options,
   writes: Exclude<Uses['writes'], string | undefined>,
 ): LocalizedText | undefined {

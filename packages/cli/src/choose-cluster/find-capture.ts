@@ -12,7 +12,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { Call } from '../options/call.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import type { CapturedBy } from '../store/request-flush.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 

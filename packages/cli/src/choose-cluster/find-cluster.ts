@@ -8,10 +8,10 @@ import type { RemoteOptions } from '../moments/remote-reads.ts';
 import { severalStored, storedClusters } from '../store/stored-clusters.ts';
 import { inOneLine, listOf, NAME_BUCKET, NAME_OR_ENDPOINTS, notKnown, several } from './choice-texts.ts';
 import type { Uses } from '../options/command-uses.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type KnownClusters } from './list-known.ts';
-import { containsRepository, describeStore } from '../store/places.ts';
+import { containsRepository, describeStore } from '../store/locations.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 
 /** The state of the search for the cluster that a command works on. Each step fills in more of the options. */

@@ -2,7 +2,7 @@ import type { LogLevel } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { IdleNotes } from '../options/idle-flags.ts';
 import type { Uses } from '../options/command-uses.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 
 interface NoteHost {
   isTerminal: boolean;

@@ -7,9 +7,9 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import { flagsOf } from '../options/flag-index.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
-import { containsRepository } from '../store/places.ts';
+import { containsRepository } from '../store/locations.ts';
 import { isCloudVariable } from '../store/store-env.ts';
 import { readVariables } from '../settings/read-variables.ts';
 import { readServiceOptions } from '../settings/saved-settings.ts';
@@ -35,9 +35,9 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const isLocal = options['storageProvider'] === 'Local';
   if (isLocal && !containsRepository(String(options['bucket']), name)) return [];
   const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
-  const { clusterName: _, storeSse: mode, storeSseKmsKeyId: kmsKeyId, ...place } = picked(options, repositoryFlags);
+  const { clusterName: _, storeSse: mode, storeSseKmsKeyId: kmsKeyId, ...location } = picked(options, repositoryFlags);
   const configuredSse = kmsKeyId === undefined ? { mode } : { mode, kmsKeyId };
-  const store = mode === undefined ? place : { ...place, configuredSse };
+  const store = mode === undefined ? location : { ...location, configuredSse };
   return [
     {
       name,

@@ -2,8 +2,8 @@ import type { ClusterSpec, DestinationSpec } from '@etcd-ops/bus';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { describeStore } from '../store/places.ts';
-import type { Options } from '../store/places.ts';
+import { describeStore } from '../store/locations.ts';
+import type { Options } from '../store/locations.ts';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { Call, CallOptions } from '../options/call.ts';
 

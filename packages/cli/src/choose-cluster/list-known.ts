@@ -12,12 +12,12 @@ import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { flagsOf } from '../options/flag-index.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { resolveOptions } from '../options/resolve-options.ts';
-import type { FleetPlace } from './ask-fleet.ts';
+import type { FleetAddress } from './ask-fleet.ts';
 import type { StoreHost } from '../store/stored-clusters.ts';
 import type { ServiceFolders } from './installed-service.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { isReadable } from '../settings/service-folders.ts';
-import { describeStore } from '../store/places.ts';
+import { describeStore } from '../store/locations.ts';
 
 /** The machine on which the command runs. `service` has the folders of the systemd units, and `tell` prints a note for the user. */
 export interface Host extends StoreHost {
@@ -35,8 +35,8 @@ export interface KnownClusters {
 type Source = { name: string; read: () => Promise<KnownCluster[]> };
 
 /** Returns the clusters of one fleet or daemon. The NATS client is loaded only when this function is called. */
-export async function askFleet(place: FleetPlace): Promise<KnownCluster[]> {
-  return await (await import('./ask-fleet.ts')).clustersOfFleet(place);
+export async function askFleet(address: FleetAddress): Promise<KnownCluster[]> {
+  return await (await import('./ask-fleet.ts')).clustersOfFleet(address);
 }
 
 /**
@@ -67,7 +67,7 @@ export async function listStopped(host: Host): Promise<KnownCluster[]> {
 function sourceOf(daemon: {
   stateDir: string;
   nats?: NatsAccess | undefined;
-  identityFiles?: FleetPlace['identityFile'];
+  identityFiles?: FleetAddress['identityFile'];
 }): Source {
   const { stateDir, nats: access, identityFiles: identityFile } = daemon;
   return { name: stateDir, read: () => askFleet({ stateDir, access, identityFile }) };

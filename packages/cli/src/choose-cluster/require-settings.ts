@@ -5,7 +5,7 @@ import { UsageError } from '@etcd-ops/texts';
 import { usesOfCall, type Call } from '../options/call.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { defaultConfigPaths, isReadable } from '../settings/service-folders.ts';
-import { containsRepository } from '../store/places.ts';
+import { containsRepository } from '../store/locations.ts';
 import { storedClusters } from '../store/stored-clusters.ts';
 import { etcdctlEndpoints } from './known-cluster.ts';
 import { fleetOfEnvironment, type Host } from './list-known.ts';

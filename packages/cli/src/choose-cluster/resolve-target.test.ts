@@ -7,7 +7,7 @@ import { readCommandLine } from '../command-line/command-line.ts';
 import { COMMANDS } from '../commands/command-list.ts';
 import { findCommand } from '../commands/find-command.ts';
 import { variableName } from '../options/define-command.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import { resolveTarget } from './resolve-target.ts';
 
 let dir: TempDir;
@@ -114,8 +114,8 @@ test('every command with flags for etcd or a repository says what it uses, and i
   const declaring = COMMANDS.filter(({ uses }) => uses !== undefined).map(({ name }) => name);
   expect(declaring).toEqual(expect.arrayContaining([...having('endpoints'), ...having('bucket')]));
   expect([...listed(REACH_ETCD), 'cluster', 'init', 'status']).toEqual(expect.arrayContaining(having('endpoints')));
-  const ownPlace = ['snapshot', 'import', 'ensure', 'cluster', 'fleet', 'init', 'members'];
-  expect([...listed(READ_BACKUPS), ...ownPlace]).toEqual(expect.arrayContaining(having('bucket')));
+  const withOwnLocation = ['snapshot', 'import', 'ensure', 'cluster', 'fleet', 'init', 'members'];
+  expect([...listed(READ_BACKUPS), ...withOwnLocation]).toEqual(expect.arrayContaining(having('bucket')));
 });
 
 test.each(REACH_ETCD)('etcd-ops %s reaches the same cluster by each source of settings', async (line) => {

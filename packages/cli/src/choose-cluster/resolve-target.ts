@@ -29,7 +29,7 @@ import { isForPrograms } from '../options/understood-time.ts';
 import { fromStore } from '../store/stored-clusters.ts';
 import { usesOfCall, type Call, type CallOptions } from '../options/call.ts';
 import type { Uses } from '../options/command-uses.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import { describeTarget, preamble } from './describe-target.ts';
 import { findCapture } from './find-capture.ts';
 import {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { fallbackRecord, readRecordedCluster } from '@etcd-ops/core';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { readRecordedEtcd, sharesAddress, type RecordedEtcd } from '../store/recorded-etcd.ts';
 import { offerStoreVariables } from '../store/store-env.ts';

@@ -14,7 +14,7 @@ import {
   type Settings,
 } from '../options/resolve-options.ts';
 import type { SavedOptions } from '../options/saved-options.ts';
-import { settlePlaces } from '../options/settle-places.ts';
+import { settleLocations } from '../options/settle-locations.ts';
 import { misspeltVariables, notesOnSettings, variablesForFlags } from './call-notes.ts';
 import { readPositional } from './read-positional.ts';
 
@@ -73,12 +73,12 @@ export async function completeCall(
   const resolved = completeSettings(call.settings, { flags, file, ...reader });
   const { options, settings } = resolved;
   const ofCommand = command.check?.({ options, argument, given, environment, file, ...reader }) ?? [];
-  const places = await splitLocations(resolved);
-  const problems = [...earlierProblems, ...resolved.problems, ...ofCommand, ...places.problems];
+  const locations = await splitLocations(resolved);
+  const problems = [...earlierProblems, ...resolved.problems, ...ofCommand, ...locations.problems];
   if (problems.length > 0) throw new UsageError(problems);
 
   if (readsConfigFile(command)) delete options['config'];
-  const notes = [...notesOnSettings(resolved), ...places.warnings, ...replacedValueNotes(given)];
+  const notes = [...notesOnSettings(resolved), ...locations.warnings, ...replacedValueNotes(given)];
   return {
     ...call,
     saved,
@@ -102,9 +102,9 @@ async function loadValueReader(hasValues: boolean): Promise<Pick<OptionSources, 
   return hasValues ? { read: (await import('./core-values.ts')).readValue } : {};
 }
 
-async function splitLocations(resolved: ResolvedOptions): Promise<ReturnType<typeof settlePlaces>> {
+async function splitLocations(resolved: ResolvedOptions): Promise<ReturnType<typeof settleLocations>> {
   if (resolved.settings.size === 0) return { problems: [], warnings: [] };
-  return settlePlaces(resolved, (await import('./core-values.ts')).encodeClusterName);
+  return settleLocations(resolved, (await import('./core-values.ts')).encodeClusterName);
 }
 
 async function describeUnknownFlags(spellings: readonly string[], command: Command): Promise<UsageProblem[]> {

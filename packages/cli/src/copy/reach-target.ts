@@ -3,7 +3,7 @@ import {
   collect,
   EtcdOpsError,
   orError,
-  storePlace,
+  storeLocationKey,
   type StoreSpec,
   type Surface,
 } from '@etcd-ops/core';
@@ -28,7 +28,7 @@ export async function reachTarget(
 ): Promise<StoreSpec> {
   const inherited = withSavedConnection(to, first);
   const saved = inherited && storeSpec(inherited, 'to-');
-  if (saved !== undefined && (storePlace(saved) !== storePlace(source) || to.storeEndpoint !== undefined)) {
+  if (saved !== undefined && (storeLocationKey(saved) !== storeLocationKey(source) || to.storeEndpoint !== undefined)) {
     const failure = await probe(saved, to.clusterName);
     if (failure === undefined) return saved;
     if (failure.code !== 'STORE_NO_BUCKET' && failure.code !== 'STORE_DENIED') throw ofTarget(failure);

@@ -5,7 +5,7 @@ import {
   paced,
   replicate,
   retentionPolicyOf,
-  storePlace,
+  storeLocationKey,
   type CopyReport,
   type CopyScope,
   type ObjectStore,
@@ -79,10 +79,10 @@ export async function runCopy(options: CopyOptions): Promise<void> {
     }),
   );
   line.clear();
-  const places = { from: source.description, to: target.description };
+  const locations = { from: source.description, to: target.description };
   const hasBackups = !dryRun && report.copied.objects + report.present.objects > 0;
   const wayBack = hasBackups && { restoreCommand: restoreCommand(specs.target, options, processEnvironment()) };
-  emit(report, { ...places, ...wayBack, durationMs: Math.round(performance.now() - startedMs) }, options);
+  emit(report, { ...locations, ...wayBack, durationMs: Math.round(performance.now() - startedMs) }, options);
 }
 
 async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {
@@ -107,7 +107,7 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   const specs = { source, target: await reachTarget(to, options, source) };
   // With --store-as-of, a versioned bucket may be copied onto itself. Such a copy brings back the objects that were deleted since that
   // time.
-  if (options.storeAsOf === undefined && storePlace(specs.source) === storePlace(specs.target)) {
+  if (options.storeAsOf === undefined && storeLocationKey(specs.source) === storeLocationKey(specs.target)) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'The source and the target are the same location', zh: '源与目标是同一位置' },
       remedy: { en: 'Pass a different --to-bucket.', zh: '请给出另一个 --to-bucket。' },

@@ -68,7 +68,7 @@ export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
   });
 }
 
-const FLAGS_OF_PLACES: Readonly<Record<string, string>> = {
+const FLAGS_BY_FIELD: Readonly<Record<string, string>> = {
   name: '--cluster-name',
   endpoints: '--endpoints',
   'destinations.store': '--offsite-bucket',
@@ -77,5 +77,5 @@ const FLAGS_OF_PLACES: Readonly<Record<string, string>> = {
 /** Returns the flag that sets a field of the cluster spec. Error messages use flag names, because command-line users never see the spec. */
 function flagOf(path: readonly PropertyKey[]): string {
   const field = path.filter((part) => typeof part === 'string').join('.');
-  return FLAGS_OF_PLACES[field] ?? flagOfField(settingFlags, field);
+  return FLAGS_BY_FIELD[field] ?? flagOfField(settingFlags, field);
 }

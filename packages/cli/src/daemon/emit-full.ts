@@ -1,5 +1,5 @@
 import { readSummary, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
-import { placeOfObject } from '@etcd-ops/core';
+import { objectLocation } from '@etcd-ops/core';
 import { emitFacts, emitJson, emitText } from '../output/emit.ts';
 import type { ProgressLine } from '../output/progress-line.ts';
 import { formatBytes, formatCount, formatNumberOf, formatTime, ownText, revisionOfTimeline } from '@etcd-ops/texts';
@@ -55,8 +55,8 @@ function emitStored(
     const size = formatBytes(bytes);
     return emitText(
       ownText({
-        en: `Stored revision ${formatCount(revision)} of ${cluster} (${size}): ${placeOfObject(store, String(key))}${files === undefined ? '' : `\nAlso stored ${filesOfHost}`}`,
-        zh: `已保存 ${cluster} 的 revision ${formatCount(revision)}（${size}）：${placeOfObject(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
+        en: `Stored revision ${formatCount(revision)} of ${cluster} (${size}): ${objectLocation(store, String(key))}${files === undefined ? '' : `\nAlso stored ${filesOfHost}`}`,
+        zh: `已保存 ${cluster} 的 revision ${formatCount(revision)}（${size}）：${objectLocation(store, String(key))}${files === undefined ? '' : `\n同时保存了 ${filesOfHost}`}`,
       }),
     );
   }

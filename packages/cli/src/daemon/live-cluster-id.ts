@@ -1,5 +1,5 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 
 /** Returns the ID of the etcd cluster that the options select, or undefined if it does not respond. */
 export async function liveClusterId(options: Options): Promise<string | undefined> {

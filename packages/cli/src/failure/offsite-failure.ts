@@ -14,9 +14,9 @@ export async function withFlagsOfCopy(
 }
 
 export function describeCopy({ name, store }: DestinationSpec): LocalizedText {
-  const place = describeStoreSpec(store);
+  const location = describeStoreSpec(store);
   return {
-    en: `The backups are also copied to ${place}: add --destination ${name} to a command such as list or restore.`,
-    zh: `备份还会复制到 ${place}：请为 list、restore 等命令加上 --destination ${name}。`,
+    en: `The backups are also copied to ${location}: add --destination ${name} to a command such as list or restore.`,
+    zh: `备份还会复制到 ${location}：请为 list、restore 等命令加上 --destination ${name}。`,
   };
 }

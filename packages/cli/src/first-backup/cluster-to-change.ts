@@ -15,7 +15,7 @@ import { optionsOfStore } from '../store/options-of-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { withoutMissingFiles } from '../store/daemon-specs.ts';
 import { connectFleet, readFleetSpec, type NatsOptions } from '@etcd-ops/daemon';
-import { isSamePlace, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
+import { isSameLocation, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import { chooseEncryption, type EncryptionOptions } from '../store/choose-encryption.ts';
 
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & EncryptionOptions;
@@ -45,16 +45,16 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const options = await withEtcdctlVariables(located);
   await using opened = new AsyncDisposableStack();
   const password = opened.use(await passwordFileOf(options));
-  const place = managed?.store ?? storeSpec(options);
+  const location = managed?.store ?? storeSpec(options);
   const own = etcdSpecOf({ ...options, ...password.options });
   const { endpoints, tls, auth, maintenanceAuth } = own;
   const stored =
-    managed === undefined ? await readRecordedSpec(place, options, own) : withoutReplacedUsers(managed, own);
+    managed === undefined ? await readRecordedSpec(location, options, own) : withoutReplacedUsers(managed, own);
   const usesGivenEndpoints = options.endpoints !== undefined || stored === undefined;
   const cluster = clusterSpecSchema.parse({
     ...(stored === undefined
-      ? { version: 1, name: options.clusterName, store: place }
-      : storingIn(stored, withRecordedSse(place, stored))),
+      ? { version: 1, name: options.clusterName, store: location }
+      : storingIn(stored, withRecordedSse(location, stored))),
     ...(usesGivenEndpoints ? { endpoints } : {}),
     ...(tls === undefined ? {} : { tls }),
     ...(auth === undefined ? {} : { auth }),
@@ -71,7 +71,7 @@ export async function clusterToChange<Options extends ClusterOptions>(
   const forBackup: ClusterToChange<Options>['forBackup'] = async (urgency) => {
     const encryption =
       managed === undefined
-        ? await withStore(place, options, (store) => chooseEncryption(store, stored, { ...options, ...urgency }))
+        ? await withStore(location, options, (store) => chooseEncryption(store, stored, { ...options, ...urgency }))
         : await encryptionOfFleet(managed, options);
     return { ...cluster, ...(encryption && { encryption }) };
   };
@@ -86,9 +86,9 @@ export async function clusterToChange<Options extends ClusterOptions>(
 }
 
 /** Adds the daemon's server-side encryption setting, because the bucket's policy may refuse uploads without it. */
-function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec): ClusterSpec['store'] {
-  if (!isSamePlace(stored.store, place) || !('sse' in stored.store)) return place;
-  return { sse: stored.store.sse, ...place } as ClusterSpec['store'];
+function withRecordedSse(location: ClusterSpec['store'], stored: ClusterSpec): ClusterSpec['store'] {
+  if (!isSameLocation(stored.store, location) || !('sse' in stored.store)) return location;
+  return { sse: stored.store.sse, ...location } as ClusterSpec['store'];
 }
 
 /** Returns the encryption settings for a fleet's cluster. If the fleet's recipients file is on another host, the user's key is used. */
@@ -113,11 +113,11 @@ async function readManagedSpec(options: ClusterOptions): Promise<ClusterSpec> {
  * forged the cluster settings that are saved in the store.
  */
 async function withStore<Result>(
-  place: ClusterSpec['store'],
+  location: ClusterSpec['store'],
   options: AsOfOptions,
   read: (store: ObjectStore) => Promise<Result>,
 ): Promise<Result> {
-  await using store = await openGivenStore(place, options);
+  await using store = await openGivenStore(location, options);
   return await read(store);
 }
 
@@ -127,11 +127,11 @@ async function withStore<Result>(
  * or its CA. If the login is ignored and etcd requires one, the user sees etcd's authentication error.
  */
 async function readRecordedSpec(
-  place: ClusterSpec['store'],
+  location: ClusterSpec['store'],
   options: ClusterOptions,
   own: ReturnType<typeof etcdSpecOf>,
 ): Promise<ClusterSpec | undefined> {
-  const stored = await withStore(place, options, (store) => readStoredSpec(store, options.clusterName));
+  const stored = await withStore(location, options, (store) => readStoredSpec(store, options.clusterName));
   if (stored?.spec === undefined) return undefined;
   const { auth, maintenanceAuth, ...spec } = withoutMissingFiles(stored.spec);
   const isVerified = own.tls?.caFile !== undefined && own.tls.insecureSkipVerify !== true;

@@ -190,7 +190,7 @@ function describeUnregistered(
   options: ApplyOptions,
   fleet: Fleet,
 ): LocalizedText {
-  const place = describeStoreSpec(store);
+  const location = describeStoreSpec(store);
   const ofFile = options.nats === undefined ? natsOfFile(fleet) : undefined;
   const nats = [ofFile?.url ?? options.nats ?? []].flat().map(withoutCredentials);
   const reach = flagWords(
@@ -205,8 +205,8 @@ function describeUnregistered(
     ...reach,
   ]);
   return {
-    en: `${place} also contains backups of ${clusters.join(', ')}, which this fleet does NOT back up. To back them up, run:\n  ${command}`,
-    zh: `${place} 中还有 ${clusters.join('、')} 的备份，但此多集群部署并未备份这些集群。如需备份，请执行：\n  ${command}`,
+    en: `${location} also contains backups of ${clusters.join(', ')}, which this fleet does NOT back up. To back them up, run:\n  ${command}`,
+    zh: `${location} 中还有 ${clusters.join('、')} 的备份，但此多集群部署并未备份这些集群。如需备份，请执行：\n  ${command}`,
   };
 }
 

@@ -26,9 +26,9 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
       },
     });
   }
-  const place = storeSpec({ ...options, clusterName: '' });
+  const location = storeSpec({ ...options, clusterName: '' });
   const named = options.encryptionRecipients && (await checkRecipients(options.encryptionRecipients)).texts;
-  const store = await openGivenStore(place, options);
+  const store = await openGivenStore(location, options);
   const stored: StoredConfiguration[] = [];
   try {
     for (const one of await readStoredSpecs(store)) stored.push(await withCheckedRecipients(store, one, named));
@@ -40,8 +40,8 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
       stored[0]?.denial ??
       new EtcdOpsError('NO_BACKUP', {
         message: {
-          en: `There is no repository in ${describeStoreSpec(place)}`,
-          zh: `${describeStoreSpec(place)} 中没有备份仓库`,
+          en: `There is no repository in ${describeStoreSpec(location)}`,
+          zh: `${describeStoreSpec(location)} 中没有备份仓库`,
         },
         remedy: {
           en: "Specify the fleet's store with --storage-provider, --bucket and --store-folder.",
@@ -51,7 +51,7 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
     );
   }
   await using bus = await connectFleet(options);
-  const steps = await planFleetRebuild(bus, { stored, place }, options);
+  const steps = await planFleetRebuild(bus, { stored, location }, options);
   const toAdd = steps.flatMap(({ action, spec }) => (action === 'add' && spec !== undefined ? [spec] : []));
   if (options.output === 'table' || (!options.yes && !options.dryRun)) writeStderr(`${render(steps)}\n`);
   if (!options.dryRun && toAdd.length > 0) {
@@ -103,11 +103,11 @@ function render(steps: readonly RebuildStep[]): string {
 /** Lists the settings that determine where data and passwords are sent, so that the user can check them before confirming. */
 function sensitiveSettings({ encryption, destinations = [], auth, maintenanceAuth }: ClusterSpec): string[] {
   const keys = [encryption?.recipients ?? [], encryption?.recipientsFile ?? []].flat().join(', ');
-  const places = destinations.map(({ store }) => describeStoreSpec(store));
+  const copyLocations = destinations.map(({ store }) => describeStoreSpec(store));
   const files = [auth, maintenanceAuth].flatMap((login) => login?.passwordFile ?? []);
   return [
     keys === '' ? { en: 'not encrypted', zh: '不加密' } : { en: `encrypted to ${keys}`, zh: `加密给 ${keys}` },
-    ...places.map((place) => ({ en: `copied to ${place}`, zh: `复制到 ${place}` })),
+    ...copyLocations.map((location) => ({ en: `copied to ${location}`, zh: `复制到 ${location}` })),
     ...files.map((file) => ({ en: `password in ${file}`, zh: `密码位于 ${file}` })),
   ].map(ownText);
 }

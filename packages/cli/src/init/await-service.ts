@@ -19,7 +19,7 @@ import type { ServiceHealth } from '@etcd-ops/service-kit';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { SERVICE_FOLDERS } from '../settings/service-folders.ts';
 import { tell } from '../output/say.ts';
-import { askServices, type ServicesPlace } from '../status/ask-services.ts';
+import { askServices, type ServicesAddress } from '../status/ask-services.ts';
 import type { InitContext } from './init-context.ts';
 import { serviceFailure, startService, UNIT } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -53,7 +53,7 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
   const options = parseSettings(plan.draft.values);
   const url = `http://${options.http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
   const stateDir = options.stateDir ?? stateDirectory(options, SERVICE_FOLDERS.state);
-  const place = { nats: natsAccess(options), stateDir, cluster: plan.name };
+  const address = { nats: natsAccess(options), stateDir, cluster: plan.name };
   const requireRunning = startService();
   const [startedAtMs, beganMs] = [Date.now(), monotonicMs()];
   const lasting = new LastingFailure();
@@ -69,7 +69,7 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
     if (isStored === true) return true;
     wasReady ||= isReady;
     const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find((one) => one.failure)?.failure;
-    failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(place, startedAtMs));
+    failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(address, startedAtMs));
     // If the health request timed out, the service may still be failing. So the failure seen in earlier polls is not forgotten.
     if (services !== undefined && lasting.note(failure)) throw cannotBackUp(failure!);
 
@@ -119,8 +119,8 @@ async function readHealth(url: string): Promise<ServiceHealth[] | undefined> {
 }
 
 /** Returns the newest capture or upload failure since the service started. A standby does not respond to this request. */
-async function askForFailure(place: ServicesPlace, startedAtMs: number): Promise<SeenFailure | undefined> {
-  const answer = await askServices(place);
+async function askForFailure(address: ServicesAddress, startedAtMs: number): Promise<SeenFailure | undefined> {
+  const answer = await askServices(address);
   return (isEtcdOpsError(answer) ? [] : (answer.status.clusters[0]?.failures ?? []))
     .map((failure) => ({ ...failure, atMs: Date.parse(failure.at) }))
     .find(({ of, atMs }) => ['capture', 'full', 'delta'].includes(of) && atMs >= startedAtMs);

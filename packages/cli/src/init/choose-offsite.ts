@@ -5,7 +5,7 @@ import { EtcdOpsError, KEY_NAMES, readReplicaReceipt, readStoreEnvironment } fro
 import { isInStore } from '@etcd-ops/daemon';
 import { OFFSITE } from '../options/offsite-options.ts';
 import type { HostSecrets } from '../store/host-secrets.ts';
-import { offsitePlace, offsiteSpec, requireOffsiteBucket, sharesConnection } from '../store/offsite-spec.ts';
+import { offsiteLocation, offsiteSpec, requireOffsiteBucket, sharesConnection } from '../store/offsite-spec.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer, NON_INTERACTIVE } from './questions.ts';
@@ -96,15 +96,15 @@ async function chooseConnection(
 ): Promise<boolean> {
   const { draft, environment } = context;
   const options = await draft.options();
-  const place = options.offsiteBucket === undefined ? undefined : offsitePlace(options.offsiteBucket);
-  if (place === undefined || place.provider === 'Local') return true;
-  const ofShell = await readStoreEnvironment(place.provider, environment);
+  const location = options.offsiteBucket === undefined ? undefined : offsiteLocation(options.offsiteBucket);
+  if (location === undefined || location.provider === 'Local') return true;
+  const ofShell = await readStoreEnvironment(location.provider, environment);
   // If the primary and the off-site store have the same provider, that provider's environment variables belong to the primary store.
-  const found = place.provider === options.storageProvider ? undefined : ofShell;
+  const found = location.provider === options.storageProvider ? undefined : ofShell;
   const renewal = found ?? (hadSameKeys(draft) ? { ...ofShell, endpoint: undefined, region: undefined } : undefined);
   if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);
   if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
-  if (sharesConnection(options, place)) return false;
+  if (sharesConnection(options, location)) return false;
   if (!isShared && !draft.has('offsiteEndpoint')) {
     draft.setDefault('offsiteEndpoint', found?.endpoint);
     draft.setDefault('offsiteRegion', found?.region);
@@ -115,14 +115,14 @@ async function chooseConnection(
     takeCredentials(draft, 'offsite', found);
     return true;
   }
-  if (isHost && !isShared) await askForServer(context, place.provider, 'offsite');
+  if (isHost && !isShared) await askForServer(context, location.provider, 'offsite');
   // A script cannot be prompted for credentials. In this shell, the SDK would use the primary store's environment variables for the
   // off-site store too. The daemon does not get those variables, so their values are saved as the off-site store's credentials.
   const usesSameKeys = isHost && context.ask === NON_INTERACTIVE && (hasOwnKeys || !isShared);
   const source = usesSameKeys ? ofShell : found;
   if (source?.keys !== undefined && !source.isTemporary) {
     takeCredentials(draft, 'offsite', { ...source, path: undefined });
-  } else await askForKeys(context, KEY_NAMES[place.provider], 'offsite');
+  } else await askForKeys(context, KEY_NAMES[location.provider], 'offsite');
   return draft.has('offsiteCredentialsFile');
 }
 

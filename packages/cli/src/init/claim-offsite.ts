@@ -11,7 +11,7 @@ import {
   type CopyReceipt,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { isSamePlace } from '@etcd-ops/daemon/stored-specs';
+import { isSameLocation } from '@etcd-ops/daemon/stored-specs';
 import { formatTime, shellWord } from '@etcd-ops/texts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -73,7 +73,7 @@ export async function planTakeover(
   if (!followsOther(found, ownHost)) {
     // A matching copy receipt does not prove that this is production's primary store. A duplicate of that store holds an identical receipt
     // until production makes its next off-site copy.
-    const isMoved = stored?.spec === undefined ? isMove : !isSamePlace(stored.spec.store, storeSpec);
+    const isMoved = stored?.spec === undefined ? isMove : !isSameLocation(stored.spec.store, storeSpec);
     const isReplacement = given.overwrite && storeSpec.provider === 'Local' && !draft.earlier.has('standby');
     if ((isMoved || isReplacement) && given.offsiteBucket === undefined) {
       throw mayBeRehearsal(draft.get('offsiteBucket')!);
@@ -97,7 +97,7 @@ export async function probeOffsite(
 
 function requireAbandoned(
   { given }: InitContext,
-  { description: place }: ObjectStore,
+  { description: location }: ObjectStore,
   { cluster, receipt: { host, startedAt }, isOwn }: { cluster: string; receipt: CopyReceipt; isOwn: boolean },
 ): void {
   const freeMs = isOwn ? 0 : Date.parse(startedAt) + ABANDONED_MS;
@@ -112,8 +112,8 @@ function requireAbandoned(
         };
   throw new EtcdOpsError('REPOSITORY_IN_USE', {
     message: {
-      en: `${place} is the off-site copy of another store, and ${host} last updated it at ${last}`,
-      zh: `${place} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
+      en: `${location} is the off-site copy of another store, and ${host} last updated it at ${last}`,
+      zh: `${location} 是另一个存储的异地副本，${host} 最近一次于 ${last} 更新`,
     },
     remedy: {
       en: `To restore from this copy, add --role workstation. For a recovery drill, use a separate --bucket and --offsite-bucket none. If this host replaces ${host}, add --overwrite, and set --offsite-bucket either to the location of the new copy or to "none".${wait.en}`,
@@ -135,11 +135,11 @@ function mayBeRehearsal(bucket: string): EtcdOpsError {
   });
 }
 
-function hasOtherBackups({ description: place }: ObjectStore, cluster: string): EtcdOpsError {
+function hasOtherBackups({ description: location }: ObjectStore, cluster: string): EtcdOpsError {
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} has backups of ${cluster}, but the primary store has none`,
-      zh: `${place} 中已有 ${cluster} 的备份，而主存储中没有`,
+      en: `${location} has backups of ${cluster}, but the primary store has none`,
+      zh: `${location} 中已有 ${cluster} 的备份，而主存储中没有`,
     },
     remedy: {
       en: 'If the primary store was lost, first copy the backups back from the off-site copy; see docs/operations/copies.md#when-the-first-store-is-lost. If each host has its own primary store, each host also needs its own off-site directory, such as --offsite-bucket s3://name/host2.',

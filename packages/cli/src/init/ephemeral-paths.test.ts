@@ -30,7 +30,7 @@ test.for([
   const draft = new SettingsDraft(join(root, config, 'config.yaml'), new Map(), root);
   draft.setSecret('identityFile', 'key');
   const context = { draft, environment: { ETCD_OPS_SYSTEM_ROOT: root }, warnings: [] };
-  const places = { newRecoveryKey: join(root, 'my keys/key.txt'), localBucket: undefined };
-  const refusal = await orError(async () => refuseEphemeralPaths(context, places));
+  const paths = { newRecoveryKey: join(root, 'my keys/key.txt'), localBucket: undefined };
+  const refusal = await orError(async () => refuseEphemeralPaths(context, paths));
   expect(refusal instanceof Error ? 'refused' : context.warnings.length > 0 ? 'warned of' : 'accepted').toBe(outcome);
 });

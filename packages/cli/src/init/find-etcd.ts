@@ -125,9 +125,9 @@ export async function warnOfV2Keys({ draft, warnings, signal }: InitContext): Pr
   const at = answers.findIndex((names = []) => names.length > 0);
   if (at < 0) return;
   const { etcd, hostname } = await inspectHost(localShell(), { signal });
-  const place =
+  const oldData =
     etcd?.dataDir !== undefined && sharesAddress([...etcd.listenClientUrls, ...etcd.clientUrls], endpoints)
       ? { host: hostname, dataDir: etcd.dataDir, walDir: etcd.flags.has('wal-dir') ? etcd.walDir : undefined }
       : { host: endpoints[at]!, dataDir: 'DATA_DIR' };
-  warnings.push(warningTexts(v2Warning(answers[at]!, place)));
+  warnings.push(warningTexts(v2Warning(answers[at]!, oldData)));
 }

@@ -7,7 +7,7 @@ import { settingFlags } from '../options/init-options.ts';
 import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
 import { NO_OFFSITE, OFFSITE_KEYS } from '../options/offsite-options.ts';
-import { offsitePlace } from '../store/offsite-spec.ts';
+import { offsiteLocation } from '../store/offsite-spec.ts';
 import { durationText } from './inherited-settings.ts';
 import { parseSettings, type SettingTexts } from './settings-draft.ts';
 
@@ -39,15 +39,15 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
   }
   if (given.offsiteKeep !== undefined) draft.set('offsiteKeep', durationText(given.offsiteKeep));
   if (given.offsiteBucket !== undefined) {
-    const place = offsitePlace(given.offsiteBucket);
-    const isFolder = place?.provider === 'Local' && place.mistakenFor === undefined;
+    const location = offsiteLocation(given.offsiteBucket);
+    const isFolder = location?.provider === 'Local' && location.mistakenFor === undefined;
     draft.set(
       'offsiteBucket',
-      place === undefined ? NO_OFFSITE : isFolder ? resolve(place.bucket) : given.offsiteBucket,
+      location === undefined ? NO_OFFSITE : isFolder ? resolve(location.bucket) : given.offsiteBucket,
     );
     // The previous store's address and credentials do not apply to a store of a different provider.
     const [earlier] = draft.earlier.get('offsiteBucket') ?? [];
-    if (earlier !== undefined && offsitePlace(earlier)?.provider !== place?.provider) {
+    if (earlier !== undefined && offsiteLocation(earlier)?.provider !== location?.provider) {
       for (const key of OFFSITE_KEYS) if (given[key] === undefined && key !== 'offsiteKeep') draft.values.delete(key);
     }
   }

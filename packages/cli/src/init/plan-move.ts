@@ -11,7 +11,7 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { parseSettings, type SettingTexts, type SettingsDraft } from './settings-draft.ts';
 
-const PLACE_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
+const LOCATION_KEYS = ['bucket', 'storageProvider', 'storeFolder', 'clusterName'];
 
 /**
  * Plans the move of a host's backups to a different store, and returns whether there is such a move. The existing backups stay in the old
@@ -24,7 +24,7 @@ export async function planMove(
   hasService: boolean,
 ): Promise<boolean> {
   if (!draft.earlier.has('standby') || !draft.earlier.has('bucket')) return false;
-  const former = parseSettings(new Map([...draft.earlier].filter(([key]) => PLACE_KEYS.includes(key))));
+  const former = parseSettings(new Map([...draft.earlier].filter(([key]) => LOCATION_KEYS.includes(key))));
   const [from, to] = [bucketUrl(former), bucketUrl(await draft.options())];
   const isOtherServer = stored === undefined && draft.earlier.get('storeEndpoint')?.[0] !== draft.get('storeEndpoint');
   if (former.clusterName !== name || (from === to && !isOtherServer)) return false;

@@ -3,7 +3,7 @@ import {
   EtcdOpsError,
   isLiveWriter,
   listWriters,
-  placeOfPids,
+  pidNamespaceId,
   pollUntil,
   readWriters,
   renewalDueMs,
@@ -103,7 +103,7 @@ function longestSilenceMs(
  * share one loopback interface.
  */
 function isOnThisMachine({ process }: WriterRecord): boolean {
-  return process?.place.split(' ')[0] === placeOfPids().split(' ')[0];
+  return process?.place.split(' ')[0] === pidNamespaceId().split(' ')[0];
 }
 
 function stillRuns(name: string, host: string): EtcdOpsError {

@@ -47,7 +47,7 @@ const EN = {
   joins: 'this host joins the existing backups',
   reads: 'this machine only reads the backups',
   recommended: 'a full snapshot every day; defragments etcd every three days',
-  offsite: (place: string, keep: string) => `${place}, keeps every point in time for ${keep}`,
+  offsite: (location: string, keep: string) => `${location}, keeps every point in time for ${keep}`,
   offsiteProven: 'A backup from the off-site copy was also restored, and is EQUAL to etcd.',
   offsiteCommand: 'the credentials of the off-site store, and this command, in case the primary store is lost:',
   noWebhook: 'none',
@@ -106,7 +106,7 @@ const TEXTS: Record<Language, typeof EN> = {
     joins: '本机参与备份',
     reads: '本机只读取',
     recommended: '每天一次全量备份；每三天整理一次 etcd 的碎片',
-    offsite: (place, keep) => `${place}，保留 ${keep} 内的每个时间点`,
+    offsite: (location, keep) => `${location}，保留 ${keep} 内的每个时间点`,
     offsiteProven: '从异地副本恢复的备份同样一致。',
     offsiteCommand: '异地存储的凭证，以及下面这条在主存储丢失后使用的命令：',
     noWebhook: '无',
@@ -167,7 +167,7 @@ export function renderPlan(
     [draft.credentialSources.get(of), credentialsPath(draft, of)].filter(Boolean).join(' -> ') || undefined;
   const profile = draft.has('storeProfile') ? `profile ${draft.get('storeProfile')}` : undefined;
   const { variables = [] } = result;
-  const offsitePlace = [result.offsiteBucket, draft.get('offsiteEndpoint')].filter(Boolean).join(' @ ');
+  const offsiteLocation = [result.offsiteBucket, draft.get('offsiteEndpoint')].filter(Boolean).join(' @ ');
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
     ...rows(labels.container, [container]),
@@ -192,7 +192,7 @@ export function renderPlan(
         ? []
         : rows(labels.credentials, [credentials('store'), profile], texts.unsaved)),
       ...rows(labels.offsite, [
-        result.offsiteBucket && texts.offsite(offsitePlace, draft.get('offsiteKeep') ?? OFFSITE_KEEP_DEFAULT),
+        result.offsiteBucket && texts.offsite(offsiteLocation, draft.get('offsiteKeep') ?? OFFSITE_KEEP_DEFAULT),
       ]),
       ...rows(labels.credentials, [result.offsiteBucket && credentials('offsite')]),
       ...(hostRows ?? []),
@@ -270,8 +270,15 @@ export function renderOutcome(
 function commandForCopy(clusterName: string, store: StoreSpec): string {
   const options = optionsOfStore(store);
   const { storeEndpoint, storeRegion, storeAccount, storeAddressing } = options;
-  const place = { bucket: bucketUrl(options), storeEndpoint, storeRegion, storeAccount, storeAddressing, clusterName };
-  return shellLine(['etcd-ops', 'init', '--role', 'workstation', ...flagWords(place, repositoryFlags)]);
+  const location = {
+    bucket: bucketUrl(options),
+    storeEndpoint,
+    storeRegion,
+    storeAccount,
+    storeAddressing,
+    clusterName,
+  };
+  return shellLine(['etcd-ops', 'init', '--role', 'workstation', ...flagWords(location, repositoryFlags)]);
 }
 
 export function renderWarning(text: string, language: Language): string {

@@ -52,22 +52,22 @@ export function planCopies(
     if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name)))) {
       return undefined;
     }
-    const place = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
+    const copyPath = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
     for (const name of names) {
-      const [original, copy] = [join(path, name), join(place, name)];
+      const [original, copy] = [join(path, name), join(copyPath, name)];
       draft.secrets.set(copy, decodeLines(readFileSync(original)));
       if (!HIDDEN.test(original)) copies.push({ original, copy });
     }
-    return place;
+    return copyPath;
   };
   for (const [key, [path = '']] of draft.values) {
     const isInputPath = DAEMON_COMMAND.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
-    const place = isInputPath ? planCopy(key, path) : undefined;
-    if (place !== undefined) draft.set(key, place);
+    const copyPath = isInputPath ? planCopy(key, path) : undefined;
+    if (copyPath !== undefined) draft.set(key, copyPath);
   }
   for (const name of CA_VARIABLES) {
-    const place = planCopy(name.toLowerCase().replaceAll('_', '-'), environment[name] ?? '');
-    if (place !== undefined) draft.variables.set(name, place);
+    const copyPath = planCopy(name.toLowerCase().replaceAll('_', '-'), environment[name] ?? '');
+    if (copyPath !== undefined) draft.variables.set(name, copyPath);
   }
   return copies;
 }

@@ -1,7 +1,7 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { boolean, bytes, choice, clusterName, count, directory, place, revision } from '../options/flag.ts';
+import { boolean, bytes, choice, clusterName, count, directory, location, revision } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags } from '../options/nats-options.ts';
@@ -18,7 +18,7 @@ export const exportFlags = {
     en: 'bucket (container) of the other tool, as a local folder',
     zh: '其他工具所用的本地 bucket（container）目录',
   }),
-  toBucket: place({
+  toBucket: location({
     value: 'bucket',
     en: 'bucket of the other tool, accessed with the same connection settings as --bucket',
     zh: '其他工具的 bucket，连接方式与 --bucket 相同',

@@ -1,6 +1,6 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import type { OptionsOf } from '../options/define-command.ts';
-import { boolean, choice, directory, files, place, text } from '../options/flag.ts';
+import { boolean, choice, directory, files, location, text } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { packingFlags } from '../options/packing-options.ts';
 import { repositoryFlags, uploadFlags } from '../options/repository-options.ts';
@@ -17,7 +17,7 @@ export const importFlags = {
     en: 'bucket (container) of the other tool, as a local folder',
     zh: '其他工具所用的本地 bucket（container）目录',
   }),
-  fromBucket: place({
+  fromBucket: location({
     value: 'bucket',
     en: 'bucket of the other tool, accessed with the same connection settings as --bucket',
     zh: '其他工具的 bucket，连接方式与 --bucket 相同',

@@ -19,24 +19,28 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
 
 test('backups of an older version beside ours are listed, and named with the command that restores them', async () => {
-  const place = ['--bucket', join(directory, 'beside'), '--cluster-name', 'etcd.bak'];
-  await typeCommand(importCommand, '--from-files', GOLDEN, ...place);
-  const own = JSON.parse(await typeCommand(listCommand, ...place, '-o', 'json')) as { restorable: { to: number }[] };
+  const storeFlags = ['--bucket', join(directory, 'beside'), '--cluster-name', 'etcd.bak'];
+  await typeCommand(importCommand, '--from-files', GOLDEN, ...storeFlags);
+  const own = JSON.parse(await typeCommand(listCommand, ...storeFlags, '-o', 'json')) as {
+    restorable: { to: number }[];
+  };
   const revision = String(own.restorable[0]!.to).padStart(8, '0');
   const old = join(directory, 'beside', 'etcd.bak', 'Backup-20240202');
   mkdirSync(old, { recursive: true });
   copyFileSync(GOLDEN, join(old, `Full-00000000-${revision}-1706877127`));
 
-  const listed = JSON.parse(await typeCommand(listCommand, ...place, '-o', 'json')) as { otherLayout: OtherLayout };
+  const listed = JSON.parse(await typeCommand(listCommand, ...storeFlags, '-o', 'json')) as {
+    otherLayout: OtherLayout;
+  };
   expect(listed).toMatchObject({ layout: 'native', otherLayout: { layout: 'seed', fulls: 1, deltas: 0 } });
   const { command } = listed.otherLayout;
-  expect(await typeCommand(listCommand, ...place)).toContain(command);
-  await expect(typeCommand(restoreCommand, ...place, '--time', '2024-02-02T13:00:00Z', '--plan')).rejects.toMatchObject(
-    {
-      code: 'TIME_NOT_RESTORABLE',
-      remedy: expect.stringContaining(command),
-    },
-  );
+  expect(await typeCommand(listCommand, ...storeFlags)).toContain(command);
+  await expect(
+    typeCommand(restoreCommand, ...storeFlags, '--time', '2024-02-02T13:00:00Z', '--plan'),
+  ).rejects.toMatchObject({
+    code: 'TIME_NOT_RESTORABLE',
+    remedy: expect.stringContaining(command),
+  });
   const dataDir = join(directory, 'restored');
   const [, , ...flags] = command.replace('<directory>', dataDir).split(' ');
   await typeCommand(restoreCommand, ...flags);
@@ -47,10 +51,17 @@ test('a copied folder is restored, and called what it is: backups of another nam
   const store = join(directory, 'store');
   await typeCommand(importCommand, '--from-files', GOLDEN, '--bucket', store, '--cluster-name', 'prod');
   cpSync(join(store, 'prod'), join(directory, 'elsewhere', 'rescued'), { recursive: true });
-  const place = ['--bucket', join(directory, 'elsewhere'), '--cluster-name', 'rescued'];
+  const storeFlags = ['--bucket', join(directory, 'elsewhere'), '--cluster-name', 'rescued'];
   const said = /^These are backups of prod: /;
-  expect(await typeCommand(listCommand, ...place)).toMatch(said);
-  const report = await typeCommand(restoreCommand, ...place, '--data-dir', join(directory, 'rescued'), '-o', 'json');
+  expect(await typeCommand(listCommand, ...storeFlags)).toMatch(said);
+  const report = await typeCommand(
+    restoreCommand,
+    ...storeFlags,
+    '--data-dir',
+    join(directory, 'rescued'),
+    '-o',
+    'json',
+  );
   expect(JSON.parse(report)).toMatchObject({ warnings: expect.arrayContaining([expect.stringMatching(said)]) });
 });
 

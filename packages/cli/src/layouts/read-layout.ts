@@ -70,11 +70,11 @@ async function readCopiedFolder(store: ObjectStore, name: string, list: ListBack
 }
 
 function noBackupsInLayout(layout: ForeignLayout, store: ObjectStore, folder: string): EtcdOpsError {
-  const place = layout === 'seed' ? `${folder}/Backup-<date>/` : `${folder}/v2/`;
+  const layoutPath = layout === 'seed' ? `${folder}/Backup-<date>/` : `${folder}/v2/`;
   return new EtcdOpsError('NO_BACKUP', {
     message: {
-      en: `${store.description} contains no Full-... or Incr-... objects in ${place}`,
-      zh: `${store.description} 的 ${place} 中没有 Full-... 或 Incr-...`,
+      en: `${store.description} contains no Full-... or Incr-... objects in ${layoutPath}`,
+      zh: `${store.description} 的 ${layoutPath} 中没有 Full-... 或 Incr-...`,
     },
     remedy: {
       en: 'Check --bucket (the container) and --cluster-name (the prefix, without /v2 at its end).',

@@ -110,7 +110,7 @@ interface Audit {
 async function readAudit(store: ObjectStore, options: ChosenStoreOptions): Promise<Audit> {
   const { findRetention } = await import('@etcd-ops/actions/retention');
   const record = await readClusterRecord(store, options.clusterName).catch(() => undefined);
-  return { store: store.description, retention: findRetention(record, { place: await chosenStoreSpec(options) }) };
+  return { store: store.description, retention: findRetention(record, { location: await chosenStoreSpec(options) }) };
 }
 
 function describeAudit({ store, retention }: Audit): LocalizedText {

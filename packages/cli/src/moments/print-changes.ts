@@ -101,13 +101,13 @@ function sidesText(before: ComparedSide, after: ComparedSide): string {
 
 function describeSide({ revision, timeline, observedMs }: ComparedSide): string {
   const number = `revision ${formatCount(revision)}`;
-  const place =
+  const position =
     timeline === undefined
       ? number
       : ownText({ en: `${number} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${number}` });
-  if (observedMs === undefined) return place;
+  if (observedMs === undefined) return position;
   const time = formatReached(observedMs);
-  return ownText({ en: `${place}, reached by ${time}`, zh: `${place}，不晚于 ${time}` });
+  return ownText({ en: `${position}, reached by ${time}`, zh: `${position}，不晚于 ${time}` });
 }
 
 function totalsText(counts: Record<KeyChange['change'], number>): string {

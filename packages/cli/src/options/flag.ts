@@ -146,10 +146,10 @@ export function directory(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'path', completes: 'directory', ...spec }, 'value', parsePath);
 }
 
-/** Defines a flag for a bucket or folder, such as `s3://backups/etcd`. `settlePlaces` later splits it into its parts. */
-export function place(spec: Defaulted<string>): Flag<string>;
-export function place(spec: FlagSpec): Flag<string | undefined>;
-export function place(spec: FlagSpec): Flag<string | undefined> {
+/** Defines a flag for a bucket or folder, such as `s3://backups/etcd`. `settleLocations` later splits it into its parts. */
+export function location(spec: Defaulted<string>): Flag<string>;
+export function location(spec: FlagSpec): Flag<string | undefined>;
+export function location(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'path', ...spec }, 'value', parseWord);
 }
 

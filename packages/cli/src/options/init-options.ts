@@ -1,7 +1,7 @@
 import { notifyFlags } from './alarm-options.ts';
 import type { OptionsOf } from './define-command.ts';
 import { etcdFlags } from './etcd-options.ts';
-import { boolean, choice, clusterName, file, optionalBoolean, place, text } from './flag.ts';
+import { boolean, choice, clusterName, file, location, optionalBoolean, text } from './flag.ts';
 import { outputFlags, yesFlags } from './general-flags.ts';
 import { withFilesFlags } from './host-files-options.ts';
 import { identityFlags, packingFlags } from './packing-options.ts';
@@ -17,7 +17,7 @@ const { heartbeatUrl, heartbeatUrlFile } = notifyFlags;
 /** The flags that `init` copies into the configuration file under their own names. */
 export const settingFlags = {
   ...repositoryFlags,
-  bucket: place({
+  bucket: location({
     section: 'repository',
     completes: 'directory',
     en: 'backup store: s3://name, oss://, az://, gs:// or a directory',

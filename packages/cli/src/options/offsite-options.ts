@@ -1,5 +1,5 @@
 import type { OptionsOf } from './define-command.ts';
-import { choice, duration, file, place, text } from './flag.ts';
+import { choice, duration, file, location, text } from './flag.ts';
 
 /** The name of the copy destination that these flags describe. Its address always comes from local settings, never from a store. */
 export const OFFSITE = 'offsite-copy';
@@ -10,7 +10,7 @@ const section = 'offsite';
 
 /** The flags of `init` and `snapshot` that configure the off-site copy. */
 export const offsiteFlags = {
-  offsiteBucket: place({
+  offsiteBucket: location({
     section,
     completes: 'directory',
     en: 'store for an off-site copy: s3://name, oss://, az://, gs://, a directory, or none',

@@ -1,6 +1,6 @@
 import { STORE_PROVIDERS } from '@etcd-ops/core/providers';
 import type { OptionsOf } from './define-command.ts';
-import { boolean, bytes, choice, clusterName, count, directory, file, place, text } from './flag.ts';
+import { boolean, bytes, choice, clusterName, count, directory, file, location, text } from './flag.ts';
 
 export const DEFAULT_CLUSTER = 'etcd.bak';
 export const DEFAULT_BUCKET = 'default.bak';
@@ -13,7 +13,7 @@ export const repositoryFlags = {
     en: 'kind of store; ABS is Azure Blob Storage, GCS is Google Cloud Storage',
     zh: '对象存储提供商；ABS 即 Azure Blob Storage，GCS 即 Google Cloud Storage',
   }),
-  bucket: place({
+  bucket: location({
     completes: 'directory',
     section: 'repository',
     aliases: ['store-container'],

@@ -1,5 +1,5 @@
 import type { Flag } from './flag.ts';
-import { place } from './flag.ts';
+import { location } from './flag.ts';
 import { repositoryFlags, type RepositoryOptions } from './repository-options.ts';
 
 const { clusterName: _, bucket: __, ...copiedFlags } = repositoryFlags;
@@ -19,7 +19,7 @@ const LIKE_SOURCE = {
 /** The flags of a target store. They are the flags of the source store with the prefix `to-`, and without aliases. */
 export const targetFlags = {
   ...targetFlagsOf(),
-  toBucket: place({
+  toBucket: location({
     completes: 'directory',
     section: 'target',
     defaultText: { en: 'the off-site store of `init`', zh: '`init` 设置的异地存储' },

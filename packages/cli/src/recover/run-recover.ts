@@ -27,7 +27,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
   const { cluster, options } = target;
   const stateDir = options.stateDir ?? stateDirectory(options);
   const context: Recovery['context'] = {
-    access: await readAccessWithRecord(cluster, (place) => openGivenStore(place, options)),
+    access: await readAccessWithRecord(cluster, (location) => openGivenStore(location, options)),
     clusterName: options.clusterName,
     stateDir,
     tempDir: options.tempDir,

@@ -128,12 +128,12 @@ export const restoreCommand = defineCommand({
 });
 
 function restoreUses({ options }: CallView<OptionsOf<typeof restoreFlags>>): Uses {
-  const places = { options: ['filesTo', 'toFile', 'dataDir'], otherwise: `${options.name}.etcd` };
+  const destinations = { options: ['filesTo', 'toFile', 'dataDir'], otherwise: `${options.name}.etcd` };
   const isAll = isOn(options, 'allMembers') && !isOn(options, 'dataDir');
   return {
     repository: when(!isOn(options, 'fromFile'), 'finds'),
     flushes: !isOn(options, 'fromFile'),
-    writes: when(!isOn(options, 'plan'), isAll ? { options: [], otherwise: '{name}.etcd' } : places),
+    writes: when(!isOn(options, 'plan'), isAll ? { options: [], otherwise: '{name}.etcd' } : destinations),
     idle: [
       ...idleIf(isOn(options, 'filesTo'), {
         sections: ['member', 'change'],

@@ -58,12 +58,12 @@ test.each(['repository', 'file'])(
     const [file, password] = [scratch.file('last night.db'), scratch.file('password')];
     copyFileSync(GOLDEN, file);
     writeFileSync(password, 'today');
-    const place =
+    const storeFlags =
       source === 'file' ? ['--from-file', file] : ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
-    if (source === 'repository') await typeCommand(importCommand, '--from-files', file, ...place);
+    if (source === 'repository') await typeCommand(importCommand, '--from-files', file, ...storeFlags);
     const cluster = ['--name', 'm1', '--initial-cluster', 'm1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380'];
     const changes = `--bump-revision 1000 --mark-compacted --keep-history none --leases drop --target 3.5 --keep-password ${password}`;
-    const words = [...place, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
+    const words = [...storeFlags, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
     const { revision, warnings } = JSON.parse(await typeCommand(restoreCommand, ...words)) as Plan;
     const state =
       source === 'file' ? `--from-file '${file}' --revision ${revision}` : `--revision ${revision} --timeline 1`;
@@ -86,9 +86,16 @@ test('only a restore into the past without a bump warns of watching clients', as
 test('a plan warns of a key that does not open the backups, and needs none', async () => {
   await using scratch = tempDir();
   const [right, wrong] = [await Identities.generate(), await Identities.generate()];
-  const place = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
-  await typeCommand(importCommand, '--from-files', GOLDEN, ...place, '--encryption-recipients', right.recipients[0]!);
-  const plan = (...flags: string[]) => typeCommand(restoreCommand, ...place, ...flags, '--plan', '-o', 'json');
+  const storeFlags = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+  await typeCommand(
+    importCommand,
+    '--from-files',
+    GOLDEN,
+    ...storeFlags,
+    '--encryption-recipients',
+    right.recipients[0]!,
+  );
+  const plan = (...flags: string[]) => typeCommand(restoreCommand, ...storeFlags, ...flags, '--plan', '-o', 'json');
   writeFileSync(scratch.file('right'), right.keyFileText());
   writeFileSync(scratch.file('wrong'), wrong.keyFileText());
   expect(await plan('--identity-file', scratch.file('wrong'))).toContain('would be refused');

@@ -59,7 +59,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     return emitPlan({ ...forecast, staleWatches }, members, options);
   }
 
-  const place = {
+  const destination = {
     dataDirs: members.members,
     initialCluster: members.initialCluster,
     token: members.token,
@@ -68,7 +68,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     lastKeys: options.forMirror === undefined ? undefined : await lastKeysFor(options.forMirror, source, options),
   };
   const report = await withProgress(options.progress, (onProgress) =>
-    applyClusterRestore(restoring, place, { signal, onProgress }),
+    applyClusterRestore(restoring, destination, { signal, onProgress }),
   );
   const startFiles = (await files?.writeFiles(starts, options)) ?? [];
   emitReport(report, { ...restoring, staleWatches }, { startFiles, output, verbose: options.verbose });

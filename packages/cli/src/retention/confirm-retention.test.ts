@@ -15,7 +15,7 @@ beforeEach(async ({ signal }) => {
   const { store } = backups.repository;
   const facts = { cluster: 'test', clusterId: '1', createdAt: new Date(0).toISOString() };
   await store.put(clusterRecordKey('test'), encodeClusterRecord({ version: 1, kind: 'cluster', ...facts }));
-  const place = {
+  const location = {
     endpoints: ['etcd.invalid:2379'],
     store: { provider: 'Local', bucket: backups.scratch.file('backups') },
   };
@@ -23,7 +23,7 @@ beforeEach(async ({ signal }) => {
     ['lost', 9],
     ['rebuilt', 1],
   ] as const) {
-    const spec = clusterSpecSchema.parse({ version: 1, name: 'test', ...place, retention: { keepLast } });
+    const spec = clusterSpecSchema.parse({ version: 1, name: 'test', ...location, retention: { keepLast } });
     await recordSpec(store, spec, { atMs: Date.now(), source: { fleet, sequence: 1 }, signal });
   }
 });

@@ -37,14 +37,14 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
     ({ destination }) => destination === (only ?? destination),
   );
   const changes = waiting.map(({ destination, inForce, retention }) => {
-    const [place, before, after] = [
+    const [location, before, after] = [
       destination ?? store.description,
       summarizePolicy(inForce),
       summarizePolicy(retention),
     ];
     return {
-      en: `${place} has kept ${before.en}.\nFrom now on it keeps only ${after.en}.`,
-      zh: `${place} 此前保留：${before.zh}。\n今后只保留：${after.zh}。`,
+      en: `${location} has kept ${before.en}.\nFrom now on it keeps only ${after.en}.`,
+      zh: `${location} 此前保留：${before.zh}。\n今后只保留：${after.zh}。`,
     };
   });
   if (waiting.length > 0) {

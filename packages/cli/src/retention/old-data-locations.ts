@@ -190,10 +190,10 @@ async function inOtherStores(looking: Looking): Promise<OldDataLocation[]> {
   );
   if (offsite !== undefined) copies.set(offsite.name, offsite.store);
   const locations: OldDataLocation[] = [];
-  for (const [name, place] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
+  for (const [name, location] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
     const isPlanned = looking.isPreview && looking.includesOffsite && name === offsite?.name;
     const hasOlder =
-      place && (await orError(async () => await hasOlderData(await openGivenStore(place), looking, isPlanned)));
+      location && (await orError(async () => await hasOlderData(await openGivenStore(location), looking, isPlanned)));
     if (hasOlder === false) continue;
     const there = name === undefined ? [] : ['--destination', name];
     const needsOffsiteFlag = looking.scope.length === 0 && name === offsite?.name;

@@ -353,7 +353,7 @@ function decisionLabel({ keys, kind }: RetentionDecision): string {
 
 function describe({ keys, kind, bytes, code, reason }: RetentionDecision): Record<string, unknown> {
   const parsed = parseObjectKey(keys.at(-1)!);
-  const place =
+  const position =
     parsed?.kind === 'full'
       ? { timeline: parsed.timeline, revision: parsed.revision, createdAt: iso(parsed.createdAtMs) }
       : parsed?.kind === 'delta'
@@ -361,7 +361,7 @@ function describe({ keys, kind, bytes, code, reason }: RetentionDecision): Recor
         : parsed?.kind === 'leases'
           ? { timeline: parsed.timeline, revision: parsed.revision }
           : {};
-  return { kind, keys, ...place, bytes, code, reason };
+  return { kind, keys, ...position, bytes, code, reason };
 }
 
 function describeRange({ fromTimeMs, toTimeMs, ...range }: RestorableRange): Record<string, unknown> {

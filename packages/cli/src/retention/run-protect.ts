@@ -58,7 +58,7 @@ function question({ changes }: ProtectPlan): LocalizedText {
 }
 
 function summary({ result: { plan, point, locks, sufficient } }: Protected): LocalizedText {
-  const place = point && revisionOfTimeline(point.revision, point.timeline);
+  const position = point && revisionOfTimeline(point.revision, point.timeline);
   const [count, enough] = [formatCount(locks.length), formatCount(sufficient)];
   const latest = locks
     .map(({ until }) => until)
@@ -66,7 +66,7 @@ function summary({ result: { plan, point, locks, sufficient } }: Protected): Loc
     .at(-1);
   const until = latest === undefined ? undefined : formatTime(latest);
   return {
-    en: `${plan ? 'Locks to extend' : 'Locks extended'}${place ? ` for revision ${place.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${enough}.`,
-    zh: `${place ? `revision ${place.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${enough} 个。`,
+    en: `${plan ? 'Locks to extend' : 'Locks extended'}${position ? ` for revision ${position.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${enough}.`,
+    zh: `${position ? `revision ${position.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${enough} 个。`,
   };
 }

@@ -12,7 +12,7 @@ import {
   type FileValue,
   type Settings,
 } from '../options/resolve-options.ts';
-import { settlePlaces } from '../options/settle-places.ts';
+import { settleLocations } from '../options/settle-locations.ts';
 import { readConfigFile, type ConfigFile } from './config-file.ts';
 
 /**
@@ -63,7 +63,7 @@ export function resolveDaemonOptions(
   earlierProblems: readonly UsageProblem[] = [],
 ): SnapshotOptions {
   const resolved = completeSettings(variables, { flags: flagsOf(DAEMON_COMMAND), file, read: readValue });
-  const problems = [...earlierProblems, ...resolved.problems, ...settlePlaces(resolved, encodeClusterName).problems];
+  const problems = [...earlierProblems, ...resolved.problems, ...settleLocations(resolved, encodeClusterName).problems];
   if (problems.length > 0) throw new UsageError(problems);
   const { config: _, ...options } = resolved.options;
   return options as SnapshotOptions;

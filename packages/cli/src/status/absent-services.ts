@@ -3,7 +3,7 @@ import type { EtcdOpsError } from '@etcd-ops/core';
 import { readDaemonRecord } from '@etcd-ops/daemon';
 import { isChanging, type AbsentServices } from '@etcd-ops/health';
 
-interface AskedPlace {
+interface AskedServices {
   isFleet: boolean;
   /** The state directory whose daemon was asked. */
   stateDir: string;
@@ -14,7 +14,7 @@ interface AskedPlace {
 /** Finds out why `askServices` has failed with an error. `judgeAbsence` decides what that means for the backups. */
 export async function findAbsentServices(
   error: EtcdOpsError,
-  { isFleet, stateDir, ownStateDir = stateDir }: AskedPlace,
+  { isFleet, stateDir, ownStateDir = stateDir }: AskedServices,
 ): Promise<AbsentServices> {
   const access = natsAccessFailure(error);
   const failure = failureOf(error);

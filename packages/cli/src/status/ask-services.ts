@@ -28,7 +28,7 @@ export interface ServicesAnswer {
   lastApply?: FleetAnswer['lastApply'];
 }
 
-export interface ServicesPlace {
+export interface ServicesAddress {
   nats: NatsAccess | undefined;
   stateDir: string;
   /** Requests the status of only this cluster. */
@@ -41,8 +41,8 @@ export interface ServicesPlace {
 const SPECS_MAX = 20;
 
 /** Requests the status of a fleet, or else of the daemon of a state directory. A failure is returned instead of thrown. */
-export async function askServices(place: ServicesPlace): Promise<ServicesAnswer | EtcdOpsError> {
-  const { nats, stateDir, cluster } = place;
+export async function askServices(address: ServicesAddress): Promise<ServicesAnswer | EtcdOpsError> {
+  const { nats, stateDir, cluster } = address;
   try {
     await using bus = await connectBus({
       ...(nats ?? (await localDaemon(stateDir))),
@@ -60,7 +60,7 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     const reports = status.clusters.map((one) => reportFromStatus(one, { pins: undefined, nowMs: Date.now() }));
     const isChanging = nats === undefined && (await isAnswerOfChange(stateDir, status.services, reports));
-    return { status, specs, isChanging, ...(await fetchReports(bus, place, status).catch(() => undefined)) };
+    return { status, specs, isChanging, ...(await fetchReports(bus, address, status).catch(() => undefined)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (error instanceof EtcdOpsError) return error;
@@ -114,7 +114,7 @@ async function readSpecs(bus: Bus, { clusters }: StatusAnswer): Promise<ClusterS
 
 async function fetchReports(
   bus: Bus,
-  { cluster, named = cluster }: ServicesPlace,
+  { cluster, named = cluster }: ServicesAddress,
   { clusters }: StatusAnswer,
 ): Promise<Pick<ServicesAnswer, 'lines' | 'degradedNodes' | 'lastApply'>> {
   const lines = new Map<string, ClusterReport>();

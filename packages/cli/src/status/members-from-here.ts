@@ -22,7 +22,7 @@ export async function membersFromHere(
   own: ClusterSpec | undefined,
   given: EtcdReach,
 ): Promise<Pick<HealthFacts, 'members' | 'compared'>> {
-  const { cluster: name, place, backups } = reading;
+  const { cluster: name, location, backups } = reading;
   const withBackupComparison = async (spec: ClusterSpec, members: Assessment | undefined) => ({
     members,
     compared: await compareChain(spec, members, backups),
@@ -31,14 +31,14 @@ export async function membersFromHere(
     return await withBackupComparison(own, (await askMembers([own], { withSilent: true })).get(name));
   }
   const recorded =
-    place &&
-    (await fromStore({}, { openStore: () => openGivenStore(place) }, (store) => readRecordedEtcd(store, name)));
+    location &&
+    (await fromStore({}, { openStore: () => openGivenStore(location) }, (store) => readRecordedEtcd(store, name)));
   if (recorded === undefined) return {};
   const { endpoints, cacert, cert, key } = { ...etcdctlOptions(given, processEnvironment()), ...given } as EtcdReach;
   const tls = { ...(cacert && { cacert }), ...(cert && { cert }), ...(key && { key }) };
   const reach = endpoints ? { endpoints } : recorded.isOnlyLocal ? undefined : reachOfRecord(recorded, tls);
   if (reach === undefined) return {};
-  const spec = clusterSpecSchema.parse({ version: 1, name, store: place, ...etcdSpecOf({ ...tls, ...reach }) });
+  const spec = clusterSpecSchema.parse({ version: 1, name, store: location, ...etcdSpecOf({ ...tls, ...reach }) });
   const members = (await askMembers([spec], { withSilent: true })).get(name);
   // A member that lost its disk may have restarted as a new cluster. If only some endpoints have the recorded cluster id, ask just those.
   const answers = members?.facts.endpoints.filter(({ status }) => status !== undefined) ?? [];

@@ -37,7 +37,7 @@ import { findRetention } from '@etcd-ops/actions/retention';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import { describeProblems } from '../output/render-problems.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
-import { describeStore } from '../store/places.ts';
+import { describeStore } from '../store/locations.ts';
 import { findRecovery } from '../store/recovery-note.ts';
 import { findAbsentServices } from './absent-services.ts';
 import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
@@ -242,7 +242,8 @@ async function reportedCluster(
   const found = context.readings.find(({ cluster }) => cluster === name);
   // If the user did not specify the store, it is possible that only the daemon's or fleet's services have access to it. So if this host
   // cannot read the store, use the services' report instead.
-  const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
+  const isUsable =
+    found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.location !== undefined));
   const reading = isUsable === true ? found : undefined;
   const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;
   const hostFailures = isOfHost ? await readHostFilesFailures(context.stateDir) : [];
@@ -305,7 +306,10 @@ async function findMemberDiskProblems(
  */
 function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec): Pick<ClusterStatus, 'retention'> {
   const record = reading?.backups instanceof EtcdOpsError ? undefined : reading?.backups.record;
-  const retention = findRetention(typeof record === 'object' ? record : undefined, { spec, place: reading?.place });
+  const retention = findRetention(typeof record === 'object' ? record : undefined, {
+    spec,
+    location: reading?.location,
+  });
   return retention === undefined ? {} : { retention };
 }
 

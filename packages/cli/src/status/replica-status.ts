@@ -19,7 +19,7 @@ export async function readReplicas(
   specs: readonly DestinationSpec[],
 ): Promise<ReplicaStatus> {
   const status: ReplicaStatus = { destinations: [], problems: [] };
-  for (const { name, periodMs, store: place } of specs.filter(({ replica }) => replica)) {
+  for (const { name, periodMs, store: location } of specs.filter(({ replica }) => replica)) {
     const receipt = await orError(() => readReceipt(store, receiptKey(cluster, name)));
     const tick = receipt instanceof Error ? undefined : receipt?.startedAt;
     const copiedMs = tick === undefined ? 0 : Date.parse(tick);
@@ -32,7 +32,7 @@ export async function readReplicas(
       .toSorted((left, right) => left - right);
     status.destinations.push({
       name,
-      store: describeStoreSpec(place),
+      store: describeStoreSpec(location),
       ...(tick !== undefined && {
         last: { version: 1, taskId: `copy-${name}-${tick}`, ok: true, tick, finishedAt: tick, summary: {} },
         behindMs: Math.round((uncopied.at(-1) ?? copiedMs) - copiedMs),

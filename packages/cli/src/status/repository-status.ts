@@ -86,7 +86,7 @@ export interface RepositoryAnswer {
 export interface RepositoryReading {
   cluster: string;
   /** The location of the store, if it could be read. */
-  place?: StoreSpec;
+  location?: StoreSpec;
   isEncrypted?: boolean;
   /** The fingerprints of the keys that can decrypt the newest full snapshot. */
   recipients?: readonly string[] | undefined;
@@ -116,16 +116,16 @@ export async function readRepository(
   const aheadMs = await readFastClockMs(options.stateDir ?? options.daemonStateDir ?? stateDirectory(options));
   await using opened = new AsyncDisposableStack();
   const read = await orError(async () => {
-    const place = spec ?? storeSpec(options);
-    const store = opened.use(await openGivenStore(place, options));
+    const location = spec ?? storeSpec(options);
+    const store = opened.use(await openGivenStore(location, options));
     const [inventory, proofs] = await Promise.all([readInventory(store, cluster), readProofs(store, cluster)]);
-    return { place, store, inventory, proofs, ...(await readLease(store, inventory, { clockAheadMs: aheadMs })) };
+    return { location, store, inventory, proofs, ...(await readLease(store, inventory, { clockAheadMs: aheadMs })) };
   });
   if (read instanceof EtcdOpsError) {
     const repositoryError = { code: read.code, message: describeError(read) };
     return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
-  const { place, store, inventory, proofs, standbys, lease, clockAheadMs } = read;
+  const { location, store, inventory, proofs, standbys, lease, clockAheadMs } = read;
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + clockAheadMs }));
   const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
   const [missing] = options.storeAsOf === undefined ? unstoredWarnings({ inventory }, { writers, standbys }) : [];
@@ -153,7 +153,7 @@ export async function readRepository(
   const destinations = options.offsite === undefined ? recorded : [options.offsite];
   return {
     cluster,
-    place,
+    location,
     replicas:
       destinations && repository.fulls > 0 && options.storeAsOf === undefined
         ? await readReplicas(store, inventory, destinations)

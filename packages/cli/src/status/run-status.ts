@@ -38,8 +38,8 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   if (options.offsite !== undefined && options.output !== 'json' && !readings.some(hasBackups)) {
     say(describeCopy(options.offsite));
   }
-  for (const { cluster, place, isEncrypted, recipients } of readings) {
-    const notes = place !== undefined && isEncrypted === true ? exposedStateNotes(cluster, place, stateDir) : [];
+  for (const { cluster, location, isEncrypted, recipients } of readings) {
+    const notes = location !== undefined && isEncrypted === true ? exposedStateNotes(cluster, location, stateDir) : [];
     if (cluster === options.clusterName && options.output !== 'json') {
       notes.push(...(await outdatedKeyNotes(cluster, recipients, options)));
     }

@@ -105,9 +105,9 @@ function notAnswering(stateDir: string, cause: EtcdOpsError): EtcdOpsError {
 function stoppedDaemon(clusters: readonly ClusterStatus[], stateDir: string | undefined): EtcdOpsError {
   const names = clusters.map(({ cluster }) => cluster).join(', ');
   const first = firstStep(clusters);
-  const place = stateDir === undefined ? '' : ` (${stateDir})`;
+  const where = stateDir === undefined ? '' : ` (${stateDir})`;
   return new EtcdOpsError('BUS_UNREACHABLE', {
-    message: { en: `No daemon runs for ${names} on this host${place}`, zh: `本机没有守护进程在备份 ${names}${place}` },
+    message: { en: `No daemon runs for ${names} on this host${where}`, zh: `本机没有守护进程在备份 ${names}${where}` },
     cause: new Error('The daemon has stopped, or was never started on this host. You can restore without it.'),
     facts: { whyZh: '它已停止，或从未在本机启动。恢复并不需要它。' },
     remedy: {

@@ -31,8 +31,8 @@ export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec 
 /** Drops the credentials of a store if their files do not exist on this host. */
 export function withoutMissingCredentials(store: ClusterSpec['store']): ClusterSpec['store'] {
   if (store.provider === 'Local' || allExist(store.credentials?.directory, store.credentials?.file)) return store;
-  const { credentials: _, ...place } = store;
-  return place;
+  const { credentials: _, ...location } = store;
+  return location;
 }
 
 function allExist(...paths: (string | undefined)[]): boolean {

@@ -1,7 +1,7 @@
 import { clusterSpecSchema, type DestinationSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { UsageError, ValueError, type LocalizedText } from '@etcd-ops/texts';
-import { parseDuration, parsePlace, type Place } from '@etcd-ops/texts/parse';
+import { parseDuration, parseLocation, type BucketLocation } from '@etcd-ops/texts/parse';
 import { flagName } from '../options/define-command.ts';
 import {
   NO_OFFSITE,
@@ -20,28 +20,28 @@ import { CONNECTION_KEY, storeSpec } from './store-spec.ts';
  */
 export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): DestinationSpec | undefined {
   const { offsiteBucket, offsiteKeep: keepMs = parseDuration(OFFSITE_KEEP_DEFAULT) } = options;
-  const place = offsiteBucket === undefined ? undefined : offsitePlace(offsiteBucket);
-  if (place === undefined) return undefined;
+  const location = offsiteBucket === undefined ? undefined : offsiteLocation(offsiteBucket);
+  if (location === undefined) return undefined;
   const remote = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
-  if (place.provider === 'Local' && (remote ?? place.mistakenFor) !== undefined) {
+  if (location.provider === 'Local' && (remote ?? location.mistakenFor) !== undefined) {
     throw invalid({
       en: `--offsite-bucket ${offsiteBucket} is a local directory, but you seem to mean a remote bucket. For a bucket, write s3://name. For a directory on a mounted share, remove the --offsite flags that describe a server`,
       zh: `--offsite-bucket ${offsiteBucket} 是本机目录，而本意似乎是服务器。请写 s3://名称，或写已挂载共享的路径并去掉服务器的参数`,
     });
   }
   const own = Object.entries({
-    storeEndpoint: options.offsiteEndpoint ?? place.endpoint,
-    storeAccount: place.account,
+    storeEndpoint: options.offsiteEndpoint ?? location.endpoint,
+    storeAccount: location.account,
     storeRegion: options.offsiteRegion,
     storeCredentialsFile: options.offsiteCredentialsFile,
     storeCacert: options.offsiteCacert,
     storeAddressing: options.offsiteAddressing,
     storeSse: options.offsiteSse,
-    storeFolder: place.folder,
-    storageProvider: place.provider,
-    bucket: place.bucket,
+    storeFolder: location.folder,
+    storageProvider: location.provider,
+    bucket: location.bucket,
   }).filter(([, value]) => value !== undefined);
-  const inherited = Object.entries(sharesConnection(options, place) ? options : {}).filter(([key]) =>
+  const inherited = Object.entries(sharesConnection(options, location) ? options : {}).filter(([key]) =>
     CONNECTION_KEY.test(key),
   );
   const store = storeSpec(Object.fromEntries([...inherited, ...own]) as RepositoryOptions, 'offsite-');
@@ -55,9 +55,9 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
 }
 
 /** Parses the value of --offsite-bucket. Returns undefined for `none`. */
-export function offsitePlace(text: string): Place | undefined {
+export function offsiteLocation(text: string): BucketLocation | undefined {
   try {
-    return text.toLowerCase() === NO_OFFSITE ? undefined : parsePlace(text, undefined);
+    return text.toLowerCase() === NO_OFFSITE ? undefined : parseLocation(text, undefined);
   } catch (error) {
     throw error instanceof ValueError
       ? new UsageError([invalidValueProblem('--offsite-bucket', [text], error)])
@@ -69,7 +69,10 @@ export function offsitePlace(text: string): Place | undefined {
  * Returns whether the off-site bucket uses the primary store's connection. It does if it has the same provider, and no endpoint or
  * credentials of its own.
  */
-export function sharesConnection(options: OffsiteOptions & RepositoryOptions, { provider, account }: Place): boolean {
+export function sharesConnection(
+  options: OffsiteOptions & RepositoryOptions,
+  { provider, account }: BucketLocation,
+): boolean {
   const { storageProvider, offsiteEndpoint, offsiteCredentialsFile } = options;
   return (
     provider !== 'Local' &&

@@ -37,22 +37,22 @@ test('a workstation of 0.6 backs up only in an emergency, or for recipients that
   using _ = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   const [daemons, recovery] = [await Identities.generate(), await Identities.generate()];
   const recipients = [...daemons.recipients, ...recovery.recipients];
-  const place = { provider: 'Local', bucket: scratch.file('share') } as const;
+  const location = { provider: 'Local', bucket: scratch.file('share') } as const;
   const spec = clusterSpecSchema.parse({
     version: 1,
     name: 'prod',
     endpoints: ['etcd.example:2379'],
-    store: place,
+    store: location,
     encryption: { recipients },
   });
   // 0.6 neither authenticates the shared secrets nor lists the recipients in the key file.
   const secrets = Buffer.from(JSON.stringify({ identity: daemons.keyFileText() }));
   const hostSecrets = (await encryptBuffer(secrets, await checkRecipients(recipients))).toString('base64');
   const facts = { cluster: 'prod', clusterId: '1', createdAt: new Date(0).toISOString(), spec, hostSecrets };
-  const store = await openStore(place);
+  const store = await openStore(location);
   await store.put('prod/cluster.json', encodeClusterRecord({ version: 1, kind: 'cluster', ...facts }));
   writeFileSync(scratch.file('key'), daemons.keyFileText(), { mode: 0o600 });
-  const saved = { ...optionsOfStore(place), clusterName: 'prod', identityFile: [scratch.file('key')] };
+  const saved = { ...optionsOfStore(location), clusterName: 'prod', identityFile: [scratch.file('key')] };
   const choose = (given: object) =>
     chooseEncryption(store, spec, { ...saved, savedByInit: Object.keys(saved), ...given });
 

@@ -4,7 +4,7 @@ import { readRecordedCluster, type ObjectStore } from '@etcd-ops/core';
 import { isLoopback } from '@etcd-ops/core/addresses';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import { addressOf } from '../options/etcd-spec.ts';
-import type { Options } from './places.ts';
+import type { Options } from './locations.ts';
 import { withoutMissingFiles } from './daemon-specs.ts';
 
 /** The information that a repository records about its etcd cluster. */

@@ -8,7 +8,7 @@ import { isRecent, parseRecord, type HostRecord } from '@etcd-ops/actions/hosts'
 import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { describeStore } from './places.ts';
+import { describeStore } from './locations.ts';
 
 /** How long etcd may keep responding after a recovery has recorded that it is stopping etcd. */
 const STOPPING_MS = 30_000;
@@ -17,8 +17,8 @@ const STOPPING_MS = 30_000;
  * Saves a local copy of the progress record that a recovery keeps on the hosts, so that `status` can show it without ssh. The recovery
  * itself does not need this copy.
  */
-export async function saveRecoveryNote(place: RepositoryOptions, record: HostRecord | undefined): Promise<void> {
-  const path = notePath(place);
+export async function saveRecoveryNote(repository: RepositoryOptions, record: HostRecord | undefined): Promise<void> {
+  const path = notePath(repository);
   try {
     if (record === undefined || record.step === 'done') return await rm(path, { force: true });
     await makeDirectories(dirname(path), 0o700);
@@ -32,9 +32,9 @@ export async function saveRecoveryNote(place: RepositoryOptions, record: HostRec
  * Returns the unfinished recovery of a cluster that this machine has started, or takes part in.
  * @param seenAt When etcd last responded. If etcd responded after this recovery stopped it, another machine has continued the recovery.
  */
-export async function findRecovery(place: RepositoryOptions, seenAt = ''): Promise<RecoveryFacts | undefined> {
-  const ofHost = await readHostRecovery(place.clusterName, Date.now());
-  const record = await readFile(notePath(place), 'utf8')
+export async function findRecovery(repository: RepositoryOptions, seenAt = ''): Promise<RecoveryFacts | undefined> {
+  const ofHost = await readHostRecovery(repository.clusterName, Date.now());
+  const record = await readFile(notePath(repository), 'utf8')
     .then((text) => parseRecord(text, ''))
     .catch(() => undefined);
   if (ofHost !== undefined || record === undefined) return ofHost;
@@ -43,11 +43,11 @@ export async function findRecovery(place: RepositoryOptions, seenAt = ''): Promi
   return (facts.stopped === 'etcd' ? !hasAnswered : isRecent(record, Date.now())) ? facts : undefined;
 }
 
-function notePath(place: RepositoryOptions): string {
+function notePath(repository: RepositoryOptions): string {
   const states = processEnvironment()['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
   const store = createHash('sha256')
-    .update(describeStore({ ...place }))
+    .update(describeStore({ ...repository }))
     .digest('hex')
     .slice(0, 16);
-  return join(states, 'etcd-ops', 'recoveries', `${place.clusterName}-${store}.json`);
+  return join(states, 'etcd-ops', 'recoveries', `${repository.clusterName}-${store}.json`);
 }

@@ -5,7 +5,7 @@ import { isRepository } from '@etcd-ops/texts/parse';
 import { DEFAULT_CLUSTER, type RepositoryOptions } from '../options/repository-options.ts';
 import { openGivenStore } from './open-given-store.ts';
 import { storeSpec } from './store-spec.ts';
-import { describeStore, repositoriesIn, type Options } from './places.ts';
+import { describeStore, repositoriesIn, type Options } from './locations.ts';
 
 /** A repository in a bucket. */
 export interface StoredCluster {
@@ -105,12 +105,12 @@ export function severalStored(stored: readonly StoredCluster[], store: Options):
     };
   }
   const shown = stored.slice(0, NAMES_SHOWN_MAX).map(({ name }) => name);
-  const [names, place] = [
+  const [names, location] = [
     [...shown, ...(stored.length > NAMES_SHOWN_MAX ? ['...'] : [])].join(', '),
     describeStore(store),
   ];
   return {
-    en: `${place} has the backups of ${names}. Select one with --cluster-name.`,
-    zh: `${place} 中有 ${names} 的备份，请用 --cluster-name 指定。`,
+    en: `${location} has the backups of ${names}. Select one with --cluster-name.`,
+    zh: `${location} 中有 ${names} 的备份，请用 --cluster-name 指定。`,
   };
 }

@@ -1,5 +1,5 @@
 import type { SavedOptions } from '../options/saved-options.ts';
-import type { Options } from '../store/places.ts';
+import type { Options } from '../store/locations.ts';
 
 /**
  * Returns whether the options of `ui` require reading the store directly instead of through a daemon. A private key that `init` saved does

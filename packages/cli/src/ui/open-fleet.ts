@@ -46,7 +46,7 @@ export interface OpenedFleet {
   /** The NATS connection. Its `lines` give the status of each cluster, and `nearby` gives direct access to a local daemon's clusters. */
   fleet: FleetConnection;
   /** The address of NATS, or the state directory. */
-  place: string;
+  location: string;
   /** True for a daemon on this machine. Only the operating-system user that runs the daemon can query it. */
   isDaemon: boolean;
 }
@@ -80,12 +80,12 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
     options.writeClusters,
     clusters.map(({ cluster }) => cluster),
   );
-  const place = named === undefined ? stateDir! : [named.url].flat().map(withoutCredentials).join(', ');
+  const location = named === undefined ? stateDir! : [named.url].flat().map(withoutCredentials).join(', ');
   const flags = named === undefined ? daemonFlags(options, stateDir!) : connectionFlags('fleet', options);
   const nearby = stateDir === undefined ? undefined : opened.use(clustersOfDaemon(options, { bus, stateDir }));
-  const reads = new RemoteReads({ bus, lines, place, flags, nearby });
+  const reads = new RemoteReads({ bus, lines, location, flags, nearby });
   const nats = named === undefined ? undefined : natsReachOf(options);
-  return { reads, fleet: { bus, lines, flags, nats, nearby }, place, isDaemon: named === undefined };
+  return { reads, fleet: { bus, lines, flags, nats, nearby }, location, isDaemon: named === undefined };
 }
 
 function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; stateDir: string }): DaemonClusters {

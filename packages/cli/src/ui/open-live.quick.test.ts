@@ -6,7 +6,7 @@ test('a console of one cluster writes to it only with --allow-writes', skipFor(m
   await using etcd = await startEtcd();
   await using opened = new AsyncDisposableStack();
   const accessToWrite = async (allowWrites: boolean) => {
-    const context = { signal: new AbortController().signal, opened, place: [] };
+    const context = { signal: new AbortController().signal, opened, storeFlags: [] };
     const live = await openLive({ endpoints: etcd.endpoints, allowWrites }, context);
     return await opened.use(live!.cluster).undoAccess(opened, {});
   };

@@ -22,7 +22,7 @@ export interface OpenedLive {
 
 /**
  * Connects to the running cluster at --endpoints.
- * @param context `flags` are added to the commands that the console shows. `place` has the flags with which a repair command finds the
+ * @param context `flags` are added to the commands that the console shows. `storeFlags` has the flags with which a repair command finds the
  * backups.
  * @returns undefined without --endpoints.
  */
@@ -32,14 +32,14 @@ export async function openLive(
     signal,
     opened,
     flags,
-    place,
-  }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[]; place: readonly string[] },
+    storeFlags,
+  }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[]; storeFlags: readonly string[] },
 ): Promise<OpenedLive | undefined> {
   if (options.endpoints === undefined) return undefined;
   const read = opened.use(await accessFromFlags(options)).value;
   const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
   const failure = await probeAccess(read, signal);
-  const repairFlags = [...place, ...connectionFlags('reader', options)];
+  const repairFlags = [...storeFlags, ...connectionFlags('reader', options)];
   return {
     cluster: await LiveCluster.open({ read, write, repairFlags }, flags, ownBackups(options, signal)),
     endpoints: read.endpoints,

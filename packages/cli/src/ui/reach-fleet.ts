@@ -32,7 +32,7 @@ export async function reachFleet(
     return undefined;
   }
   const reached = { ...options, endpoints: options.endpoints ?? (await readEndpoints(fleet.bus, name)) };
-  const place = [
+  const storeFlags = [
     '--cluster-name',
     name,
     ...(isDaemon ? connectionFlags('repository', { ...options, clusterName: undefined }) : fleet.flags),
@@ -41,7 +41,7 @@ export async function reachFleet(
   const live = await openLive(reached, {
     ...context,
     flags: isDaemon ? connectionFlags('writer', reached) : [],
-    place,
+    storeFlags,
   });
   return { name, live: live! };
 }

@@ -67,7 +67,7 @@ export async function runUi(options: UiOptions): Promise<void> {
     opened,
   );
   const printLink = (): void => void process.stdout.write(`  ${link()}\n\n`);
-  process.stdout.write(`${served.place}\n\n`);
+  process.stdout.write(`${served.location}\n\n`);
   printLink();
   if (!hasUsers) process.stderr.write(`${localize(HOW, terminalLanguage())}\n`);
   await untilEnd({ signal, onEnter: hasUsers ? () => undefined : printLink });
@@ -76,16 +76,16 @@ export async function runUi(options: UiOptions): Promise<void> {
 async function openLocal(
   options: UiOptions,
   context: Pick<Context, 'signal' | 'opened'>,
-): Promise<{ reads: LocalReads; place: string; name: string; live: OpenedLive | undefined; hasStatus: boolean }> {
+): Promise<{ reads: LocalReads; location: string; name: string; live: OpenedLive | undefined; hasStatus: boolean }> {
   const cache = momentCacheOf(options);
   const live = await openLive(options, {
     ...context,
     flags: connectionFlags('writer', options),
-    place: connectionFlags('repository', options),
+    storeFlags: connectionFlags('repository', options),
   });
   const { source, hasStatus = false } = await openClusterSource(options, { ...context, cache, live });
   const { name, place } = source.facts;
-  return { reads: new LocalReads([source], cache), place: `${name}, ${place}`, name, live, hasStatus };
+  return { reads: new LocalReads([source], cache), location: `${name}, ${place}`, name, live, hasStatus };
 }
 
 async function untilEnd({ signal, onEnter }: { signal: AbortSignal; onEnter: () => void }): Promise<void> {

@@ -10,9 +10,9 @@ import { serveBesideDaemon } from '@etcd-ops/daemon/console';
 
 /** Serves the console of `--ui` while a daemon runs. If the console cannot start, the daemon uploads its pending changes and stops. */
 export function withConsole(options: ConsoleOptions): Beside {
-  return async (daemon, place, run) => {
+  return async (daemon, daemonAccess, run) => {
     const ended = new AbortController();
-    const served = serveConsoleOf(daemon, options, { ...place, signal: ended.signal });
+    const served = serveConsoleOf(daemon, options, { ...daemonAccess, signal: ended.signal });
     served.catch(() => void daemon.stop());
     const result = await run().finally(() => ended.abort());
     await served;
@@ -24,11 +24,11 @@ export function withConsole(options: ConsoleOptions): Beside {
 export async function serveConsoleOf(
   daemon: Parameters<typeof serveBesideDaemon>[0],
   options: ConsoleOptions,
-  place: Parameters<Beside>[1] & { cache?: MomentCacheOptions; signal: AbortSignal },
+  daemonAccess: Parameters<Beside>[1] & { cache?: MomentCacheOptions; signal: AbortSignal },
 ): Promise<void> {
   await serveBesideDaemon(daemon, {
-    ...place,
-    access: clusterAccess(options, place),
+    ...daemonAccess,
+    access: clusterAccess(options, daemonAccess),
     savedFlags: findSavedFlags(),
     writeClusters: options.writeClusters,
     port: options.uiPort ?? 0,

@@ -71,8 +71,8 @@ export async function emitManifests(saved: readonly DecodedKey[], options: { gen
   const language = terminalLanguage();
   const lineOf = ({ key, object, detail }: ManifestNote<string>): string => {
     const name = object === undefined ? keyText(key) : describeLocation(object);
-    const place = object?.namespace === undefined ? '' : `${object.namespace} `;
-    return `  ${oneLine(place + name + (detail === undefined ? '' : ` (${detail})`))}\n`;
+    const namespacePart = object?.namespace === undefined ? '' : `${object.namespace} `;
+    return `  ${oneLine(namespacePart + name + (detail === undefined ? '' : ` (${detail})`))}\n`;
   };
   const tell = <Reason extends string>(notes: ManifestNote<Reason>[], texts: Record<Reason, LocalizedText>): void => {
     for (const [reason, group] of Map.groupBy(notes, (note) => note.reason)) {

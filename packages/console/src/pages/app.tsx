@@ -2,7 +2,7 @@ import type { Cluster, Moment, Timeline } from '@etcd-ops/http-api';
 import { Suspense, useRef, type ReactNode } from 'react';
 import { useSession } from './access/session.ts';
 import { ApiProblem } from './base/api.ts';
-import { go, usePlace, type ClusterPlace, type Page, type Place } from './base/place.ts';
+import { go, useRoute, type ClusterRoute, type Page, type Route } from './base/route.ts';
 import { useClusters, useMoment, useTimeline } from './base/queries.ts';
 import { unsavedHash } from './base/unsaved.ts';
 import { ClusterPage } from './cluster/cluster-page.tsx';
@@ -16,7 +16,7 @@ import { Failure, PendingPage } from './parts/failure.tsx';
 import { lazily } from './parts/lazily.tsx';
 import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
 import { TopBar } from './parts/top-bar.tsx';
-import { placeAtPresent, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
+import { routeAtPresent, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
 import { OutagePage } from './problems/outage-page.tsx';
 import { usePresentMembers } from './problems/use-present-members.ts';
 import { RestorePage } from './restore/restore-page.tsx';
@@ -40,52 +40,52 @@ const AuditPage = lazily<object>(async () => (await import('./records/audit-page
 /**
  * The console's router. It shows a page of the fleet or of one cluster, depending on the URL.
  *
- * In the code, a `Place` is the parsed URL, and a `Moment` is a point in time. The `at` field of a place names the point in time to show.
+ * In the code, a `Route` is the parsed URL, and a `Moment` is a point in time. The `at` field of a route names the point in time to show.
  * Without `at`, pages show the current state.
  */
 export function App(): ReactNode {
-  const wanted = usePlace();
+  const wanted = useRoute();
   const { data: session } = useSession();
   const only = useOnlyCluster(session?.hasFleet === true);
   // If the console serves only one cluster, the start page is that cluster's overview. The overview's route is named `timeline`.
-  const place = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
+  const route = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
   // The fleet-wide pages can be shown without waiting for the names of the clusters.
-  const isList = ['fleet', 'tasks', 'audit'].includes(place.page) || place.cluster === undefined;
-  return session?.hasFleet === true && isList ? <FleetPages page={place.page} /> : <PagesOfClusters place={place} />;
+  const isList = ['fleet', 'tasks', 'audit'].includes(route.page) || route.cluster === undefined;
+  return session?.hasFleet === true && isList ? <FleetPages page={route.page} /> : <PagesOfClusters route={route} />;
 }
 
-function PagesOfClusters({ place }: { place: Place }): ReactNode {
+function PagesOfClusters({ route }: { route: Route }): ReactNode {
   const { data: clusters, error, refetch } = useClusters();
   if (clusters === undefined) return <PendingPage title="etcd-ops" error={error} onRetry={() => void refetch()} />;
   const isFleet = clusters.length === 0 || clusters.some(({ source }) => source === 'fleet');
-  const cluster = place.cluster ?? (isFleet ? undefined : clusters[0]?.name);
-  if (cluster === undefined || (place.page === 'fleet' && isFleet)) return <FleetPages page={place.page} />;
+  const cluster = route.cluster ?? (isFleet ? undefined : clusters[0]?.name);
+  if (cluster === undefined || (route.page === 'fleet' && isFleet)) return <FleetPages page={route.page} />;
   const source = clusters.find(({ name }) => name === cluster)?.source;
-  const page = pageOf(place.page, source);
-  return <FrameOfCluster place={{ ...place, cluster, page }} clusters={clusters} />;
+  const page = pageOf(route.page, source);
+  return <FrameOfCluster route={{ ...route, cluster, page }} clusters={clusters} />;
 }
 
 interface ClusterProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   clusters: readonly Cluster[];
 }
 
 /** The frame around a cluster's pages. It stays mounted when the cluster changes, so that the cluster selector keeps the focus. */
-function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
+function FrameOfCluster({ route: wanted, clusters }: ClusterProps): ReactNode {
   const { cluster } = wanted;
   const { data: live, error } = useLive(cluster);
   const dialog = useRef<HTMLDialogElement>(null);
   const showShortcuts = (): void => dialog.current?.showModal();
   useShortcuts({ '?': showShortcuts });
   // Fall back to the keys page if the server has no access to the running cluster.
-  const place = live?.state === 'none' && LIVE_PAGES.has(wanted.page) ? { ...wanted, page: 'keys' as const } : wanted;
+  const route = live?.state === 'none' && LIVE_PAGES.has(wanted.page) ? { ...wanted, page: 'keys' as const } : wanted;
   const isLive = live === undefined ? error instanceof ApiProblem : live.state !== 'none';
   const isFleet = clusters.some(({ source }) => source === 'fleet');
   const canRestore = canRestoreFrom(clusters.find(({ name }) => name === cluster)?.source);
   return (
     <>
-      <TopBar place={place} clusters={clusters} isLive={isLive} onShortcuts={showShortcuts} />
-      <ClusterPages key={cluster} place={place} isFleet={isFleet} canRestore={canRestore} />
+      <TopBar route={route} clusters={clusters} isLive={isLive} onShortcuts={showShortcuts} />
+      <ClusterPages key={cluster} route={route} isFleet={isFleet} canRestore={canRestore} />
       <ShortcutList dialog={dialog} isFleet={isFleet} canRestore={canRestore} />
     </>
   );
@@ -119,7 +119,7 @@ function FleetPages({ page }: { page: Page }): ReactNode {
   return (
     <>
       <TopBar
-        place={{ page: page === 'tasks' || page === 'audit' ? page : 'fleet' }}
+        route={{ page: page === 'tasks' || page === 'audit' ? page : 'fleet' }}
         clusters={[]}
         isLive={false}
         onShortcuts={showShortcuts}
@@ -133,18 +133,18 @@ function FleetPages({ page }: { page: Page }): ReactNode {
 }
 
 /** Chooses between the pages of the running cluster, those of its backups, and the outage page. */
-function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore: boolean }): ReactNode {
-  const { place, isFleet, canRestore } = props;
-  const { cluster, at, page } = place;
+function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore: boolean }): ReactNode {
+  const { route, isFleet, canRestore } = props;
+  const { cluster, at, page } = route;
   const { data: timeline, error, refetch } = useTimeline(cluster);
   const moment = useMoment(cluster, at);
   const lastAt = useRef(at);
   lastAt.current = at ?? lastAt.current;
   const last = useMoment(cluster, lastAt.current);
   const { data: live, error: liveError } = useLive(cluster);
-  const browsing = useBrowsing(place);
+  const browsing = useBrowsing(route);
   const hasMoment = page === 'keys' || page === 'usage';
-  const isPresent = hasMoment ? (at ?? place.since ?? place.lost) === undefined : LIVE_PAGES.has(page);
+  const isPresent = hasMoment ? (at ?? route.since ?? route.lost) === undefined : LIVE_PAGES.has(page);
   // If the console's server does not respond, show the backup pages, because their error message explains what to do.
   const isLive = isPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
   const isUnknown = isPresent && live === undefined && liveError === null;
@@ -156,7 +156,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     '.': () => focusDifference(1),
     'g k': () => go({ page: 'keys', cluster, at }),
     n: () =>
-      go(at === undefined || LIVE_PAGES.has(page) ? placeAtMoment(place, lastAt.current) : placeAtPresent(place)),
+      go(at === undefined || LIVE_PAGES.has(page) ? routeAtMoment(route, lastAt.current) : routeAtPresent(route)),
   });
   // Check whether the page needs an etcd quorum. If quorum is lost, the outage page replaces it, because its requests would only time out
   // without showing the cause.
@@ -165,20 +165,20 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
   const { outages } = usePresentMembers(cluster, isInDoubt);
   document.title = `${cluster} – etcd-ops`;
   if (isInDoubt && outages.length > 0 && unsavedHash() === undefined) {
-    return <OutagePage place={place} timeline={timeline} outages={outages} />;
+    return <OutagePage route={route} timeline={timeline} outages={outages} />;
   }
   return (
     <>
       {isLive && (
         <Suspense fallback={<PendingPage title={cluster} error={null} />}>
-          <LivePages place={place} timeline={timeline} browsing={browsing} last={last.data} />
+          <LivePages route={route} timeline={timeline} browsing={browsing} last={last.data} />
         </Suspense>
       )}
       {!['timeline', 'backups', 'restore'].includes(page) && !isLive && moment.data !== undefined && (
-        <WhenStrip place={place} timeline={timeline} moment={moment.data} />
+        <WhenStrip route={route} timeline={timeline} moment={moment.data} />
       )}
       {hasMoment && at === undefined && !isLive && !isUnknown && timeline?.newest !== undefined && (
-        <StoredNowStrip place={place} newest={timeline.newest} last={last.data} />
+        <StoredNowStrip route={route} newest={timeline.newest} last={last.data} />
       )}
       {isUnknown && <PendingPage title={cluster} error={null} />}
       {timeline === undefined && page !== 'timeline' && !(isFleet && page === 'restore') && !isLive && !isUnknown ? (
@@ -194,7 +194,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
           <Failure error={moment.error} onRetry={() => void moment.refetch()} />
         )}
       <StoredPages
-        place={place}
+        route={route}
         timeline={timeline}
         browsing={browsing}
         isFleet={isFleet}
@@ -206,13 +206,13 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
 }
 
 /** Returns the route of the same page at a point in time. Pages that show only the running cluster are replaced by the keys page. */
-function placeAtMoment(place: ClusterPlace, at: string | undefined): ClusterPlace {
-  return at === undefined ? place : { ...place, page: LIVE_PAGES.has(place.page) ? 'keys' : place.page, at };
+function routeAtMoment(route: ClusterRoute, at: string | undefined): ClusterRoute {
+  return at === undefined ? route : { ...route, page: LIVE_PAGES.has(route.page) ? 'keys' : route.page, at };
 }
 
 /** Shows the pages that read the backups. */
 function StoredPages(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   moment: Moment | undefined;
   browsing: Browsing;
@@ -223,27 +223,27 @@ function StoredPages(props: {
    */
   isNow: boolean;
 }): ReactNode {
-  const { place, timeline, moment, browsing, isFleet, isNow } = props;
-  const { page } = place;
+  const { route, timeline, moment, browsing, isFleet, isNow } = props;
+  const { page } = route;
   const Overview = isFleet ? ClusterPage : StoredTimelinePage;
-  if (page === 'timeline') return <Overview place={place} timeline={timeline} moment={moment} />;
-  if (page === 'restore' && isFleet) return <RestorePage place={place} moment={moment} />;
+  if (page === 'timeline') return <Overview route={route} timeline={timeline} moment={moment} />;
+  if (page === 'restore' && isFleet) return <RestorePage route={route} moment={moment} />;
   if (timeline === undefined || isNow) return null;
   return (
-    <Suspense fallback={<PendingPage title={place.cluster} error={null} />}>
-      {page === 'restore' && <StoredRestorePage place={place} timeline={timeline} moment={moment} />}
+    <Suspense fallback={<PendingPage title={route.cluster} error={null} />}>
+      {page === 'restore' && <StoredRestorePage route={route} timeline={timeline} moment={moment} />}
       {page === 'keys' &&
-        (place.lost === undefined ? (
-          <KeysPage place={place} timeline={timeline} browsing={browsing} />
+        (route.lost === undefined ? (
+          <KeysPage route={route} timeline={timeline} browsing={browsing} />
         ) : (
-          <FindLoss place={place} timeline={timeline} />
+          <FindLoss route={route} timeline={timeline} />
         ))}
-      {page === 'backups' && <BackupsPage place={place} timeline={timeline} moment={moment} hasServices={isFleet} />}
+      {page === 'backups' && <BackupsPage route={route} timeline={timeline} moment={moment} hasServices={isFleet} />}
       {page === 'audit' && <AuditPage />}
-      {page === 'usage' && <UsagePage place={place} timeline={timeline} />}
-      {page === 'rollback' && <RollbackPage place={place} timeline={timeline} moment={moment} />}
-      {page === 'deleted' && <DeletedPage place={place} timeline={timeline} />}
-      {page === 'undelete' && <UndeletePage place={place} timeline={timeline} moment={moment} />}
+      {page === 'usage' && <UsagePage route={route} timeline={timeline} />}
+      {page === 'rollback' && <RollbackPage route={route} timeline={timeline} moment={moment} />}
+      {page === 'deleted' && <DeletedPage route={route} timeline={timeline} />}
+      {page === 'undelete' && <UndeletePage route={route} timeline={timeline} moment={moment} />}
     </Suspense>
   );
 }

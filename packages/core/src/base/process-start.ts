@@ -52,20 +52,20 @@ export function machineId(): string | undefined {
 }
 
 /** Returns an ID of this boot and PID namespace, within which pids can be compared. Returns '' if it cannot be determined. */
-export function placeOfPids(): string {
+export function pidNamespaceId(): string {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
     return `${boot} ${readlinkSync('/proc/self/ns/pid')}`;
   } catch {
-    return hasProc() ? '' : (placeWithoutProc ??= `${hostname()} ${machineId() ?? bootOfMac()}`);
+    return hasProc() ? '' : (namespaceWithoutProc ??= `${hostname()} ${machineId() ?? bootOfMac()}`);
   }
 }
 
 /**
- * Caches the result of `placeOfPids` on a system without /proc. Such a system has no containers, so all its processes share one PID
+ * Caches the result of `pidNamespaceId` on a system without /proc. Such a system has no containers, so all its processes share one PID
  * namespace.
  */
-let placeWithoutProc: string | undefined;
+let namespaceWithoutProc: string | undefined;
 
 /** Returns the boot session id on macOS. It is used because macOS has no machine-id, and often no unique host name. */
 function bootOfMac(): string {

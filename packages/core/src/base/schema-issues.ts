@@ -69,10 +69,10 @@ function limitText(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig): Lo
 /** Returns `<field path>: <what is wrong>` for each validation issue. */
 export function issueTexts(
   issues: readonly z.core.$ZodIssue[],
-  placeOf: (path: readonly PropertyKey[]) => string,
+  formatPath: (path: readonly PropertyKey[]) => string,
 ): LocalizedText[] {
   return issues.map((issue) => {
-    const [place, { en, zh }] = [placeOf(issue.path), issueText(issue)];
-    return place === '' ? { en, zh } : { en: `${place}: ${en}`, zh: `${place}：${zh}` };
+    const [field, { en, zh }] = [formatPath(issue.path), issueText(issue)];
+    return field === '' ? { en, zh } : { en: `${field}: ${en}`, zh: `${field}：${zh}` };
   });
 }

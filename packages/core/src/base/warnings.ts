@@ -146,12 +146,12 @@ const TEXTS = {
     `There are backups newer than this state: the bucket's object versions contain deleted backups up to revision ${revision} of timeline ${timeline}. ${say.command('check')} shows how to read the deleted backups.`,
   changesNotStored: (facts: UnstoredChanges & EndFacts, say: Surface) => {
     const { timeline, revision, captured, reached, isPaused, reason, hosts = [] } = facts;
-    const place = hosts.length === 0 ? 'in NATS' : `on ${hosts.join(' or ')}`;
+    const where = hosts.length === 0 ? 'in NATS' : `on ${hosts.join(' or ')}`;
     const advice = adviceOnUnstored(facts, say);
     const whereabouts =
       facts.stage === 'recovered'
         ? ''
-        : ` The changes may still be waiting for upload ${place}, or exist only in etcd's own data.`;
+        : ` The changes may still be waiting for upload ${where}, or exist only in etcd's own data.`;
     if (reached !== undefined) {
       return `${unstoredHeadline(facts, true)}: etcd had reached revision ${reached.revision} at ${reached.at}; ${backupsEnd(facts)}${reason && ` (${reason})`}.${whereabouts}${advice}`;
     }

@@ -4,7 +4,7 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
 import { keepTouched } from '../base/keep-touched.ts';
 import { makeDirectories } from '../base/make-directories.ts';
-import { placeOfPids, processStart } from '../base/process-start.ts';
+import { pidNamespaceId, processStart } from '../base/process-start.ts';
 import type { Shortage } from './disk-reserve.ts';
 import { adviseOtherFolder, describeShortage } from './describe-shortage.ts';
 import { SCRATCH_PREFIX, SpaceGuard } from './space-guard.ts';
@@ -57,7 +57,7 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
   const advice = adviseOtherFolder(temporarySettings());
   try {
     await makeDirectories(path, 0o700);
-    const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: placeOfPids() };
+    const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: pidNamespaceId() };
     await writeFile(join(path, MARKER), JSON.stringify(marker));
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
@@ -152,7 +152,7 @@ async function isLeftBehind(path: string): Promise<boolean> {
   const marker = join(path, MARKER);
   try {
     const { pid, start, place } = JSON.parse(await readFile(marker, 'utf8')) as Partial<Marker>;
-    if (place === placeOfPids() && place !== '' && pid !== undefined) return processStart(pid) !== start;
+    if (place === pidNamespaceId() && place !== '' && pid !== undefined) return processStart(pid) !== start;
     return (await stat(marker)).mtimeMs < Date.now() - SILENT_MS_MAX;
   } catch {
     // The directory has no marker file. Either its process was killed right after creating it, or that process is writing the marker now.

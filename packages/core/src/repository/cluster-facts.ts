@@ -45,7 +45,7 @@ interface Sample {
  * Caches the list of facts records for each listing of the backups. The cache ensures that a restore uses the same records when it runs as
  * when it was planned.
  */
-const listedAround = new WeakMap<Inventory, { place: string; entries: FactsEntry[] }>();
+const listedAround = new WeakMap<Inventory, { position: string; entries: FactsEntry[] }>();
 
 /**
  * Returns the compact revision, database size and quota that the cluster had at a revision. The values come from the nearest manifests and
@@ -60,12 +60,12 @@ export async function readClusterFacts(
   { signal }: { signal?: AbortSignal | undefined } = {},
 ): Promise<ClusterFacts> {
   const fulls = inventory.timelines.find((found) => found.timeline === timeline)?.fulls ?? [];
-  const [place, known] = [`${timeline} ${revision}`, listedAround.get(inventory)];
+  const [position, known] = [`${timeline} ${revision}`, listedAround.get(inventory)];
   const entries =
-    known?.place === place
+    known?.position === position
       ? known.entries
       : await listAround(store, { cluster: inventory.cluster, timeline, revision, fulls, signal });
-  listedAround.set(inventory, { place, entries });
+  listedAround.set(inventory, { position, entries });
   const records = await fetchAll(entries, ({ key }, ahead) => readRecord(store, key, ahead), { signal });
   const samples = [
     ...records.flatMap((record) => (record === undefined ? [] : samplesOfRecord(record))),

@@ -66,15 +66,15 @@ export async function readInventoryHead(
     const head = newestHead(without(inventory, unusable));
     if (head === undefined) return undefined;
     const { timeline, revision, delta } = head;
-    const place = { timeline: timeline.timeline, revision, newestTimeline };
+    const position = { timeline: timeline.timeline, revision, newestTimeline };
     if (delta === undefined) {
       const { manifest } = fullWithDigest(timeline, revision);
-      return { ...place, digest: manifest.lastRevisionDigest, clusterId: BigInt(`0x${manifest.clusterId}`) };
+      return { ...position, digest: manifest.lastRevisionDigest, clusterId: BigInt(`0x${manifest.clusterId}`) };
     }
     try {
       const end = await readDeltaEnd(store, delta, options.signal);
       if (end.lastRevision === delta.last && end.firstRevision === delta.first && end.timeline === delta.timeline) {
-        return { ...place, digest: end.lastRevisionDigest, clusterId: end.clusterId };
+        return { ...position, digest: end.lastRevisionDigest, clusterId: end.clusterId };
       }
     } catch (error) {
       if (!isEtcdOpsError(error) || !UNUSABLE.includes(error.code)) throw error;

@@ -35,8 +35,8 @@ export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {})
  */
 export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
   const { directory, file } = spec.credentials ?? {};
-  const place = directory === undefined ? (file === undefined ? undefined : { file }) : { directory };
-  if (place !== undefined) await (await loadAdapter(spec)).checkCredentials(place, spec);
+  const location = directory === undefined ? (file === undefined ? undefined : { file }) : { directory };
+  if (location !== undefined) await (await loadAdapter(spec)).checkCredentials(location, spec);
 }
 
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {

@@ -35,10 +35,10 @@ type Reader = (environment: Environment, profile: string | undefined) => Promise
 
 const READERS: Record<RemoteProviderName, Reader> = {
   S3: async (environment, named) => {
-    const { configuredCaFile, configuredKeys, configuredPlace } = await import('./s3/s3-configured.ts');
+    const { configuredCaFile, configuredKeys, configuredAddress } = await import('./s3/s3-configured.ts');
     const [id, secret, token] = await configuredKeys(environment, named);
     return {
-      ...(await configuredPlace(environment, named)),
+      ...(await configuredAddress(environment, named)),
       profile: environment['AWS_PROFILE'],
       caFile: await configuredCaFile(environment),
       path:
@@ -51,15 +51,15 @@ const READERS: Record<RemoteProviderName, Reader> = {
   },
   OSS: async (environment, named) => {
     const { KEY_VARIABLES } = await import('./oss/oss-credentials-env.ts');
-    const place = {
+    const address = {
       endpoint: environment['OSS_ENDPOINT'],
       region: environment['OSS_REGION'] ?? environment['ALIBABA_CLOUD_REGION_ID'],
     };
-    if (named !== undefined) return { ...place, isTemporary: false };
+    if (named !== undefined) return { ...address, isTemporary: false };
     const [id, secret, token] =
       KEY_VARIABLES.find(([name]) => name in environment)?.map((name) => environment[name]) ?? [];
     return {
-      ...place,
+      ...address,
       profile: environment['ALIBABA_CLOUD_PROFILE'],
       path: environment['ALICLOUD_APPLICATION_CREDENTIALS'] ?? environment['ALICLOUD_APPLICATION_CREDENTIALS_JSON'],
       keys: id && secret ? { accessKeyID: id, accessKeySecret: secret } : undefined,

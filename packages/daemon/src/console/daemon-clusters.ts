@@ -52,11 +52,12 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #files: LocalReads;
 
   readonly snapshots: NearbyClusters['snapshots'] = {
-    planSnapshot: async (place, choice) =>
-      await (await this.#backupReaderOf(place.cluster)).planSnapshot(place, choice),
-    snapshot: async (place, choice) => await (await this.#backupReaderOf(place.cluster)).snapshot(place, choice),
-    openSnapshot: async (place, choice) =>
-      await (await this.#backupReaderOf(place.cluster)).openSnapshot(place, choice),
+    planSnapshot: async (momentRef, choice) =>
+      await (await this.#backupReaderOf(momentRef.cluster)).planSnapshot(momentRef, choice),
+    snapshot: async (momentRef, choice) =>
+      await (await this.#backupReaderOf(momentRef.cluster)).snapshot(momentRef, choice),
+    openSnapshot: async (momentRef, choice) =>
+      await (await this.#backupReaderOf(momentRef.cluster)).openSnapshot(momentRef, choice),
   };
 
   /** The clusters whose repository has been added to `#files`, the reader of backups. */

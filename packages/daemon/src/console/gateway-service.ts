@@ -55,9 +55,9 @@ function createGatewayService(
       await using opened = new AsyncDisposableStack();
       const signIn = await openSignIn(settings.gatewayAccessFile, bus, opened);
       const lines = new FleetLines(bus);
-      const place = `nats://${bus.nc.getServer()}`;
-      const flags = ['--nats', place];
-      const fleet: FleetConnection = { bus, absence: 'WRITER_MISSING', lines, flags, nats: { servers: [place] } };
+      const location = `nats://${bus.nc.getServer()}`;
+      const flags = ['--nats', location];
+      const fleet: FleetConnection = { bus, absence: 'WRITER_MISSING', lines, flags, nats: { servers: [location] } };
       opened.defer(async () => await fleet.writer?.close());
       const { failure } = await addWriter(fleet, connectWriter(settings, connectAs), { signal });
       const create = async (): Promise<Gateway> =>
@@ -66,7 +66,7 @@ function createGatewayService(
           audit: auditLog({ hasUsers: true, bus }),
           version: etcdOpsVersion(),
           pages: consolePages(),
-          reads: new RemoteReads({ bus, lines, place, flags }),
+          reads: new RemoteReads({ bus, lines, location, flags }),
           fleet,
           describeFailure: (language, error) => describeFailure(error, language),
           onFault: (error) => logger.warn('console-fault', { error }),

@@ -59,7 +59,7 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
   const server = `nats://${bus.nc.getServer()}`;
   const flags = nats === undefined ? [] : ['--nats', server];
   const fleet = { bus, lines, flags, nats: nats === undefined ? undefined : { servers: [server] }, nearby };
-  const reads = new RemoteReads({ ...fleet, place: stateDir });
+  const reads = new RemoteReads({ ...fleet, location: stateDir });
   const { link, hasUsers } = await serveConsole(
     { reads, fleet, savedFlags, isDaemon: nats === undefined, port, accessFile, onFailure },
     opened,

@@ -8,7 +8,7 @@ import {
   type Bus,
   type ClusterSpec,
 } from '@etcd-ops/bus';
-import { describeStoreSpec, EtcdOpsError, readRecipients, storePlace } from '@etcd-ops/core';
+import { describeStoreSpec, EtcdOpsError, readRecipients, storeLocationKey } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { explainEdit } from './apply/field-consequences.ts';
 import { StoreInspector } from './apply/inspect-stores.ts';
@@ -208,7 +208,7 @@ async function findUnregistered(bus: Bus, name: string): Promise<ClusterSpec | u
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if ((await specs.get(key)) !== undefined || (await specs.wasDeleted(key))) return undefined;
   const inspector = new StoreInspector();
-  for (const [first] of Map.groupBy(await specs.all(), ({ value }) => storePlace(value.store)).values()) {
+  for (const [first] of Map.groupBy(await specs.all(), ({ value }) => storeLocationKey(value.store)).values()) {
     const spec = { ...first!.value, name };
     if ((await inspector.readBackups(spec)) !== undefined) return spec;
   }

@@ -1,11 +1,11 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { clusterPrefix, placeOfObject } from '@etcd-ops/core';
+import { clusterPrefix, objectLocation } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 
 /** Says how to delete the backups of a removed cluster. Each folder ends with a slash, because the prefix `prod` also matches `prod2`. */
 export function explainDeletion({ name, store, destinations = [] }: ClusterSpec): LocalizedText {
   const folders = [store, ...destinations.map((one) => one.store)].map((one) => {
-    const folder = placeOfObject(one, clusterPrefix(name));
+    const folder = objectLocation(one, clusterPrefix(name));
     return one.provider === 'Local' || one.endpoint === undefined ? folder : `${folder} (${one.endpoint})`;
   });
   return {

@@ -143,15 +143,15 @@ clusters:
 });
 
 test('accepts a document with one cluster, and a whole file', () => {
-  const place = { name: 'one.yaml', directory: '/etc' };
+  const origin = { name: 'one.yaml', directory: '/etc' };
   const one = 'name: prod\nendpoints: [a:2379]\nstore: { provider: Local, bucket: b }\n';
-  expect(parseClusters(one, place)).toMatchObject([{ name: 'prod', store: { bucket: '/etc/b' } }]);
+  expect(parseClusters(one, origin)).toMatchObject([{ name: 'prod', store: { bucket: '/etc/b' } }]);
   expect(
-    parseClusters(JSON.stringify({ name: 'p', endpoints: ['a'], store: { provider: 'Local', bucket: 'b' } }), place),
+    parseClusters(JSON.stringify({ name: 'p', endpoints: ['a'], store: { provider: 'Local', bucket: 'b' } }), origin),
   ).toHaveLength(1);
-  expect(parseClusters(GOOD, place).map(({ name }) => name)).toEqual(['prod', 'test']);
-  expect(() => parseClusters(`${one}colour: blue\n`, place)).toThrow(/one\.yaml, line 4: .*'colour'/);
-  expect(() => parseClusters('- a\n', place)).toThrow(/this is not a cluster/);
+  expect(parseClusters(GOOD, origin).map(({ name }) => name)).toEqual(['prod', 'test']);
+  expect(() => parseClusters(`${one}colour: blue\n`, origin)).toThrow(/one\.yaml, line 4: .*'colour'/);
+  expect(() => parseClusters('- a\n', origin)).toThrow(/this is not a cluster/);
 });
 
 test('a thousand clusters may share one anchor, and a number may stand in quotes', () => {

@@ -60,24 +60,24 @@ export async function readFleetFile(
   const name = basename(path);
   const line = refusesPlaceholder ? text.split('\n').findIndex((one) => /^[^#]*CHANGE-ME/.test(one)) + 1 : 0;
   if (line > 0) throw wrongFile(name, [{ line, ...PLACEHOLDER }]);
-  const place = { name, directory: dirname(resolve(path)), preset };
-  return withEtcdConfigRefused(name, text, () => readerOf(text, place).read({ mayBeEmpty }));
+  const origin = { name, directory: dirname(resolve(path)), preset };
+  return withEtcdConfigRefused(name, text, () => readerOf(text, origin).read({ mayBeEmpty }));
 }
 
 /** Parses the text of a fleet file, as `readFleetFile` does. */
-export function parseFleet(text: string, place: Place): Fleet {
-  return readerOf(text, place).read();
+export function parseFleet(text: string, origin: FileOrigin): Fleet {
+  return readerOf(text, origin).read();
 }
 
 /**
  * Parses YAML text that contains either one cluster or a whole fleet file.
  * @throws UsageError as readFleetFile.
  */
-export function parseClusters(text: string, place: Place): ClusterSpec[] {
-  return readerOf(text, place).readClusters();
+export function parseClusters(text: string, origin: FileOrigin): ClusterSpec[] {
+  return readerOf(text, origin).readClusters();
 }
 
-interface Place {
+interface FileOrigin {
   /** The name by which error messages refer to the file. */
   name: string;
   /** Base folder of relative paths. */
@@ -86,9 +86,9 @@ interface Place {
   preset?: PresetName | undefined;
 }
 
-function readerOf(text: string, place: Place): FleetReader {
+function readerOf(text: string, origin: FileOrigin): FleetReader {
   if (text.length > FILE_BYTES_MAX) {
-    throw wrongFile(place.name, [
+    throw wrongFile(origin.name, [
       {
         line: 1,
         problem: { en: 'the file is too large', zh: '文件过大' },
@@ -99,7 +99,7 @@ function readerOf(text: string, place: Place): FleetReader {
   const { document, lines, faults } = readYaml(text, { uniqueKeys: true, merge: true });
   if (faults.length > 0) {
     throw wrongFile(
-      place.name,
+      origin.name,
       faults.map(({ line, code, problem }) =>
         code === 'MULTIPLE_DOCS'
           ? { line, ...SECOND_DOCUMENT }
@@ -107,7 +107,7 @@ function readerOf(text: string, place: Place): FleetReader {
       ),
     );
   }
-  return new FleetReader(document, lines, place);
+  return new FleetReader(document, lines, origin);
 }
 
 interface FleetProblem {
@@ -134,13 +134,13 @@ function wrongFile(name: string, problems: readonly FleetProblem[]): UsageError 
 class FleetReader {
   readonly #document: Document.Parsed;
   readonly #lines: LineCounter;
-  readonly #place: Place;
+  readonly #origin: FileOrigin;
   readonly #problems: FleetProblem[] = [];
 
-  constructor(document: Document.Parsed, lines: LineCounter, place: Place) {
+  constructor(document: Document.Parsed, lines: LineCounter, origin: FileOrigin) {
     this.#document = document;
     this.#lines = lines;
-    this.#place = place;
+    this.#origin = origin;
   }
 
   read({ mayBeEmpty = false } = {}): Fleet {
@@ -155,11 +155,11 @@ class FleetReader {
       this.#cluster(cluster, { defaults, preset }, ['clusters', index]),
     );
     this.#addDuplicateNames(written);
-    if (this.#problems.length > 0) throw wrongFile(this.#place.name, this.#problems);
+    if (this.#problems.length > 0) throw wrongFile(this.#origin.name, this.#problems);
     const unsized = clusters
       .filter((_, index) => (written[index]!['eventBytesMax'] ?? defaults['eventBytesMax']) === undefined)
       .map(({ name }) => name);
-    return { settings: resolveSettings(settings, this.#place.directory), clusters, unsized };
+    return { settings: resolveSettings(settings, this.#origin.directory), clusters, unsized };
   }
 
   readClusters(): ClusterSpec[] {
@@ -178,7 +178,7 @@ class FleetReader {
         },
       );
     }
-    throw wrongFile(this.#place.name, this.#problems);
+    throw wrongFile(this.#origin.name, this.#problems);
   }
 
   #plain(): unknown {
@@ -186,7 +186,7 @@ class FleetReader {
       return plainValue(this.#document);
     } catch (error) {
       if (!(error instanceof NoPlainValue)) throw error;
-      throw wrongFile(this.#place.name, [{ line: 1, problem: error.said, remedy: error.remedy }]);
+      throw wrongFile(this.#origin.name, [{ line: 1, problem: error.said, remedy: error.remedy }]);
     }
   }
 
@@ -195,9 +195,9 @@ class FleetReader {
     { defaults, preset }: { defaults: Record<string, unknown>; preset?: PresetName | undefined },
     prefix: Path,
   ): ClusterSpec[] {
-    const merged = withFleetDefaults(written, defaults, this.#place.preset ?? preset);
-    const read = readWrittenSpec(fileSpecSchema, merged, { directory: this.#place.directory, isNew: true });
-    if (read.spec !== undefined) return [resolveSpec(read.spec, this.#place.directory)];
+    const merged = withFleetDefaults(written, defaults, this.#origin.preset ?? preset);
+    const read = readWrittenSpec(fileSpecSchema, merged, { directory: this.#origin.directory, isNew: true });
+    if (read.spec !== undefined) return [resolveSpec(read.spec, this.#origin.directory)];
     this.#addIssues(read.issues, prefix, { written, defaults });
     for (const { path: at, message } of read.schedules) {
       const path = this.#whereWritten(at, prefix, { written, defaults });
@@ -335,8 +335,8 @@ function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   return CORRECT;
 }
 
-function named(place: string, message: LocalizedText): LocalizedText {
-  return { en: `${place}: ${message.en}`, zh: `${place}：${message.zh}` };
+function named(origin: string, message: LocalizedText): LocalizedText {
+  return { en: `${origin}: ${message.en}`, zh: `${origin}：${message.zh}` };
 }
 
 function ofCluster(written: Record<string, unknown> | undefined, { en, zh }: LocalizedText): LocalizedText {

@@ -12,7 +12,7 @@ test.for([
   const destinations = ['near', 'far'].map((name) => ({ name, store: storeOf(name) }));
   const endpoints = ['http://etcd.invalid:2379'];
   const spec = clusterSpecSchema.parse({ version: 1, name: 'prod', endpoints, store: storeOf('lost'), destinations });
-  const found = { stored: [{ cluster: 'prod', spec }], place: storeOf('near') };
+  const found = { stored: [{ cluster: 'prod', spec }], location: storeOf('near') };
   const [step] = await planFleetRebuild(EMPTY_NATS, found, { thisStore, dryRun: true });
   expect(clusterSpecSchema.parse(step!.spec).destinations?.map(({ name }) => name)).toEqual(left);
 });

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { isSamePlace, type StoredConfiguration } from '../stored-specs/stored-specs.ts';
+import { isSameLocation, type StoredConfiguration } from '../stored-specs/stored-specs.ts';
 import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
 import { opsOptions, requestOptions, type OpsOptions } from '../run/ops-options.ts';
 import { readReplicas } from './fleet-bus.ts';
@@ -47,13 +47,13 @@ export interface RebuildStep {
  */
 export async function planFleetRebuild(
   bus: Bus,
-  found: { stored: readonly StoredConfiguration[]; place: ClusterSpec['store'] },
+  found: { stored: readonly StoredConfiguration[]; location: ClusterSpec['store'] },
   options: RebuildOptions,
 ): Promise<RebuildStep[]> {
   if (!options.dryRun) await prepare(bus, options);
   const known = (await hasStream(bus, `KV_${CLUSTERS_BUCKET}`)) ? await readSpecs(bus) : [];
   const others = known.flatMap(({ spec }) => spec ?? []);
-  const context = { known: known.map(({ name }) => name), others, place: found.place, options };
+  const context = { known: known.map(({ name }) => name), others, location: found.location, options };
   return found.stored.map((one) => planStep(one, context));
 }
 
@@ -62,11 +62,11 @@ function planStep(
   context: {
     known: readonly string[];
     others: readonly ClusterSpec[];
-    place: ClusterSpec['store'];
+    location: ClusterSpec['store'];
     options: RebuildOptions;
   },
 ): RebuildStep {
-  const { known, others, place, options } = context;
+  const { known, others, location, options } = context;
   if (known.includes(cluster)) return { cluster, action: 'known', warnings: [] };
   if (spec === undefined) {
     return {
@@ -87,13 +87,13 @@ function planStep(
       zh: `较新版本写入的字段将被忽略：${unknown.join('、')}`,
     });
   }
-  if (!options.thisStore && !isSamePlace(spec.store, place)) {
+  if (!options.thisStore && !isSameLocation(spec.store, location)) {
     warnings.push({
       en: `the cluster is configured to back up to ${describeStoreSpec(spec.store)}, not to the store in which its configuration was found; to use the store in which it was found, add --this-store`,
       zh: `它配置为备份到 ${describeStoreSpec(spec.store)}，而非找到其配置的存储；参见 --this-store`,
     });
   }
-  const rebuilt: ClusterSpec = { ...(options.thisStore ? storingIn(spec, place) : spec), managedBy: 'operator' };
+  const rebuilt: ClusterSpec = { ...(options.thisStore ? storingIn(spec, location) : spec), managedBy: 'operator' };
   return { cluster, action: 'add', spec: rebuilt, ...(specAt === undefined ? {} : { specAt }), warnings };
 }
 

@@ -13,7 +13,7 @@ import {
 import { ValueError } from '@etcd-ops/texts';
 import { type ReadSpec, readSpecOrFaults, type SpecFault } from '../run/spec-faults.ts';
 import { mapTexts, type Path, valueAt, withValueAt } from './value-paths.ts';
-import { withPlaces } from './written-places.ts';
+import { withLocations } from './written-locations.ts';
 import { PATH_FIELDS } from './resolve-spec.ts';
 
 /**
@@ -33,14 +33,14 @@ export function readWrittenSpec(
   written: Record<string, unknown>,
   { directory, isNew }: { directory: string; isNew: boolean },
 ): ReadSpec {
-  const places = withPlaces(written, directory);
+  const locations = withLocations(written, directory);
   // Validate the name only if the cluster is new. An existing cluster keeps its name, even one that this version would reject.
-  const { value, faults: others } = coerceSettings(schema, places.value, isNew ? { name: parseName } : {});
-  const faults = [...places.faults, ...others];
+  const { value, faults: others } = coerceSettings(schema, locations.value, isNew ? { name: parseName } : {});
+  const faults = [...locations.faults, ...others];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
   // If a store's location is invalid, no provider can be derived from it. Do not report the missing provider as a second error.
-  const providers = places.faults.map(({ path }) => [...path.slice(0, -1), 'provider']);
+  const providers = locations.faults.map(({ path }) => [...path.slice(0, -1), 'provider']);
   const reported = new Set([...faults.map(({ path }) => path), ...providers].map((path) => path.join('.')));
   const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));
   const { issues, schedules } = read.spec === undefined ? read : { issues: [], schedules: [] };

@@ -28,23 +28,23 @@ const NO_CONFIGURATION = 'http://localhost:8080';
 export function secretsInKubernetes(namespace: string): NatsSecrets {
   const api = connect();
   const nameOf = (owner: string): string => `nats-${owner}`;
-  const placeOf = (owner: string): string => `Secret ${namespace}/${nameOf(owner)}`;
+  const locationOf = (owner: string): string => `Secret ${namespace}/${nameOf(owner)}`;
   return {
-    placeOf,
+    locationOf,
     async keep(wanted) {
       for (let attempt = 1; ; attempt++) {
         try {
           return await readOrStore(api, { namespace, name: nameOf(wanted.owner) }, wanted);
         } catch (error) {
-          if (statusOf(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(placeOf(wanted.owner), error);
+          if (statusOf(error) !== 409 || attempt === ATTEMPTS_MAX) throw failed(locationOf(wanted.owner), error);
         }
       }
     },
     refusalOf(owner, error) {
       if (!(error instanceof EtcdOpsError) || error.facts['status'] !== 403) return undefined;
       return {
-        en: `access to ${placeOf(owner)} is forbidden; upgrade the Helm chart too, because it grants that access`,
-        zh: `无权访问 ${placeOf(owner)}；请同时升级 chart`,
+        en: `access to ${locationOf(owner)} is forbidden; upgrade the Helm chart too, because it grants that access`,
+        zh: `无权访问 ${locationOf(owner)}；请同时升级 chart`,
       };
     },
   };
@@ -82,10 +82,10 @@ function noCluster(message: { en: string; zh: string }): UsageError {
  */
 async function readOrStore(
   api: CoreV1Api,
-  place: { namespace: string; name: string },
+  location: { namespace: string; name: string },
   { name, create, rotate }: WantedSecret,
 ): Promise<string> {
-  const existing = await api.readNamespacedSecret(place).catch((error: unknown) => {
+  const existing = await api.readNamespacedSecret(location).catch((error: unknown) => {
     if (statusOf(error) === 404) return undefined;
     throw error;
   });
@@ -99,14 +99,14 @@ async function readOrStore(
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: {
-      ...place,
+      ...location,
       labels: { 'app.kubernetes.io/part-of': 'etcd-ops', 'app.kubernetes.io/component': 'nats-user' },
       ...(resourceVersion === undefined ? {} : { resourceVersion }),
     },
     data: { [name]: Buffer.from(`${secret}\n`).toString('base64') },
   };
   await api.patchNamespacedSecret(
-    { ...place, body, fieldManager: `etcd-ops-${randomUUID()}`, force: existing !== undefined },
+    { ...location, body, fieldManager: `etcd-ops-${randomUUID()}`, force: existing !== undefined },
     setHeaderOptions('Content-Type', PatchStrategy.ServerSideApply),
   );
   return secret;
@@ -116,12 +116,12 @@ function statusOf(error: unknown): number | undefined {
   return error instanceof ApiException ? error.code : undefined;
 }
 
-function failed(place: string, error: unknown): EtcdOpsError {
+function failed(location: string, error: unknown): EtcdOpsError {
   // Report only the reason from the response body. The Kubernetes client's own message contains the whole response with its headers.
   const cause = error instanceof ApiException ? new Error(reasonOf(error.body) ?? `HTTP ${error.code}`) : error;
   return new EtcdOpsError('NATS_SECRETS_FAILED', {
-    message: `Cannot read or create the ${place}`,
-    facts: { place, status: statusOf(error) },
+    message: `Cannot read or create the ${location}`,
+    facts: { place: location, status: statusOf(error) },
     cause,
   });
 }

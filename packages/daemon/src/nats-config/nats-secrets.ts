@@ -17,7 +17,7 @@ export interface NatsSecrets {
   /** Returns the existing secret, or stores and returns a new one. */
   keep(wanted: WantedSecret): Promise<string>;
   /** Returns the secret's folder or Kubernetes Secret, for messages. */
-  placeOf(owner: string): string;
+  locationOf(owner: string): string;
   /**
    * If `keep` failed only because the volume or RBAC rule for this NATS user is missing, returns an explanation. Returns undefined for
    * other errors.
@@ -27,11 +27,11 @@ export interface NatsSecrets {
 
 /** Keeps the secret of each NATS user in a separate folder, so that each folder can be mounted as its own volume. */
 export function secretsInFolder(directory: string): NatsSecrets {
-  const placeOf = (owner: string): string => join(directory, owner);
+  const locationOf = (owner: string): string => join(directory, owner);
   return {
-    placeOf,
+    locationOf,
     async keep({ owner, name, create, rotate }) {
-      const path = join(placeOf(owner), name);
+      const path = join(locationOf(owner), name);
       const found = rotate ? undefined : await readIfThere(path);
       if (found !== undefined) return found;
       const secret = create();
@@ -44,8 +44,8 @@ export function secretsInFolder(directory: string): NatsSecrets {
         return undefined;
       }
       return {
-        en: `${placeOf(owner)} cannot be written; mount a volume there`,
-        zh: `无法写入 ${placeOf(owner)}；请在该处挂载卷`,
+        en: `${locationOf(owner)} cannot be written; mount a volume there`,
+        zh: `无法写入 ${locationOf(owner)}；请在该处挂载卷`,
       };
     },
   };

@@ -178,10 +178,13 @@ async function credentialOf(
   try {
     return { nkey: publicKeyOf(seed) };
   } catch {
-    const place = secrets.placeOf(owner);
+    const location = secrets.locationOf(owner);
     throw new UsageError([
       {
-        message: { en: `user.nk in ${place} is not the seed of an nkey`, zh: `${place} 中的 user.nk 不是 nkey 种子` },
+        message: {
+          en: `user.nk in ${location} is not the seed of an nkey`,
+          zh: `${location} 中的 user.nk 不是 nkey 种子`,
+        },
         remedy: { en: `Remove user.nk, or add --rotate ${owner}.`, zh: `请删除它，或加上 --rotate ${owner}。` },
       },
     ]);

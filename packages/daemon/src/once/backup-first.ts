@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { WantedFull, TakenFull } from '@etcd-ops/actions/members';
 import { readConnectionFile, readSummary, type ClusterSpec, type LastDone } from '@etcd-ops/bus';
-import { firstFailure, isEtcdOpsError, openStore, otherWriters, placeOfObject, readInventory } from '@etcd-ops/core';
+import { firstFailure, isEtcdOpsError, objectLocation, openStore, otherWriters, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { localDaemon } from '../run/local-daemon.ts';
 import type { NatsOptions } from '../run/nats-access.ts';
@@ -81,8 +81,11 @@ export async function takeFullHere(once: OnceOptions, healthyEndpoints?: readonl
   return await (healthyEndpoints === undefined ? runOnce(once) : runOnceFrom(healthyEndpoints, once));
 }
 
-async function isWrittenByOther({ cluster: { name: cluster, store: place }, signal }: OnceOptions): Promise<boolean> {
-  await using store = await openStore(place);
+async function isWrittenByOther({
+  cluster: { name: cluster, store: storeSpec },
+  signal,
+}: OnceOptions): Promise<boolean> {
+  await using store = await openStore(storeSpec);
   return (await otherWriters(store, { cluster, writer: '', nowMs: Date.now(), signal })).length > 0;
 }
 
@@ -106,7 +109,7 @@ function withEndpoints(once: OnceOptions, endpoints: readonly string[] = once.cl
 function fullOf({ summary }: Pick<LastDone, 'summary'>, { store }: ClusterSpec): Omit<TakenFull, 'captured'> {
   const full = readSummary('full', summary);
   const key = String(full.key);
-  return { key, revision: full.revision ?? NaN, place: placeOfObject(store, key) };
+  return { key, revision: full.revision ?? NaN, location: objectLocation(store, key) };
 }
 
 async function capturedHere(
@@ -120,9 +123,9 @@ async function capturedHere(
   return await storedByServices(bus, cluster, revision, signal);
 }
 
-async function capturedInStore({ store: place, name, snapshots }: ClusterSpec): Promise<number | undefined> {
+async function capturedInStore({ store: storeSpec, name, snapshots }: ClusterSpec): Promise<number | undefined> {
   if (snapshots.deltaPeriodMs === 0) return undefined;
-  await using store = await openStore(place);
+  await using store = await openStore(storeSpec);
   const { timelines } = await readInventory(store, name);
   return timelines.at(-1)?.deltas.at(-1)?.last;
 }

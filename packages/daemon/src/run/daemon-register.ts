@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { hostname } from 'node:os';
 import { isAbsolute, join, resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { configuredReserve, makeDirectoriesSync, placeOfPids, processStart } from '@etcd-ops/core';
+import { configuredReserve, makeDirectoriesSync, pidNamespaceId, processStart } from '@etcd-ops/core';
 import type { NatsAccess } from './start-daemon.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -68,7 +68,7 @@ export function registerDaemon(
     identityFiles: daemon.identityFiles?.map((file) => resolve(file)),
     reserveBytes: attempt(configuredReserve),
     started: processStart(pid),
-    place: placeOfPids(),
+    place: pidNamespaceId(),
     standbyOn: daemon.isStandby === true ? hostname() : undefined,
   };
   // Do not replace the record of another daemon that is using this state directory. In that case, this daemon is about to fail anyway.
@@ -103,10 +103,10 @@ export function stoppedDaemons(environment: Environment): RegisteredDaemon[] {
 export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   const entry = readEntry(join(stateDir, RECORD));
   if (entry === undefined || !('clusters' in entry) || !Array.isArray(entry.clusters)) return undefined;
-  const hasEnded = entry.place === placeOfPids() && !isRunning(entry);
+  const hasEnded = entry.place === pidNamespaceId() && !isRunning(entry);
   // `place` begins with the boot ID, so a different beginning means that the host has rebooted since the record was written.
   const isDeadStandby =
-    entry.standbyOn === hostname() && (hasEnded || !placeOfPids().startsWith(entry.place.split(' ')[0]!));
+    entry.standbyOn === hostname() && (hasEnded || !pidNamespaceId().startsWith(entry.place.split(' ')[0]!));
   const isLiveStandby = entry.standbyOn !== undefined && isRunning(entry);
   return { ...entry, clusters: entry.clusters, hasEnded, isDeadStandby, isLiveStandby };
 }
@@ -145,7 +145,7 @@ function isLastOfDirectory({ stateDir, pid }: Entry): boolean {
 }
 
 function isRunning({ pid, started, place }: Entry): boolean {
-  if (place !== placeOfPids()) return false;
+  if (place !== pidNamespaceId()) return false;
   // Without /proc, as on macOS, only the pid can be checked, not the start time.
   return started === undefined ? attempt(() => process.kill(pid, 0)) === true : processStart(pid) === started;
 }

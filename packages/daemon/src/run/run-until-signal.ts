@@ -6,12 +6,12 @@ import type { RegisteredDaemon } from './daemon-register.ts';
 /** A function that runs another component, such as the console, alongside the daemon until `run` has finished. */
 export type Beside = <Result>(
   daemon: Daemon,
-  place: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
+  daemonAccess: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
   run: () => Promise<Result>,
 ) => Promise<Result>;
 
 /** The default `Beside`, which runs nothing beside the daemon. */
-export const ALONE: Beside = async (_daemon, _place, run) => await run();
+export const ALONE: Beside = async (_daemon, _daemonAccess, run) => await run();
 
 export interface RunOptions {
   logger: Logger;

@@ -1,2 +1,2 @@
-export { isSamePlace, readStoredSpec, readStoredSpecs, type StoredConfiguration } from './stored-specs.ts';
+export { isSameLocation, readStoredSpec, readStoredSpecs, type StoredConfiguration } from './stored-specs.ts';
 export { isInStore } from '../run/state-directory.ts';

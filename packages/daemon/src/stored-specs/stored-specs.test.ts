@@ -11,7 +11,7 @@ import {
   manifestKey,
 } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { isSamePlace, readStoredSpecs } from './stored-specs.ts';
+import { isSameLocation, readStoredSpecs } from './stored-specs.ts';
 
 const AT = '2026-11-20T06:00:00.000Z';
 
@@ -65,9 +65,9 @@ test('reads the configurations of a store, whatever else it contains', async () 
   });
 });
 
-test('the same place is recognised regardless of how it is reached', () => {
-  const place = { provider: 'S3', bucket: 'backups', prefix: 'etcd/' } as const;
-  expect(isSamePlace(place, { provider: 'S3', bucket: 'backups', prefix: 'etcd', region: 'eu' })).toBe(true);
-  expect(isSamePlace(place, { provider: 'S3', bucket: 'backups' })).toBe(false);
-  expect(isSamePlace(place, { provider: 'Local', bucket: 'backups' })).toBe(false);
+test('the same location is recognised regardless of how it is reached', () => {
+  const location = { provider: 'S3', bucket: 'backups', prefix: 'etcd/' } as const;
+  expect(isSameLocation(location, { provider: 'S3', bucket: 'backups', prefix: 'etcd', region: 'eu' })).toBe(true);
+  expect(isSameLocation(location, { provider: 'S3', bucket: 'backups' })).toBe(false);
+  expect(isSameLocation(location, { provider: 'Local', bucket: 'backups' })).toBe(false);
 });

@@ -105,7 +105,7 @@ function reasonOf({ message, cause }: EtcdOpsError): string {
 }
 
 /** Returns whether two store specs name the same provider, bucket and prefix. Endpoints and credentials may differ. */
-export function isSamePlace(left: ClusterSpec['store'], right: ClusterSpec['store']): boolean {
+export function isSameLocation(left: ClusterSpec['store'], right: ClusterSpec['store']): boolean {
   return isDeepStrictEqual(storeIdentity(left), storeIdentity(right));
 }
 

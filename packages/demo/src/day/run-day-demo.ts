@@ -11,7 +11,7 @@ export interface DayDemoOptions {
   seed: number;
   signal: AbortSignal;
   /** Serves the console until the signal ends it. */
-  serve: (daemon: Daemon, place: Pick<Stage, 'stateDir' | 'root' | 'spec'>) => Promise<void>;
+  serve: (daemon: Daemon, stage: Pick<Stage, 'stateDir' | 'root' | 'spec'>) => Promise<void>;
 }
 
 /** Prepares a real etcd with a day of backups and a deleted namespace, and keeps it running with a daemon. */

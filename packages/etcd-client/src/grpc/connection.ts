@@ -12,7 +12,7 @@ import {
 import { encodeAuthenticate } from '../wire/requests.ts';
 import { decodeToken } from '../wire/responses.ts';
 import { ByteCall, type ByteCallOptions } from './byte-call.ts';
-import { abortedCall, etcdFailure, type CallPlace, type CallStatus } from './etcd-failure.ts';
+import { abortedCall, etcdFailure, type CallSite, type CallStatus } from './etcd-failure.ts';
 import { readPassword } from './login.ts';
 import { MemberLogins, NO_TOKEN, type CallToken } from './member-logins.ts';
 import { MessageCall, type MessageCallOptions } from './message-call.ts';
@@ -168,7 +168,7 @@ export class EtcdConnection implements Disposable {
       throw this.failure(AUTHENTICATE, CLOSED_HERE);
     }
     const token = await this.#logins.token(method.name);
-    if (signal?.aborted === true) throw abortedCall(this.#place(AUTHENTICATE), signal);
+    if (signal?.aborted === true) throw abortedCall(this.#callSite(AUTHENTICATE), signal);
     return token;
   }
 
@@ -183,8 +183,8 @@ export class EtcdConnection implements Disposable {
   }
 
   failure(method: RpcMethod, outcome: CallStatus, signal?: AbortSignal): EtcdOpsError {
-    const place = this.#place(method);
-    return signal?.aborted === true ? abortedCall(place, signal) : etcdFailure(place, outcome);
+    const callSite = this.#callSite(method);
+    return signal?.aborted === true ? abortedCall(callSite, signal) : etcdFailure(callSite, outcome);
   }
 
   /** Converts a failed call to an error. If the connection failed because of TLS, the error explains the TLS problem. */
@@ -244,7 +244,7 @@ export class EtcdConnection implements Disposable {
     // It is not an error to have credentials for a cluster whose authentication is not enabled yet.
     if (answer.failure.details.includes('authentication is not enabled')) return undefined;
     const { username: user, passwordFile } = auth;
-    const error = etcdFailure({ ...this.#place(AUTHENTICATE), user, passwordFile }, answer.failure);
+    const error = etcdFailure({ ...this.#callSite(AUTHENTICATE), user, passwordFile }, answer.failure);
     if (error.code === 'ETCD_NO_LEADER') {
       throw new EtcdOpsError('ETCD_NO_LOGIN', { message: error.message, facts: error.facts });
     }
@@ -252,7 +252,7 @@ export class EtcdConnection implements Disposable {
     throw error;
   }
 
-  #place({ name }: RpcMethod): CallPlace {
+  #callSite({ name }: RpcMethod): CallSite {
     return { endpoint: this.endpoint, call: name, ...this.#logins.describe(name) };
   }
 

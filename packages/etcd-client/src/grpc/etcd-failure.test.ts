@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { noMember } from '../ask-members.ts';
 import { etcdFailure, isTokenFailure } from './etcd-failure.ts';
 
-const place = { endpoint: 'http://a:1', call: 'Range' };
+const callSite = { endpoint: 'http://a:1', call: 'Range' };
 
 test.each<[status, string, string]>([
   [status.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1', 'ETCD_UNREACHABLE'],
@@ -37,7 +37,7 @@ test.each<[status, string, string]>([
   [status.RESOURCE_EXHAUSTED, 'Received message larger than max (70000000 vs 67108864)', 'LIMIT_EXCEEDED'],
   [status.RESOURCE_EXHAUSTED, 'etcdserver: mvcc: database space exceeded', 'ETCD_FAILED'],
 ])('code %i "%s" is %s', (code, details, expected) => {
-  const error = etcdFailure(place, { code, details });
+  const error = etcdFailure(callSite, { code, details });
   expect(error.code).toBe(expected);
   expect(error.message).toContain('http://a:1');
   expect(error.message).toContain('Range');
@@ -64,7 +64,7 @@ test.each([
   ],
   ['permission denied', '/etc/password', /role root/],
 ])('"%s" with the file %s gets the advice %s', (text, passwordFile, advice) => {
-  const login = { ...place, user: 'backup', passwordFile };
+  const login = { ...callSite, user: 'backup', passwordFile };
   const failure = etcdFailure(login, { code: status.INVALID_ARGUMENT, details: `etcdserver: ${text}` });
   expect(noMember('no member answers', [failure]).remedy).toMatch(advice);
 });

@@ -14,7 +14,7 @@ export function unanswered(details: string): CallStatus {
   return { code: status.DEADLINE_EXCEEDED, details, isUnanswered: true };
 }
 
-export interface CallPlace {
+export interface CallSite {
   /** The endpoint as the user wrote it. */
   endpoint: string;
   /** The name of the call, such as `Snapshot` or `Watch`. */
@@ -60,25 +60,25 @@ const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old
 const WRONG_PASSWORD = /authentication failed|user name not found/;
 
 /** Translates a failed call into the project's error codes; the message names the endpoint and the call. */
-export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError {
+export function etcdFailure(callSite: CallSite, failure: CallStatus): EtcdOpsError {
   const code = codeOf(failure);
   const serverText = withoutJargon(failure.details) || 'no reason given';
-  const explanation = code === 'ETCD_AUTH' ? refusal(place, serverText) : undefined;
+  const explanation = code === 'ETCD_AUTH' ? refusal(callSite, serverText) : undefined;
   return new EtcdOpsError(code, {
-    message: `${place.call} at ${place.endpoint}: ${explanation === undefined ? serverText : `${explanation} (etcd: ${serverText})`}`,
+    message: `${callSite.call} at ${callSite.endpoint}: ${explanation === undefined ? serverText : `${explanation} (etcd: ${serverText})`}`,
     facts: {
-      endpoint: place.endpoint,
-      user: place.user,
-      needs: place.needs,
-      ...(lacksLogin(place, serverText) && { lacks: 'password' }),
+      endpoint: callSite.endpoint,
+      user: callSite.user,
+      needs: callSite.needs,
+      ...(lacksLogin(callSite, serverText) && { lacks: 'password' }),
       ...(explanation === undefined ? {} : { etcdSaid: serverText }),
     },
-    ...(WRONG_PASSWORD.test(serverText) && { remedy: passwordRemedy(place) }),
+    ...(WRONG_PASSWORD.test(serverText) && { remedy: passwordRemedy(callSite) }),
     isFinal: code === 'ETCD_FAILED' && failure.code === status.INVALID_ARGUMENT,
   });
 }
 
-function passwordRemedy({ passwordFile }: CallPlace): LocalizedText {
+function passwordRemedy({ passwordFile }: CallSite): LocalizedText {
   // Do not mention the password file if the user typed the password. etcd-ops then keeps it in a temporary file, which the user cannot
   // correct.
   if (passwordFile === undefined || isInSecretFolder(passwordFile)) {
@@ -98,9 +98,9 @@ function withoutJargon(details: string): string {
 /**
  * Explains an authentication or permission error in consistent words. etcd's own message for the same problem varies by call and version.
  */
-function refusal(place: CallPlace, serverText: string): string | undefined {
-  const { user, needs } = place;
-  if (lacksLogin(place, serverText)) {
+function refusal(callSite: CallSite, serverText: string): string | undefined {
+  const { user, needs } = callSite;
+  if (lacksLogin(callSite, serverText)) {
     return 'etcd requires a login, but no credentials were given';
   }
   if (WRONG_PASSWORD.test(serverText)) {
@@ -115,7 +115,7 @@ function refusal(place: CallPlace, serverText: string): string | undefined {
   return undefined;
 }
 
-function lacksLogin({ user }: CallPlace, serverText: string): boolean {
+function lacksLogin({ user }: CallSite, serverText: string): boolean {
   return user === undefined && serverText.includes('user name is empty');
 }
 
@@ -135,10 +135,10 @@ export function isDenied({ details }: CallStatus): boolean {
  * Returns the error for a call that was aborted by its signal. If a timeout aborted the signal, the error says that the member did not
  * respond, and not that the call was cancelled.
  */
-export function abortedCall(place: CallPlace, signal: AbortSignal | undefined): EtcdOpsError {
-  if (isTimedOut(signal)) return etcdFailure(place, unanswered('no answer in time'));
+export function abortedCall(callSite: CallSite, signal: AbortSignal | undefined): EtcdOpsError {
+  if (isTimedOut(signal)) return etcdFailure(callSite, unanswered('no answer in time'));
   return new EtcdOpsError('CANCELLED', {
-    message: `${place.call} at ${place.endpoint} was cancelled`,
+    message: `${callSite.call} at ${callSite.endpoint} was cancelled`,
     cause: signal?.reason,
   });
 }

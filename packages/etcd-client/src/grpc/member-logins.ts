@@ -2,7 +2,7 @@ import { describeError, type EtcdOpsError } from '@etcd-ops/core';
 import { status } from '@grpc/grpc-js';
 import type { EtcdAccess, EtcdAuth } from '../access.ts';
 import { credentialFor, credentialsOf, mayNeedRoot, rightNeeded, type CredentialName } from './call-rights.ts';
-import { isDenied, isTokenFailure, type CallPlace, type CallStatus } from './etcd-failure.ts';
+import { isDenied, isTokenFailure, type CallSite, type CallStatus } from './etcd-failure.ts';
 import { isPasswordMissing, Login } from './login.ts';
 
 /** The auth token for one call, as `MemberLogins.token` returns it. */
@@ -103,7 +103,7 @@ export class MemberLogins {
   }
 
   /** Returns the user that makes the call, and the permission that the call needs. */
-  describe(call: string): Pick<CallPlace, 'user' | 'needs'> {
+  describe(call: string): Pick<CallSite, 'user' | 'needs'> {
     const name = this.#credentialFor(call);
     const fallback = this.#fallbackUsers.get(name);
     const user = fallback?.user ?? credentialsOf(this.#access, name)[0]?.username;

@@ -180,8 +180,8 @@ function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[
   if (later !== undefined) return [{ id: 'newest-not-restorable', facts: { revision: end?.revision ?? 0, later } }];
   const newest = gaps.at(-1);
   if (newest === undefined) return [];
-  const { since, ...place } = newest;
-  return [{ id: 'gap', since, facts: { count: gaps.length, ...place } }];
+  const { since, ...position } = newest;
+  return [{ id: 'gap', since, facts: { count: gaps.length, ...position } }];
 }
 
 function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProblem {

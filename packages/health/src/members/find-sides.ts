@@ -79,12 +79,12 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const [main] = firsts;
   if (main === undefined) return { sides: [], removed: [] };
   // A member may have been queried at several addresses, of which only one is in the member list.
-  const isInPlace = (one: ListingLink, other: ListingLink): boolean =>
-    groups.some((group) => group[0] === one && group.some((link) => takesPlaceIn(link, other.list)));
+  const standsIn = (one: ListingLink, other: ListingLink): boolean =>
+    groups.some((group) => group[0] === one && group.some((link) => hasAddressesIn(link, other.list)));
   const isRival = (one: ListingLink, other: ListingLink): boolean =>
     hasSameClusterId(one, other)
       ? one !== other && hasServedRead(one) && hasServedRead(other)
-      : isInPlace(one, other) || isInPlace(other, one);
+      : standsIn(one, other) || standsIn(other, one);
   const split = groups.filter(([first]) => firsts.some((other) => isRival(first!, other)));
   if (split.length > 0) {
     const sides = split.map((group) => ({ side: sideOf(group, split), client: group[0]!.client }));
@@ -107,7 +107,7 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
   const [link] = group as [ListingLink];
   const others = all.filter((other) => other !== group).flat();
   const isElsewhere = (info: MemberInfo): boolean =>
-    others.some((other) => isListed(other, [info]) || takesPlaceIn(other, [info]));
+    others.some((other) => isListed(other, [info]) || hasAddressesIn(other, [info]));
   const members = link.list.flatMap((info): MemberFacts[] => {
     const own = group.find(({ facts }) => facts.status!.memberId === info.id);
     return own === undefined && isElsewhere(info) ? [] : [{ ...info, ...own?.facts }];
@@ -127,7 +127,7 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
  * different ids count as a split brain. A matching peer URL alone is not enough, because unrelated clusters in separate networks often use
  * the same peer URLs.
  */
-function takesPlaceIn({ list, facts }: ListingLink, others: readonly MemberInfo[]): boolean {
+function hasAddressesIn({ list, facts }: ListingLink, others: readonly MemberInfo[]): boolean {
   const own = list.find(({ id }) => id === facts.status!.memberId);
   return others.some(
     ({ peerUrls, clientUrls }) =>

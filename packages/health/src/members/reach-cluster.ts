@@ -38,7 +38,7 @@ export async function tryReadRecordedCluster(
 /** Returns a cluster's connection settings. They include the recorded members, which are tried if the configured endpoints fail. */
 export async function readAccessWithRecord(
   spec: ClusterSpec,
-  open: (place: ClusterSpec['store']) => Promise<ObjectStore> = openStore,
+  open: (location: ClusterSpec['store']) => Promise<ObjectStore> = openStore,
 ): Promise<EtcdAccess> {
   const store = await open(spec.store).catch(() => undefined);
   const recorded = store && (await tryReadRecordedCluster(store, spec.name));

@@ -92,15 +92,15 @@ function describePendingRetention(
   { host, destination, retentions, isEdit }: WeakenedFacts,
   until: string,
 ): ProblemTexts {
-  const place = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
+  const where = destination ? { en: ` for ${destination}`, zh: `对 ${destination} ` } : { en: '', zh: '' };
   const cause = isEdit
     ? {
-        en: `The retention${place.en} was changed to a very short time (in a duration, m means minutes, and mo means months).`,
-        zh: `${place.zh}设置的保留时间被缩得很短（m 表示分钟，mo 表示月）。`,
+        en: `The retention${where.en} was changed to a very short time (in a duration, m means minutes, and mo means months).`,
+        zh: `${where.zh}设置的保留时间被缩得很短（m 表示分钟，mo 表示月）。`,
       }
     : {
-        en: `The host ${host} is configured with a shorter retention${place.en}.`,
-        zh: `主机 ${host} ${place.zh}使用了更短的保留策略。`,
+        en: `The host ${host} is configured with a shorter retention${where.en}.`,
+        zh: `主机 ${host} ${where.zh}使用了更短的保留策略。`,
       };
   const values = describeBoth(retentions);
   return {

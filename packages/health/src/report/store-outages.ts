@@ -1,14 +1,14 @@
 import type { ClusterReport, StandingFailure, StoreLocation } from '@etcd-ops/bus';
-import { isStoreOutageCode, placeOfObject, type StoreSpec } from '@etcd-ops/core';
+import { isStoreOutageCode, objectLocation, type StoreSpec } from '@etcd-ops/core';
 
 /** Returns the bucket and server of a store, without prefix and credentials, so that clusters which share it get the same result. */
 export function locateStore(spec: StoreSpec): StoreLocation {
-  if (spec.provider === 'Local') return { bucket: placeOfObject(spec, '') };
+  if (spec.provider === 'Local') return { bucket: objectLocation(spec, '') };
   const { prefix: _, ...whole } = spec;
   const { endpoint, account, region } = spec as { endpoint?: string; account?: string; region?: string };
   const host = endpoint && URL.parse(endpoint.includes('://') ? endpoint : `https://${endpoint}`)?.host;
   const server = host ?? account ?? (region && `${spec.provider} ${region}`);
-  return { bucket: placeOfObject(whole, '').replace(/\/$/, ''), ...(server && { server }) };
+  return { bucket: objectLocation(whole, '').replace(/\/$/, ''), ...(server && { server }) };
 }
 
 /** Returns a key for the storage server, which is equal for clusters whose stores fail together. */

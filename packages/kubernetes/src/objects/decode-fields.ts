@@ -42,24 +42,24 @@ export function decodeFields(given: { apiVersion: string; kind: string; message:
   return { object: { apiVersion, kind, ...object }, unknownFields: decoding.unknownFields };
 }
 
-interface Place {
+interface Position {
   decoding: Decoding;
   depth: number;
   path: string;
 }
 
-function decodeMessage(bytes: Uint8Array, type: string, place: Place): JsonObject {
-  if (place.depth > DEPTH_MAX) throw new RangeError(`its messages are nested more than ${DEPTH_MAX} deep`);
+function decodeMessage(bytes: Uint8Array, type: string, position: Position): JsonObject {
+  if (position.depth > DEPTH_MAX) throw new RangeError(`its messages are nested more than ${DEPTH_MAX} deep`);
   const { fields, lastNumber, neverOmitted } = messageType(type);
   const object: JsonObject = {};
   const scanner = new ProtoScanner(bytes);
   while (scanner.nextField()) {
-    if (++place.decoding.fields > FIELDS_MAX) throw new RangeError(`it has more than ${FIELDS_MAX} fields`);
+    if (++position.decoding.fields > FIELDS_MAX) throw new RangeError(`it has more than ${FIELDS_MAX} fields`);
     const field = fields.get(Math.floor(scanner.tag / 8));
     const wireType = scanner.tag % 8;
-    if (field === undefined || wireType !== wireTypeOf(field)) keepUnknown(object, { scanner, place, lastNumber });
-    else if (field.isInline) Object.assign(object, decodeMessage(scanner.takeBytes(), field.type, deeper(place)));
-    else readField(object, field, { scanner, place });
+    if (field === undefined || wireType !== wireTypeOf(field)) keepUnknown(object, { scanner, position, lastNumber });
+    else if (field.isInline) Object.assign(object, decodeMessage(scanner.takeBytes(), field.type, deeper(position)));
+    else readField(object, field, { scanner, position });
   }
   for (const name of neverOmitted) object[name] ??= null;
   return object;
@@ -72,10 +72,10 @@ function wireTypeOf({ type, shape }: FieldType): number {
 function readField(
   object: JsonObject,
   field: FieldType,
-  { scanner, place }: { scanner: ProtoScanner; place: Place },
+  { scanner, position }: { scanner: ProtoScanner; position: Position },
 ): void {
   const { jsonName, shape } = field;
-  const inside = { ...deeper(place), path: `${place.path}.${jsonName}` };
+  const inside = { ...deeper(position), path: `${position.path}.${jsonName}` };
   if (shape === 'list') listIn(object, jsonName).push(readValue(scanner, field.type, inside));
   else if (shape === 'map') {
     const [name, value] = readEntry(scanner.takeBytes(), field.type, inside);
@@ -89,7 +89,7 @@ function readField(
   }
 }
 
-function deeper({ decoding, depth, path }: Place): Place {
+function deeper({ decoding, depth, path }: Position): Position {
   return { decoding, depth: depth + 1, path };
 }
 
@@ -101,16 +101,16 @@ function isZero(value: JsonValue): boolean {
   return value === '' || value === 0 || value === false || value === null;
 }
 
-function readValue(scanner: ProtoScanner, type: string, place: Place): JsonValue {
+function readValue(scanner: ProtoScanner, type: string, position: Position): JsonValue {
   if (type === 'i' || type === 'b') return readNumber(scanner, type);
-  return readBytes(scanner.takeBytes(), type, place);
+  return readBytes(scanner.takeBytes(), type, position);
 }
 
-function readBytes(bytes: Uint8Array, type: string, place: Place): JsonValue {
+function readBytes(bytes: Uint8Array, type: string, position: Position): JsonValue {
   if (type === 's') return textOf(bytes);
   if (type === 'B') return asBase64(bytes);
   const special = decodeSpecialType(type, bytes);
-  return special === undefined ? decodeMessage(bytes, type, place) : special;
+  return special === undefined ? decodeMessage(bytes, type, position) : special;
 }
 
 function readNumber(scanner: ProtoScanner, type: string): number | bigint | boolean {
@@ -121,16 +121,16 @@ function readNumber(scanner: ProtoScanner, type: string): number | bigint | bool
 }
 
 /** Reads a map entry, which is a message with a key (field 1) and a value (field 2). A missing key or value is empty. */
-function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string, value: JsonValue] {
+function readEntry(bytes: Uint8Array, type: string, position: Position): [name: string, value: JsonValue] {
   const scanner = new ProtoScanner(bytes);
   let name = '';
   let value: JsonValue | undefined;
   while (scanner.nextField()) {
     if (scanner.tag === ((1 << 3) | LENGTH_DELIMITED)) name = textOf(scanner.takeBytes());
-    else if (scanner.tag === ((2 << 3) | LENGTH_DELIMITED)) value = readValue(scanner, type, place);
+    else if (scanner.tag === ((2 << 3) | LENGTH_DELIMITED)) value = readValue(scanner, type, position);
     else scanner.skip();
   }
-  return [name, value ?? readBytes(new Uint8Array(), type, place)];
+  return [name, value ?? readBytes(new Uint8Array(), type, position)];
 }
 
 /**
@@ -141,13 +141,13 @@ function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string
  */
 function keepUnknown(
   object: JsonObject,
-  { scanner, place, lastNumber }: { scanner: ProtoScanner; place: Place; lastNumber: number },
+  { scanner, position, lastNumber }: { scanner: ProtoScanner; position: Position; lastNumber: number },
 ): void {
   const number = Math.floor(scanner.tag / 8);
   const value = readUnknown(scanner);
   if (number <= lastNumber && (value === '' || value === 0)) return;
-  const { unknownFields } = place.decoding;
-  if (unknownFields.length < UNKNOWN_FIELDS_NAMED_MAX) unknownFields.push(`${place.path}.?${number}`.slice(1));
+  const { unknownFields } = position.decoding;
+  if (unknownFields.length < UNKNOWN_FIELDS_NAMED_MAX) unknownFields.push(`${position.path}.?${number}`.slice(1));
   listIn(object, `?${number}`).push(value);
 }
 

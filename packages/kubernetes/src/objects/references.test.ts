@@ -18,7 +18,7 @@ const POD = {
 };
 const OF_POD =
   'configmaps/shop/extra? persistentvolumeclaims/shop/shared secrets/shop/init secrets/shop/pull secrets/shop/tls';
-const placeOf = (plural: string) => locateObject(`/registry/${plural}/shop/db`)!;
+const locationOf = (plural: string) => locateObject(`/registry/${plural}/shop/db`)!;
 
 test.for<[string, JsonObject, needs: string]>([
   ['pods', POD, OF_POD],
@@ -34,7 +34,7 @@ test.for<[string, JsonObject, needs: string]>([
     'clusterroles/view serviceaccounts/other/ci?',
   ],
 ])('one of the %s needs what it names, and may lack what is optional (%#)', ([plural, object, needs]) => {
-  const found = referencesOf(placeOf(plural), object).map(({ key, isOptional }) => key + (isOptional ? '?' : ''));
+  const found = referencesOf(locationOf(plural), object).map(({ key, isOptional }) => key + (isOptional ? '?' : ''));
   expect(found.toSorted().join(' ').replaceAll('/registry/', '')).toBe(needs);
 });
 
@@ -45,7 +45,7 @@ test('the claims of a StatefulSet are those that it names, and one for each repl
     template: POD,
     volumeClaimTemplates: [{ metadata: { name: 'data' } }],
   };
-  expect(claimKeysOf(placeOf('statefulsets'), { spec })).toEqual(
+  expect(claimKeysOf(locationOf('statefulsets'), { spec })).toEqual(
     ['shared', 'data-db-5', 'data-db-6'].map((name) => `/registry/persistentvolumeclaims/shop/${name}`),
   );
 });

@@ -69,8 +69,8 @@ export function referencesOf(location: ObjectLocation, object: JsonObject): Refe
   const root = location.kindPrefix.slice(0, -`/${resourceNamed(location.plural)!.path}/`.length);
   return named.flatMap(({ plural, name, namespace, isOptional = false }) => {
     if (textIn(name) === '' || STANDARD.has(`${plural}/${textIn(name)}`)) return [];
-    const place = CLUSTER_WIDE.has(plural) ? '' : `${textIn(namespace) || location.namespace}/`;
-    return [{ key: `${root}/${plural}/${place}${Buffer.from(textIn(name)).toString('latin1')}`, isOptional }];
+    const namespacePart = CLUSTER_WIDE.has(plural) ? '' : `${textIn(namespace) || location.namespace}/`;
+    return [{ key: `${root}/${plural}/${namespacePart}${Buffer.from(textIn(name)).toString('latin1')}`, isOptional }];
   });
 }
 

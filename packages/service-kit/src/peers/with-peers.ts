@@ -60,10 +60,10 @@ function tryNeeds(
   spec: ClusterSpec,
   signal: AbortSignal,
 ): Promise<unknown>[] {
-  const places = [...(needs.stores ? [spec] : []), ...(needs.stores === 'all' ? (spec.destinations ?? []) : [])];
+  const storeOwners = [...(needs.stores ? [spec] : []), ...(needs.stores === 'all' ? (spec.destinations ?? []) : [])];
   return [
     ...(needs.etcd ? [context.etcd.tryAccess(spec, needs.etcd, signal)] : []),
-    ...places.map(async ({ store }) => await (await context.openStore(store)).stat(clusterRecordKey(spec.name))),
+    ...storeOwners.map(async ({ store }) => await (await context.openStore(store)).stat(clusterRecordKey(spec.name))),
     ...(needs.check ? [needs.check(spec)] : []),
   ].map((attempt) => orCancelled<unknown>(attempt, signal));
 }

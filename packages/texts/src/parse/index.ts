@@ -1,7 +1,7 @@
 export { parseEndpoints } from './endpoints.ts';
-export { isRepository, oldBucket, oldRepository } from './old-places.ts';
+export { isRepository, oldBucket, oldRepository } from './old-locations.ts';
 export { parsePath } from './paths.ts';
-export { describeMistakenFolder, intendedBucket, parsePlace, type Place } from './places.ts';
+export { describeMistakenFolder, intendedBucket, parseLocation, type BucketLocation } from './locations.ts';
 export { PROCESSES, SERVICES, type ServiceName } from './service-names.ts';
 export { parseMomentWord, parsePinName, withNewestRevision, type MomentWord } from './times/moment-word.ts';
 export { describeTime, parseTime, type TimeContext, type TypedTime } from './times/parse-time.ts';

@@ -24,7 +24,7 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
       : { what: 'keys', name: latin1KeyText(commonFolder(keys)) };
   }
   const { namespace } = first;
-  const place = {
+  const scope = {
     ...(namespace !== undefined && objects.every((one) => one.namespace === namespace)
       ? { namespace: latin1KeyText(namespace) }
       : {}),
@@ -37,7 +37,7 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
   // Name this a Helm uninstall only if other objects were deleted along with the release records. Helm also deletes old release records at
   // each upgrade.
   if (release !== undefined && releases.size === 1 && removals.length > roots.length) {
-    return { what: 'release', name: latin1KeyText(release.slice(release.indexOf('/') + 1)), ...place };
+    return { what: 'release', name: latin1KeyText(release.slice(release.indexOf('/') + 1)), ...scope };
   }
   if (objects.length > 1) {
     const kinds = Map.groupBy(objects, (object) => describeLocation({ ...object, name: '' }).slice(0, -1));
@@ -47,12 +47,12 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
     return {
       what: 'objects',
       name: [...names.slice(0, KINDS_MAX), ...(names.length > KINDS_MAX ? ['...'] : [])].join(', '),
-      ...place,
+      ...scope,
     };
   }
-  if (first.kind === 'Namespace') return { what: 'namespace', name: latin1KeyText(first.name), ...place };
+  if (first.kind === 'Namespace') return { what: 'namespace', name: latin1KeyText(first.name), ...scope };
   if (first.kind === 'CustomResourceDefinition') {
-    return { what: 'definition', name: latin1KeyText(first.name), ...place };
+    return { what: 'definition', name: latin1KeyText(first.name), ...scope };
   }
-  return { what: 'object', name: latin1KeyText(describeLocation(first)), ...place };
+  return { what: 'object', name: latin1KeyText(describeLocation(first)), ...scope };
 }

@@ -40,8 +40,8 @@ export function ownerNamesOf(object: JsonObject): string[] {
 export function hasOwnStatus(location: ObjectLocation, definition: StoredObject | undefined): boolean {
   if (!isCustom(location) || definition === undefined || !('object' in definition)) return false;
   const spec = objectIn(definition.object['spec']);
-  const places = [spec, ...listIn(spec['versions']).map(objectIn)];
-  return places.every((place) => fieldAt(place, 'subresources', 'status') === undefined);
+  const levels = [spec, ...listIn(spec['versions']).map(objectIn)];
+  return levels.every((level) => fieldAt(level, 'subresources', 'status') === undefined);
 }
 
 /**

@@ -16,7 +16,7 @@ export function isNamespaceOrCrd({ location: { kind } }: { location: ObjectLocat
 }
 
 /** What the planning of an undelete needs to know about an object's CustomResourceDefinition. */
-export interface Place {
+export interface Definition {
   /** The API versions that the CRD defines, or `unknown` if the CRD is encrypted. */
   versions: readonly string[] | 'unknown' | undefined;
   /** True if the CRD is itself restored by this plan. */
@@ -35,7 +35,7 @@ export class Containers {
    */
   readonly #namespaces = new Set<string>();
   readonly #terminating = new Set<string>();
-  readonly #definitions = new Map<string, Place | 'terminating'>();
+  readonly #definitions = new Map<string, Definition | 'terminating'>();
   /** If true, terminating namespaces are left out of the plan. If false, the undelete waits until they are gone and then restores them. */
   readonly #skipsTerminating: boolean;
 
@@ -52,7 +52,7 @@ export class Containers {
       const { stored } = openValue(key, value, encryption);
       const isTerminating = isBeingDeleted(stored);
       if (location.kind === 'Namespace') (isTerminating ? this.#terminating : this.#namespaces).add(location.name);
-      else this.#definitions.set(key, isTerminating ? 'terminating' : placeIn(stored, false));
+      else this.#definitions.set(key, isTerminating ? 'terminating' : readDefinition(stored, false));
     }
   }
 
@@ -68,11 +68,13 @@ export class Containers {
   /** Records that the undelete will write this object. */
   add({ saved: { key, location }, stored }: { saved: SavedObject; stored: StoredObject }): void {
     if (location.kind === 'Namespace') this.#namespaces.add(location.name);
-    if (location.kind === 'CustomResourceDefinition') this.#definitions.set(nameOfKey(key), placeIn(stored, true));
+    if (location.kind === 'CustomResourceDefinition') {
+      this.#definitions.set(nameOfKey(key), readDefinition(stored, true));
+    }
   }
 
   /** Checks that an object's namespace and CRD exist or will be restored. Returns the facts about its CRD, or why it must be left out. */
-  placeOf({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Place | LeftOutCause {
+  checkContainers({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Definition | LeftOutCause {
     const { namespace, plural, group } = location;
     if (this.#skipsTerminating && location.kind === 'Namespace' && this.#terminating.has(location.name)) {
       return { reason: 'terminating' };
@@ -83,9 +85,9 @@ export class Containers {
         : { reason: 'no-namespace', detail: namespace };
     }
     const key = definitionKeyOf(location);
-    const place = key === undefined ? undefined : this.#definitions.get(key);
-    if (place === 'terminating') return { reason: 'terminating', detail: `${plural}.${group}` };
-    if (place !== undefined) return place;
+    const definition = key === undefined ? undefined : this.#definitions.get(key);
+    if (definition === 'terminating') return { reason: 'terminating', detail: `${plural}.${group}` };
+    if (definition !== undefined) return definition;
     if (key === undefined || extensionGroups.has(group)) return { versions: undefined, isNew: false };
     return { reason: 'no-definition', detail: `${plural}.${group}` };
   }
@@ -95,6 +97,6 @@ export class Containers {
   }
 }
 
-function placeIn(definition: StoredObject, isNew: boolean): Place {
+function readDefinition(definition: StoredObject, isNew: boolean): Definition {
   return { versions: versionsOf(definition) ?? 'unknown', isNew };
 }

@@ -152,9 +152,9 @@ export async function findOwnerKeys(
   namespace: string | undefined,
   search: OwnerSearch,
 ): Promise<string[]> {
-  const places = namespace === undefined ? [''] : [`/${namespace}`, ''];
+  const scopes = namespace === undefined ? [''] : [`/${namespace}`, ''];
   return (await findPaths(owner, search)).flatMap((path) =>
-    places.map((place) => `${search.root}/${path}${place}/${owner.name}`),
+    scopes.map((scope) => `${search.root}/${path}${scope}/${owner.name}`),
   );
 }
 

@@ -72,8 +72,8 @@ export function planManifests(
   const plan: ManifestPlan = { manifests: [], sources: [], omitted: [], caveats: [] };
   const byKey = new Map(saved.map((one) => [nameOfKey(one.key), one]));
   const made = new GeneratedObjects(saved);
-  const placed = saved.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
-  for (const { one, key, object } of placed) {
+  const sorted = saved.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
+  for (const { one, key, object } of sorted) {
     if (one.location === undefined) {
       plan.omitted.push({ key, object, reason: 'unreadable' });
       continue;

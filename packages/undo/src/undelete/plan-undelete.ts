@@ -190,20 +190,20 @@ class Planner {
       return compared.reason === 'identity' && !isNamed && hasFinished(saved) ? { reason: 'finished' } : compared;
     }
     if (saved.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
-    const place = this.#containers.placeOf(saved, evidence);
-    if ('reason' in place) return place;
+    const definition = this.#containers.checkContainers(saved, evidence);
+    if ('reason' in definition) return definition;
     if (isBeingDeleted(saved.stored)) return { reason: 'deleted-then' };
     const sealing = chooseSealing(saved, evidence, options);
     if (sealing === undefined) return { reason: 'encryption-key', detail: encryptionOf(saved.value) };
     const { accept } = options;
-    const risk = firstRisk(saved, { evidence, accept, versions: place.versions });
+    const risk = firstRisk(saved, { evidence, accept, versions: definition.versions });
     if (risk !== undefined) return risk;
     const { plain } = compared;
     const { location } = saved;
     const stored = plain.equals(plainValue(saved)) ? saved.stored : readStoredObject(plain);
     // Write some objects one stage later. A custom resource must wait for its new CRD, because the API server takes a short time to start
     // serving the kind. A VolumeSnapshot must wait for its VolumeSnapshotContent.
-    const delay = Number(place.isNew) + Number(snapshotContentKeyOf(saved) !== undefined);
+    const delay = Number(definition.isNew) + Number(snapshotContentKeyOf(saved) !== undefined);
     const earliest = stored.form === 'encrypted' ? earliestEncrypted(location) : delay;
     const isGenerated = this.#generated.reasonOf(saved) !== undefined || isPublishedCa(location);
     return { saved, today, sealing, isGenerated, location, plain, stored, earliest };

@@ -109,7 +109,7 @@ function identityOf({ stored, location: { kind, group, namespace = '', name } }:
 }
 
 function identitiesOf({ uid, kind, apiVersion, name }: OwnerReference, { namespace }: ObjectLocation): string[] {
-  const places = namespace === undefined ? [''] : [namespace, ''];
+  const scopes = namespace === undefined ? [''] : [namespace, ''];
   const { group } = splitApiVersion(apiVersion);
-  return [uid, ...[kind, group].flatMap((type) => places.map((place) => `${type}/${place}/${name}`))];
+  return [uid, ...[kind, group].flatMap((type) => scopes.map((scope) => `${type}/${scope}/${name}`))];
 }

@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { decodeClusterName, openStore, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { decodeClusterName, openStore, storeLocationKey, type ObjectStore } from '@etcd-ops/core';
 import { compareStoredEnd } from '../evidence/stored-end.ts';
 import { ownProcess } from '../lease/writer-facts.ts';
 import type { ServiceContext } from '@etcd-ops/service-kit';
@@ -18,13 +18,13 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
   const { clusters, stateDir, clock, logger } = context;
   const views = new WeakMap<ObjectStore, ObjectStore>();
   const unwrapped = new WeakMap<ObjectStore, ObjectStore>();
-  const createView = (store: ObjectStore, place: string): ObjectStore => {
+  const createView = (store: ObjectStore, location: string): ObjectStore => {
     const fences = new Map<string, WriterFence>();
     const view = fencedStore(store, (key) => {
       const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
       // Writes to a secondary store are not checked, because such a store has no record of which daemon is active.
-      if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
+      if (spec === undefined || storeLocationKey(spec.store) !== location) return fences.get(cluster);
       const fence = new WriterFence({
         ...options,
         store,
@@ -48,7 +48,7 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
     ...context,
     openStore: async (spec) => {
       const store = await context.openStore(spec);
-      return views.get(store) ?? createView(store, storePlace(spec));
+      return views.get(store) ?? createView(store, storeLocationKey(spec));
     },
     successesOf: (store) => context.successesOf(unwrapped.get(store) ?? store),
   };

@@ -3,7 +3,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, storePlace, writeFileAtomic } from '@etcd-ops/core';
+import { EtcdOpsError, storeLocationKey, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { FENCE_REASONS, type FenceState } from '../fence-rules.ts';
 
@@ -79,7 +79,7 @@ export class FenceFiles {
 
   constructor(stateDir: string, { name, store }: Pick<ClusterSpec, 'name' | 'store'>) {
     const id = createHash('sha256')
-      .update(`${storePlace(store)} ${name}`)
+      .update(`${storeLocationKey(store)} ${name}`)
       .digest('hex')
       .slice(0, 12);
     this.fencePath = resolve(stateDir, `fenced-${id}.json`);

@@ -9,7 +9,7 @@ import {
   listWriters,
   LocalStore,
   otherWriters,
-  placeOfPids,
+  pidNamespaceId,
   processStart,
   readClockSkew,
   readInventory,
@@ -155,7 +155,11 @@ describe('two writers', () => {
   });
 
   test('on one machine, two at one address read one cluster: the second does not wait for rows, but for a new history', async () => {
-    const process = { place: placeOfPids(), pid: globalThis.process.pid, start: processStart(globalThis.process.pid)! };
+    const process = {
+      place: pidNamespaceId(),
+      pid: globalThis.process.pid,
+      start: processStart(globalThis.process.pid)!,
+    };
     const first = leaseOf(FIRST, { facts: { process } });
     await first.take('other-history');
     await expect(leaseOf(SECOND).take('other-history')).rejects.toEqual(inUse);
@@ -176,7 +180,7 @@ describe('two writers', () => {
     await age(SECOND, TTL_MS + 5_000);
     await leaseOf(FIRST).take('other-history');
 
-    const gone = { place: placeOfPids(), pid: 2 ** 22 + 1, start: '1' };
+    const gone = { place: pidNamespaceId(), pid: 2 ** 22 + 1, start: '1' };
     await leaseOf(FIRST, { facts: { process: gone } }).renew();
     await leaseOf(SECOND).take('other-history');
     expect(await states()).toMatchObject({ [SECOND]: 'writes' });

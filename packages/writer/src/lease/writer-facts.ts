@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { machineId, placeOfPids, processStart } from '@etcd-ops/core';
+import { machineId, pidNamespaceId, processStart } from '@etcd-ops/core';
 import type { WriterFacts } from './repository-lease.ts';
 
 export interface WriterOfCluster {
@@ -46,6 +46,6 @@ export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, clus
 
 /** Identifies this process by its PID namespace, pid and start time. Returns undefined if the system does not provide them. */
 export function ownProcess(): WriterFacts['process'] {
-  const [place, start] = [placeOfPids(), processStart(process.pid)];
-  return place === '' || start === undefined ? undefined : { place, pid: process.pid, start };
+  const [pidNamespace, start] = [pidNamespaceId(), processStart(process.pid)];
+  return pidNamespace === '' || start === undefined ? undefined : { place: pidNamespace, pid: process.pid, start };
 }

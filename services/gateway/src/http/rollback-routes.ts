@@ -1,4 +1,4 @@
-import { undeleteRequestAt, type MomentPlace } from '@etcd-ops/actions/browse';
+import { undeleteRequestAt, type MomentRef } from '@etcd-ops/actions/browse';
 import {
   applyRollback,
   keysNotRolledBack,
@@ -100,8 +100,8 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
   };
 }
 
-function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): RollbackRequest {
-  const request: RollbackRequest = undeleteRequestAt(place, body);
+function rollbackRequestAt(momentRef: MomentRef, body: RollbackPlanRequest): RollbackRequest {
+  const request: RollbackRequest = undeleteRequestAt(momentRef, body);
   // `lastChange` undoes the newest change of a key. The rollback finds that revision itself, so leave out the point in time from the URL.
   const { revision: _revision, timeline: _timeline, ...withoutMoment } = request;
   return body.lastChange === true ? withoutMoment : request;
@@ -110,16 +110,16 @@ function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): Rollb
 /** Opens the cluster and the backups for a rollback. Also returns the flags that a printed command needs to connect to both. */
 async function openContext(
   clusters: LiveClusters,
-  place: MomentPlace,
+  momentRef: MomentRef,
   { opened, writer }: { opened: AsyncDisposableStack; writer?: { user: string | undefined } },
 ): Promise<{ context: RollbackContext; flags: readonly string[] }> {
-  const access = await liveIn(clusters, place).undoAccess(opened, writer);
+  const access = await liveIn(clusters, momentRef).undoAccess(opened, writer);
   if ('restorers' in access) return { context: { restorers: access.restorers }, flags: access.flags };
   const { cluster, backups, flags } = access;
   if (backups === undefined) throw noOwnBackups();
   return {
-    context: { cluster, backups: backups.open(place.cluster, opened), memory: opened.use(SERVICE_PLANS.begin()) },
-    flags: [...backups.flags(place.cluster), ...flags],
+    context: { cluster, backups: backups.open(momentRef.cluster, opened), memory: opened.use(SERVICE_PLANS.begin()) },
+    flags: [...backups.flags(momentRef.cluster), ...flags],
   };
 }
 

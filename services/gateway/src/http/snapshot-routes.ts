@@ -5,7 +5,7 @@ import {
   snapshotStateSchema,
   type SnapshotQuery,
 } from '@etcd-ops/actions/browse/schemas';
-import type { MomentPlace, Reads } from '@etcd-ops/actions/browse';
+import type { MomentRef, Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { answer } from './answers.ts';
@@ -17,7 +17,7 @@ const FILE = {
 };
 
 interface SnapshotRequest {
-  params: MomentPlace;
+  params: MomentRef;
   query: SnapshotQuery;
 }
 

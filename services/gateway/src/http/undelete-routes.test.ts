@@ -63,7 +63,7 @@ test.for([
   ['prod', 'other', 'CLUSTER_NOT_REACHED'],
 ])('an API server for the backups of %s is asked for as %s: %s', async ([allowed, kubeTarget, code]) => {
   const target = { api: { context: 'own' }, flags: [], mayWrite: (cluster: string) => cluster === allowed };
-  const withBackups: Reads['withBackups'] = (_place, _body, use) => use({ backups: undefined as never, flags: [] });
+  const withBackups: Reads['withBackups'] = (_momentRef, _body, use) => use({ backups: undefined as never, flags: [] });
   const requestBody = { ...SELECT, kubeTarget, plan: '0'.repeat(64) };
   expect(await ask({ withBackups }, '/return', requestBody, target as unknown as KubeTarget)).toMatchObject({ code });
 });

@@ -1,4 +1,4 @@
-import { summarizePlan, undeleteRequestAt, type MomentPlace, type Reads } from '@etcd-ops/actions/browse';
+import { summarizePlan, undeleteRequestAt, type MomentRef, type Reads } from '@etcd-ops/actions/browse';
 import {
   applyUndelete,
   missingKeys,
@@ -81,9 +81,9 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
         },
       },
       async (request, reply) => {
-        const { params: place, body, session } = request;
+        const { params: momentRef, body, session } = request;
         await answerWithProgress(request, reply, { overwrite: 'false', ...auditFacts(body) }, (send) =>
-          apply(services, { place, body, writer: { user: session.user } }, send),
+          apply(services, { momentRef, body, writer: { user: session.user } }, send),
         );
         return await reply;
       },
@@ -91,17 +91,17 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
   };
 }
 
-async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRequest): Promise<UndeleteSummary> {
+async function plan(services: UndeleteServices, momentRef: MomentRef, body: PlanRequest): Promise<UndeleteSummary> {
   const { reads, clusters, seal } = services;
   const kubeTarget = chosenKubeTarget(services, body);
   // Normally, the keys are compared with the running cluster. Compare them with a later backup instead if the request specifies one in
   // `now`, or if this server cannot access the cluster.
-  if (kubeTarget === undefined && (body.now !== undefined || clusters.get(place.cluster) === undefined)) {
-    const summary = await reads.planAgainstBackup(place, body);
-    return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(place.cluster) ?? [])] };
+  if (kubeTarget === undefined && (body.now !== undefined || clusters.get(momentRef.cluster) === undefined)) {
+    const summary = await reads.planAgainstBackup(momentRef, body);
+    return { ...summary, command: [...summary.command, ...(clusters.flagsOf?.(momentRef.cluster) ?? [])] };
   }
-  return await withContext(services, { place, body }, async ({ context, flags, revision }) => {
-    const asked = undeleteRequestAt(place, body);
+  return await withContext(services, { momentRef, body }, async ({ context, flags, revision }) => {
+    const asked = undeleteRequestAt(momentRef, body);
     const { result, confirmation, kubeTargets } = await planUndelete(asked, context);
     // Leave `kubeTarget` out of the printed command, which connects to the same API server with a kubeconfig instead.
     const { kubeTarget: _name, ...withoutTarget } = asked;
@@ -111,7 +111,7 @@ async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRe
       // If the target is a Kubernetes API server, `revision` is undefined. Use the revision in the result instead.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
-      ...(kubeTarget?.mayWrite(place.cluster) !== false && sealPlan(seal, { confirmation, result })),
+      ...(kubeTarget?.mayWrite(momentRef.cluster) !== false && sealPlan(seal, { confirmation, result })),
       ...(kubeTargets && { kubeTargets }),
     };
   });
@@ -122,10 +122,10 @@ async function apply(
   asked: RouteInput & { body: UndeleteBody },
   send: (line: UndeleteLine) => void,
 ): Promise<UndeleteDone> {
-  const { place, body } = asked;
+  const { momentRef, body } = asked;
   return await withContext(services, asked, async ({ context }) => {
     const approved = {
-      request: undeleteRequestAt(place, body),
+      request: undeleteRequestAt(momentRef, body),
       confirmation: openConfirmation(services.seal, body.plan),
     };
     // Send a progress line immediately, which starts the response and writes the audit entry. The entry must exist early, because the
@@ -144,7 +144,7 @@ async function apply(
 }
 
 interface RouteInput {
-  place: MomentPlace;
+  momentRef: MomentRef;
   body: PlanRequest;
   /** The user on whose behalf the keys are written. It is absent if the request only previews the changes. */
   writer?: { user: string | undefined };
@@ -161,21 +161,21 @@ interface OpenedContext {
 /** Opens the backups and the target of a request, and keeps them open while `use` runs. */
 async function withContext<Result>(
   services: UndeleteServices,
-  { place, body, writer }: RouteInput,
+  { momentRef, body, writer }: RouteInput,
   use: (reached: OpenedContext) => Promise<Result>,
 ): Promise<Result> {
   await using opened = new AsyncDisposableStack();
   const runLocally = (target: UndeleteTarget, flags: readonly string[], revision?: number): Promise<Result> =>
-    services.reads.withBackups(place, body, async ({ backups, flags: ofBackups }) => {
+    services.reads.withBackups(momentRef, body, async ({ backups, flags: ofBackups }) => {
       const context = { backups, target, memory: opened.use(SERVICE_PLANS.begin()), allowsEmpty: true };
       return await use({ context, flags: [...ofBackups, ...flags], revision });
     });
   const kubeTarget = chosenKubeTarget(services, body);
   if (kubeTarget !== undefined) {
-    if (writer !== undefined && !kubeTarget.mayWrite(place.cluster)) throw new HttpProblem('WRITES_OFF');
+    if (writer !== undefined && !kubeTarget.mayWrite(momentRef.cluster)) throw new HttpProblem('WRITES_OFF');
     return await runLocally({ kind: 'api-server', api: kubeTarget.api }, kubeTarget.flags);
   }
-  const access = await liveIn(services.clusters, place).undoAccess(opened, writer);
+  const access = await liveIn(services.clusters, momentRef).undoAccess(opened, writer);
   const { flags, revision } = access;
   if ('restorers' in access) return await use({ context: { restorers: access.restorers }, flags, revision });
   return await runLocally({ kind: 'etcd', cluster: access.cluster }, flags, revision);

@@ -274,13 +274,13 @@ export class BackupRegistrar {
  * will not find the backups at the previous location.
  * @throws ConditionError
  */
-function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {
-  const { store: before = place } = status ?? {};
-  if (before === place || annotations?.[NEW_STORE]?.trim() === place) return;
-  const consent = annotateCommand({ namespace, name }, NEW_STORE, place);
+function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, location: string): void {
+  const { store: before = location } = status ?? {};
+  if (before === location || annotations?.[NEW_STORE]?.trim() === location) return;
+  const consent = annotateCommand({ namespace, name }, NEW_STORE, location);
   throw new ConditionError(
     'StoreChanged',
-    `The existing backups are in ${before}, but the store now points to ${place}. Either revert the change of the store, or run ${consent} to start new backups in the new location, without the existing backups.`,
+    `The existing backups are in ${before}, but the store now points to ${location}. Either revert the change of the store, or run ${consent} to start new backups in the new location, without the existing backups.`,
   );
 }
 

@@ -1,5 +1,5 @@
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
-import { isDamagedRecord, readClusterRecord, repositoryHead, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { isDamagedRecord, readClusterRecord, repositoryHead, storeLocationKey, type ObjectStore } from '@etcd-ops/core';
 import { isSameRetention, parseRecordedSpec } from '@etcd-ops/service-kit';
 import { RECOMMENDED } from '@etcd-ops/texts/parse';
 
@@ -27,10 +27,12 @@ export async function withRecommendedRetention(spec: ClusterSpec, known: Known):
 }
 
 async function readRetention(
-  { name, store: place }: ClusterSpec,
+  { name, store: location }: ClusterSpec,
   { registered, openStore, signal }: Known,
 ): Promise<ClusterSpec['retention'] | 'none' | 'unknown'> {
-  if (registered !== undefined && storePlace(registered.store) === storePlace(place)) return registered.retention;
+  if (registered !== undefined && storeLocationKey(registered.store) === storeLocationKey(location)) {
+    return registered.retention;
+  }
   const store = await openStore();
   try {
     const record = await readClusterRecord(store, name, { signal });

@@ -42,7 +42,7 @@ interface Grant {
  * Gives each service permission to read exactly the Secrets that it needs for the registered clusters. There is one Role with
  * `resourceNames` for each namespace and use. The services have no other permissions in the API server.
  *
- * In this class, a `consumer` is anything that needs Secrets, such as a cluster. A `place` is the key of one Role, `<namespace>/<use>`,
+ * In this class, a `consumer` is anything that needs Secrets, such as a cluster. A `roleKey` is the key of one Role, `<namespace>/<use>`,
  * such as `team-a/etcd`.
  */
 export class SecretGrants {
@@ -63,7 +63,7 @@ export class SecretGrants {
   /** Sets the Secrets that `consumer` needs, and resolves when the Roles are updated. Without a spec, it needs no Secrets. */
   async set(consumer: string, spec: ClusterSpec | undefined): Promise<void> {
     await this.#compared.promise;
-    await Promise.all(this.#recordNeeds(consumer, spec).map((place) => this.#write(place)));
+    await Promise.all(this.#recordNeeds(consumer, spec).map((roleKey) => this.#write(roleKey)));
   }
 
   async run(): Promise<void> {
@@ -73,7 +73,7 @@ export class SecretGrants {
       await this.#refreshFromApiServer().catch(warn);
       this.#compared.resolve();
       // An error in one namespace must not prevent the Roles in other namespaces from being corrected.
-      for (const place of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(place).catch(warn);
+      for (const roleKey of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(roleKey).catch(warn);
     };
     await repeatEvery(compare, { everyMs: COMPARE_MS, atOnce: true, signal, clock: context.clock });
     this.#compared.resolve();
@@ -85,26 +85,26 @@ export class SecretGrants {
    */
   #recordNeeds(consumer: string, spec: ClusterSpec | undefined): string[] {
     const before = this.#rolesByConsumer.get(consumer) ?? [];
-    for (const place of before) this.#grantAt(place).needs.delete(consumer);
+    for (const roleKey of before) this.#grantAt(roleKey).needs.delete(consumer);
     const used = spec && secretsOf(spec);
     const needed = USES.flatMap((use) =>
-      (used?.[use] ?? []).map(({ namespace, name }) => ({ place: `${namespace}/${use}`, name })),
+      (used?.[use] ?? []).map(({ namespace, name }) => ({ roleKey: `${namespace}/${use}`, name })),
     );
-    const places = Map.groupBy(needed, ({ place }) => place);
-    for (const [place, secrets] of places) {
-      this.#grantAt(place).needs.set(
+    const byRole = Map.groupBy(needed, ({ roleKey }) => roleKey);
+    for (const [roleKey, secrets] of byRole) {
+      this.#grantAt(roleKey).needs.set(
         consumer,
         secrets.map(({ name }) => name),
       );
     }
-    if (places.size === 0) this.#rolesByConsumer.delete(consumer);
-    else this.#rolesByConsumer.set(consumer, [...places.keys()]);
-    return [...new Set([...before, ...places.keys()])];
+    if (byRole.size === 0) this.#rolesByConsumer.delete(consumer);
+    else this.#rolesByConsumer.set(consumer, [...byRole.keys()]);
+    return [...new Set([...before, ...byRole.keys()])];
   }
 
-  #grantAt(place: string): Grant {
-    const grant = this.#grants.get(place) ?? { needs: new Map(), writing: Promise.resolve() };
-    this.#grants.set(place, grant);
+  #grantAt(roleKey: string): Grant {
+    const grant = this.#grants.get(roleKey) ?? { needs: new Map(), writing: Promise.resolve() };
+    this.#grants.set(roleKey, grant);
     return grant;
   }
 
@@ -122,12 +122,12 @@ export class SecretGrants {
       const own = all.filter(({ metadata }) => USES.some((use) => use === metadata.labels[USE_LABEL]));
       return new Map(own.map((one) => [`${one.metadata.namespace}/${one.metadata.labels[USE_LABEL]}`, one]));
     };
-    const known = new Map([...this.#grants].map(([place, { writing }]) => [place, writing]));
+    const known = new Map([...this.#grants].map(([roleKey, { writing }]) => [roleKey, writing]));
     const [roles, bindings] = [await list('roles'), await list('rolebindings')];
-    for (const place of new Set([...known.keys(), ...roles.keys(), ...bindings.keys()])) {
+    for (const roleKey of new Set([...known.keys(), ...roles.keys(), ...bindings.keys()])) {
       // Skip a Role that was written while the Roles were being listed, because the list has an outdated version of it.
-      if (this.#grants.get(place)?.writing !== known.get(place)) continue;
-      const [grant, role, binding] = [this.#grantAt(place), roles.get(place), bindings.get(place)];
+      if (this.#grants.get(roleKey)?.writing !== known.get(roleKey)) continue;
+      const [grant, role, binding] = [this.#grantAt(roleKey), roles.get(roleKey), bindings.get(roleKey)];
       grant.secrets = role && (this.#isOwned(role) ? (role.rules?.[0]?.resourceNames ?? []).join() : '');
       grant.accounts =
         binding && (this.#isOwned(binding) ? (binding.subjects ?? []).map(({ name }) => name).join() : '');
@@ -146,10 +146,10 @@ export class SecretGrants {
    * Updates the Role and RoleBinding for one namespace and one purpose, such as connecting to etcd. The updates run one at a time, and each
    * update writes the newest list of Secrets.
    */
-  #write(place: string): Promise<void> {
-    const grant = this.#grantAt(place);
+  #write(roleKey: string): Promise<void> {
+    const grant = this.#grantAt(roleKey);
     const written = grant.writing.then(async () => {
-      const [namespace = '', use = ''] = place.split('/');
+      const [namespace = '', use = ''] = roleKey.split('/');
       const secrets = [...new Set([...grant.needs.values()].flat())].toSorted();
       const accounts = this.#accountsFor(use);
       const access = new SecretAccess(this.#operator, {
@@ -161,7 +161,7 @@ export class SecretGrants {
       if (secrets.length === 0) {
         if ((grant.secrets ?? grant.accounts) !== undefined) await access.withdraw();
         grant.secrets = grant.accounts = undefined;
-        if (grant.needs.size === 0 && grant.writing === settled) this.#grants.delete(place);
+        if (grant.needs.size === 0 && grant.writing === settled) this.#grants.delete(roleKey);
         return;
       }
       if (grant.secrets !== secrets.join()) await access.allow(secrets);

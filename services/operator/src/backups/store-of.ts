@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { placeOfObject, storeSpecSchema } from '@etcd-ops/core';
+import { objectLocation, storeSpecSchema } from '@etcd-ops/core';
 import { secretPath } from '@etcd-ops/service-kit';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
@@ -25,7 +25,7 @@ export function allows({ metadata, spec: { allowedNamespaces = [] } }: EtcdStore
  * @throws ConditionError
  */
 export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNamespace: string): ClusterSpec['store'] {
-  const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...place } = spec;
+  const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...location } = spec;
   const { secretName: name } = credentials;
   if (name === undefined && namespace !== ownNamespace) {
     throw new ConditionError(
@@ -34,7 +34,7 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
     );
   }
   const signIn = name === undefined ? {} : { credentials: { directory: secretPath({ namespace, name }) } };
-  const parsed = storeSpecSchema().safeParse({ ...place, ...signIn });
+  const parsed = storeSpecSchema().safeParse({ ...location, ...signIn });
   if (parsed.success) return parsed.data;
   throw new ConditionError(
     'InvalidSpec',
@@ -48,5 +48,5 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
 export function storeIdentity(store: ClusterSpec['store']): string {
   const { endpoint, account } = store as { endpoint?: string; account?: string };
   const server = account ?? endpoint?.replace(/^https?:\/\//, '').replace(/\/$/, '');
-  return `${placeOfObject(store, '').replace(/\/$/, '')}${server === undefined ? '' : `@${server}`}`;
+  return `${objectLocation(store, '').replace(/\/$/, '')}${server === undefined ? '' : `@${server}`}`;
 }

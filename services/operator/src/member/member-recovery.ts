@@ -61,7 +61,7 @@ async function openContext(run: TaskRun): Promise<MemberRecoveryContext> {
     // object key.
     takeFull: async () => ({
       key: '',
-      place: cluster.name,
+      location: cluster.name,
       revision: run.status.result?.revision ?? 0,
       captured: undefined,
     }),

@@ -365,7 +365,7 @@ const specSchema = z
     ),
   );
 
-const placeSchema = z.object({
+const mountSchema = z.object({
   path: z.string().describe("The directory in etcd's container."),
   claim: z.string().describe('The PersistentVolumeClaim that contains the directory.'),
   mountPath: z.string().describe("Where etcd's container mounts that claim."),
@@ -376,11 +376,11 @@ const memberSchema = z.object({
   pod: z.string().describe('The pod that runs the member.'),
   name: z.string().describe('The name of the member in etcd.'),
   peerUrls: z.array(z.string()).describe('The peer URLs of the member.'),
-  data: placeSchema.describe('The data directory of the member.'),
-  wal: placeSchema.optional().describe('The WAL directory of the member, if it is separate from the data directory.'),
+  data: mountSchema.describe('The data directory of the member.'),
+  wal: mountSchema.optional().describe('The WAL directory of the member, if it is separate from the data directory.'),
 });
 export type PlannedMember = z.infer<typeof memberSchema>;
-export type VolumePlace = z.infer<typeof placeSchema>;
+export type VolumeLocation = z.infer<typeof mountSchema>;
 
 const planSchema = z.object({
   id: z.string().describe(`The id of this plan. To approve the plan, set the annotation ${APPROVAL} to this id.`),

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { describeError, parseInitialCluster } from '@etcd-ops/core';
-import type { PlannedMember, TaskSpec, VolumeOptions, VolumePlace } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskSpec, VolumeLocation, VolumeOptions } from '../resources/etcd-task.ts';
 import { TaskFailure } from '../tasks/task-run.ts';
 import { EtcdFlags, UNRESOLVED, type Pod, type Setting } from './etcd-flags.ts';
 import { isOrdered } from './member-pods.ts';
@@ -177,24 +177,24 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): Plan
       `The container ${container.name} has a --wal-dir whose value the operator cannot determine. Write the value as a plain, absolute path.`,
     );
   }
-  const placeOf = (path: string) =>
-    volumePlace(posix.normalize(path).replace(/(?<=.)\/$/, ''), pod, flags, surroundings);
+  const locate = (path: string) =>
+    locateOnVolume(posix.normalize(path).replace(/(?<=.)\/$/, ''), pod, flags, surroundings);
   return {
     pod: pod.name,
     name,
     peerUrls,
-    data: placeOf(dataDir),
-    ...(walDir === undefined ? {} : { wal: placeOf(walDir) }),
+    data: locate(dataDir),
+    ...(walDir === undefined ? {} : { wal: locate(walDir) }),
   };
 }
 
 /** Finds the PersistentVolumeClaim and the mount that hold a directory of etcd's container. */
-function volumePlace(
+function locateOnVolume(
   path: string,
   pod: Pod,
   flags: EtcdFlags,
   { set, container, isAlone }: MemberContext,
-): VolumePlace {
+): VolumeLocation {
   const [mount] = (container.volumeMounts ?? [])
     .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
     .toSorted((left, right) => right.mountPath.length - left.mountPath.length);

@@ -4,7 +4,7 @@ import { raisedTerm } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { environmentName, parseSecretPath } from '@etcd-ops/service-kit';
 import { OWN_LABELS } from '../operator.ts';
-import { volumeOptionsOf, type EtcdTask, type PlannedMember, type VolumePlace } from '../resources/etcd-task.ts';
+import { volumeOptionsOf, type EtcdTask, type PlannedMember, type VolumeLocation } from '../resources/etcd-task.ts';
 import { GROUP, ownerReference, type Metadata } from '../resources/fields.ts';
 import { stepMs } from '../tasks/steps.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
@@ -132,8 +132,8 @@ export class VolumeJobs {
       const name = this.#nameOf(step, index);
       const job = await api.get<Job>(`${this.#jobs}/${name}`);
       try {
-        const place = { member, node: nodes?.get(member.pod) };
-        jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, place, set))));
+        const target = { member, node: nodes?.get(member.pod) };
+        jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, target, set))));
       } catch (error) {
         // An exhausted quota is not a permanent failure, because the Jobs of the previous step may still count against the quota.
         if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step))) {
@@ -416,7 +416,7 @@ class Mounts {
   }
 
   /** Mounts the PersistentVolumeClaim that contains a directory, and returns the path of that directory in the Job's container. */
-  ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumePlace): string {
+  ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumeLocation): string {
     const name = this.#volumeOfClaim.get(claim) ?? purpose;
     const mode = this.#access === 'read' && { readOnly: true };
     const source =

@@ -26,7 +26,7 @@ const LOG_GROWTH_BYTES = 4 * WAL_FILE_BYTES;
 export async function planSpace(run: TaskRun, members: readonly PlannedMember[], database: NewDatabase | undefined) {
   const directories = members.flatMap(({ data, wal }) => directoriesOf(data, wal));
   const volumes = await Promise.all(
-    [...Map.groupBy(directories, ({ place }) => place.claim)].map(async ([claim, onClaim]) => ({
+    [...Map.groupBy(directories, ({ location }) => location.claim)].map(async ([claim, onClaim]) => ({
       claim,
       neededBytes: database && neededSpace(onClaim, database),
       capacityBytes: await capacityOf(run, claim),
@@ -165,14 +165,14 @@ function adviseOnSpace(run: TaskRun, claims: readonly string[], reports?: readon
 async function disksOf(run: TaskRun, reports: readonly MemberReport[], database: NewDatabase) {
   const measured = [];
   for (const { member, node, atMs, directories } of reports) {
-    for (const [index, { place, content }] of directoriesOf(member.data, member.wal).entries()) {
+    for (const [index, { location, content }] of directoriesOf(member.data, member.wal).entries()) {
       const { disk, freeBytes, totalBytes, releasedBytes } = directories[index]!;
       if (freeBytes === undefined) continue;
       // Assume that several volumes share a disk only if the disk is larger than the PersistentVolumeClaim. Comparing device ids is not
       // enough, because volumes with separate quotas may report the same device.
-      const mayBeShared = totalBytes > ((await capacityOf(run, place.claim)) ?? Infinity);
-      const key = mayBeShared ? `${node} ${disk}` : place.claim;
-      measured.push({ key, claim: place.claim, content, atMs, freeBytes, releasedBytes });
+      const mayBeShared = totalBytes > ((await capacityOf(run, location.claim)) ?? Infinity);
+      const key = mayBeShared ? `${node} ${disk}` : location.claim;
+      measured.push({ key, claim: location.claim, content, atMs, freeBytes, releasedBytes });
     }
   }
   return [...Map.groupBy(measured, ({ key }) => key).values()].map((onDisk) => ({

@@ -17,7 +17,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     // Clear the alarms, because an alarm of the old cluster would keep the restored cluster from accepting writes.
     const changes = { bumpRevision: settings.jobBumpRevision, markCompacted: true, clearAlarms: true };
     await using planned = await planFrom(store, settings, changes, signal);
-    const place = {
+    const destination = {
       dataDirs: [{ member: settings.jobMember, ...staged }],
       initialCluster: parseInitialCluster(settings.jobInitialCluster),
       token: settings.jobClusterToken,
@@ -25,7 +25,7 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     };
     // Skip the check of encryption keys. etcd is down during this step, and the plan that the user approved already included that check's
     // warnings.
-    await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, place, { signal });
+    await applyClusterRestore({ ...planned, keyEvidence: { kind: 'none' } }, destination, { signal });
     await requireVolumeSpace(inPlaceTarget(settings), WRITTEN);
   });
 }

@@ -22,7 +22,7 @@ test.for(distinctEtcdVersions())(
       const context: MemberRecoveryContext = {
         access,
         signal: new AbortController().signal,
-        takeFull: async () => ({ key: 'full', revision: 2, place: 'here', captured: 2 }),
+        takeFull: async () => ({ key: 'full', revision: 2, location: 'here', captured: 2 }),
         onProgress: async ({ kind }) => {
           if (kind !== 'start') {
             return;

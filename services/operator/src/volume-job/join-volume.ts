@@ -9,16 +9,16 @@ import { requireVolumeSpace } from './measure-volume.ts';
  * Moves the data of a replaced member aside, and writes the identity of the new member to the volume. It is safe to run again at any time.
  */
 export async function joinVolume(settings: JobSettings): Promise<void> {
-  const place = inPlaceTarget(settings);
+  const target = inPlaceTarget(settings);
   const { jobMemberId, jobClusterId } = settings;
-  if (!isFilled(place) && !existsSync(join(place.dataDir, asideName(place.id)))) {
-    await fillMember(place, async (staged) => {
-      await requireVolumeSpace(place, { bytes: settings.jobDatabaseBytes });
+  if (!isFilled(target) && !existsSync(join(target.dataDir, asideName(target.id)))) {
+    await fillMember(target, async (staged) => {
+      await requireVolumeSpace(target, { bytes: settings.jobDatabaseBytes });
       await writeJoiningMember(
         { memberId: BigInt(`0x${jobMemberId}`), clusterId: BigInt(`0x${jobClusterId}`) },
         staged,
       );
     });
   }
-  await swapMember(place);
+  await swapMember(target);
 }

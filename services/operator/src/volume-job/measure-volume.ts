@@ -25,11 +25,11 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
     bytes: bytesOf(paths),
     isNeeded: isNeeded || undefined,
   }));
-  const directories = (await readDisks(member)).map(({ place, content, disk, freeBytes, totalBytes }) => {
+  const directories = (await readDisks(member)).map(({ location, content, disk, freeBytes, totalBytes }) => {
     // Count two kinds of file as free space, because they are removed before the restored data is written. etcd removes its preallocated
     // WAL file when it stops (file_pipeline.go). The step `fill` removes abandoned files.
-    const ahead = pathsIn(content === 'wal' ? place : join(place, 'member', 'wal'), /^[01]\.tmp$/);
-    const releasedBytes = bytesOf([...ahead, ...pathsIn(place, STAGED)]);
+    const ahead = pathsIn(content === 'wal' ? location : join(location, 'member', 'wal'), /^[01]\.tmp$/);
+    const releasedBytes = bytesOf([...ahead, ...pathsIn(location, STAGED)]);
     return { disk, freeBytes: freeBytes === Infinity ? undefined : freeBytes, totalBytes, releasedBytes };
   });
   return {
@@ -56,7 +56,7 @@ export async function requireVolumeSpace(member: InPlace, database: NewDatabase)
 async function readDisks({ dataDir, walDir }: InPlace) {
   return await Promise.all(
     directoriesOf(dataDir, walDir).map(async (directory) => {
-      const path = nearestExisting(directory.place);
+      const path = nearestExisting(directory.location);
       const space = await readDiskSpace(path);
       return { ...directory, ...space, disk: `${statSync(path).dev}/${space.totalBytes}` };
     }),

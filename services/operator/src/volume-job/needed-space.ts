@@ -30,11 +30,14 @@ export function neededSpace(
 }
 
 /** Lists the directories of a member. `wal` is undefined if the WAL is inside the data directory. */
-export function directoriesOf<Place>(data: Place, wal: Place | undefined): { place: Place; content: Content }[] {
+export function directoriesOf<Location>(
+  data: Location,
+  wal: Location | undefined,
+): { location: Location; content: Content }[] {
   return wal === undefined
-    ? [{ place: data, content: 'both' }]
+    ? [{ location: data, content: 'both' }]
     : [
-        { place: data, content: 'data' },
-        { place: wal, content: 'wal' },
+        { location: data, content: 'data' },
+        { location: wal, content: 'wal' },
       ];
 }

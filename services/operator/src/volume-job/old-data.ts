@@ -43,8 +43,8 @@ export async function findOldData(
 }
 
 /** Removes the named folders. It writes nothing, so it works on a full volume, and it may run again at any time. */
-export async function removeOldData(place: InPlace, names: readonly string[]): Promise<void> {
-  const ordered = await findOldData(place, names);
+export async function removeOldData(target: InPlace, names: readonly string[]): Promise<void> {
+  const ordered = await findOldData(target, names);
   const needed = ordered.find(({ isNeeded }) => isNeeded);
   if (needed !== undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `etcd or an unfinished restore needs ${needed.name}` });

@@ -55,20 +55,20 @@ function asVolumeFullError(error: unknown): EtcdOpsError | undefined {
 /** Runs the step, and returns the text for the last line of the Job's log. */
 async function runStep(settings: JobSettings, openStore: typeof openServedStore, signal: AbortSignal): Promise<string> {
   const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
-  const [place, folders] = [inPlaceTarget(settings), settings.jobFolders?.split(',')];
+  const [target, folders] = [inPlaceTarget(settings), settings.jobFolders?.split(',')];
   if (jobStep === 'measure') {
-    return `The volume is measured. ${JSON.stringify(await measureVolume(place, folders))}`;
+    return `The volume is measured. ${JSON.stringify(await measureVolume(target, folders))}`;
   }
   if (jobStep === 'remove') {
-    await removeOldData(place, folders ?? []);
+    await removeOldData(target, folders ?? []);
     return 'The old data is removed.';
   }
   if (jobStep === 'discard') {
-    await discardFill(place);
+    await discardFill(target);
     return 'The restored data is removed.';
   }
   if (jobStep === 'swap') {
-    await swapMember(place);
+    await swapMember(target);
     return 'The restored data is in place.';
   }
   if (jobStep === 'join') {
@@ -82,6 +82,6 @@ async function runStep(settings: JobSettings, openStore: typeof openServedStore,
   }
   await fillVolume(settings, store, signal);
   // Ignore a failed measurement, because unreadable old data may be the reason for this restore.
-  const report = await measureVolume(place, []).then(JSON.stringify, () => '');
+  const report = await measureVolume(target, []).then(JSON.stringify, () => '');
   return `Revision ${jobRevision} is restored for ${jobMember}. ${report}`;
 }

@@ -1,5 +1,5 @@
 import { BUS_READS, clusterKey, clusterSpecs, readLastApply, type FleetAnswer } from '@etcd-ops/bus';
-import { fetchAll, monotonicMs, responseTimeout, storePlace, stretched, withTimeout } from '@etcd-ops/core';
+import { fetchAll, monotonicMs, responseTimeout, storeLocationKey, stretched, withTimeout } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { readable } from '../readable.ts';
 import { findForgotten } from './forgotten-clusters.ts';
@@ -57,11 +57,11 @@ export class ApplyReview {
   async #search(): Promise<void> {
     const { clusters, openStore, clock } = this.#context;
     const options = { nowMs: clock.now(), signal: AbortSignal.any([this.#stop, responseTimeout(SEARCH_TIMEOUT_MS)]) };
-    const stores = [...Map.groupBy(clusters.all(), ({ store }) => storePlace(store))];
+    const stores = [...Map.groupBy(clusters.all(), ({ store }) => storeLocationKey(store))];
     await Promise.allSettled(
-      stores.map(async ([place, specs]) => {
+      stores.map(async ([location, specs]) => {
         const own = specs.map(({ name }) => name);
-        this.#forgotten.set(place, await findForgotten(await openStore(specs[0]!.store), own, options));
+        this.#forgotten.set(location, await findForgotten(await openStore(specs[0]!.store), own, options));
       }),
     );
   }

@@ -73,7 +73,7 @@ export class ClusterViews implements AsyncDisposable {
     // Read the retention policy in effect from the cluster record in the repository. That policy may keep more backups than the cluster's
     // settings do. If the record cannot be read, the policy in effect is unknown.
     const inForce = await readClusterRecord(store, cluster, { signal: responseTimeout(RECORD_TIMEOUT_MS) })
-      .then((record) => findRetention(record, { spec, place: spec.store }))
+      .then((record) => findRetention(record, { spec, location: spec.store }))
       .catch(() => undefined);
     this.#reads.add(
       new RepositorySource({
@@ -101,21 +101,24 @@ interface ViewArguments {
   query: unknown;
 }
 
-const VIEW_READERS: Readonly<Record<ViewName, (reads: LocalReads, place: ViewArguments) => Promise<unknown>>> = {
+const VIEW_READERS: Readonly<Record<ViewName, (reads: LocalReads, momentRef: ViewArguments) => Promise<unknown>>> = {
   timeline: async (reads, { cluster }) => await reads.timeline(cluster),
   activity: async (reads, { cluster, query }) => await reads.activity(cluster, parse(activityQuerySchema, query)),
   findMoment: async (reads, { cluster, query }) => await reads.findMoment(cluster, parse(findMomentQuerySchema, query)),
   history: async (reads, { cluster, query }) => await reads.history(cluster, parse(historyQuerySchema, query)),
   deleted: async (reads, { cluster, query }) => await reads.deleted(cluster, parse(deletedQuerySchema, query)),
-  open: async (reads, place) => await reads.open(momentOf(place)),
-  tree: async (reads, place) => await reads.tree(momentOf(place), parse(treeQuerySchema, place.query)),
-  usage: async (reads, place) => await reads.usage(momentOf(place), parse(usageQuerySchema, place.query)),
-  search: async (reads, place) => await reads.search(momentOf(place), parse(searchQuerySchema, place.query)),
-  searchValues: async (reads, place) =>
-    await reads.searchValues(momentOf(place), parse(valueSearchQuerySchema, place.query)),
-  value: async (reads, place) => await reads.value(momentOf(place), parse(valueQuerySchema, place.query)),
-  plan: async (reads, place) => await reads.planAgainstBackup(momentOf(place), parse(planRequestSchema, place.query)),
-  past: async (reads, place) => await reads.keysToUndelete(momentOf(place), parse(planRequestSchema, place.query)),
+  open: async (reads, momentRef) => await reads.open(momentOf(momentRef)),
+  tree: async (reads, momentRef) => await reads.tree(momentOf(momentRef), parse(treeQuerySchema, momentRef.query)),
+  usage: async (reads, momentRef) => await reads.usage(momentOf(momentRef), parse(usageQuerySchema, momentRef.query)),
+  search: async (reads, momentRef) =>
+    await reads.search(momentOf(momentRef), parse(searchQuerySchema, momentRef.query)),
+  searchValues: async (reads, momentRef) =>
+    await reads.searchValues(momentOf(momentRef), parse(valueSearchQuerySchema, momentRef.query)),
+  value: async (reads, momentRef) => await reads.value(momentOf(momentRef), parse(valueQuerySchema, momentRef.query)),
+  plan: async (reads, momentRef) =>
+    await reads.planAgainstBackup(momentOf(momentRef), parse(planRequestSchema, momentRef.query)),
+  past: async (reads, momentRef) =>
+    await reads.keysToUndelete(momentOf(momentRef), parse(planRequestSchema, momentRef.query)),
 };
 
 function momentOf({ cluster, moment }: ViewArguments): { cluster: string; moment: string } {

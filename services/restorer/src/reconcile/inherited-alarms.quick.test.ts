@@ -37,8 +37,8 @@ describe('a deletion alarm from before the watcher started', skipFor(missingServ
       nowMs,
       untilMs: nowMs + 3_600_000,
     });
-    const place = { provider: 'Local', bucket: dir.file('store') };
-    const spec = clusterSpecSchema.parse({ version: 1, name: 'test', endpoints: etcd.endpoints, store: place });
+    const location = { provider: 'Local', bucket: dir.file('store') };
+    const spec = clusterSpecSchema.parse({ version: 1, name: 'test', endpoints: etcd.endpoints, store: location });
     const alarms = new InheritedAlarms();
     const review = async (watchedMs: number): Promise<boolean> => {
       const report = { watchedSince: new Date(watchedMs).toISOString(), capture: { watching: true } } as ClusterReport;

@@ -17,7 +17,7 @@ const MOMENT = [
   ...'revision timeline snapshot destination allowOlder lastChange deletion prefix'.split(' '),
   ...'beforeDelete beforeDeletePrefix beforeDeleteNamespace beforeDeleteSelected'.split(' '),
 ];
-const PLACES = ['dataDir', 'dataDirs', 'walDir', 'startFiles'];
+const PATH_FIELDS = ['dataDir', 'dataDirs', 'walDir', 'startFiles'];
 const BUMPS = ['safeBump', 'bumpRevision', 'markCompacted'];
 
 /**
@@ -101,15 +101,15 @@ function restoreProposals(given: Proposal, root: string | undefined): Proposal[]
     { allMembers: true },
     'The field "allMembers" makes the restore write a data directory for each member.',
   );
-  if (![...BUMPS, ...PLACES, 'allMembers'].some(has)) {
+  if (![...BUMPS, ...PATH_FIELDS, 'allMembers'].some(has)) {
     const note =
       'The field "safeBump" bumps the revision and compacts the restored data, so that Kubernetes and other watching clients reload their caches.';
     all = changed(all, { safeBump: true }, note);
   }
   const inNewFolder = `The data is restored into a new directory below ${root}, and the running cluster is not changed.`;
-  const allAnew = changed(without(all, [...PLACES, 'name', 'initialAdvertisePeerUrls']), {}, inNewFolder);
+  const allAnew = changed(without(all, [...PATH_FIELDS, 'name', 'initialAdvertisePeerUrls']), {}, inNewFolder);
   const dataDir = join(root ?? '/', `restore-${randomUUID().slice(0, 8)}`);
-  const oneAnew = changed(without(same, PLACES), { dataDir }, inNewFolder);
+  const oneAnew = changed(without(same, PATH_FIELDS), { dataDir }, inNewFolder);
   const isOfOne = has('name') || same.fields['allMembers'] === false;
   const others = Object.keys(same.fields).filter((name) => name !== 'cluster' && !MOMENT.includes(name));
   return [

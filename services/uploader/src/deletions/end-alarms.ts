@@ -52,8 +52,8 @@ export async function awaitContent(
       asked.map(({ key }) => key),
       deletion.revision,
     );
-    const content = asked.filter(({ location }, place) => {
-      const object = before[place];
+    const content = asked.filter(({ location }, nth) => {
+      const object = before[nth];
       return object === 'unknown'
         ? LASTING_KINDS.has(location.kind)
         : isLiveObject(object) && factsOf(object!).owners.length === 0;

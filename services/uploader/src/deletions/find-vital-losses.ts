@@ -146,9 +146,9 @@ async function readMountedClaims(
     if (keys === undefined || keys.length === CLAIM_USERS_MAX) return 'unknown';
     for (const [index, user] of (await readObjects(cluster, keys, since)).entries()) {
       if (user === 'unknown') return user;
-      const place = locateObject(keys[index]!, registry);
-      if (user === undefined || place === undefined || isFinished(place.kind, user)) continue;
-      for (const key of claimKeysOf(place, user)) mounted.add(key);
+      const userLocation = locateObject(keys[index]!, registry);
+      if (user === undefined || userLocation === undefined || isFinished(userLocation.kind, user)) continue;
+      for (const key of claimKeysOf(userLocation, user)) mounted.add(key);
     }
   }
   return mounted;

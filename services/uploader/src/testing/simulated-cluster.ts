@@ -98,9 +98,9 @@ export class SimulatedCluster {
     const encoder = new DeltaEncoder({ clusterId: 1n, timeline: 1, epoch: '0'.repeat(32), codec: 'none' });
     encoder.addRows(rows);
     for (const time of times) encoder.addTime(time.revision, time.observedMs);
-    const place = { cluster: 'prod', timeline: 1 };
-    await this.#store.put(deltaKey({ ...place, first, last, lastObservedMs: observedMs }), encoder.finish().bytes);
-    if (review.summary !== undefined) await putSummary(this.#store, review.summary, place);
+    const position = { cluster: 'prod', timeline: 1 };
+    await this.#store.put(deltaKey({ ...position, first, last, lastObservedMs: observedMs }), encoder.finish().bytes);
+    if (review.summary !== undefined) await putSummary(this.#store, review.summary, position);
     if (!this.raisesAlarms) return;
     const logger = createLogger({ level: 'error', name: 'test' });
     const task = {

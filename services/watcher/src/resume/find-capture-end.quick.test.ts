@@ -52,8 +52,8 @@ class Stage implements AsyncDisposable {
     await writer.publish({ ...common, kind: 'start', revision: 10, cause: 'first' });
     for (let revision = 11; revision <= 20; revision++) {
       const rowBlock = new RowBlockBuilder().take();
-      const place = { first: revision, last: revision, rowBlock, leases: [], digestRows: 1 };
-      await writer.publish({ ...common, ...place, kind: 'rows' });
+      const position = { first: revision, last: revision, rowBlock, leases: [], digestRows: 1 };
+      await writer.publish({ ...common, ...position, kind: 'rows' });
     }
     return new Stage(bus, new LocalStore(dir.file('store')), stack.move());
   }
@@ -68,8 +68,8 @@ class Stage implements AsyncDisposable {
 
   async position(timeline: number, revision: number): Promise<void> {
     const updatedAt = new Date().toISOString();
-    const place = { version: 1, timeline, revision, digest: DIGEST, sequence: 1, updatedAt } as const;
-    await positions(this.bus).put(positionKey(CLUSTER), place);
+    const position = { version: 1, timeline, revision, digest: DIGEST, sequence: 1, updatedAt } as const;
+    await positions(this.bus).put(positionKey(CLUSTER), position);
   }
 
   async lose(...sequences: number[]): Promise<void> {

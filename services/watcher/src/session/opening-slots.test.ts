@@ -7,12 +7,12 @@ useRealTimeouts();
 const never = new AbortController().signal;
 
 function fixture(slots: number) {
-  const places = new OpeningSlots({ slots, lentMsMax: 1_000 });
+  const opening = new OpeningSlots({ slots, lentMsMax: 1_000 });
   const inside: string[] = [];
   const come = async (name: string, signal = never): Promise<Disposable> => {
-    const place = await places.take(signal);
+    const slot = await opening.take(signal);
     inside.push(name);
-    return place;
+    return slot;
   };
   return { come, inside };
 }

@@ -3,7 +3,7 @@ import type { Random } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { describeVerdict, STATED_LAG_MS } from '../oracle/oracle.ts';
 import { ACTS, type ActName } from './acts.ts';
-import { eventsOf } from './harmless/places.ts';
+import { eventsOf } from './harmless/observers.ts';
 import { copyFolder } from './host.ts';
 import { startSite, type Site } from './site.ts';
 

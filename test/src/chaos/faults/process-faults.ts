@@ -56,12 +56,12 @@ const drainService: FaultMaker = (random, world) => {
 };
 
 const fillDisk: FaultMaker = (random, world) => {
-  const place = random.pick(['store', 'spool'] as const);
+  const disk = random.pick(['store', 'spool'] as const);
   return {
-    text: `no space left for the ${place}`,
+    text: `no space left for the ${disk}`,
     begin: async () => {
       for (const service of world.servicesOf('uploader')) {
-        const directory = place === 'store' ? world.bucket : service.spoolDirectory;
+        const directory = disk === 'store' ? world.bucket : service.spoolDirectory;
         await service.setFaults({ ...NO_FAULTS, diskFull: [directory] });
       }
     },

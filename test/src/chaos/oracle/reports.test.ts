@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { countAnswers, judgeReports, type Answer, type Duty, type Evidence, type Report } from './reports.ts';
 
 const LATE: Report = { id: 'not-stored', isCritical: true, cluster: 'prod', message: 'Late.' };
-const DUTY: Duty = { place: 'status', cluster: 'prod', ids: ['not-stored'], faultMs: 100_000, limitMs: 60_000 };
+const DUTY: Duty = { observer: 'status', cluster: 'prod', ids: ['not-stored'], faultMs: 100_000, limitMs: 60_000 };
 
 function answerAt(second: number, more: Partial<Answer> = {}): Answer {
   const fromMs = second * 1_000;
-  return { place: 'status', machine: 'm1', kind: 'known', reports: [], fromMs, untilMs: fromMs + 1_000, ...more };
+  return { observer: 'status', machine: 'm1', kind: 'known', reports: [], fromMs, untilMs: fromMs + 1_000, ...more };
 }
 
 function evidenceOf(more: Partial<Evidence>): Evidence {
@@ -36,7 +36,7 @@ describe('a critical report', () => {
   });
 });
 
-describe('a place', () => {
+describe('an observer', () => {
   const acts = [{ name: 'reboot', fromMs: 10_000, untilMs: 20_000 }];
   const judge = (...answers: Answer[]): string[] => judgeReports(evidenceOf({ answers, acts }));
   const unknown = answerAt(15, { kind: 'unknown', reason: 'no daemon' });
@@ -47,7 +47,7 @@ describe('a place', () => {
   });
 
   test('does not pass if it was asked only before and after an act', () => {
-    expect(judge(answerAt(5), answerAt(15, { place: 'check' }), answerAt(25))).toEqual([
+    expect(judge(answerAt(5), answerAt(15, { observer: 'check' }), answerAt(25))).toEqual([
       'status gave no answer during reboot',
     ]);
   });
@@ -83,7 +83,7 @@ describe('a real fault', () => {
     expect(judge(answers)).toEqual([expect.stringContaining('status misses the fault of prod')]);
   });
 
-  test('may be unknown to a place that has lost its source', () => {
+  test('may be unknown to an observer that has lost its source', () => {
     expect(judge([answerAt(160, { kind: 'unknown' })], { ...DUTY, mayNotKnow: true })).toEqual([]);
   });
 

@@ -42,11 +42,14 @@ function worldOf(random: Random): WorldOptions {
 }
 
 function roundsOf({ encrypted, kms = false }: WorldOptions, random: Random): Round[] {
-  const drawn = (Object.keys(ACCIDENTS) as AccidentName[]).map((accident) => ({ accident, place: random.fraction() }));
+  const drawn = (Object.keys(ACCIDENTS) as AccidentName[]).map((accident) => ({
+    accident,
+    clusterFlags: random.fraction(),
+  }));
   // A rotation cannot rewrite the API server's own tables, which a wildcard encrypts, too.
   const rotates = encrypted.length > 0 && !encrypted.includes('*.*');
   return drawn
-    .toSorted((left, right) => left.place - right.place)
+    .toSorted((left, right) => left.clusterFlags - right.clusterFlags)
     .map(({ accident }) => ({
       seed: random.integer(1, 999_999),
       accident,

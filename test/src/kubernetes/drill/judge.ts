@@ -101,8 +101,8 @@ function lacksNamedOwner({ path, object }: Listed, states: States, mentions: rea
 }
 
 function isKeyOf(key: string, { plural, object: { metadata } }: Listed): boolean {
-  const place = metadata.namespace === undefined ? '' : `/${metadata.namespace}`;
-  return key.includes(`/${plural}/`) && key.endsWith(`${place}/${metadata.name}`);
+  const namespacePart = metadata.namespace === undefined ? '' : `/${metadata.namespace}`;
+  return key.includes(`/${plural}/`) && key.endsWith(`${namespacePart}/${metadata.name}`);
 }
 
 function differenceOf({ path, object }: Listed, { before, damaged, after }: States): string | undefined {

@@ -41,11 +41,11 @@ export class RecordedPage {
     return this.#blocksOf(this.#read(), this.#path);
   }
 
-  #blocksOf(text: string, place: string): NextBlock {
+  #blocksOf(text: string, source: string): NextBlock {
     const blocks = [...text.matchAll(RECORDED_BLOCK)];
     return async (variables = {}) => {
       const [, , kind = '', block] = blocks.shift() ?? [];
-      if (block === undefined) throw new Error(`${place} has no further block`);
+      if (block === undefined) throw new Error(`${source} has no further block`);
       let output = '';
       for (const command of commandsOf(kind, block)) {
         output = await this.#shell(command, variables);

@@ -10,8 +10,8 @@ test.each(recordedReleases())('messages, subjects, routes, variables, events and
 });
 
 test('the records cover every kind of interface', () => {
-  const places = recordedReleases().flatMap((release) => Object.keys(readRecorded(release)));
-  const kinds = new Set(places.map((place) => place.split(' ')[0]!));
+  const sections = recordedReleases().flatMap((release) => Object.keys(readRecorded(release)));
+  const kinds = new Set(sections.map((section) => section.split(' ')[0]!));
   expect([...kinds].toSorted()).toEqual([
     'exit',
     'log',
@@ -24,7 +24,7 @@ test('the records cover every kind of interface', () => {
   ]);
 });
 
-test('a lost place, a lost name and a new required field are breaks, and additions are not', () => {
+test('a lost section, a lost name and a new required field are breaks, and additions are not', () => {
   const released = { a: ['x'], b: ['x', 'y'], 'b requires': ['x'], 'c requires': ['x'] };
   const changed = { b: ['x', 'z'], 'b requires': ['x', 'z'], 'c requires': [], d: ['x'] };
   expect(findBreaks(released, changed)).toEqual(['a is gone', 'b lost y', 'b requires z']);

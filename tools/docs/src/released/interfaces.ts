@@ -51,19 +51,21 @@ export const REQUIRES = ' requires';
 export const PATTERN = '~';
 
 export function listInterfaces(declared: Declarations): Interfaces {
-  const places: (readonly [string, readonly string[]])[] = [
+  const sections: (readonly [string, readonly string[]])[] = [
     ...declared.messages.flatMap(({ title, schema }) => {
       const json = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
       // Use only the first part of the title, because the rest is a description that may change.
-      const place = `message ${title.replaceAll('`', '').replace(/, (?!request$|answer$).*/, '')}`;
-      return title.endsWith(', request') ? requestPlaces(place, json) : [[place, fieldNames(json)] as const];
+      const section = `message ${title.replaceAll('`', '').replace(/, (?!request$|answer$).*/, '')}`;
+      return title.endsWith(', request') ? requestSections(section, json) : [[section, fieldNames(json)] as const];
     }),
     ...declared.roles.map(({ name, publish, subscribe }) => {
       const subjects = [...publish, ...subscribe].filter((subject) => subject.startsWith('etcdops.'));
       return [`subjects of ${name}`, subjects] as const;
     }),
     ...Object.entries(declared.routes).flatMap(([path, methods]) =>
-      Object.entries(methods).flatMap(([method, route]) => routePlaces(`route ${method.toUpperCase()} ${path}`, route)),
+      Object.entries(methods).flatMap(([method, route]) =>
+        routeSections(`route ${method.toUpperCase()} ${path}`, route),
+      ),
     ),
     ...Object.entries(declared.resources).map(([kind, schema]) => [`resource ${kind}`, fieldNames(schema)] as const),
     ...Object.entries(declared.variables).map(([service, names]) => [`variables of ${service}`, names] as const),
@@ -71,16 +73,18 @@ export function listInterfaces(declared: Declarations): Interfaces {
     ...declared.metrics.map(({ name, type, labels }) => [`metric ${name}`, [type, ...labelNames(labels)]] as const),
     ['exit codes', Object.entries(declared.errors).map(([code, { exit }]) => `${code}=${exit}`)],
   ];
-  return Object.fromEntries(places.map(([place, names]) => [place, [...new Set(names)].toSorted()]));
+  return Object.fromEntries(sections.map(([section, names]) => [section, [...new Set(names)].toSorted()]));
 }
 
 /** Returns a sentence for each change that would break a program written against the release. */
 export function findBreaks(released: Interfaces, today: Interfaces): string[] {
-  return Object.entries(released).flatMap(([place, names]) => {
-    const kept = today[place];
-    if (kept === undefined) return `${place} is gone`;
-    if (place.endsWith(REQUIRES)) return kept.filter((name) => !names.includes(name)).map((name) => `${place} ${name}`);
-    return names.filter((name) => !isKept(name, kept)).map((name) => `${place} lost ${name}`);
+  return Object.entries(released).flatMap(([section, names]) => {
+    const kept = today[section];
+    if (kept === undefined) return `${section} is gone`;
+    if (section.endsWith(REQUIRES)) {
+      return kept.filter((name) => !names.includes(name)).map((name) => `${section} ${name}`);
+    }
+    return names.filter((name) => !isKept(name, kept)).map((name) => `${section} lost ${name}`);
   });
 }
 
@@ -92,14 +96,14 @@ function labelNames(labels: Declarations['metrics'][number]['labels']): string[]
   ]);
 }
 
-function requestPlaces(place: string, schema: JsonSchema): (readonly [string, string[]])[] {
+function requestSections(section: string, schema: JsonSchema): (readonly [string, string[]])[] {
   return [
-    [place, fieldNames(schema)],
-    [`${place}${REQUIRES}`, schema.required ?? []],
+    [section, fieldNames(schema)],
+    [`${section}${REQUIRES}`, schema.required ?? []],
   ];
 }
 
-function routePlaces(place: string, { parameters = [], requestBody, responses }: Route) {
+function routeSections(section: string, { parameters = [], requestBody, responses }: Route) {
   const bodies = (one: Content | undefined): JsonSchema[] =>
     Object.values(one?.content ?? {}).map(({ schema = {} }) => schema);
   const request = {
@@ -112,7 +116,7 @@ function routePlaces(place: string, { parameters = [], requestBody, responses }:
   };
   const successes = Object.entries(responses ?? {}).filter(([status]) => status.startsWith('2'));
   const answer = { anyOf: successes.flatMap(([, response]) => bodies(response)) };
-  return [...requestPlaces(place, request), [`${place}, answer`, fieldNames(answer)] as const];
+  return [...requestSections(section, request), [`${section}, answer`, fieldNames(answer)] as const];
 }
 
 /** Returns true if a released name still exists. An enum value also counts if its field is now a string whose pattern matches the value. */

@@ -19,8 +19,8 @@ export function readRecorded(release: string): Interfaces {
     .split('\n');
   return Object.fromEntries(
     lines.map((line) => {
-      const [place = '', names] = line.replace(/:$/, '').split(': ');
-      return [place, names?.split(' ') ?? []];
+      const [section = '', names] = line.replace(/:$/, '').split(': ');
+      return [section, names?.split(' ') ?? []];
     }),
   );
 }
@@ -29,13 +29,13 @@ export function record(release: string, interfaces: Interfaces): void {
   const earlier = recordedReleases()
     .filter((one) => one !== release)
     .map(readRecorded);
-  const lines = Object.entries(interfaces).flatMap(([place, names]) => {
-    const lists = earlier.map((one) => one[place]).filter((list) => list !== undefined);
+  const lines = Object.entries(interfaces).flatMap(([section, names]) => {
+    const lists = earlier.map((one) => one[section]).filter((list) => list !== undefined);
     const known = new Set(lists.flat());
     const added = names.filter((name) => !known.has(name) && !name.includes(PATTERN));
-    const isSame = added.length === 0 && (!place.endsWith(REQUIRES) || names.length === known.size);
+    const isSame = added.length === 0 && (!section.endsWith(REQUIRES) || names.length === known.size);
     if (lists.length > 0 && isSame) return [];
-    return `${[`${place}:`, ...(place.endsWith(REQUIRES) ? names : added)].join(' ')}\n`;
+    return `${[`${section}:`, ...(section.endsWith(REQUIRES) ? names : added)].join(' ')}\n`;
   });
   writeFileSync(join(FIXTURES, `interfaces-${release}.txt`), lines.join(''));
 }

@@ -141,8 +141,8 @@ export class RepositorySource implements ClusterSource {
     const { store, identities } = this.#options;
     if (to.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], to.key);
     const { plan } = await resolveMoment({ store, inventory, identities, unstored }, to, { allowOlder: true });
-    const place = { timeline: plan.timeline, revision: plan.revision };
-    return { id: momentId(place), ...place, ...isoTime(plan.latestObservedMs), ...sendWarnings(plan.warnings) };
+    const position = { timeline: plan.timeline, revision: plan.revision };
+    return { id: momentId(position), ...position, ...isoTime(plan.latestObservedMs), ...sendWarnings(plan.warnings) };
   }
 
   async open({ revision, timeline }: StateId, options: OpenOptions): Promise<StoredMoment> {

@@ -1,16 +1,16 @@
 import type { PlanRequest } from '../schemas/undelete-plan.ts';
 import { requestFields, type UndeleteRequest } from '../../undelete/undelete-request.ts';
-import type { MomentPlace } from '../reads.ts';
+import type { MomentRef } from '../reads.ts';
 import { parseMomentId } from '../sources/cluster-source.ts';
 
 /**
  * Converts a console request into an `UndeleteRequest`. The console sends the point in time in the URL, and the keys in `select`. All other
  * options have the same names in both requests.
  */
-export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan?: string }): UndeleteRequest {
+export function undeleteRequestAt(momentRef: MomentRef, body: PlanRequest & { plan?: string }): UndeleteRequest {
   const { select, now: _now, plan: _plan, ...options } = body;
   const { key, keys = key === undefined ? undefined : [key], kinds, kind = kinds, namespace, ...selection } = select;
-  const { revision, timeline } = parseMomentId(place.moment);
+  const { revision, timeline } = parseMomentId(momentRef.moment);
   return requestFields({
     ...selection,
     keys,

@@ -19,7 +19,7 @@ import type { KnownBackups } from '../known-backups.ts';
 import { examineHost, failedOn, type Examination, type MemberHost } from '../member-host.ts';
 import { hostOfUrl } from '../reach/destinations.ts';
 import { checkCertificates } from './expired-certificates.ts';
-import { placeFiles, type Placement } from './place-files.ts';
+import { planFiles, type FilePlan } from './plan-files.ts';
 import { compareFiles } from './write-files.ts';
 
 type Repository = Extract<RestoreBackups, { kind: 'repository' }>;
@@ -74,33 +74,33 @@ export class BlankHosts {
     if (own.length === 0) {
       return { blank: shell, ...(entries.length > 0 && { why: otherHostname(hostname, entries) }) };
     }
-    const placement = await this.#fetchPlacement(backups, own, shell);
-    if (placement === undefined) {
+    const filePlan = await this.#fetchFilePlan(backups, own, shell);
+    if (filePlan === undefined) {
       return { blank: shell, why: NO_STATIC_PODS };
     }
-    const planned = { ...shell, plannedFiles: placement.texts };
+    const planned = { ...shell, plannedFiles: filePlan.texts };
     const facts = { ...(await inspectHost(planned, { signal })), isKubeletRunning: true };
-    await requirePrepared(shell, facts, placement, signal);
-    const { skipped, texts, entry } = placement;
-    const warnings = checkCertificates(placement, entry, shell.root);
-    const states = await compareFiles(shell, placement.files, signal);
-    const files = placement.files.map((file, index) => ({ ...file, state: states[index]! }));
+    await requirePrepared(shell, facts, filePlan, signal);
+    const { skipped, texts, entry } = filePlan;
+    const warnings = checkCertificates(filePlan, entry, shell.root);
+    const states = await compareFiles(shell, filePlan.files, signal);
+    const files = filePlan.files.map((file, index) => ({ ...file, state: states[index]! }));
     const host = await examineHost(planned, facts, examination);
     return { host: { ...host, shell, restoredFiles: { files, skipped, texts, warnings } } };
   }
 
-  async #fetchPlacement(
+  async #fetchFilePlan(
     backups: Repository,
     entries: HostFilesEntry[],
     { root }: HostShell,
-  ): Promise<(Placement & { entry: HostFilesEntry }) | undefined> {
+  ): Promise<(FilePlan & { entry: HostFilesEntry }) | undefined> {
     for (const entry of orderVersions(entries, await (this.#cutoffMs ??= this.#findCutoff(backups))).slice(
       0,
       VERSIONS_MAX,
     )) {
-      const placement = placeFiles(await this.#fetchFiles(backups, entry), root);
-      if (placement.isComplete) {
-        return { ...placement, entry };
+      const filePlan = planFiles(await this.#fetchFiles(backups, entry), root);
+      if (filePlan.isComplete) {
+        return { ...filePlan, entry };
       }
     }
     return undefined;
@@ -152,7 +152,7 @@ export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>
 async function requirePrepared(
   shell: HostShell,
   { etcd, hostname }: HostFacts,
-  { lacking }: Placement,
+  { lacking }: FilePlan,
   signal: AbortSignal,
 ): Promise<void> {
   const found = (await fetchParts(shell, INSPECT, { signal }))('host');

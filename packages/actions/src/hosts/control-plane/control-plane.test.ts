@@ -11,7 +11,7 @@ import { orderVersions } from './blank-hosts.ts';
 import { readConfiguredKeys } from './configured-keys.ts';
 import { checkCertificates } from './expired-certificates.ts';
 import { findControlPlaneFiles } from './find-files.ts';
-import { MANIFESTS, placeFiles } from './place-files.ts';
+import { MANIFESTS, planFiles } from './plan-files.ts';
 import { compareFiles, keptFilesFolder, writeFiles } from './write-files.ts';
 
 const CA = '/etc/kubernetes/pki/ca.key';
@@ -48,7 +48,7 @@ test.for([
   '/var/lib/kubelet/pods/a',
   '/etc/kubernetes-other/a',
 ])('%s is not written, although a manifest names it', (path) => {
-  expect(placeFiles([...podsNaming(path), file(path)])).toMatchObject({ skipped: [path], lacking: [path] });
+  expect(planFiles([...podsNaming(path), file(path)])).toMatchObject({ skipped: [path], lacking: [path] });
 });
 
 test.for(
@@ -62,13 +62,13 @@ test.for(
     'a link among the manifests': link(`${MANIFESTS}/a.yaml`, CA),
   }),
 )('%s is skipped', ([, entry]) => {
-  const { files, skipped } = placeFiles([entry, ...podsNaming(CA), file(CA)]);
+  const { files, skipped } = planFiles([entry, ...podsNaming(CA), file(CA)]);
   expect(files.map(({ path }) => path)).toEqual([CA, `${MANIFESTS}/kube-apiserver.yaml`, `${MANIFESTS}/etcd.yaml`]);
   expect(skipped).toHaveLength(1);
 });
 
 test('files belong to root, and nobody else can write them', () => {
-  expect(placeFiles([file(CA, '', { mode: 0o6777, uid: 1000, gid: 1000 })]).files).toMatchObject([
+  expect(planFiles([file(CA, '', { mode: 0o6777, uid: 1000, gid: 1000 })]).files).toMatchObject([
     { mode: 0o755, uid: 0, gid: 0 },
   ]);
 });
@@ -98,13 +98,13 @@ test.for([
   ['pki/apiserver.crt', EXPIRED + makeThrowawayCertificate().certificate, /^$/],
   ['pki/unused.crt', EXPIRED, /^$/],
 ] as const)('an expired certificate in %s counts as far as it is needed (%#)', async ([name, text, expected]) => {
-  const placement = placeFiles([
+  const filePlan = planFiles([
     file(`${MANIFESTS}/api.yaml`, manifest(['kube-apiserver', '--tls-cert-file=/etc/kubernetes/pki/apiserver.crt'])),
     file(`${MANIFESTS}/scheduler.yaml`, manifest(['kube-scheduler', '--kubeconfig=/etc/kubernetes/scheduler.conf'])),
     file('/var/lib/kubelet/pki/old.pem', EXPIRED),
     file(`/etc/kubernetes/${name}`, text),
   ]);
-  const found = await orError(async () => checkCertificates(placement, { host: 'cp1', createdAtMs: 0 }));
+  const found = await orError(async () => checkCertificates(filePlan, { host: 'cp1', createdAtMs: 0 }));
   expect(isEtcdOpsError(found) ? `${found.code} ${found.remedy}` : found.join()).toMatch(expected);
 });
 
@@ -118,7 +118,7 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
     const outside = "/opt/it's $HOME/keys.yaml";
     shell.write(CA, 'of the image');
     symlinkSync(shell.write('other', 'untouched'), root.file('etc/kubernetes/admin.conf'));
-    const { files } = placeFiles(
+    const { files } = planFiles(
       [
         ...podsNaming(outside),
         file(outside),
@@ -177,7 +177,7 @@ describe('on a host', skipFor(missingHostPrograms()), () => {
     await using root = tempDir();
     mkdirSync(root.file('etc/kubernetes'), { recursive: true });
     symlinkSync(root.path, root.file('etc/kubernetes/pki'));
-    await expect(compareFiles(folderHost(root.path), placeFiles([file(CA)]).files)).rejects.toThrow(
+    await expect(compareFiles(folderHost(root.path), planFiles([file(CA)]).files)).rejects.toThrow(
       '/etc/kubernetes/pki is a symbolic link',
     );
   });

@@ -1,7 +1,7 @@
 import { EtcdOpsError, Warning, type HostFilesEntry, type Surface } from '@etcd-ops/core';
 import { shellLine, shellSequence } from '@etcd-ops/texts';
 import { certificatesOf, hasExpired } from '../inspect/client-certificate.ts';
-import type { Placement } from './place-files.ts';
+import type { FilePlan } from './plan-files.ts';
 
 const KUBELET = '/etc/kubernetes/kubelet.conf';
 const KUBELET_CERTIFICATE = '/var/lib/kubelet/pki/kubelet-client-current.pem';
@@ -14,7 +14,7 @@ const OTHERS = ['admin.conf', 'super-admin.conf', 'pki/apiserver-kubelet-client.
  * @throws EtcdOpsError HOST_FAILED if the control plane or the kubelet could not work with these certificates.
  */
 export function checkCertificates(
-  { texts, credentials }: Pick<Placement, 'texts' | 'credentials'>,
+  { texts, credentials }: Pick<FilePlan, 'texts' | 'credentials'>,
   { host, createdAtMs, changedAtMs = 0 }: Pick<HostFilesEntry, 'host' | 'createdAtMs' | 'changedAtMs'>,
   root = '',
 ): Warning[] {

@@ -4,7 +4,7 @@ import { RECORD_FOLDER } from '@etcd-ops/health/recovery';
 import { assignments, runScript, type HostShell } from '../host-shell.ts';
 import { PARKED } from '../inspect/survey-host.ts';
 import type { MemberHost } from '../member-host.ts';
-import { MANIFESTS, type FileState, type PlacedFile } from './place-files.ts';
+import { MANIFESTS, type FileState, type PlannedFile } from './plan-files.ts';
 
 /**
  * The shell function `compare_file` compares a backed-up file with the host's file, and sets `state` to new, same or replaced. The variable
@@ -77,7 +77,7 @@ export function keptFilesFolder(token: string): string {
  */
 export async function compareFiles(
   shell: HostShell,
-  files: readonly PlacedFile[],
+  files: readonly PlannedFile[],
   signal?: AbortSignal,
 ): Promise<FileState[]> {
   const script = files.map((file) => `${variablesOf(file)}compare_file "$path"; echo $state\n`).join('');
@@ -90,10 +90,10 @@ export async function compareFiles(
  */
 export async function writeFiles(
   host: Pick<MemberHost, 'change'>,
-  files: readonly PlacedFile[],
+  files: readonly PlannedFile[],
   token: string,
 ): Promise<void> {
-  const write = (file: PlacedFile): string => {
+  const write = (file: PlannedFile): string => {
     const values = {
       content: file.content.toString('base64'),
       parked: `${MANIFESTS}${PARKED}/${posix.basename(file.path)}`,
@@ -109,7 +109,7 @@ export async function writeFiles(
   await host.change(script.join('\n'), { kept: keptFilesFolder(token) });
 }
 
-function variablesOf({ path, type, content, mode, uid, gid, place }: PlacedFile): string {
+function variablesOf({ path, type, content, mode, uid, gid, knownDirectory }: PlannedFile): string {
   const sum = createHash('sha256').update(content).digest('hex');
-  return assignments({ path, type, place, sum, mode: mode.toString(8), ids: `+${uid}:+${gid}` });
+  return assignments({ path, type, place: knownDirectory, sum, mode: mode.toString(8), ids: `+${uid}:+${gid}` });
 }

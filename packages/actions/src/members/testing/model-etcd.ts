@@ -93,7 +93,7 @@ export class ModelEtcd implements Disposable {
       takeFull: async ({ endpoints = [] }) => {
         const sources = endpoints.map((url) => `m${hostOf(url)}`);
         this.#note(sources.length === 0 ? 'backup' : `backup of ${sources.join(' ')}`);
-        return { key: 'full', place: 'store', revision: this.revision, captured: this.captured };
+        return { key: 'full', location: 'store', revision: this.revision, captured: this.captured };
       },
       onProgress: (event) => {
         if (event.kind === 'start') this.start(hostOf(event.start.advertisePeerUrls[0]!));

@@ -30,6 +30,6 @@ export function v2Warning(names: readonly string[], { host, dataDir, walDir }: O
 }
 
 /** Returns the `v2Warning` if the old data contains any v2 API keys. */
-export function v2Warnings(keys: readonly { key: string }[], place: OldData): Warning[] {
-  return keys.length === 0 ? [] : [v2Warning(v2NamesOf(keys), place)];
+export function v2Warnings(keys: readonly { key: string }[], oldData: OldData): Warning[] {
+  return keys.length === 0 ? [] : [v2Warning(v2NamesOf(keys), oldData)];
 }

@@ -16,13 +16,13 @@ export function isFilled({ id, dataDir }: InPlace): boolean {
  * to the owner of the old files.
  */
 export async function fillMember<Result>(
-  place: InPlace & { owner?: Owner | undefined },
+  target: InPlace & { owner?: Owner | undefined },
   write: (staged: { dataDir: string; walDir?: string }) => Promise<Result>,
 ): Promise<Result> {
-  const { id, dataDir, walDir } = place;
+  const { id, dataDir, walDir } = target;
   const stagedIn = (directory: string): string => join(directory, stagedName(id));
   const directories = walDir === undefined ? [dataDir] : [dataDir, walDir];
-  const owner = place.owner ?? (await findOwner(dataDir));
+  const owner = target.owner ?? (await findOwner(dataDir));
   const parents = missingParents(directories.map(stagedIn));
   for (const directory of directories) await prepare(directory, stagedIn(directory));
   try {
@@ -34,7 +34,7 @@ export async function fillMember<Result>(
     await writeFileAtomic(join(stagedIn(dataDir), FILLED), new Uint8Array());
     return result;
   } catch (error) {
-    await discardFill(place);
+    await discardFill(target);
     throw error;
   }
 }

@@ -24,7 +24,7 @@ import {
   raisedTerm,
 } from '@etcd-ops/core';
 import { v2Warnings } from '../applications/v2-warning.ts';
-import { applyClusterRestore, type RestorePlace } from '../apply-restore.ts';
+import { applyClusterRestore, type RestoreDestination } from '../apply-restore.ts';
 import type { MemberPlan } from '../member-directories.ts';
 import type { PlannedRestore } from '../plan-restore.ts';
 import type { RestoreContext } from '../restore-request.ts';
@@ -91,28 +91,28 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
  */
 export async function applyInPlace(
   { restore, old, directories: { members, ...cluster }, membership }: InPlacePlan,
-  { owner = old.owner, sha256 = false }: Pick<RestorePlace, 'owner' | 'sha256'>,
+  { owner = old.owner, sha256 = false }: Pick<RestoreDestination, 'owner' | 'sha256'>,
   context: Pick<RestoreContext, 'signal' | 'onProgress'>,
 ): Promise<{ report: RestoreAroundReport; movedTo: string[] }> {
   const { dataDir, walDir } = old;
-  const place = { id: randomBytes(4).toString('hex'), dataDir, walDir, owner };
-  const report = await fillMember(place, (staged) => {
+  const target = { id: randomBytes(4).toString('hex'), dataDir, walDir, owner };
+  const report = await fillMember(target, (staged) => {
     const dataDirs = [{ member: members[0]!.member, ...staged }];
     const raftTerm = raisedTerm(Date.now(), old.term);
     return applyClusterRestore(restore, { ...cluster, dataDirs, membership, raftTerm, sha256 }, context);
   });
   try {
-    await swapMember(place);
+    await swapMember(target);
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (isEtcdOpsError(error, 'DATA_DIR_IN_USE')) {
-      await discardFill(place);
+      await discardFill(target);
     }
     throw error;
   }
   const movedTo: string[] = [];
   for (const directory of walDir === undefined ? [dataDir] : [dataDir, walDir]) {
-    const aside = join(directory, asideName(place.id));
+    const aside = join(directory, asideName(target.id));
     // Give this folder to etcd's user too. Some start scripts run as that user, and traverse the whole data directory.
     if (owner !== undefined) {
       await lchown(aside, owner.uid, owner.gid);
@@ -120,10 +120,10 @@ export async function applyInPlace(
     // `rmdir` removes the folder only if it is empty, which means that there was no old data.
     await rmdir(aside).catch(() => movedTo.push(aside));
   }
-  const placed = { ...report.members[0]!, dataDir, walDir: walDir ?? join(dataDir, 'member', 'wal') };
-  const kept = { dataDir: join(dataDir, asideName(place.id)), walDir: walDir && join(walDir, asideName(place.id)) };
+  const restored = { ...report.members[0]!, dataDir, walDir: walDir ?? join(dataDir, 'member', 'wal') };
+  const kept = { dataDir: join(dataDir, asideName(target.id)), walDir: walDir && join(walDir, asideName(target.id)) };
   const warnings = report.warnings.flatMap((one) => (one.id === 'v2KeysLost' ? v2Warnings(old.v2Keys!, kept) : one));
-  return { report: { ...report, members: [placed], warnings }, movedTo };
+  return { report: { ...report, members: [restored], warnings }, movedTo };
 }
 
 function keptMembership(

@@ -164,10 +164,10 @@ class ApiPlanner {
     const evidence = { ...NO_EVIDENCE, ownerUids: new Set(this.#uids.keys()) };
     const resolved = resolveOwners(candidates, { evidence, orphans });
     for (const { candidate, ...refusal } of resolved.leftOut) this.#leaveOut(candidate.one, refusal);
-    const placed = ({ key, location }: ApiStep) => ({ key, object: location });
+    const keyAndObject = ({ key, location }: ApiStep) => ({ key, object: location });
     const steps = resolved.returning
       .map(({ candidate, isOrphaned, stage }): ApiStep => ({ ...candidate.one, isOrphaned, stage }))
-      .toSorted((left, right) => left.stage - right.stage || byNeed(placed(left), placed(right)));
+      .toSorted((left, right) => left.stage - right.stage || byNeed(keyAndObject(left), keyAndObject(right)));
     const byKey = (left: { key: Buffer }, right: { key: Buffer }): number => Buffer.compare(left.key, right.key);
     const facts = {
       present: this.#present,

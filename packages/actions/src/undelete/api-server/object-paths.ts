@@ -7,20 +7,20 @@ const CONCURRENCY = 8;
 /** An object as an API server returns it. */
 export type ServedObject = JsonObject & { metadata: JsonObject & { uid: string; resourceVersion: string } };
 
-type Place = Pick<ObjectLocation, 'plural' | 'namespace' | 'name'>;
+type ObjectAddress = Pick<ObjectLocation, 'plural' | 'namespace' | 'name'>;
 
 export function groupPath(apiVersion: string): string {
   return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion.split('/').map(encodeURIComponent).join('/')}`;
 }
 
-export function collectionPath(apiVersion: string, { plural, namespace }: Place): string {
+export function collectionPath(apiVersion: string, { plural, namespace }: ObjectAddress): string {
   const within = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
   return `${groupPath(apiVersion)}${within}/${encodeURIComponent(plural)}`;
 }
 
-/** Returns the API path of an object. The name in `place` is latin1 text, as in a key. */
-export function objectPath(apiVersion: string, place: Place): string {
-  return `${collectionPath(apiVersion, place)}/${encodeURIComponent(Buffer.from(place.name, 'latin1').toString())}`;
+/** Returns the API path of an object. The name in `address` is latin1 text, as in a key. */
+export function objectPath(apiVersion: string, address: ObjectAddress): string {
+  return `${collectionPath(apiVersion, address)}/${encodeURIComponent(Buffer.from(address.name, 'latin1').toString())}`;
 }
 
 /** Returns the path of an object in the version v1 of its group. */
@@ -39,12 +39,12 @@ export async function findOwner(
   );
   const resource = served?.resources.find((one) => one.kind === kind && !one.name.includes('/'));
   if (resource === undefined) return undefined;
-  const place = {
+  const address = {
     plural: resource.name,
     namespace: resource.namespaced ? namespace : undefined,
     name: Buffer.from(name).toString('latin1'),
   };
-  return await api.get<ServedObject>(objectPath(apiVersion, place));
+  return await api.get<ServedObject>(objectPath(apiVersion, address));
 }
 
 /**

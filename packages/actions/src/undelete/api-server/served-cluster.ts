@@ -106,8 +106,8 @@ export class ServedCluster {
     const kinds = kind?.map((word) => word.replace(/\/.*/s, ''));
     const selector = selectObjects({ namespaces, kinds, registryPrefixes: [this.root] });
     return [...this.#refusals].flatMap(([hidden, message]) => {
-      const isUnplaced = this.#discovery.refusals.has(hidden) && namespaces !== undefined;
-      const key = hidden.endsWith('/') ? `${hidden}${isUnplaced ? `${namespaces[0]}/` : ''}*` : hidden;
+      const needsNamespace = this.#discovery.refusals.has(hidden) && namespaces !== undefined;
+      const key = hidden.endsWith('/') ? `${hidden}${needsNamespace ? `${namespaces[0]}/` : ''}*` : hidden;
       const location = selector.select(key);
       return location === undefined ? [] : { location, key, message };
     });

@@ -34,8 +34,8 @@ export async function describeVolumes(
   };
   const kept: VolumeReport['volumes'] = [];
   for (const { key, claim, ...rest } of volumes) {
-    const place = locateIn(claim, saved.registryPrefixes)!;
-    const namespace = `${rootOf(place, saved.registryPrefixes)}/namespaces/${place.namespace}`;
+    const location = locateIn(claim, saved.registryPrefixes)!;
+    const namespace = `${rootOf(location, saved.registryPrefixes)}/namespaces/${location.namespace}`;
     const owner = noteOwner(claim, ...(await relations.usersOf(claim)), namespace, key);
     kept.push({
       key: latin1KeyText(key),

@@ -6,7 +6,7 @@ import { forgetUnsaved, mayLeave } from '../base/unsaved.ts';
 
 const KEY = 'session';
 /** The sessionStorage key that holds the current route while the browser is at the sign-in provider. */
-const PLACE = 'etcd-ops-place';
+const ROUTE_KEY = 'etcd-ops-place';
 export const SIGNED_OUT = '#/signed-out';
 
 /**
@@ -47,12 +47,12 @@ export async function signOut(isEverywhere: boolean): Promise<void> {
   location.reload();
 }
 
-export function keepPlace(): void {
-  sessionStorage.setItem(PLACE, location.hash);
+export function saveRoute(): void {
+  sessionStorage.setItem(ROUTE_KEY, location.hash);
 }
 
-export function returnToPlace(): void {
-  const hash = sessionStorage.getItem(PLACE);
-  sessionStorage.removeItem(PLACE);
+export function returnToRoute(): void {
+  const hash = sessionStorage.getItem(ROUTE_KEY);
+  sessionStorage.removeItem(ROUTE_KEY);
   if (hash !== null && hash !== SIGNED_OUT && location.hash === '') location.replace(hash);
 }

@@ -3,7 +3,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { FormEvent, ReactNode } from 'react';
 import { ROOT_PATH } from '../base/api.ts';
 import { Failure } from '../parts/failure.tsx';
-import { keepPlace, signIn } from './session.ts';
+import { saveRoute, signIn } from './session.ts';
 import { useAccessTexts } from './texts.ts';
 
 const PROVIDER_PATH = `${ROOT_PATH}sign-in/oidc`;
@@ -56,7 +56,7 @@ export function SignInForm({ session, isOverPage = false, user, onDone }: SignIn
           <a
             className={ways.includes('password') ? 'button' : 'button main'}
             href={PROVIDER_PATH}
-            {...(isOverPage ? { target: '_blank', rel: 'noopener' } : { onClick: keepPlace })}
+            {...(isOverPage ? { target: '_blank', rel: 'noopener' } : { onClick: saveRoute })}
           >
             {texts.signInWith(provider)}
           </a>

@@ -1,11 +1,11 @@
 import type { SessionFacts } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
-import { usePlace } from '../base/place.ts';
+import { useRoute } from '../base/route.ts';
 import { forgetUnsaved } from '../base/unsaved.ts';
 import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
-import { returnToPlace, SESSION_QUERIES, SIGNED_OUT, signOut, useSession } from './session.ts';
+import { returnToRoute, SESSION_QUERIES, SIGNED_OUT, signOut, useSession } from './session.ts';
 import { SignInForm } from './sign-in-form.tsx';
 import { useAccessTexts } from './texts.ts';
 
@@ -23,7 +23,7 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   useEffect(() => {
     if (isSignedIn !== true) return undefined;
     if (reader === undefined) {
-      if (hasProvider) returnToPlace();
+      if (hasProvider) returnToRoute();
       setReader(user);
     }
     // Another user has signed in. Reload, so that none of the previous user's data stays on the page.
@@ -62,7 +62,7 @@ interface SignInProps {
 function SignInPage({ session, onDone }: SignInProps): ReactNode {
   const texts = useAccessTexts();
   // Subscribe to the URL, so that this component renders again when the URL changes.
-  usePlace();
+  useRoute();
   const isSignedOut = location.hash === SIGNED_OUT;
   // A user who came with a one-time link gets no sign-in form, because a new link can be obtained only from the terminal.
   const isLink = session.ways.includes('link');

@@ -1,8 +1,8 @@
 import type { Timeline } from '@etcd-ops/http-api';
 import { formatBytes, PROOF_WORDS } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
-import { hrefOf } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
+import { hrefOf } from '../base/route.ts';
 import { typedTime } from '../base/times.ts';
 import { usePinLabel, type PinLabel } from '../deleted/use-alarm-pins.ts';
 import { Icon } from '../parts/icon.tsx';

@@ -1,7 +1,7 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { zonedTime } from '../base/times.ts';
 import { BackUp } from './back-up.tsx';
 import { BackupList } from './backup-list.tsx';
@@ -10,14 +10,14 @@ import { Pins } from './pins.tsx';
 
 /** The page that lists a cluster's full snapshots, its retention policy, and its pins. */
 export function BackupsPage(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
   moment: Moment | undefined;
   /** Whether a daemon or a fleet is available to take backups and to pin them. */
   hasServices: boolean;
 }): ReactNode {
-  const { place, timeline, moment, hasServices } = props;
-  const { cluster } = place;
+  const { route, timeline, moment, hasServices } = props;
+  const { cluster } = route;
   const texts = useBackupTexts();
   const { language } = usePreferences();
   return (

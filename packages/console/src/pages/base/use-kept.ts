@@ -1,5 +1,5 @@
 import { useEffect, useState, type Dispatch, type SetStateAction } from 'react';
-import { parsePlace } from './place.ts';
+import { parseRoute } from './route.ts';
 
 /**
  * Works like `useState`, but stores the value in the browser's history entry. The value survives a reload and the back button, and is reset
@@ -15,7 +15,7 @@ export function useKept<Value>(
 ): [Value, Dispatch<SetStateAction<Value>>] {
   // Compute the storage key only once, at mount time. After the user switches to another cluster, the old page may render one more time
   // with the new URL. It must not then store its state under the new cluster's key.
-  const [own] = useState(() => `${cluster ?? parsePlace(location.hash).cluster}/${name}`);
+  const [own] = useState(() => `${cluster ?? parseRoute(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
     const kept = keptState()[own];
     return kept === undefined ? initial : revive(JSON.parse(kept) as Value);

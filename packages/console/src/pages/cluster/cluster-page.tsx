@@ -3,9 +3,9 @@ import { INVARIANT_IDS } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { ReleasePin } from '../backups/release-pin.tsx';
 import { ApiProblem } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTimeline } from '../base/queries.ts';
-import { placesOfDeletion } from '../fleet/deletion-places.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
+import { deletionRoutes } from '../fleet/deletion-routes.ts';
 import { Stale } from '../fleet/fleet-page.tsx';
 import { isDown } from '../fleet/state-words.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
@@ -35,12 +35,12 @@ const UPLOAD_PROBLEMS = new Set(['store-unreadable', 'not-stored', 'backup-fails
  * time, and its state.
  */
 export function ClusterPage(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   moment: Moment | undefined;
 }): ReactNode {
-  const { place, timeline, moment } = props;
-  const { cluster } = place;
+  const { route, timeline, moment } = props;
+  const { cluster } = route;
   const texts = useSafetyTexts();
   const state = useClusterState(cluster);
   const { data, error, isOld, dataUpdatedAt } = state;
@@ -104,7 +104,7 @@ export function ClusterPage(props: {
       )}
       {isAnswered && timeline?.newest !== undefined && (
         <TimelineBrowser
-          place={place}
+          route={route}
           moment={moment}
           timeline={timeline}
           restorableTo={data?.cluster.restorableTo}
@@ -163,7 +163,7 @@ function DeletionButtons(props: {
   const { deletion, unpin, message } = problem;
   const texts = useFleetTexts();
   if (deletion === undefined) return null;
-  const { undelete, keys } = placesOfDeletion(cluster, deletion);
+  const { undelete, keys } = deletionRoutes(cluster, deletion);
   return (
     <>
       {!lacksKey && (

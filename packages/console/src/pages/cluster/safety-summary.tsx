@@ -1,8 +1,8 @@
 import type { FleetCluster, Timeline } from '@etcd-ops/http-api';
 import { formatDuration } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
-import { hrefOf } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { hrefOf } from '../base/route.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useReach } from '../timeline/use-reach.ts';

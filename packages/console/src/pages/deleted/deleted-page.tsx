@@ -1,7 +1,7 @@
 import type { Timeline } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { shortTime } from '../base/times.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -18,7 +18,7 @@ const LIMIT_MAX = 1_000;
 type Span = 'day' | 'week' | 'all';
 
 /** Lists the deletions found in the backups, newest first. Each has a link to a preview of undeleting its keys. */
-export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPlace; timeline: Timeline }): ReactNode {
+export function DeletedPage({ route: { cluster }, timeline }: { route: ClusterRoute; timeline: Timeline }): ReactNode {
   const common = useTexts();
   const texts = useDeletedTexts();
   const { language } = usePreferences();

@@ -2,7 +2,7 @@ import type { Deleted, DeletedQuery, Timeline } from '@etcd-ops/http-api';
 import { accidentInWords, deletionInWords, type Language, type NamedDeletion } from '@etcd-ops/texts';
 import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { ask, clusterPath } from '../base/api.ts';
-import { hrefOf } from '../base/place.ts';
+import { hrefOf } from '../base/route.ts';
 import { readableKey } from '../keys/readable.ts';
 import type { Burst } from '../timeline/use-activity.ts';
 

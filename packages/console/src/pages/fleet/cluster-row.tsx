@@ -2,14 +2,14 @@ import type { FleetCluster } from '@etcd-ops/http-api';
 import { formatBytes } from '@etcd-ops/texts';
 import type { CSSProperties, ReactNode, Ref } from 'react';
 import { grouped } from '../base/grouped.ts';
-import { hrefOf, type Place } from '../base/place.ts';
+import { hrefOf, type Route } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
 import { oncePerCause, type SharedProblem } from '../problems/causes.ts';
-import { placesOfDeletion } from './deletion-places.ts';
+import { deletionRoutes } from './deletion-routes.ts';
 import type { JudgedCluster } from './judge-level.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { isDown, provenWords, wordOf } from './state-words.ts';
@@ -57,11 +57,11 @@ export function ClusterRow(props: {
   cluster: JudgedCluster;
   /** The problems that the page shows above the list. */
   shared: readonly SharedProblem[];
-  place: VirtualRowProps;
+  rowProps: VirtualRowProps;
   isCurrent: boolean;
   onFocus: () => void;
 }): ReactNode {
-  const { cluster, shared, place, isCurrent, onFocus } = props;
+  const { cluster, shared, rowProps, isCurrent, onFocus } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
   const { name, state, level, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
@@ -69,7 +69,7 @@ export function ClusterRow(props: {
     shared.some((one) => one.group?.key === group?.key) ? texts.seeAbove(group?.store) : message,
   );
   return (
-    <div role="row" className={`board-row ${level}`} {...place}>
+    <div role="row" className={`board-row ${level}`} {...rowProps}>
       <span role="cell" className={`cell state-word ${level}`}>
         <Icon sign={state === 'no-answer' ? 'ring' : SIGNS[level]} />
         <span>{wordOf(cluster, texts)}</span>
@@ -192,24 +192,24 @@ function NextStep({ cluster, isCurrent }: { cluster: FleetCluster; isCurrent: bo
   const texts = useFleetTexts();
   const { name, state, problems, since, deletion } = cluster;
   if (problems.length === 0) return null;
-  const step = (words: string, place: Place, className?: string): ReactNode => (
+  const step = (words: string, route: Route, className?: string): ReactNode => (
     <a
       className={className}
-      href={hrefOf({ ...place, cluster: name })}
+      href={hrefOf({ ...route, cluster: name })}
       tabIndex={isCurrent ? 0 : -1}
       aria-label={`${words}: ${name}`}
     >
       {words}
     </a>
   );
-  const places = deletion && placesOfDeletion(name, deletion);
+  const routes = deletion && deletionRoutes(name, deletion);
   const hasOthers = problems.some(({ id }) => id !== 'deletion');
   return (
     <>
       {hasOthers && step(texts.seeRepair, { page: 'timeline' }, isDown(cluster) ? 'button main' : undefined)}
-      {places && step(texts.undelete, places.undelete, 'urgent')}
-      {places && step(texts.seeThen, places.keys)}
-      {places === undefined && state === 'keys-lost' && step(texts.seeThen, { page: 'keys', lost: since ?? '' })}
+      {routes && step(texts.undelete, routes.undelete, 'urgent')}
+      {routes && step(texts.seeThen, routes.keys)}
+      {routes === undefined && state === 'keys-lost' && step(texts.seeThen, { page: 'keys', lost: since ?? '' })}
     </>
   );
 }

@@ -2,7 +2,7 @@ import { useEffect, useMemo, type ReactNode } from 'react';
 import { usePrefixedCommands } from '../access/session.ts';
 import { ApiProblem } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
-import { adjust, usePlace } from '../base/place.ts';
+import { adjust, useRoute } from '../base/route.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime, zonedTime } from '../base/times.ts';
 import type { Level } from '../cluster/judge-safety.ts';
@@ -77,7 +77,7 @@ function Board(props: {
   const texts = useFleetTexts();
   const { language } = usePreferences();
   // Keep the filter in the URL, so that it survives a reload, or opening a cluster's page and coming back.
-  const { find: typed = '', state } = usePlace();
+  const { find: typed = '', state } = useRoute();
   const filter = FILTERS.find((one) => one === state) ?? 'all';
   const show = (words: string, only: Filter): void =>
     adjust({ page: 'fleet', find: words === '' ? undefined : words, state: only === 'all' ? undefined : only });

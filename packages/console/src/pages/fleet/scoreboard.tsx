@@ -64,14 +64,14 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
       <div role="rowgroup" className="board-rows" style={{ height: virtual.getTotalSize() }}>
         {virtual.getVirtualItems().map(({ index, start, key }) => {
           const row = rows[index]!;
-          const place = {
+          const rowProps = {
             ref: virtual.measureElement,
             'data-index': index,
             'aria-rowindex': index + 2,
             style: { transform: `translateY(${start - top}px)` },
           };
           return row.kind === 'group' ? (
-            <div key={key} role="row" className="board-group" {...place}>
+            <div key={key} role="row" className="board-group" {...rowProps}>
               <span role="cell">
                 <strong>{texts.groups[row.level]}</strong> {grouped(row.count)}
               </span>
@@ -83,7 +83,7 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
               shared={shared}
               isCurrent={row.cluster.name === current}
               onFocus={() => setCurrent(row.cluster.name)}
-              place={place}
+              rowProps={rowProps}
             />
           );
         })}

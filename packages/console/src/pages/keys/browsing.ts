@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState, type RefObject } from 'react';
-import { adjust, type Place } from '../base/place.ts';
+import { adjust, type Route } from '../base/route.ts';
 import { targetOf, treeFor, type TreeTarget } from './tree-target.ts';
 import { useSearch, type Search } from './use-search.ts';
 
@@ -29,16 +29,16 @@ export interface Browsing extends Search {
   chosen: RefObject<string | undefined>;
 }
 
-export function useBrowsing(place: Place): Browsing {
-  const { text, setText, inValues, setInValues } = useSearch(place.cluster);
+export function useBrowsing(route: Route): Browsing {
+  const { text, setText, inValues, setInValues } = useSearch(route.cluster);
   useEffect(() => {
-    if (place.page !== 'keys' || place.find === undefined) return;
+    if (route.page !== 'keys' || route.find === undefined) return;
     // Move the search text from the URL into the search field. It must not stay in the URL, because the user may switch to searching in
     // values, where the search text may be secret.
-    setText(place.find);
+    setText(route.find);
     setInValues(false);
-    adjust({ ...place, find: undefined });
-  }, [place.page, place.find]);
+    adjust({ ...route, find: undefined });
+  }, [route.page, route.find]);
   const [by, setBy] = useState<TreeBy>();
   const [separator, setSeparator] = useState('/');
   const [onlyDifferences, setOnlyDifferences] = useState(false);
@@ -49,8 +49,8 @@ export function useBrowsing(place: Place): Browsing {
   const folder = useRef<string>(undefined);
   const chosen = useRef<string>(undefined);
   const [target, setTarget] = useState<TreeTarget>();
-  const named = place.page === 'keys' ? targetOf(place) : undefined;
-  const isFromTree = place.key !== undefined && place.key === chosen.current;
+  const named = route.page === 'keys' ? targetOf(route) : undefined;
+  const isFromTree = route.key !== undefined && route.key === chosen.current;
   if (named !== undefined && !isFromTree && JSON.stringify(named) !== JSON.stringify(target)) {
     setTarget(named);
     setBy(treeFor(named) ?? by);

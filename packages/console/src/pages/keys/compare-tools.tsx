@@ -1,8 +1,8 @@
 import type { Moment } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { go, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment } from '../base/queries.ts';
+import { go, type ClusterRoute } from '../base/route.ts';
 import { OlderState } from '../parts/older-state.tsx';
 import { OtherMoment } from '../parts/other-moment.tsx';
 import { useFoundMoment } from '../parts/use-found-moment.ts';
@@ -12,12 +12,12 @@ import { useMomentName } from '../parts/when-strip.tsx';
  * Lets the user compare two points in time. The page shows the keys of the earlier point (`at` in the URL), and compares them with the
  * later point (`since`).
  */
-export function CompareTools(props: { place: ClusterPlace; at: string; since: Moment | undefined }): ReactNode {
-  const { place, at, since } = props;
+export function CompareTools(props: { route: ClusterRoute; at: string; since: Moment | undefined }): ReactNode {
+  const { route, at, since } = props;
   const texts = useTexts();
-  const found = useFoundMoment(place.cluster, ({ id }) => {
+  const found = useFoundMoment(route.cluster, ({ id }) => {
     const [earlier, later] = [at, id].toSorted((one, other) => parseInt(one) - parseInt(other));
-    go({ ...place, at: earlier, since: earlier === later ? undefined : later });
+    go({ ...route, at: earlier, since: earlier === later ? undefined : later });
   });
   return (
     <details className="compare-tools" open={since !== undefined}>
@@ -25,7 +25,7 @@ export function CompareTools(props: { place: ClusterPlace; at: string; since: Mo
       <OtherMoment label={texts.compareOther} shown={since} found={found} />
       <OlderState moment={since} />
       {since !== undefined && (
-        <button type="button" className="button" onClick={() => go({ ...place, since: undefined })}>
+        <button type="button" className="button" onClick={() => go({ ...route, since: undefined })}>
           {texts.compareNow}
         </button>
       )}

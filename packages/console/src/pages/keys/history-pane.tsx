@@ -1,8 +1,8 @@
 import type { History } from '@etcd-ops/http-api';
 import { formatBytes, changeLine, COMMA } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
-import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { go, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { shortPaths } from '../base/short-paths.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -17,10 +17,10 @@ export type Version = History['versions'][number];
  * Lists the backed-up versions of the key `name`, newest first, and marks the one that was current at `at` (`revision@timeline`). `reveals`
  * is true once the user has asked to see a Secret.
  */
-export function HistoryPane(props: { place: ClusterPlace; at: string; name: string; reveals: boolean }): ReactNode {
-  const { place, at, name, reveals } = props;
+export function HistoryPane(props: { route: ClusterRoute; at: string; name: string; reveals: boolean }): ReactNode {
+  const { route, at, name, reveals } = props;
   const texts = useTexts();
-  const { cluster } = place;
+  const { cluster } = route;
   const [revision = 0, timeline = 0] = at.split('@').map(Number);
   const history = useHistory(cluster, { key: name, timeline, reveals });
   const { versions, error } = history;
@@ -39,8 +39,8 @@ export function HistoryPane(props: { place: ClusterPlace; at: string; name: stri
                 key={version.revision}
                 version={version}
                 isCurrent={index === current}
-                onChoose={() => go({ ...place, at: idOf(version), since: undefined })}
-                changed={changedHref(place, version, versions[index + 1])}
+                onChoose={() => go({ ...route, at: idOf(version), since: undefined })}
+                changed={changedHref(route, version, versions[index + 1])}
               />
             ))}
           </ol>
@@ -66,9 +66,9 @@ function idOf({ revision, timeline }: Version): string {
   return `${revision}@${timeline}`;
 }
 
-function changedHref(place: ClusterPlace, version: Version, before: Version | undefined): string | undefined {
+function changedHref(route: ClusterRoute, version: Version, before: Version | undefined): string | undefined {
   if (before === undefined || version.action !== 'changed') return undefined;
-  return hrefOf({ ...place, at: idOf(before), since: idOf(version) });
+  return hrefOf({ ...route, at: idOf(before), since: idOf(version) });
 }
 
 /** Shows one version of a key, with its time and what changed. */

@@ -2,9 +2,9 @@ import type { Timeline } from '@etcd-ops/http-api';
 import { useContext, useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { momentPath } from '../base/api.ts';
-import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
+import { go, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { NothingRestorable } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { RollbackLink } from '../rollback/rollback-link.tsx';
@@ -25,24 +25,24 @@ import { ValuePane } from './value-pane.tsx';
  * time is written `revision@timeline`. The page shows the point `at`, and compares it with the later point `since`. Both default to `now`,
  * the newest backup.
  */
-export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; browsing: Browsing }): ReactNode {
-  const { place, timeline, browsing } = props;
+export function KeysPage(props: { route: ClusterRoute; timeline: Timeline; browsing: Browsing }): ReactNode {
+  const { route, timeline, browsing } = props;
   const opened = useNow(timeline);
   const [renewed, setRenewed] = useState<string>();
   const now = renewed ?? opened;
   const newest = timeline.newest && `${timeline.newest.revision}@${timeline.newest.timeline}`;
-  const at = place.at ?? now;
+  const at = route.at ?? now;
   if (at === undefined || now === undefined) {
     return <NothingRestorable />;
   }
   return (
-    <Opened cluster={place.cluster} moments={[now, place.since ?? now, at]}>
+    <Opened cluster={route.cluster} moments={[now, route.since ?? now, at]}>
       {({ hasObjects }) => (
         // Use a React key to remount the tree when `since` changes, because the tree caches its rows together with their comparison
         // results.
         <OpenKeys
-          key={`${at}/${place.since ?? now}`}
-          place={place}
+          key={`${at}/${route.since ?? now}`}
+          route={route}
           at={at}
           now={now}
           onNewest={newest === now ? undefined : () => setRenewed(newest)}
@@ -55,7 +55,7 @@ export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; brows
 }
 
 interface OpenProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   at: string;
   now: string;
   /** Switches the comparison to a backup that was taken after the page opened. It is undefined if there is no newer backup. */
@@ -64,9 +64,9 @@ interface OpenProps {
   hasObjects: boolean;
 }
 
-function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps): ReactNode {
+function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps): ReactNode {
   const texts = useTexts();
-  const { cluster, key } = place;
+  const { cluster, key } = route;
   const { text, inValues, separator, setBy, setOnlyDifferences } = browsing;
   const by = hasObjects ? (browsing.by ?? 'object') : 'key';
   const [folder, setFolder] = useState<TreeRow>();
@@ -75,14 +75,14 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
   const reveals = revealed !== undefined;
   const mayRead = !useRoleLimit('read', cluster).isLimited;
   const path = momentPath(cluster, at);
-  const later = place.since ?? now;
+  const later = route.since ?? now;
   const since = at === later ? undefined : later;
-  const other = useMoment(cluster, place.since).data;
+  const other = useMoment(cluster, route.since).data;
   const nameOf = useMomentName();
   // Show the revision of the later point until its time has been fetched.
-  const laterName = place.since === undefined ? undefined : nameOf(other ?? { revision: parseInt(place.since) });
+  const laterName = route.since === undefined ? undefined : nameOf(other ?? { revision: parseInt(route.since) });
   const onlyDifferences = browsing.onlyDifferences && since !== undefined;
-  const onKey = (chosen: string): void => go({ ...place, key: chosen, select: undefined });
+  const onKey = (chosen: string): void => go({ ...route, key: chosen, select: undefined });
   return (
     <ComparedWith value={laterName}>
       <main className={key === undefined ? 'keys' : 'keys has-key'}>
@@ -105,8 +105,8 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
                 {texts.onlyDifferences}
               </label>
             )}
-            <CompareTools place={place} at={at} since={other} />
-            {place.at !== undefined && place.since === undefined && (
+            <CompareTools route={route} at={at} since={other} />
+            {route.at !== undefined && route.since === undefined && (
               <WhichNow cluster={cluster} now={now} onNewest={onNewest} />
             )}
           </TreeTools>
@@ -123,9 +123,9 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
           ) : (
             <SearchResults path={path} text={text} onKey={onKey} inValues={inValues && mayRead} selected={key} />
           )}
-          {since !== undefined && <PickedFoot place={place} browsing={browsing} />}
+          {since !== undefined && <PickedFoot route={route} browsing={browsing} />}
           {since !== undefined && folder?.select !== undefined && text.trim() === '' && (
-            <FolderFoot place={place} folder={folder} />
+            <FolderFoot route={route} folder={folder} />
           )}
         </section>
         {key === undefined ? (
@@ -137,7 +137,7 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
           <>
             <ValuePane
               key={`value ${key}`}
-              place={place}
+              route={route}
               at={at}
               since={since}
               browsing={browsing}
@@ -145,7 +145,7 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
               reveals={reveals}
               onReveal={() => setRevealed(key)}
             />
-            <HistoryPane key={`history ${key}`} place={place} at={at} name={key} reveals={reveals} />
+            <HistoryPane key={`history ${key}`} route={route} at={at} name={key} reveals={reveals} />
           </>
         )}
       </main>
@@ -154,13 +154,13 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
 }
 
 /** The footer for the selected keys, with a link that undeletes them together. */
-function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsing }): ReactNode {
+function PickedFoot({ route, browsing }: { route: ClusterRoute; browsing: Browsing }): ReactNode {
   const texts = useTexts();
   const { picked, setPicked } = browsing;
   if (picked.length === 0) return null;
   return (
     <div className="folder-foot">
-      <a className="button" href={hrefOf({ ...place, page: 'undelete', select: JSON.stringify({ keys: picked }) })}>
+      <a className="button" href={hrefOf({ ...route, page: 'undelete', select: JSON.stringify({ keys: picked }) })}>
         {texts.undelete(texts.keysPicked(picked.length))}
       </a>
       <button type="button" className="button" onClick={() => setPicked([])}>
@@ -171,7 +171,7 @@ function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsi
 }
 
 /** The footer for the chosen folder, with its changes and a link that undeletes it. */
-function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow }): ReactNode {
+function FolderFoot({ route, folder }: { route: ClusterRoute; folder: TreeRow }): ReactNode {
   const texts = useTexts();
   const isNow = useContext(ComparedWith) === undefined;
   const { keys, gone, changed, added } = folder;
@@ -187,11 +187,11 @@ function FolderFoot({ place, folder }: { place: ClusterPlace; folder: TreeRow })
         <strong>{name}</strong>: {isCounted ? changes : texts.counting}
       </p>
       {(gone + changed > 0 || !isCounted) && (
-        <a className="button" href={hrefOf({ ...place, page: 'undelete', select: JSON.stringify(folder.select) })}>
+        <a className="button" href={hrefOf({ ...route, page: 'undelete', select: JSON.stringify(folder.select) })}>
           {texts.undeleteAll(name)}
         </a>
       )}
-      <RollbackLink place={place} select={folder.select} />
+      <RollbackLink route={route} select={folder.select} />
     </div>
   );
 }

@@ -1,8 +1,8 @@
 import type { Opening } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { hrefOf } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useOpening } from '../base/queries.ts';
+import { hrefOf } from '../base/route.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 
 /**

@@ -2,9 +2,9 @@ import type { FieldChange, Value } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import { useContext, useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment } from '../base/queries.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { shortPaths } from '../base/short-paths.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
@@ -22,7 +22,7 @@ import { lastNameOf, readable, readableKey } from './readable.ts';
 import { factsOf, formsOf, plainTextIn, textIn, type Form } from './value-forms.ts';
 
 interface ValueProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   /** The revision of the backups at which the value is shown, as `revision@timeline`. */
   at: string;
   /** The later point in time with which the value is compared, if any. */
@@ -35,9 +35,9 @@ interface ValueProps {
 }
 
 /** Shows the value of a key in the backups: a summary of its changes, and then its text or a diff. */
-export function ValuePane({ place, at, since, browsing, name, reveals, onReveal }: ValueProps): ReactNode {
+export function ValuePane({ route, at, since, browsing, name, reveals, onReveal }: ValueProps): ReactNode {
   const texts = useTexts();
-  const { cluster } = place;
+  const { cluster } = route;
   const { data, error, refetch } = useQuery({
     queryKey: ['value', cluster, at, since, name, reveals],
     queryFn: async () =>
@@ -51,7 +51,7 @@ export function ValuePane({ place, at, since, browsing, name, reveals, onReveal 
   const secret = data?.isHidden === true ? (data.value ?? data.since) : undefined;
   return (
     <section className="value-pane" aria-labelledby="value-title value-path">
-      <a className="back-link" href={hrefOf({ ...place, key: undefined })}>
+      <a className="back-link" href={hrefOf({ ...route, key: undefined })}>
         <Icon sign="left" />
         {texts.backToKeys}
       </a>
@@ -63,22 +63,22 @@ export function ValuePane({ place, at, since, browsing, name, reveals, onReveal 
           </code>
         </div>
         {since !== undefined && data?.value !== undefined && data.isEqual !== true && (
-          <UndeleteActions place={place} browsing={browsing} name={name} lastName={lastName} />
+          <UndeleteActions route={route} browsing={browsing} name={name} lastName={lastName} />
         )}
       </header>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
       {secret !== undefined && <HiddenSecret cluster={cluster} value={secret} onReveal={onReveal} />}
       {data !== undefined && secret === undefined && (
-        <Content data={data} isPast={since !== undefined} place={place} at={at} />
+        <Content data={data} isPast={since !== undefined} route={route} at={at} />
       )}
     </section>
   );
 }
 
 /** The buttons that undelete the key, or select it to be undeleted with others. */
-function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
-  const { place, browsing, name, lastName } = props;
+function UndeleteActions(props: Pick<ValueProps, 'route' | 'browsing' | 'name'> & { lastName: string }): ReactNode {
+  const { route, browsing, name, lastName } = props;
   const texts = useTexts();
   const { picked, togglePicked } = browsing;
   const isPicked = picked.includes(name);
@@ -90,7 +90,7 @@ function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> 
       </button>
       <a
         className="button main past"
-        href={hrefOf({ ...place, page: 'undelete', select: JSON.stringify({ key: name }) })}
+        href={hrefOf({ ...route, page: 'undelete', select: JSON.stringify({ key: name }) })}
       >
         {texts.undelete(lastName)}
       </a>
@@ -102,17 +102,17 @@ function UndeleteActions(props: Pick<ValueProps, 'place' | 'browsing' | 'name'> 
 function Content({
   data,
   isPast,
-  place,
+  route,
   at,
 }: {
   data: Value;
   isPast: boolean;
-  place: ClusterPlace;
+  route: ClusterRoute;
   at: string;
 }): ReactNode {
   const texts = useTexts();
   const nameOf = useMomentName();
-  const moment = useMoment(place.cluster, at);
+  const moment = useMoment(route.cluster, at);
   const { value, since, changes } = data;
   const shown = value ?? since;
   const forms = formsOf(shown);

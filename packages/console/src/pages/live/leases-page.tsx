@@ -1,7 +1,7 @@
 import type { LeaseAction, LiveLeases } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, zonedTime } from '../base/times.ts';
 import { usePresent } from '../base/use-present.ts';
@@ -20,11 +20,11 @@ import { LIVE_MS, livePath } from './use-live.ts';
 type Lease = LiveLeases['leases'][number];
 
 /** The page that lists the leases of the running cluster, and the keys attached to them. */
-export function LeasesPage({ place, canWrite }: { place: ClusterPlace; canWrite: boolean }): ReactNode {
+export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
   const { leases: title } = useTexts();
   const { language } = usePreferences();
-  const { cluster } = place;
+  const { cluster } = route;
   const acting = useActing();
   const [granted, setGranted] = useState<string>();
   const [revoked, setRevoked] = useState<Lease>();

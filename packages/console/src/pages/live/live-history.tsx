@@ -2,8 +2,8 @@ import type { LiveHistory, LiveTimeline } from '@etcd-ops/http-api';
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { go, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { go, type ClusterRoute } from '../base/route.ts';
 import { VersionRow, type Version, HistoryEnd } from '../keys/history-pane.tsx';
 import { useHistory, type StoredVersions } from '../keys/use-history.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
@@ -15,7 +15,7 @@ import { livePath } from './use-live.ts';
 const TIMELINE_MS = 30_000;
 
 interface LiveHistoryProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   name: string;
   /** The revision of the current value. When it changes, the key has a new version. */
   current: number | undefined;
@@ -32,8 +32,8 @@ interface LiveHistoryProps {
  * value. Clicking any other version opens it in the backup browser.
  */
 export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
-  const { place, name, current, compared, hasBackups, reveals, onCompare } = props;
-  const { cluster } = place;
+  const { route, name, current, compared, hasBackups, reveals, onCompare } = props;
+  const { cluster } = route;
   const texts = useTexts();
   const liveTexts = useLiveTexts();
   const { data, error, refetch } = useQuery({
@@ -56,7 +56,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
     if (version.action !== 'deleted' && data?.versions.some(({ revision }) => revision === version.revision) === true) {
       return onCompare(version.revision);
     }
-    go({ ...place, at: `${version.revision}@${version.timeline}` });
+    go({ ...route, at: `${version.revision}@${version.timeline}` });
   };
   return (
     <section className="history-pane live" aria-labelledby="history-title">

@@ -1,6 +1,6 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
-import { go, type ClusterPlace } from '../base/place.ts';
+import { go, type ClusterRoute } from '../base/route.ts';
 import { useTexts } from '../base/preferences.ts';
 import { mayLeave } from '../base/unsaved.ts';
 import type { Browsing } from '../keys/browsing.ts';
@@ -18,7 +18,7 @@ import { useLive, type Live } from './use-live.ts';
 import { useWrites, type Writes } from './use-writes.ts';
 
 interface LiveKeysProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   live: Live;
   browsing: Browsing;
   timeline: Timeline | undefined;
@@ -27,9 +27,9 @@ interface LiveKeysProps {
 }
 
 /** The key browser for the running cluster. The tree stays at one revision until the user refreshes it, while the open value is polled. */
-export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeysProps): ReactNode {
+export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeysProps): ReactNode {
   const texts = useTexts();
-  const { cluster, key } = place;
+  const { cluster, key } = route;
   const { canWrite } = live;
   const writes = useWrites(cluster);
   const { dataUpdatedAt: atMs } = useLive(cluster);
@@ -44,7 +44,7 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
     // key does not change the URL.
     if (newKey !== undefined && !mayLeave()) return;
     setNewKey(undefined);
-    go({ ...place, key: chosen });
+    go({ ...route, key: chosen });
   };
   const onCreate = (begin: string): void => {
     if (newKey === undefined && mayLeave()) setNewKey({ key: begin, text: '' });
@@ -52,7 +52,7 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   const hasBackups = timeline?.newest !== undefined;
   return (
     <>
-      <NowStrip place={place} timeline={timeline} last={last} shown={read} newest={live.revision} onRefresh={refresh} />
+      <NowStrip route={route} timeline={timeline} last={last} shown={read} newest={live.revision} onRefresh={refresh} />
       <NoticeBar writes={writes} />
       <main className={key === undefined || newKey !== undefined ? 'keys' : 'keys has-key'}>
         <LiveTreePane
@@ -86,7 +86,7 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
         ) : (
           <LiveValuePanes
             key={key}
-            place={place}
+            route={route}
             canWrite={canWrite}
             hasBackups={hasBackups}
             writes={writes}

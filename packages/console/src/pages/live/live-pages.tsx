@@ -1,7 +1,7 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { useTexts } from '../base/preferences.ts';
 import type { Browsing } from '../keys/browsing.ts';
 import { PendingPage } from '../parts/failure.tsx';
@@ -18,23 +18,23 @@ const TITLES = ['usage', 'watch', 'leases', 'users'] as const;
 
 /** The pages of a running cluster. */
 export function LivePages(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   /** The revision of the backups that the user viewed before switching to the running cluster. */
   last: Moment | undefined;
   browsing: Browsing;
 }): ReactNode {
-  const { place, timeline, last, browsing } = props;
+  const { route, timeline, last, browsing } = props;
   const texts = useTexts();
-  const { isLimited } = useRoleLimit('write', place.cluster);
-  const { data, error, refetch } = useLive(place.cluster);
-  const strip = <NowStrip place={place} timeline={timeline} last={last} />;
+  const { isLimited } = useRoleLimit('write', route.cluster);
+  const { data, error, refetch } = useLive(route.cluster);
+  const strip = <NowStrip route={route} timeline={timeline} last={last} />;
   // The members page also works without a quorum, which is when it matters most.
-  if (place.page === 'members') {
+  if (route.page === 'members') {
     return (
       <>
         {strip}
-        <MembersPage place={place} />
+        <MembersPage route={route} />
       </>
     );
   }
@@ -43,7 +43,7 @@ export function LivePages(props: {
       <>
         {strip}
         <PendingPage
-          title={texts[TITLES.find((page) => page === place.page) ?? 'keys']}
+          title={texts[TITLES.find((page) => page === route.page) ?? 'keys']}
           error={error}
           onRetry={() => void refetch()}
         />
@@ -52,16 +52,16 @@ export function LivePages(props: {
   }
   const canWrite = data.canWrite && !isLimited;
   const live = { ...data, canWrite };
-  if (place.page === 'keys') {
-    return <LiveKeysPage place={place} live={live} timeline={timeline} last={last} browsing={browsing} />;
+  if (route.page === 'keys') {
+    return <LiveKeysPage route={route} live={live} timeline={timeline} last={last} browsing={browsing} />;
   }
   return (
     <>
       {strip}
-      {place.page === 'usage' && <UsagePage place={place} timeline={timeline} live={live} />}
-      {place.page === 'watch' && <WatchPage place={place} />}
-      {place.page === 'leases' && <LeasesPage place={place} canWrite={canWrite} />}
-      {place.page === 'users' && <UsersPage place={place} canWrite={canWrite} />}
+      {route.page === 'usage' && <UsagePage route={route} timeline={timeline} live={live} />}
+      {route.page === 'watch' && <WatchPage route={route} />}
+      {route.page === 'leases' && <LeasesPage route={route} canWrite={canWrite} />}
+      {route.page === 'users' && <UsersPage route={route} canWrite={canWrite} />}
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
-import { hrefOf } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { hrefOf } from '../base/route.ts';
 import type { Browsing, TreeBy } from '../keys/browsing.ts';
 import { KeyTree } from '../keys/key-tree.tsx';
 import { SearchResults } from '../keys/search-results.tsx';

@@ -3,7 +3,7 @@ import { shellCommand } from '@etcd-ops/texts';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { usePresent, type Present } from '../base/use-present.ts';
 import { DiffView, NowHead, ThenHead } from '../keys/diff-view.tsx';
@@ -26,7 +26,7 @@ import { LIVE_MS, livePath } from './use-live.ts';
 import type { Writes } from './use-writes.ts';
 
 interface ValueProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   name: string;
   canWrite: boolean;
   hasBackups: boolean;
@@ -36,13 +36,13 @@ interface ValueProps {
 }
 
 /** Shows the current value of a key and its history. The value is polled from the running cluster. */
-export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCopy }: ValueProps): ReactNode {
+export function LiveValuePanes({ route, name, canWrite, hasBackups, writes, onCopy }: ValueProps): ReactNode {
   const texts = useTexts();
   const live = useLiveTexts();
   const [reveals, setReveals] = useState(false);
   const [editing, setEditing] = useState<{ begin: ShownValue | undefined }>();
   const [compared, setCompared] = useState<number>();
-  const { latest, older } = useLiveValue(livePath(place.cluster, reveals ? '/secret-value' : '/value'), name, compared);
+  const { latest, older } = useLiveValue(livePath(route.cluster, reveals ? '/secret-value' : '/value'), name, compared);
   const { data, error, refetch } = latest;
   const isEditable = canWrite && data !== undefined && data.owner === undefined;
   const endEdit = (): void => {
@@ -52,7 +52,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
   return (
     <>
       <section className="value-pane" aria-labelledby="value-title value-path">
-        <a className="back-link" href={hrefOf({ ...place, key: undefined })}>
+        <a className="back-link" href={hrefOf({ ...route, key: undefined })}>
           <Icon sign="left" />
           {texts.backToKeys}
         </a>
@@ -62,7 +62,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
           canWrite={canWrite}
           writes={writes}
           onCopy={onCopy}
-          cluster={place.cluster}
+          cluster={route.cluster}
           isEditing={editing !== undefined}
           onEdit={() => setEditing({ begin: undefined })}
         />
@@ -75,7 +75,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
           <Shown
             data={data}
             compared={compared}
-            cluster={place.cluster}
+            cluster={route.cluster}
             older={older.data?.value}
             isOlderHidden={older.data?.isHidden === true}
             onReveal={() => setReveals(true)}
@@ -86,7 +86,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
         {older.error !== null && <Failure error={older.error} onRetry={() => void older.refetch()} />}
       </section>
       <LiveHistoryPane
-        place={place}
+        route={route}
         name={name}
         compared={compared}
         hasBackups={hasBackups}

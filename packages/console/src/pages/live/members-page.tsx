@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { useClusters } from '../base/queries.ts';
 import { shortTime } from '../base/times.ts';
@@ -25,10 +25,10 @@ const BESIDE_PROBLEMS = new Set([
 ]);
 
 /** The members of the running cluster, its alarms and its size. */
-export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
+export function MembersPage({ route }: { route: ClusterRoute }): ReactNode {
   const texts = useAdminTexts();
   const { language } = usePreferences();
-  const { cluster } = place;
+  const { cluster } = route;
   const clusterTexts = useClusterTexts();
   const { data, error, refetch, dataUpdatedAt, isOld } = useMembers(cluster);
   // In a fleet, the watcher service knows when a member stopped responding, even if this page was not open at the time.

@@ -2,8 +2,8 @@ import type { Moment, Timeline } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { ApiProblem } from '../base/api.ts';
-import { go, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { go, type ClusterRoute } from '../base/route.ts';
 import { useOldestAnswer } from '../base/shown-answers.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock, useIsOld } from '../base/use-clock.ts';
@@ -16,7 +16,7 @@ import { refreshLive, useLive } from './use-live.ts';
 
 /** The bar above pages of the running cluster. It shows the revision and age of the data, and a switch to the backups. */
 export function NowStrip(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   /** The point in time that the user viewed before switching to the running cluster. */
   last: Moment | undefined;
@@ -25,14 +25,14 @@ export function NowStrip(props: {
   newest?: number | undefined;
   onRefresh?: () => void;
 }): ReactNode {
-  const { place, timeline, last, shown, newest = 0 } = props;
+  const { route, timeline, last, shown, newest = 0 } = props;
   const texts = useTexts();
   const liveTexts = useLiveTexts();
   const { language } = usePreferences();
   const nowMs = useClock();
   const nameOf = useMomentName();
   const clusterTexts = useClusterTexts();
-  const { error, dataUpdatedAt } = useLive(place.cluster);
+  const { error, dataUpdatedAt } = useLive(route.cluster);
   // A status below 500 means that the request was rejected, not that the cluster is down.
   const isSilent = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
   const backup = timeline?.newest;
@@ -42,7 +42,7 @@ export function NowStrip(props: {
   const answersMs = useOldestAnswer();
   // Determine the age of the data on the page. The console polls etcd's current revision, and the keys are up to date as long as that
   // revision is unchanged. The members page ignores the result of this polling, because the polling fails without a quorum.
-  const polledMs = place.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
+  const polledMs = route.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
   const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
   const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);
   const dated = isOld ? texts.asOf(shortTime(oldestMs, language)) : undefined;
@@ -58,7 +58,7 @@ export function NowStrip(props: {
           value="now"
           dated={dated}
           then={last === undefined ? liveTexts.newestBackup : nameOf(last)}
-          onThen={() => go({ ...place, page: place.page === 'usage' ? 'usage' : 'keys', at: then })}
+          onThen={() => go({ ...route, page: route.page === 'usage' ? 'usage' : 'keys', at: then })}
         />
       )}
       <p className="facts">

@@ -2,7 +2,7 @@ import type { LiveUsers, UserAction } from '@etcd-ops/http-api';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { usePresent } from '../base/use-present.ts';
 import { Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';
@@ -19,9 +19,9 @@ import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 
 /** The users and roles of etcd. */
-export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: boolean }): ReactNode {
+export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
-  const path = livePath(place.cluster, '/users');
+  const path = livePath(route.cluster, '/users');
   const queries = useQueryClient();
   const acting = useActing();
   const [removed, setRemoved] = useState<UserAction & { action: 'delete-user' | 'delete-role' }>();
@@ -49,7 +49,7 @@ export function UsersPage({ place, canWrite }: { place: ClusterPlace; canWrite: 
         </p>
       )}
       <Asked atMs={dataUpdatedAt} />
-      {!canWrite && <NoWrites cluster={place.cluster} />}
+      {!canWrite && <NoWrites cluster={route.cluster} />}
       {acting.error !== undefined && <Failure error={acting.error} />}
       <UserTable data={data} isDisabled={isDisabled} act={act} />
       <RoleTable roles={data.roles} isDisabled={isDisabled} act={act} />

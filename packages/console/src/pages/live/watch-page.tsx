@@ -1,7 +1,7 @@
 import type { LiveChanges, Problem } from '@etcd-ops/http-api';
 import { useEffect, useState, type ReactNode } from 'react';
 import { ApiProblem, failureOf, ROOT_PATH } from '../base/api.ts';
-import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
+import { go, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { readable, readableKey } from '../keys/readable.ts';
@@ -15,15 +15,15 @@ import { livePath } from './use-live.ts';
 import { EMPTY_LOG, withChanges, withWaiting, type LoggedChange, type WatchLog } from './watch-log.ts';
 
 /** The page that shows the changes under a prefix as they happen. */
-export function WatchPage({ place }: { place: ClusterPlace }): ReactNode {
+export function WatchPage({ route }: { route: ClusterRoute }): ReactNode {
   const texts = useAdminTexts();
   const { watch } = useTexts();
-  const { prefix = '', cluster } = place;
+  const { prefix = '', cluster } = route;
   const [typed, setTyped] = useState(prefix);
   return (
     <main className="page">
       <h1>{texts.watchTitle}</h1>
-      <Form className="inline-form" onSubmit={() => go({ ...place, prefix: typed === '' ? undefined : typed })}>
+      <Form className="inline-form" onSubmit={() => go({ ...route, prefix: typed === '' ? undefined : typed })}>
         <Field label={texts.watchPrefix} value={typed} hint={texts.watchAllKeys} onChange={setTyped} />
         <button type="submit" className="button">
           {watch}

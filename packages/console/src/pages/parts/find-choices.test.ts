@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { findChoices, type Choice } from './find-choices.ts';
 
-const PAGES: Choice[] = [{ name: 'Restore', place: { page: 'restore', cluster: 'prod' } }];
+const PAGES: Choice[] = [{ name: 'Restore', route: { page: 'restore', cluster: 'prod' } }];
 const namesOf = (text: string, clusters: string[]): string[] =>
   findChoices(text, PAGES, clusters).map(({ name }) => name);
 

@@ -1,9 +1,9 @@
-import type { Place } from '../base/place.ts';
+import type { Route } from '../base/route.ts';
 
 /** A suggestion of the quick search, with the route that it opens. */
 export interface Choice {
   name: string;
-  place: Place;
+  route: Route;
   isCluster?: boolean;
 }
 
@@ -19,6 +19,6 @@ export function findChoices(text: string, pages: readonly Choice[], clusters: re
     ...pages.filter(({ name }) => matches(name)),
     ...found
       .slice(0, CLUSTERS_MAX)
-      .map((cluster): Choice => ({ name: cluster, place: { page: 'timeline', cluster }, isCluster: true })),
+      .map((cluster): Choice => ({ name: cluster, route: { page: 'timeline', cluster }, isCluster: true })),
   ];
 }

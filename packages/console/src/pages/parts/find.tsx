@@ -1,12 +1,12 @@
 import { useRef, useState, type KeyboardEvent, type ReactNode } from 'react';
-import { go, type Place } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { go, type Route } from '../base/route.ts';
 import { findChoices, type Choice } from './find-choices.ts';
 import { Icon } from './icon.tsx';
 import { useShortcuts } from './shortcuts.tsx';
 
 interface FindProps {
-  place: Place;
+  route: Route;
   pages: readonly Choice[];
   clusters: readonly string[];
 }
@@ -23,7 +23,7 @@ export function Find(props: FindProps): ReactNode {
   };
   const open = (): void => {
     // The fleet overview has its own filter field, which replaces the dialog.
-    if (props.place.cluster === undefined) return void focusField();
+    if (props.route.cluster === undefined) return void focusField();
     setText('');
     dialog.current?.showModal();
   };
@@ -43,17 +43,17 @@ export function Find(props: FindProps): ReactNode {
 }
 
 function Choices(props: FindProps & { text: string; setText: (text: string) => void; onEnd: () => void }): ReactNode {
-  const { place, pages, clusters, text, setText, onEnd } = props;
+  const { route, pages, clusters, text, setText, onEnd } = props;
   const texts = useTexts();
   const [wanted, setWanted] = useState(0);
   const find = text.trim();
   const choices = findChoices(text, pages, clusters);
-  const { cluster, at } = place;
-  if (find !== '') choices.push({ name: texts.findInKeys(find), place: { page: 'keys', cluster, at, find } });
+  const { cluster, at } = route;
+  if (find !== '') choices.push({ name: texts.findInKeys(find), route: { page: 'keys', cluster, at, find } });
   const active = Math.min(wanted, choices.length - 1);
   const choose = (choice: Choice): void => {
     onEnd();
-    go(choice.place);
+    go(choice.route);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.nativeEvent.isComposing) return;

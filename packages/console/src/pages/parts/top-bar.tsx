@@ -2,7 +2,7 @@ import type { Cluster } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { AccountButton } from '../access/account-button.tsx';
 import { useKnownSession } from '../access/session.ts';
-import { go, hrefOf, isPlanPage, type Place } from '../base/place.ts';
+import { go, hrefOf, isPlanPage, type Route } from '../base/route.ts';
 import { isDark, LANGUAGE_TAGS, prefer, usePreferences, useTexts } from '../base/preferences.ts';
 import { useDeletedTexts } from '../deleted/deleted-texts.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
@@ -31,19 +31,19 @@ const TABS = [
 /** The top bar, which shows the current cluster and page and links to the others. */
 export function TopBar(props: {
   /** The current route. If it has no cluster, the page is about all clusters. */
-  place: Place;
+  route: Route;
   clusters: readonly Cluster[];
   /** Whether the server can reach the running cluster. */
   isLive: boolean;
   onShortcuts: () => void;
 }): ReactNode {
-  const { place, clusters, isLive } = props;
-  const { cluster, at } = place;
+  const { route, clusters, isLive } = props;
+  const { cluster, at } = route;
   const texts = useTexts();
   const fleetTexts = useFleetTexts();
   const deletedTexts = useDeletedTexts();
   const restoreTexts = useRestoreTexts();
-  const current = isPlanPage(place.page) ? 'keys' : place.page;
+  const current = isPlanPage(route.page) ? 'keys' : route.page;
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
   const source = clusters.find(({ name }) => name === cluster)?.source;
   const session = useKnownSession();
@@ -64,12 +64,12 @@ export function TopBar(props: {
   const names = { ...texts, timeline: texts.firstPage, deleted: deletedTexts.title, restore: restoreTexts.restore };
   const pages = TABS.filter((page) => isOffered[page]).map((page): Choice => ({
     name: names[page],
-    place: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
+    route: { page, cluster, at: page === 'deleted' || page === 'backups' ? undefined : at },
   }));
   // If the console serves a single cluster, add the audit log tab here. In a fleet, that tab is beside the cluster list. A user who signed
   // in with the one-time link of `etcd-ops ui` gets no audit log tab, because that user can read the log in the terminal.
   if (!isFleet && session?.user !== undefined) {
-    pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
+    pages.push(...audit.map((page) => ({ name: texts.audit, route: { page, cluster } })));
   }
   return (
     <header className="top-bar">
@@ -83,7 +83,7 @@ export function TopBar(props: {
           aria-label={texts.cluster}
           value={cluster}
           onChange={(event) =>
-            go({ page: isPlanPage(place.page) ? 'timeline' : place.page, cluster: event.target.value })
+            go({ page: isPlanPage(route.page) ? 'timeline' : route.page, cluster: event.target.value })
           }
         >
           {clusters.map(({ name }) => (
@@ -105,7 +105,7 @@ export function TopBar(props: {
         </nav>
       ) : (
         <nav aria-label={texts.cluster}>
-          {pages.map(({ name, place: to }) => (
+          {pages.map(({ name, route: to }) => (
             <a
               key={name}
               href={hrefOf(to)}
@@ -120,7 +120,7 @@ export function TopBar(props: {
       )}
       <Tools onShortcuts={props.onShortcuts}>
         <Find
-          place={place}
+          route={route}
           pages={pages}
           clusters={clusters.map(({ name }) => name).filter((name) => name !== cluster)}
         />

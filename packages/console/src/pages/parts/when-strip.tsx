@@ -1,8 +1,8 @@
 import type { Moment, Point, Timeline } from '@etcd-ops/http-api';
 import { useIsFetching } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { go, isPlanPage, type Place } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { go, isPlanPage, type Route } from '../base/route.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { useSettled } from '../base/use-settled.ts';
@@ -22,23 +22,23 @@ export function useMomentName(): (moment: { revision: number; time?: string | un
 }
 
 /** Returns the route of the same page for the current state. The keys page then shows the running cluster, without a comparison. */
-export function placeAtPresent(place: Place): Place {
-  const page = isPlanPage(place.page) ? 'keys' : place.page;
-  return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
+export function routeAtPresent(route: Route): Route {
+  const page = isPlanPage(route.page) ? 'keys' : route.page;
+  return { ...route, page, at: undefined, since: page === 'usage' ? route.since : undefined };
 }
 
 /** The bar that shows which point in time a page displays, with a switch back to the current state. */
-export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timeline | undefined }): ReactNode {
-  const { place, moment, timeline } = props;
+export function WhenStrip(props: { route: Route; moment: Moment; timeline: Timeline | undefined }): ReactNode {
+  const { route, moment, timeline } = props;
   const { language } = usePreferences();
   const texts = useTexts();
   const nowMs = useClock();
   const nameOf = useMomentName();
   const shown = nameOf(moment);
-  const toNow = (): void => go(placeAtPresent(place));
+  const toNow = (): void => go(routeAtPresent(route));
   return (
     <section className="when" aria-label={texts.chosenMoment}>
-      {isPlanPage(place.page) ? (
+      {isPlanPage(route.page) ? (
         <p className="direction">
           <span className="chip">
             <Icon sign="clock" />
@@ -52,7 +52,7 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
       {moment.time === undefined || timeline === undefined ? (
         <span />
       ) : (
-        <Strip cluster={place.cluster!} timeMs={Date.parse(moment.time)} timeline={timeline} />
+        <Strip cluster={route.cluster!} timeMs={Date.parse(moment.time)} timeline={timeline} />
       )}
       <p className="facts">
         {moment.time !== undefined && (
@@ -71,13 +71,13 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
  * The bar that is shown when the running cluster is unreachable, and the page shows the newest backup instead. It has a link back to the
  * point in time that the user had chosen.
  */
-export function StoredNowStrip(props: { place: Place; newest: Point; last: Moment | undefined }): ReactNode {
-  const { place, newest, last } = props;
+export function StoredNowStrip(props: { route: Route; newest: Point; last: Moment | undefined }): ReactNode {
+  const { route, newest, last } = props;
   const { language } = usePreferences();
   const texts = useTexts();
   const nowMs = useClock();
   const nameOf = useMomentName();
-  const toThen = (): void => go(last === undefined ? { ...place, page: 'timeline' } : { ...place, at: last.id });
+  const toThen = (): void => go(last === undefined ? { ...route, page: 'timeline' } : { ...route, at: last.id });
   return (
     <section className="when live" aria-label={texts.chosenMoment}>
       <MomentSwitch

@@ -1,7 +1,7 @@
 import type { HealthProblem, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { textsHook } from '../base/preferences.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { Problems } from './problems.tsx';
 
 const useOutageTexts = textsHook({
@@ -11,11 +11,11 @@ const useOutageTexts = textsHook({
 
 /** Replaces a page of the running cluster while etcd serves no requests. */
 export function OutagePage(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   outages: readonly HealthProblem[];
 }): ReactNode {
-  const { place, timeline, outages } = props;
+  const { route, timeline, outages } = props;
   const texts = useOutageTexts();
   const newest = timeline?.newest;
   return (
@@ -23,7 +23,7 @@ export function OutagePage(props: {
       <h1>{texts.title}</h1>
       <Problems problems={outages} />
       {newest !== undefined && (
-        <a className="button" href={hrefOf({ ...place, page: 'keys', at: `${newest.revision}@${newest.timeline}` })}>
+        <a className="button" href={hrefOf({ ...route, page: 'keys', at: `${newest.revision}@${newest.timeline}` })}>
           {texts.seeBackup}
         </a>
       )}

@@ -1,8 +1,8 @@
 import type { FleetTasks } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import { ask } from '../base/api.ts';
-import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { hrefOf } from '../base/route.ts';
 import { usePresent } from '../base/use-present.ts';
 import { Task } from '../cluster/tasks.tsx';
 import { Stale } from '../fleet/fleet-page.tsx';

@@ -1,7 +1,7 @@
 import type { Moment } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { adjust, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTimeline } from '../base/queries.ts';
+import { adjust, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { OlderState } from '../parts/older-state.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
@@ -37,22 +37,22 @@ export function Choice(props: {
 
 /** Offers the points in time to restore: the newest one, the one chosen on the chart of the backups, and the pins. */
 export function WhichMoment(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   moment: Moment | undefined;
   /** The label of the newest point in time. */
   newest: string;
   isNewest: boolean;
   setIsNewest: (isNewest: boolean) => void;
 }): ReactNode {
-  const { place, moment, newest, isNewest, setIsNewest } = props;
-  const { cluster, at } = place;
+  const { route, moment, newest, isNewest, setIsNewest } = props;
+  const { cluster, at } = route;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
   const pins = useTimeline(cluster).data?.pins.filter(({ name }) => name !== undefined) ?? [];
   const named = Map.groupBy(pins.toReversed(), ({ revision, timeline }) => `${revision}@${timeline}`);
   const choose = (id: string): void => {
     setIsNewest(false);
-    adjust({ ...place, at: id });
+    adjust({ ...route, at: id });
   };
   return (
     <Question title={texts.which}>

@@ -1,6 +1,6 @@
 import type { Moment, Point } from '@etcd-ops/http-api';
 import { useState, type ReactNode, Suspense } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { useClusters, useTimeline } from '../base/queries.ts';
 import { typedTime } from '../base/times.ts';
 import { forgetKept, useKept } from '../base/use-kept.ts';
@@ -31,7 +31,7 @@ const StoredRestorePage = lazily(async () => (await import('./stored-restore-pag
 const RestoreSummary = lazily(async () => (await import('./stored-restore-page.tsx')).RestoreSummary);
 
 interface RestoreProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   moment: Moment | undefined;
 }
 
@@ -42,7 +42,7 @@ export function RestorePage(props: RestoreProps): ReactNode {
     forgetKept();
     setRound(round + 1);
   };
-  const { cluster } = props.place;
+  const { cluster } = props.route;
   const texts = useRestoreTexts();
   const hasDownloads = useClusters().data?.find(({ name }) => name === cluster)?.hasDownloads === true;
   const { data: settings } = useSettings(cluster);
@@ -69,12 +69,12 @@ export function RestorePage(props: RestoreProps): ReactNode {
  * @param newest The newest backup. It is given only if the server can write a snapshot file to download.
  */
 function Wizard({
-  place,
+  route,
   moment,
   newest,
   onAnother,
 }: RestoreProps & { newest: Point | undefined; onAnother: () => void }): ReactNode {
-  const { cluster, at } = place;
+  const { cluster, at } = route;
   const texts = useRestoreTexts();
   /**
    * The point in time from the URL, which the page is ignoring. It is set only if the user has chosen to restore the newest backup instead.
@@ -123,7 +123,7 @@ function Wizard({
         <RepairFirst cluster={cluster} />
         <p className="soft">{texts.promise}</p>
         <WhichMoment
-          place={place}
+          route={route}
           moment={moment}
           isNewest={isNewest}
           newest={texts.newest}

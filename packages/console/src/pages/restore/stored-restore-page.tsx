@@ -2,7 +2,7 @@ import type { Moment, Point, SnapshotPlan, Timeline } from '@etcd-ops/http-api';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, momentPath } from '../base/api.ts';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { useKept } from '../base/use-kept.ts';
 import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
@@ -17,7 +17,7 @@ import { SameCommand } from './same-command.tsx';
 import { SnapshotFile } from './snapshot-file.tsx';
 
 interface StoredRestoreProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
   moment: Moment | undefined;
   /** The members in the syntax of --initial-cluster, if they are known. */
@@ -28,8 +28,8 @@ interface StoredRestoreProps {
  * The restore page that is used when no restorer service can write data directories. It offers a snapshot file to download, or a command to
  * run.
  */
-export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
-  const { cluster, at } = place;
+export function StoredRestorePage({ route, timeline, moment, peers }: StoredRestoreProps): ReactNode {
+  const { cluster, at } = route;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
   const [isNewest, setIsNewest] = useKept('isNewest', at === undefined);
@@ -56,7 +56,7 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
         <RepairFirst cluster={cluster} />
         <p className="soft">{texts.promise}</p>
         <WhichMoment
-          place={place}
+          route={route}
           moment={moment}
           setIsNewest={setIsNewest}
           newest={`${texts.newest}: ${nameOf(newest)}`}

@@ -8,7 +8,7 @@ import type {
 import { shellCommand } from '@etcd-ops/texts';
 import { useState, type ReactNode } from 'react';
 import { ApiProblem } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { CommandBlock } from '../parts/command-line.tsx';
@@ -21,7 +21,7 @@ import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { useRollbackTexts } from './rollback-texts.ts';
 
 interface RollbackFormProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   plan: RollbackSummary;
   request: RollbackPlanRequest;
   /** Whether the previewed changes are outdated, because the user has changed an option. */
@@ -36,9 +36,9 @@ interface RollbackFormProps {
  * time. `plan.confirm` lists the kinds of objects whose deletion is risky, such as volumes. For each kind, the user must either allow the
  * deletion or keep the objects.
  */
-export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
+export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
   const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
-  const { cluster } = place;
+  const { cluster } = route;
   const { counts, confirm, terminating = [] } = plan;
   const { keep = [] } = request;
   const [typed, setTyped] = useState('');
@@ -46,14 +46,14 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   // again.
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
-  const { writeState, error, isBusy, write, forget } = useWriting<RollbackBody>(place, '/rollback');
+  const { writeState, error, isBusy, write, forget } = useWriting<RollbackBody>(route, '/rollback');
   const compare = (): void => {
     forget();
     setTyped('');
     setTicked([]);
     onCompare();
   };
-  if (writeState?.state === 'done') return <Done place={place} writeState={writeState} onCompare={compare} />;
+  if (writeState?.state === 'done') return <Done route={route} writeState={writeState} onCompare={compare} />;
   const total = counts.create + counts.revert + counts.delete;
   const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
   const hasWork = total > 0 || plan.continues || plan.volumes !== undefined;
@@ -118,11 +118,11 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
 }
 
 function Done({
-  place,
+  route,
   writeState,
   onCompare,
 }: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   writeState: UndeleteDone;
   onCompare: () => void;
 }): ReactNode {
@@ -141,7 +141,7 @@ function Done({
       <KeyList title={texts.remaining(remaining.length)} lines={linesOf(remaining)} />
       {undo !== undefined && (
         <>
-          <a className="button" href={hrefOf({ ...place, at: undo.moment })}>
+          <a className="button" href={hrefOf({ ...route, at: undo.moment })}>
             {texts.undo}
           </a>
           <h3>{texts.undoCommand}</h3>

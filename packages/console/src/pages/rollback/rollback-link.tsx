@@ -1,18 +1,18 @@
 import type { Selection } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { useLive } from '../live/use-live.ts';
 import { useRollbackTexts } from './rollback-texts.ts';
 
 /** The link to the preview of a rollback. The preview needs access to the running cluster. */
-export function RollbackLink({ place, select }: { place: ClusterPlace; select: Selection | undefined }): ReactNode {
+export function RollbackLink({ route, select }: { route: ClusterRoute; select: Selection | undefined }): ReactNode {
   const texts = useRollbackTexts();
-  const { data: live } = useLive(place.cluster);
+  const { data: live } = useLive(route.cluster);
   if (live?.state !== 'live' || select === undefined) return null;
   return (
     <a
       className="button"
-      href={hrefOf({ ...place, page: 'rollback', select: JSON.stringify(select), release: undefined })}
+      href={hrefOf({ ...route, page: 'rollback', select: JSON.stringify(select), release: undefined })}
     >
       {texts.openFolder}
     </a>

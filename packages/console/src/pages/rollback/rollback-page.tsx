@@ -11,9 +11,9 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath } from '../base/api.ts';
-import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
@@ -33,34 +33,34 @@ import { useRollbackTexts } from './rollback-texts.ts';
 const TYPING_MS = 700;
 
 interface RollbackProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
   moment: Moment | undefined;
 }
 
 /**
- * Previews rolling back the selected keys to the revision in the URL (`place.at`). If the URL has no revision, it previews reverting one
+ * Previews rolling back the selected keys to the revision in the URL (`route.at`). If the URL has no revision, it previews reverting one
  * key's most recent change. If the URL selects no keys, the page does not default to all keys.
  */
 export function RollbackPage(props: RollbackProps): ReactNode {
-  const { place } = props;
-  const select = place.select === undefined ? undefined : selectionOf(place.select);
-  if (select !== undefined && (place.at !== undefined || 'key' in select)) {
-    return <RollbackPlan key={`${place.at} ${place.select}`} {...props} select={select} />;
+  const { route } = props;
+  const select = route.select === undefined ? undefined : selectionOf(route.select);
+  if (select !== undefined && (route.at !== undefined || 'key' in select)) {
+    return <RollbackPlan key={`${route.at} ${route.select}`} {...props} select={select} />;
   }
-  return <NothingSelected place={place} />;
+  return <NothingSelected route={route} />;
 }
 
-function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { select: Selection }): ReactNode {
+function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { select: Selection }): ReactNode {
   const [common, undeleteTexts, texts] = [useTexts(), useUndeleteTexts(), useRollbackTexts()];
   const nameOf = useMomentName();
-  const { cluster } = place;
-  const isLastChange = place.at === undefined;
+  const { cluster } = route;
+  const isLastChange = route.at === undefined;
   const now = useNow(timeline);
-  const at = place.at ?? now;
+  const at = route.at ?? now;
   const { data: live } = useLive(cluster);
   const { isLimited, note } = useRoleLimit('write', cluster);
-  const [typedRelease, setRelease] = useState(place.release ?? '');
+  const [typedRelease, setRelease] = useState(route.release ?? '');
   const release = useSettled(typedRelease, TYPING_MS);
   const [keep, setKeep] = useState<GuardedDeletion[]>([]);
   const [leavesLeased, setLeavesLeased] = useState(false);
@@ -113,9 +113,9 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
         {plan !== undefined && (
           <>
             <PlanVolumes
-              place={{ ...place, at }}
+              route={{ ...route, at }}
               plan={plan}
-              route="/rollback"
+              apiPath="/rollback"
               request={canApplyHere ? request : undefined}
             />
             {plan.continues && <p className="plan-warning">{texts.continues}</p>}
@@ -139,7 +139,7 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
           {plan.unpinnable && <p className="plan-warning">{texts.unpinnable}</p>}
           {canApplyHere ? (
             <RollbackForm
-              place={{ ...place, at, release: request.release }}
+              route={{ ...route, at, release: request.release }}
               plan={plan}
               request={request}
               isOld={isFetching || error !== null || release !== typedRelease}

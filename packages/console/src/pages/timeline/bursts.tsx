@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react';
-import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import { hrefOf } from '../base/route.ts';
 import { shortTime } from '../base/times.ts';
 import { readableKey } from '../keys/readable.ts';
-import { placeOfBurst, type Burst } from './use-activity.ts';
+import { burstRoute, type Burst } from './use-activity.ts';
 import { useChartWidth } from './use-chart-width.ts';
 import { groupMarks, isInView, type View } from './view.ts';
 
@@ -82,7 +82,7 @@ export function Bursts(props: {
               !isShownAbove(burst) && (
                 <a
                   className="button"
-                  href={hrefOf(placeOfBurst(cluster, 'undelete', burst))}
+                  href={hrefOf(burstRoute(cluster, 'undelete', burst))}
                   aria-label={`${texts.undeleteShort}: ${where}`}
                 >
                   {texts.undeleteShort}

@@ -1,10 +1,10 @@
 import type { Timeline } from '@etcd-ops/http-api';
 import { useEffect, useState, type ReactNode } from 'react';
-import { adjust, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { adjust, type ClusterRoute } from '../base/route.ts';
 import { DAY_MS } from '../base/times.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
-import { placeOfBurst, useActivity } from './use-activity.ts';
+import { burstRoute, useActivity } from './use-activity.ts';
 
 /**
  * Finds the deletion that explains a loss of keys, and redirects to the key browser at the revision just before that deletion. It picks the
@@ -12,10 +12,10 @@ import { placeOfBurst, useActivity } from './use-activity.ts';
  * overview.
  */
 export function FindLoss({
-  place: { cluster, lost },
+  route: { cluster, lost },
   timeline,
 }: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
 }): ReactNode {
   const texts = useTexts();
@@ -28,7 +28,7 @@ export function FindLoss({
   useEffect(() => {
     if (data === undefined) return;
     const [largest] = data.bursts;
-    adjust(largest === undefined ? { page: 'timeline', cluster } : placeOfBurst(cluster, 'keys', largest));
+    adjust(largest === undefined ? { page: 'timeline', cluster } : burstRoute(cluster, 'keys', largest));
   }, [cluster, data]);
   return (
     <main className="page">

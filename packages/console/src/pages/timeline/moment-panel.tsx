@@ -1,9 +1,9 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
 import { useEffect, useState, type ReactNode } from 'react';
 import { parseMoment, type MomentWords } from '../base/moment-words.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useClusters } from '../base/queries.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { age, zonedTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
@@ -15,11 +15,11 @@ import { TimeText } from '../parts/time-text.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
 import { AtCommand } from './at-command.tsx';
-import { placeOfBurst } from './use-activity.ts';
+import { burstRoute } from './use-activity.ts';
 import type { Choice } from './use-choice.ts';
 
 interface PanelProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
   moment: Moment | undefined;
   choice: Choice;
@@ -37,21 +37,20 @@ interface PanelProps {
  * The panel below the chart for the chosen point in time. The user can type another time, step by one revision, browse the keys or start a
  * restore.
  */
-export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, hasMain }: PanelProps): ReactNode {
+export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, hasMain }: PanelProps): ReactNode {
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
   const nameOf = useMomentName();
   /** Whether the backups have timestamps. A snapshot file has none. */
   const hasTimes = timeline.newest?.time !== undefined;
-  const source = useClusters().data?.find(({ name }) => name === place.cluster)?.source;
+  const source = useClusters().data?.find(({ name }) => name === route.cluster)?.source;
   const canRestore = source === 'fleet' || source === 'repository';
   const burst = bursts.find(({ before }) => `${before.revision}@${before.timeline}` === moment?.id);
   // A cluster that is down has no current keys to show.
-  const stored = isDown && place.at === undefined ? timeline.newest : undefined;
-  const at = stored === undefined ? place.at : `${stored.revision}@${stored.timeline}`;
+  const stored = isDown && route.at === undefined ? timeline.newest : undefined;
+  const at = stored === undefined ? route.at : `${stored.revision}@${stored.timeline}`;
   const shown = moment ?? stored;
-  const keys =
-    burst === undefined ? { ...place, page: 'keys' as const, at } : placeOfBurst(place.cluster, 'keys', burst);
+  const keys = burst === undefined ? { ...route, page: 'keys' as const, at } : burstRoute(route.cluster, 'keys', burst);
   return (
     <section className="moment-panel" aria-label={texts.chosenMoment}>
       <MomentField moment={moment} choice={choice} hasTimes={hasTimes} />
@@ -65,15 +64,15 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, h
         ) : (
           <MomentFacts moment={moment} timeline={timeline} bursts={bursts} />
         )}
-        {moment !== undefined && canRestore && <AtCommand cluster={place.cluster} momentId={moment.id} />}
+        {moment !== undefined && canRestore && <AtCommand cluster={route.cluster} momentId={moment.id} />}
       </div>
       {source === 'fleet' && moment !== undefined && (
-        <a className="button bare" href={hrefOf({ ...place, page: 'backups' })}>
+        <a className="button bare" href={hrefOf({ ...route, page: 'backups' })}>
           {texts.pinMoment}
         </a>
       )}
       {canRestore && (
-        <a className={isDown ? 'button' : 'button bare'} href={hrefOf({ ...place, page: 'restore' })}>
+        <a className={isDown ? 'button' : 'button bare'} href={hrefOf({ ...route, page: 'restore' })}>
           {restoreTexts.restore}…
         </a>
       )}

@@ -1,8 +1,8 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useClusters, useTimeline } from '../base/queries.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { Evidence } from '../cluster/safety-summary.tsx';
 import { StatusVerdict, useVerdict, useWriterNote } from '../cluster/status-verdict.tsx';
 import { AlarmStrip } from '../deleted/alarm-strip.tsx';
@@ -18,12 +18,12 @@ import { useReach } from './use-reach.ts';
  * shows the verdict and the problems of `etcd-ops status`. It adds the problems that the console finds by polling the members itself.
  */
 export function StoredTimelinePage(props: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   moment: Moment | undefined;
 }): ReactNode {
-  const { place, timeline } = props;
-  const { cluster } = place;
+  const { route, timeline } = props;
+  const { cluster } = route;
   const common = useTexts();
   const members = usePresentMembers(cluster);
   const isRepository = useClusters().data?.find(({ name }) => name === cluster)?.source === 'repository';

@@ -1,7 +1,7 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { clockTime, dayTime, longTime, zoneName } from '../base/times.ts';
 import { Failure, lacksKey } from '../parts/failure.tsx';
 import { Segments } from '../parts/segments.tsx';
@@ -13,7 +13,7 @@ import { useChoice } from './use-choice.ts';
 import { RANGE_NAMES, viewOf, type RangeName, type View, rangeWith, RANGES } from './view.ts';
 
 interface TimelineProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
   moment: Moment | undefined;
   /** The time up to which a fleet confirms that the backups are complete. In an idle cluster, it is later than the newest backup. */
@@ -35,7 +35,7 @@ const NO_BURSTS: Activity['bursts'] = [];
 
 /** Shows what can be restored, and lets the user choose a point in time. */
 export function TimelineBrowser(props: TimelineProps): ReactNode {
-  const { place, timeline, moment, restorableTo, isDown, alarms, hasMain, isFailureShown } = props;
+  const { route, timeline, moment, restorableTo, isDown, alarms, hasMain, isFailureShown } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   const newestMs = Date.parse(timeline.newest?.time ?? '');
@@ -52,10 +52,10 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
   /** The time to keep in view. If the backups ended more than a month ago, the view starts at their end instead of now. */
   const [shownMs, setShownMs] = useState(first === undefined && hasTimes ? newestMs : undefined);
   const [dragged, setDragged] = useState<View>();
-  const choice = useChoice(place, { timeline, moment });
+  const choice = useChoice(route, { timeline, moment });
   const chosenMs = moment?.time === undefined ? undefined : Date.parse(moment.time);
   const view = dragged ?? viewOf(range, nowMs, shownMs ?? chosenMs);
-  const activity = useActivity(place.cluster, view, { timeline, enabled: hasTimes });
+  const activity = useActivity(route.cluster, view, { timeline, enabled: hasTimes });
   const bursts = activity.data?.bursts ?? NO_BURSTS;
   const showRange = (name: RangeName): void => {
     setDragged(undefined);
@@ -93,7 +93,7 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
             />
           </div>
           <Chart
-            cluster={place.cluster}
+            cluster={route.cluster}
             alarms={alarms}
             storedMs={storedMs}
             onDrag={setDragged}
@@ -110,11 +110,11 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
           {activity.error !== null && !isFailureShown && (
             <Failure error={activity.error} onRetry={() => void activity.refetch()} />
           )}
-          <Overview cluster={place.cluster} timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
+          <Overview cluster={route.cluster} timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
         </>
       )}
       <MomentPanel
-        place={place}
+        route={route}
         timeline={timeline}
         moment={moment}
         choice={choice}

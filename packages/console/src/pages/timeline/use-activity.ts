@@ -1,7 +1,7 @@
 import type { Activity, Selection, Timeline } from '@etcd-ops/http-api';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { ask, clusterPath } from '../base/api.ts';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { isStillInPlace, STEPS, type View } from './view.ts';
 
 /** A spike of deletions. `before` is the last revision before it, and `under` is the common prefix of its keys. */
@@ -27,11 +27,11 @@ export function useActivity(
 }
 
 /** Returns the route of the page that shows the keys just before a deletion, or of the page that previews undeleting them. */
-export function placeOfBurst(
+export function burstRoute(
   cluster: string,
   page: 'keys' | 'undelete',
   { before, namespace, under, select }: Burst,
-): ClusterPlace {
+): ClusterRoute {
   // Fall back to the namespace or the prefix, because the restorer service of version 0.2 sends no `select` field.
   const keys: Selection = select ?? (namespace === undefined ? { prefix: under } : { namespace });
   return { page, cluster, at: `${before.revision}@${before.timeline}`, select: JSON.stringify(keys) };

@@ -1,6 +1,6 @@
 import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { MomentWords } from '../base/moment-words.ts';
-import { adjust, go, type ClusterPlace } from '../base/place.ts';
+import { adjust, go, type ClusterRoute } from '../base/route.ts';
 import { queryOf } from '../parts/other-moment.tsx';
 import { useFoundMoment } from '../parts/use-found-moment.ts';
 
@@ -20,10 +20,10 @@ export interface Choice {
 
 /** Returns the actions that select a point in time. The server resolves each choice, and the result goes into the URL. */
 export function useChoice(
-  place: ClusterPlace,
+  route: ClusterRoute,
   { timeline, moment }: { timeline: Timeline; moment: Moment | undefined },
 ): Choice {
-  const { find, error, wanted } = useFoundMoment(place.cluster, ({ id }) => adjust({ ...place, at: id }));
+  const { find, error, wanted } = useFoundMoment(route.cluster, ({ id }) => adjust({ ...route, at: id }));
   const byRevision = (revision: number, of: number | undefined): void =>
     find(of === undefined ? { revision } : { revision, timeline: of });
   return {
@@ -37,7 +37,7 @@ export function useChoice(
       const from = moment ?? timeline.newest;
       if (from !== undefined) byRevision(Math.max(1, from.revision + revisions), from.timeline);
     },
-    seeKeys: () => go({ ...place, page: 'keys' }),
+    seeKeys: () => go({ ...route, page: 'keys' }),
     error,
     wantedRevision: wanted?.revision,
   };

@@ -1,7 +1,7 @@
 import type { PlanRequest, Selection } from '@etcd-ops/http-api';
 import { useState, type ReactNode } from 'react';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { useSettled } from '../base/use-settled.ts';
 import { Field } from '../live/field.tsx';
 import { useRollbackTexts } from '../rollback/rollback-texts.ts';
@@ -52,13 +52,13 @@ export function useDestination(select: Selection): Destination {
  * instead.
  */
 export function OtherWays({
-  place,
+  route,
   select,
   destination,
   isRunning,
   kubeTargets,
 }: {
-  place: ClusterPlace;
+  route: ClusterRoute;
   select: Selection;
   destination: Destination;
   isRunning: boolean;
@@ -98,7 +98,7 @@ export function OtherWays({
         <>
           <a
             className="button"
-            href={hrefOf({ ...place, page: 'rollback', select: JSON.stringify(select), release: undefined })}
+            href={hrefOf({ ...route, page: 'rollback', select: JSON.stringify(select), release: undefined })}
           >
             {rollback.open}
           </a>

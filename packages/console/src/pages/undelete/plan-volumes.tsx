@@ -1,7 +1,7 @@
 import type { UndeleteSummary } from '@etcd-ops/http-api';
 import { shellLine, shellSequence } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
-import type { ClusterPlace } from '../base/place.ts';
+import type { ClusterRoute } from '../base/route.ts';
 import { readable } from '../keys/readable.ts';
 import { CommandBlock } from '../parts/command-line.tsx';
 import { Failure } from '../parts/failure.tsx';
@@ -11,13 +11,13 @@ import { useUndeleteTexts } from './undelete-texts.ts';
 import { namesOfVolumes, useVolumeTexts } from './volume-texts.ts';
 
 interface PlanVolumesProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   plan: Pick<
     UndeleteSummary,
     'volumes' | 'keepCommands' | 'keepPlan' | 'pendingDeletions' | 'emptyClaims' | 'manualSteps'
   >;
   /** The API route that applies the plan: `/return` for an undelete, and `/rollback` for a rollback. */
-  route: '/return' | '/rollback';
+  apiPath: '/return' | '/rollback';
   /** The request from which the undelete or rollback was planned. It is undefined if this page may not write. */
   request: object | undefined;
 }
@@ -26,10 +26,10 @@ interface PlanVolumesProps {
  * Warns about PersistentVolumes whose disks are already lost, or are about to be deleted ("endangered"). The warning appears above the
  * preview of an undelete or rollback. A button protects the endangered volumes immediately, by setting their reclaim policy to Retain.
  */
-export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): ReactNode {
+export function PlanVolumes({ route, plan, apiPath, request }: PlanVolumesProps): ReactNode {
   const [texts, shared] = [useVolumeTexts(), useUndeleteTexts()];
   const { volumes = [], keepCommands = [], keepPlan, pendingDeletions, emptyClaims, manualSteps = [] } = plan;
-  const { error, isBusy, write } = useWriting(place, route);
+  const { error, isBusy, write } = useWriting(route, apiPath);
   const endangered = volumes.filter(({ isEndangered }) => isEndangered);
   const kept = volumes.filter(({ isEndangered }) => !isEndangered);
   const command = keepCommands.map(shellLine).join('\n');

@@ -2,8 +2,8 @@ import type { UndeleteDone, UndeleteSummary, UndeleteLine, UndeleteBody } from '
 import { useQueryClient } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ApiProblem, askLines, momentPath } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { readableKey } from '../keys/readable.ts';
 import { Field } from '../live/field.tsx';
 import { refreshLive } from '../live/use-live.ts';
@@ -16,7 +16,7 @@ import { useUndeleteTexts } from './undelete-texts.ts';
 const EXAMPLES_MAX = 20;
 
 interface UndeleteFormProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   plan: UndeleteSummary;
   request: Omit<UndeleteBody, 'plan'>;
   /** Whether the previewed changes are outdated, because the user has changed an option. */
@@ -38,8 +38,8 @@ interface Writing<Body> {
 
 /** Asks the server to apply an undelete (`/return`) or a rollback, and tracks the progress that it streams back. */
 export function useWriting<Body extends object>(
-  { cluster, at }: ClusterPlace,
-  route: '/return' | '/rollback',
+  { cluster, at }: ClusterRoute,
+  apiPath: '/return' | '/rollback',
 ): Writing<Body> {
   const queries = useQueryClient();
   const [writeState, setWriteState] = useState<WriteState>();
@@ -50,7 +50,7 @@ export function useWriting<Body extends object>(
     setError(undefined);
     let last: WriteState;
     try {
-      const lines = askLines<UndeleteLine>(momentPath(cluster, at!, route), request);
+      const lines = askLines<UndeleteLine>(momentPath(cluster, at!, apiPath), request);
       for await (const line of lines) setWriteState((last = line));
       if (last?.state === 'failed') throw new ApiProblem(last.problem);
       if (last?.state !== 'done') throw new TypeError('The response of the server ended before the keys were written');
@@ -74,20 +74,20 @@ export function useWriting<Body extends object>(
  * The form that confirms and starts an undelete, and shows its progress. `plan.returns` counts the deleted keys to restore. `plan.plan`
  * identifies the plan that the user saw.
  */
-export function UndeleteForm({ place, plan, request, isOld, onCompare }: UndeleteFormProps): ReactNode {
+export function UndeleteForm({ route, plan, request, isOld, onCompare }: UndeleteFormProps): ReactNode {
   const texts = useUndeleteTexts();
   const common = useTexts();
-  const { cluster } = place;
+  const { cluster } = route;
   const { returns, overwritten, terminating = [], otherCluster } = plan;
   const [typed, setTyped] = useState('');
   const [allowOtherCluster, setAllowOtherCluster] = useState(false);
-  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteBody>(place, '/return');
+  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteBody>(route, '/return');
   const compare = (): void => {
     forget();
     setTyped('');
     onCompare();
   };
-  if (writeState?.state === 'done') return <Done place={place} writeState={writeState} onCompare={compare} />;
+  if (writeState?.state === 'done') return <Done route={route} writeState={writeState} onCompare={compare} />;
   const isConfirmed = (overwritten === 0 || typed === cluster) && (otherCluster === undefined || allowOtherCluster);
   const hasWork = returns + overwritten > 0 || plan.volumes !== undefined;
   const submit = (): void => {
@@ -152,8 +152,8 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   );
 }
 
-function Done(props: { place: ClusterPlace; writeState: UndeleteDone; onCompare: () => void }): ReactNode {
-  const { place, writeState, onCompare } = props;
+function Done(props: { route: ClusterRoute; writeState: UndeleteDone; onCompare: () => void }): ReactNode {
+  const { route, writeState, onCompare } = props;
   const { written, verified = written, changedMeanwhile, vanished = [], refused = [], missing = 0 } = writeState;
   const texts = useUndeleteTexts();
   return (
@@ -177,7 +177,7 @@ function Done(props: { place: ClusterPlace; writeState: UndeleteDone; onCompare:
       />
       <a
         className="button main past"
-        href={hrefOf({ ...place, page: 'keys', at: undefined, since: undefined, select: undefined })}
+        href={hrefOf({ ...route, page: 'keys', at: undefined, since: undefined, select: undefined })}
       >
         {texts.see}
       </a>

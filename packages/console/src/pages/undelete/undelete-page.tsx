@@ -3,7 +3,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath } from '../base/api.ts';
-import { hrefOf, type ClusterPlace } from '../base/place.ts';
+import { hrefOf, type ClusterRoute } from '../base/route.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
 import { useDeletedTexts } from '../deleted/deleted-texts.ts';
@@ -25,27 +25,27 @@ import { useUndeleteTexts } from './undelete-texts.ts';
 import { shellCommand } from '@etcd-ops/texts';
 
 interface UndeleteProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline;
   moment: Moment | undefined;
 }
 
 /** The undelete page. It shows no plan if the selection in the URL is truncated or invalid. */
 export function UndeletePage(props: UndeleteProps): ReactNode {
-  const { place } = props;
-  const select = selectionOf(place.select);
-  if (select !== undefined && place.at !== undefined) {
-    return <UndeletePlan key={place.select} {...props} whole={select} />;
+  const { route } = props;
+  const select = selectionOf(route.select);
+  if (select !== undefined && route.at !== undefined) {
+    return <UndeletePlan key={route.select} {...props} whole={select} />;
   }
-  return <NothingSelected place={place} />;
+  return <NothingSelected route={route} />;
 }
 
-export function NothingSelected({ place }: { place: ClusterPlace }): ReactNode {
+export function NothingSelected({ route }: { route: ClusterRoute }): ReactNode {
   const texts = useTexts();
   return (
     <main className="page">
       <h1>{texts.chooseKey}</h1>
-      <a className="button" href={hrefOf({ ...place, page: 'keys', select: undefined })}>
+      <a className="button" href={hrefOf({ ...route, page: 'keys', select: undefined })}>
         {texts.backToKeys}
       </a>
     </main>
@@ -63,7 +63,7 @@ export function selectionOf(words = '{"prefix":""}'): Selection | undefined {
 }
 
 /** Previews restoring the deleted keys from the chosen point in time, and shows the equivalent command. */
-function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whole: Selection }): ReactNode {
+function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whole: Selection }): ReactNode {
   const kinds = useKinds(whole);
   const { select } = kinds;
   const texts = useTexts();
@@ -72,10 +72,10 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   const undeleteTexts = useUndeleteTexts();
   const destination = useDestination(whole);
   const [overwrite, setOverwrite] = useState(false);
-  const { data: live, error: liveError } = useLive(place.cluster);
+  const { data: live, error: liveError } = useLive(route.cluster);
   const isRunning = live?.state === 'live';
-  const { isLimited, note } = useRoleLimit('write', place.cluster);
-  const { cluster, at } = place;
+  const { isLimited, note } = useRoleLimit('write', route.cluster);
+  const { cluster, at } = route;
   const { kubeTarget } = destination.fields;
   const request = { select, overwrite, ...destination.fields };
   const {
@@ -103,7 +103,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   // (`plan.plan`) only if writing is allowed.
   const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);
   const isHere = canWrite && !isLimited && plan?.plan !== undefined;
-  const what = useSelectionName(select, { place, timeline, moment });
+  const what = useSelectionName(select, { route, timeline, moment });
   // Show diffs only for an undelete in place, because they compare two values of the same key in this cluster.
   const isInPlace = Object.keys(destination.fields).length === 0;
   return (
@@ -119,7 +119,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
                 ? undeleteTexts.withCluster(nameOf(moment), kubeTarget)
                 : texts.asItWas(nameOf(moment), nameOf(plan.comparedWith))}
             </p>
-            <PlanVolumes place={place} plan={plan} route="/return" request={isHere ? request : undefined} />
+            <PlanVolumes route={route} plan={plan} apiPath="/return" request={isHere ? request : undefined} />
             <Sums plan={plan} />
             <Groups plan={plan} />
             <KindChoices plan={plan} kinds={kinds} />
@@ -136,7 +136,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
           </>
         )}
         <OtherWays
-          place={place}
+          route={route}
           select={select}
           destination={destination}
           isRunning={isRunning}
@@ -153,7 +153,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
         >
           {isHere ? (
             <UndeleteForm
-              place={place}
+              route={route}
               plan={plan}
               request={request}
               isOld={isPlaceholderData || isFetching || destination.isTyping}
@@ -169,7 +169,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
 }
 
 /** Returns the label of the selection. A deletion is labelled with its id until its details have been fetched. */
-function useSelectionName(select: Selection, { place, timeline, moment }: UndeleteProps): string {
+function useSelectionName(select: Selection, { route, timeline, moment }: UndeleteProps): string {
   const texts = useTexts();
   const deletedTexts = useDeletedTexts();
   const { language } = usePreferences();
@@ -178,7 +178,7 @@ function useSelectionName(select: Selection, { place, timeline, moment }: Undele
   // recorded for that revision may be equal to the deletion's time, or even slightly later.
   const query =
     time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
-  const { data } = useDeleted(place.cluster, timeline, query);
+  const { data } = useDeleted(route.cluster, timeline, query);
   if (!('deletion' in select)) return readableKey(nameOfSelection(select, texts));
   const listed = data?.deletions ?? [];
   const part = listed.find(({ id }) => select.deletion === `${id}-all`);

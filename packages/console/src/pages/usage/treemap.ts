@@ -38,7 +38,7 @@ export function treemap<Item>(items: readonly Item[], sizeOf: (item: Item) => nu
       areas.push(next.at(-1)!);
     }
     const row = sized.slice(first, first + areas.length).map(({ item }, index) => ({ item, area: areas[index]! }));
-    boxes.push(...placeRow(row, space));
+    boxes.push(...layOutRow(row, space));
     first += areas.length;
   }
   return boxes.map(({ left, width, top, height, item }) => ({
@@ -56,8 +56,8 @@ function worstRatio(areas: readonly number[], side: number): number {
   return Math.max(...areas.map((area) => Math.max(area / depth ** 2, depth ** 2 / area)));
 }
 
-/** Places a row at the beginning of the free space, and makes the space smaller. */
-function placeRow<Item>(row: readonly { item: Item; area: number }[], space: Space): Box<Item>[] {
+/** Lays out a row at the beginning of the free space, and makes the space smaller. */
+function layOutRow<Item>(row: readonly { item: Item; area: number }[], space: Space): Box<Item>[] {
   const isColumn = space.width >= space.height;
   const depth = row.reduce((sum, { area }) => sum + area, 0) / (isColumn ? space.height : space.width);
   let { left, top } = space;

@@ -3,9 +3,9 @@ import { formatBytes } from '@etcd-ops/texts';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, clusterPath, momentPath } from '../base/api.ts';
-import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
+import { go, hrefOf, type ClusterRoute } from '../base/route.ts';
 import { useShownAnswer } from '../base/shown-answers.ts';
 import { Opened } from '../keys/opened.tsx';
 import { readableKey } from '../keys/readable.ts';
@@ -21,20 +21,20 @@ import { useUsageTexts } from './usage-texts.ts';
 type Grouping = UsageQuery['by'];
 
 interface UsageProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   /** Set when the running cluster is shown. `hasObjects` says whether it contains Kubernetes objects. */
   live?: { hasObjects: boolean };
 }
 
 /** Shows which keys take up the space, at the chosen point in time or in the running cluster. */
-export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
-  const { cluster, since } = place;
+export function UsagePage({ route, timeline, live }: UsageProps): ReactNode {
+  const { cluster, since } = route;
   const now = useNow(timeline);
-  const at = place.at ?? now;
+  const at = route.at ?? now;
   if (live !== undefined) {
     return (
-      <Level place={place} timeline={timeline} path={clusterPath(cluster, 'live/usage')} hasObjects={live.hasObjects} />
+      <Level route={route} timeline={timeline} path={clusterPath(cluster, 'live/usage')} hasObjects={live.hasObjects} />
     );
   }
   if (at === undefined || now === undefined) {
@@ -44,7 +44,7 @@ export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
     <Opened cluster={cluster} moments={[now, since ?? now, at]}>
       {({ hasObjects, moment }) => (
         <Level
-          place={place}
+          route={route}
           timeline={timeline}
           hasObjects={hasObjects}
           shown={moment}
@@ -56,7 +56,7 @@ export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
 }
 
 interface LevelProps {
-  place: ClusterPlace;
+  route: ClusterRoute;
   timeline: Timeline | undefined;
   path: string;
   hasObjects: boolean;
@@ -65,13 +65,13 @@ interface LevelProps {
 }
 
 /**
- * Shows one level of the drill-down: the sizes below `place.node`, compared with the earlier point in time `place.since` if that is set.
+ * Shows one level of the drill-down: the sizes below `route.node`, compared with the earlier point in time `route.since` if that is set.
  */
-function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactNode {
+function Level({ route, timeline, path, hasObjects, shown }: LevelProps): ReactNode {
   const texts = useUsageTexts();
   const common = useTexts();
-  const { cluster, since: sinceId, node } = place;
-  const by = parseGrouping(place.by, hasObjects);
+  const { cluster, since: sinceId, node } = route;
+  const by = parseGrouping(route.by, hasObjects);
   const since = useMoment(cluster, sinceId).data;
   const usage = useUsage(path, { by, node, since: sinceId }, shown === undefined);
   useShownAnswer(shown === undefined && usage.dataUpdatedAt > 0 ? usage.dataUpdatedAt : undefined);
@@ -87,7 +87,7 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
             label={texts.by}
             value={by}
             choices={(['kind', 'namespace', 'key'] as const).map((way) => [way, texts.ways[way]])}
-            onChoose={(way) => go({ ...place, by: way, node: undefined })}
+            onChoose={(way) => go({ ...route, by: way, node: undefined })}
           />
         )}
         {newest !== undefined && (
@@ -95,14 +95,14 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
             cluster={cluster}
             since={since}
             shownMs={shownTime === undefined ? undefined : Date.parse(shownTime)}
-            onSince={(id) => go({ ...place, since: id })}
+            onSince={(id) => go({ ...route, since: id })}
           />
         )}
       </div>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{texts.measuring}</Waiting>}
       {data !== undefined && (
-        <Parts place={{ ...place, by }} usage={data} compares={data.total.bytesBefore !== undefined} />
+        <Parts route={{ ...route, by }} usage={data} compares={data.total.bytesBefore !== undefined} />
       )}
     </main>
   );
@@ -158,16 +158,16 @@ function Headline({ usage, since }: { usage: Usage; since: Moment | undefined })
 const sizeNow = ({ bytes }: UsagePart): number => bytes;
 const change = (part: UsagePart): number => Math.abs(growthOf(part));
 
-function Parts({ place, usage, compares }: { place: ClusterPlace; usage: Usage; compares: boolean }): ReactNode {
+function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; compares: boolean }): ReactNode {
   const texts = useUsageTexts();
-  const { cluster, at } = place;
+  const { cluster, at } = route;
   const { path, parts, more } = usage;
   const nameOf = (part: UsagePart): string => {
     if (part.node === undefined && part.key === undefined) return texts.others;
     return part.name === '' ? texts.clusterWide : readableKey(part.name);
   };
   const insideOf = ({ node, key }: UsagePart): string | undefined => {
-    if (node !== undefined) return hrefOf({ ...place, node });
+    if (node !== undefined) return hrefOf({ ...route, node });
     return key === undefined ? undefined : hrefOf({ page: 'keys', cluster, at, key });
   };
   const hasMap = parts.some((part) => (compares ? change(part) : sizeNow(part)) > 0);
@@ -175,9 +175,9 @@ function Parts({ place, usage, compares }: { place: ClusterPlace; usage: Usage; 
     <>
       {path.length > 0 && (
         <nav className="usage-path" aria-label={texts.path}>
-          <a href={hrefOf({ ...place, node: undefined })}>{texts.all}</a>
+          <a href={hrefOf({ ...route, node: undefined })}>{texts.all}</a>
           {path.map(({ name, node }, index) => (
-            <a key={node} href={hrefOf({ ...place, node })} aria-current={index === path.length - 1 && 'location'}>
+            <a key={node} href={hrefOf({ ...route, node })} aria-current={index === path.length - 1 && 'location'}>
               {name === '' ? texts.clusterWide : readableKey(name)}
             </a>
           ))}

@@ -50,6 +50,6 @@ export function writeUint64(view: DataView, offset: number, value: number): void
 
 /** Returns the error for a violation of the bbolt format. `page` is undefined if the violation concerns the whole file. */
 export function boltDamaged(path: string, page: number | undefined, rule: string): EtcdOpsError {
-  const place = page === undefined ? path : `${path}, page ${page}`;
-  return new EtcdOpsError('BOLT_DAMAGED', { message: `${place}: ${rule}` });
+  const location = page === undefined ? path : `${path}, page ${page}`;
+  return new EtcdOpsError('BOLT_DAMAGED', { message: `${location}: ${rule}` });
 }

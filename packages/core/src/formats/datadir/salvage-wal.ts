@@ -160,7 +160,7 @@ class RunBuilder {
   }
 
   /** Adds a record, and returns false if it is not a valid etcd record. */
-  add({ type, data }: WalRecord, place: { path: string; offset: number }): boolean {
+  add({ type, data }: WalRecord, position: { path: string; offset: number }): boolean {
     if (type === WAL_RECORD_TYPES.crc) return true;
     try {
       const message = new ProtoMessage(data ?? Buffer.alloc(0), [1, 2, 3, 4]);
@@ -170,7 +170,7 @@ class RunBuilder {
       else if (type === WAL_RECORD_TYPES.entry) {
         const bytes = message.optionalBytes(4)?.length ?? 0;
         const isRequest = message.number(1) === 0 && bytes > 0;
-        this.#addEntry({ index: message.number(3), term: message.number(2), isRequest, ...place, bytes });
+        this.#addEntry({ index: message.number(3), term: message.number(2), isRequest, ...position, bytes });
       } else return false;
       return true;
     } catch (error) {

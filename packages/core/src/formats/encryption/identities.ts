@@ -93,7 +93,7 @@ export class Identities {
         refuseKeyless(name, text);
       }
       for (const { secret, line } of found) {
-        recipients.push(await recipientOfSecret(secret, placeOf(name, line)));
+        recipients.push(await recipientOfSecret(secret, describeLine(name, line)));
         secrets.push(secret);
       }
       confirmed.push(
@@ -206,7 +206,7 @@ export class Identities {
   }
 }
 
-function placeOf(name: string, line: number): LocalizedText {
+function describeLine(name: string, line: number): LocalizedText {
   return { en: `${name}, line ${line}`, zh: `${name} 第 ${line} 行` };
 }
 
@@ -220,7 +220,7 @@ function refuseKeyless(name: string, whole: string): never {
   if (index < 0) {
     throw invalidKeys({ en: `${name} contains no private key (age identity)`, zh: `${name} 中没有密钥（identity）` });
   }
-  const [text, where] = [lines[index]!, placeOf(name, index + 1)];
+  const [text, where] = [lines[index]!, describeLine(name, index + 1)];
   if (text.startsWith('-----BEGIN AGE ENCRYPTED FILE') || text.startsWith('age-encryption.org/')) {
     throw invalidKeys(
       { en: `${where.en}: the identity file is itself encrypted`, zh: `${where.zh}：密钥文件本身已加密` },

@@ -75,17 +75,17 @@ test('a running attempt is found by its id; once it is killed, the next one star
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const exited = once(child, 'exit');
-  const places = [{ member: 'm1', dataDir: path }];
+  const targets = [{ member: 'm1', dataDir: path }];
   try {
     await Promise.race([once(child.stdout, 'data'), exited]);
-    expect(await isBeingRestored(places, 'request')).toBe(true);
-    expect(await isBeingRestored(places, 'another')).toBe(false);
+    expect(await isBeingRestored(targets, 'request')).toBe(true);
+    expect(await isBeingRestored(targets, 'another')).toBe(false);
     await expect(write('request')).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
   } finally {
     child.kill('SIGKILL');
     await exited;
   }
-  expect(await isBeingRestored(places, 'request')).toBe(false);
+  expect(await isBeingRestored(targets, 'request')).toBe(false);
   expect(await finishKilledSnapshot(path, 'request')).toBeUndefined();
   await write('request');
   expect((await readdir(home)).toSorted()).toEqual([RECEIPT_NAME, 'snapshot.db']);

@@ -93,11 +93,11 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   // the copy is allowed if the receipt exists.
   const sentKey = receiptKey(options.cluster, options.destination);
   if (receipts.sent === undefined && isPromoted !== true && (await options.source.stat(sentKey))) return receipts;
-  const [place, key] = [options.target.description, receiptKey(options.cluster)];
+  const [location, key] = [options.target.description, receiptKey(options.cluster)];
   throw new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} received its last backups from a different store than the source of this copy. The host ${host} copied those backups at ${startedAt}`,
-      zh: `${place} 最近的备份来自另一个存储（主机 ${host}，${startedAt}）`,
+      en: `${location} received its last backups from a different store than the source of this copy. The host ${host} copied those backups at ${startedAt}`,
+      zh: `${location} 最近的备份来自另一个存储（主机 ${host}，${startedAt}）`,
     },
     remedy: {
       en: `If the primary store is only unreachable, make it available again. A cloned host or a recovery drill needs its own off-site store. If you have permanently replaced the primary store with the store that you are copying from, delete ${key} in the off-site copy.`,

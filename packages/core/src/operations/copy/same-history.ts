@@ -143,12 +143,12 @@ function isSameChange({ key, put }: StoredHistoryEntry, other: StoredHistoryEntr
 }
 
 function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOptions): EtcdOpsError {
-  const place = target.description;
+  const location = target.description;
   if (mismatch.kind === 'unknown') {
     return new EtcdOpsError('STORE_EXISTS', {
       message: {
-        en: `The backups of ${cluster} in ${place} were not copied from the source store, but were started independently. It could not be verified that both stores have backups of the same cluster`,
-        zh: `${place} 中 ${cluster} 的备份是独立于源开始的，且无法确认两者来自同一个集群`,
+        en: `The backups of ${cluster} in ${location} were not copied from the source store, but were started independently. It could not be verified that both stores have backups of the same cluster`,
+        zh: `${location} 中 ${cluster} 的备份是独立于源开始的，且无法确认两者来自同一个集群`,
       },
       remedy: {
         en: 'Nothing was copied. If the backups are encrypted, run `etcd-ops copy` once with --identity-file and the encryption keys of both stores. Otherwise, copy into an empty bucket or directory.',
@@ -170,8 +170,8 @@ function refusal(mismatch: Mismatch, key: string, { target, cluster }: HistoryOp
         };
   return new EtcdOpsError('STORE_EXISTS', {
     message: {
-      en: `${place} contains backups of another cluster under the name ${cluster}. ${evidence.en}`,
-      zh: `${place} 中名为 ${cluster} 的备份属于另一个集群：${evidence.zh}`,
+      en: `${location} contains backups of another cluster under the name ${cluster}. ${evidence.en}`,
+      zh: `${location} 中名为 ${cluster} 的备份属于另一个集群：${evidence.zh}`,
     },
     remedy: {
       en: 'Nothing was copied. Use a separate bucket or directory as the copy destination of each cluster.',

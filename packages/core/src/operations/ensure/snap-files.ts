@@ -24,7 +24,7 @@ export function listSnapFiles(snapDir: string): { usable: SnapFile[]; damaged: {
     if (!SNAP_NAME.test(name)) continue;
     const path = join(snapDir, name);
     try {
-      usable.push({ path, ...readSnapPlace(path) });
+      usable.push({ path, ...readSnapPosition(path) });
     } catch (error) {
       if (!(error instanceof ProtoError)) throw error;
       damaged.push({ path, rule: error.message });
@@ -34,7 +34,7 @@ export function listSnapFiles(snapDir: string): { usable: SnapFile[]; damaged: {
 }
 
 /** Checks the CRC and reads the log position of the snapshot; does not interpret its content. */
-function readSnapPlace(path: string): { index: number; term: number } {
+function readSnapPosition(path: string): { index: number; term: number } {
   const { size } = statSync(path);
   if (size > SNAP_BYTES_MAX) throw new ProtoError(`its ${size} bytes exceed the limit of ${SNAP_BYTES_MAX}`);
   const file = new ProtoMessage(readFileSync(path), [1, 2]);

@@ -121,8 +121,8 @@ class Tree {
   async find({ path, type, content, target }: HostFile): Promise<'none' | 'same' | 'folder' | 'other'> {
     const parent = await this.#parent(path, false);
     if (parent === undefined) return 'none';
-    const place = join(parent, baseName(path));
-    const stats = await lstat(place).catch(orMissing);
+    const targetPath = join(parent, baseName(path));
+    const stats = await lstat(targetPath).catch(orMissing);
     if (stats === undefined) return 'none';
     if (stats.isDirectory()) return 'folder';
     // A symbolic link is accepted where the archive has a directory. `#parent` checks the link's target when a path inside it is used.
@@ -131,17 +131,19 @@ class Tree {
       (type === 'file' &&
         stats.isFile() &&
         stats.size === content!.length &&
-        (await readFile(place)).equals(content!)) ||
-      (type === 'symlink' && stats.isSymbolicLink() && (await readlink(place, { encoding: 'buffer' })).equals(target!));
+        (await readFile(targetPath)).equals(content!)) ||
+      (type === 'symlink' &&
+        stats.isSymbolicLink() &&
+        (await readlink(targetPath, { encoding: 'buffer' })).equals(target!));
     return isSame ? 'same' : 'other';
   }
 
   /** Creates a directory and returns its resolved path, or returns undefined if it already exists. */
   async makeFolder(path: Buffer): Promise<Buffer | undefined> {
-    const place = join((await this.#parent(path, true))!, baseName(path));
-    if ((await lstat(place).catch(orMissing)) !== undefined) return undefined;
-    await mkdir(place, { mode: 0o700 });
-    return place;
+    const targetPath = join((await this.#parent(path, true))!, baseName(path));
+    if ((await lstat(targetPath).catch(orMissing)) !== undefined) return undefined;
+    await mkdir(targetPath, { mode: 0o700 });
+    return targetPath;
   }
 
   async writeFile(file: HostFile, overwrite: boolean): Promise<void> {
@@ -165,23 +167,23 @@ class Tree {
     });
   }
 
-  async finish(place: Buffer, { uid, gid, mode, mtime, type }: HostFile): Promise<void> {
-    if (this.#keepOwners) await chown(place, uid, gid);
+  async finish(targetPath: Buffer, { uid, gid, mode, mtime, type }: HostFile): Promise<void> {
+    if (this.#keepOwners) await chown(targetPath, uid, gid);
     // The set-user-ID bit is dropped, because no configuration file needs it and the archive's origin is not authenticated.
-    await chmod(place, type === 'file' ? mode & 0o777 : mode);
-    await utimes(place, mtime, mtime);
+    await chmod(targetPath, type === 'file' ? mode & 0o777 : mode);
+    await utimes(targetPath, mtime, mtime);
   }
 
   /** Writes a file under a temporary name, and gives it its final name when it is complete. */
   async #put({ path }: HostFile, overwrite: boolean, write: (temporary: Buffer) => Promise<void>): Promise<void> {
     const parent = (await this.#parent(path, true))!;
     const temporary = join(parent, Buffer.from(`.etcd-ops-${randomBytes(6).toString('hex')}`));
-    const place = join(parent, baseName(path));
+    const targetPath = join(parent, baseName(path));
     try {
       await write(temporary);
       // `link` never replaces a file that appeared in the meantime.
-      if (overwrite) await rename(temporary, place);
-      else await link(temporary, place);
+      if (overwrite) await rename(temporary, targetPath);
+      else await link(temporary, targetPath);
     } finally {
       await rm(temporary, { force: true });
     }
@@ -192,30 +194,30 @@ class Tree {
    * undefined if the parent is missing and `make` is false.
    */
   async #parent(path: Buffer, make: boolean): Promise<Buffer | undefined> {
-    let place = this.root;
+    let targetPath = this.root;
     for (const part of partsOf(path).slice(0, -1)) {
-      const next = join(place, part);
+      const next = join(targetPath, part);
       const stats = await lstat(next).catch(orMissing);
       if (stats === undefined) {
         if (!make) return undefined;
         await mkdir(next, { mode: 0o755 });
-        place = next;
+        targetPath = next;
         continue;
       }
-      place = stats.isSymbolicLink() ? await realpath(next, { encoding: 'buffer' }) : next;
-      if (!this.#isInside(place) || !(await lstat(place)).isDirectory()) throw refused(next, place);
+      targetPath = stats.isSymbolicLink() ? await realpath(next, { encoding: 'buffer' }) : next;
+      if (!this.#isInside(targetPath) || !(await lstat(targetPath)).isDirectory()) throw refused(next, targetPath);
     }
-    return place;
+    return targetPath;
   }
 
-  #isInside(place: Buffer): boolean {
+  #isInside(targetPath: Buffer): boolean {
     const inside = join(this.root, Buffer.alloc(0));
-    return place.equals(this.root) || place.subarray(0, inside.length).equals(inside);
+    return targetPath.equals(this.root) || targetPath.subarray(0, inside.length).equals(inside);
   }
 }
 
-function refused(requested: Buffer, place: Buffer): EtcdOpsError {
-  const [from, to] = [requested, place].map((path) => shownPath(path.subarray(1)));
+function refused(requested: Buffer, targetPath: Buffer): EtcdOpsError {
+  const [from, to] = [requested, targetPath].map((path) => shownPath(path.subarray(1)));
   return new EtcdOpsError('TARGET_REFUSED', {
     message:
       from === to ? `${from} is not a directory` : `${from} links to ${to}, which is not a directory inside the target`,

@@ -9,7 +9,7 @@ const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
 
 /** etcd's own snapshot with one row changed, in every copy of that row: valid bbolt, but no hash matches. */
-function withRow(change: (value: Buffer) => void): { path: string; place: RegExp } {
+function withRow(change: (value: Buffer) => void): { path: string; position: RegExp } {
   const bytes = readFileSync(GOLDEN_SNAPSHOT);
   using file = BoltFile.open(GOLDEN_SNAPSHOT);
   const [leaf] = file.bucket(ROW_BUCKET)!.leaves();
@@ -19,7 +19,7 @@ function withRow(change: (value: Buffer) => void): { path: string; place: RegExp
   for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at + 1)) changed.copy(bytes, at);
   const path = scratch.file();
   writeFileSync(path, bytes);
-  return { path, place: new RegExp(`^${path}: Bucket key, page ${leaf!.id}, entry 1: the row of revision \\d+ `) };
+  return { path, position: new RegExp(`^${path}: Bucket key, page ${leaf!.id}, entry 1: the row of revision \\d+ `) };
 }
 
 test('accepts a valid snapshot with and without a check of its hash', async () => {
@@ -36,9 +36,9 @@ test.each([
   ],
   ['a value without a key', (value: Buffer) => void value.fill(0), /not an mvccpb.KeyValue|has an empty key/],
 ])('%s: names file, page, entry and rule, even without a check of the hash', async (_, change, rule) => {
-  const { path, place } = withRow(change);
+  const { path, position } = withRow(change);
   const error: unknown = await inspectStore(path, { checkHash: false }).catch((thrown: unknown) => thrown);
-  expect(error).toMatchObject({ code: 'MVCC_DAMAGED', message: expect.stringMatching(place), facts: { path } });
+  expect(error).toMatchObject({ code: 'MVCC_DAMAGED', message: expect.stringMatching(position), facts: { path } });
   expect((error as Error).message).toMatch(rule);
   // With a check of the hash, the wrong hash is reported first.
   await expect(inspectStore(path)).rejects.toMatchObject({ code: 'SNAPSHOT_HASH_MISMATCH' });

@@ -122,13 +122,15 @@ async function hashOf(rows: readonly ModelRow[]): Promise<number> {
 /** Full at 10, deltas to 30, full at 20 between them, in every name format of a layout. */
 function sample(layout: 'seed' | 'gardener'): OtherTool {
   const tool = new OtherTool();
-  const place = (name: string): string => (layout === 'seed' ? `prod/Backup-20240202/${name}` : `prod/v2/${name}`);
+  const layoutPath = (name: string): string => (layout === 'seed' ? `prod/Backup-20240202/${name}` : `prod/v2/${name}`);
   // The name is behind the file: etcd advanced between the request for the revision and the snapshot.
-  tool.full(place(`Full-00000000-00000010-${NOW_S + 10}.gz`), upTo(LONG, 12), (bytes) => gzipSync(bytes));
-  tool.delta(place(`Incr-00000011-00000015-${NOW_S + 15}.zlib`), between(LONG, 11, 15), (bytes) => deflateSync(bytes));
-  tool.delta(place(`Incr-00000016-00000020-${NOW_S + 20}`), between(LONG, 16, 20));
-  tool.full(place(`Full-00000000-00000020-${NOW_S + 21}`), upTo(LONG, 20));
-  tool.delta(place(`Incr-00000021-00000030-${NOW_S + 30}.gz`), between(LONG, 21, 30), (bytes) => gzipSync(bytes));
+  tool.full(layoutPath(`Full-00000000-00000010-${NOW_S + 10}.gz`), upTo(LONG, 12), (bytes) => gzipSync(bytes));
+  tool.delta(layoutPath(`Incr-00000011-00000015-${NOW_S + 15}.zlib`), between(LONG, 11, 15), (bytes) =>
+    deflateSync(bytes),
+  );
+  tool.delta(layoutPath(`Incr-00000016-00000020-${NOW_S + 20}`), between(LONG, 16, 20));
+  tool.full(layoutPath(`Full-00000000-00000020-${NOW_S + 21}`), upTo(LONG, 20));
+  tool.delta(layoutPath(`Incr-00000021-00000030-${NOW_S + 30}.gz`), between(LONG, 21, 30), (bytes) => gzipSync(bytes));
   return tool;
 }
 
@@ -156,8 +158,8 @@ describe.each(['seed', 'gardener'] as const)('a repository written by %s', (layo
 
   test('is restored without its damaged objects when others give the same revision', async () => {
     const tool = sample(layout);
-    const place = layout === 'seed' ? 'prod/Backup-20240202' : 'prod/v2';
-    const key = `${place}/Full-00000000-00000020-${NOW_S + 21}`;
+    const layoutPath = layout === 'seed' ? 'prod/Backup-20240202' : 'prod/v2';
+    const key = `${layoutPath}/Full-00000000-00000020-${NOW_S + 21}`;
     tool.full(key, upTo(LONG, 20), (bytes) => bytes.fill(1, 5_000, 5_001));
     const restored = await restoredRows(tool, { kind: 'latest' });
     expect(restored).toEqual({ revision: 30, hash: await hashOf(upTo(LONG, 30)), damaged: [key] });
@@ -165,8 +167,8 @@ describe.each(['seed', 'gardener'] as const)('a repository written by %s', (layo
 
   test('is refused when a damaged object has no replacement, and the error names the alternative', async () => {
     const tool = sample(layout);
-    const place = layout === 'seed' ? 'prod/Backup-20240202' : 'prod/v2';
-    const key = `${place}/Incr-00000021-00000030-${NOW_S + 30}.gz`;
+    const layoutPath = layout === 'seed' ? 'prod/Backup-20240202' : 'prod/v2';
+    const key = `${layoutPath}/Incr-00000021-00000030-${NOW_S + 30}.gz`;
     tool.delta(key, between(LONG, 21, 30), (bytes) => gzipSync(bytes.fill(0x20, 3, 4)));
     await expect(restoredRows(tool, { kind: 'latest' })).rejects.toMatchObject({
       code: 'DELTA_DAMAGED',

@@ -41,7 +41,7 @@ export interface ForeignKey extends SnapshotName {
 }
 
 const NAME = /^(Full|Incr)-(\d{1,19})-(\d{1,19})-(\d{1,12})((?:\.gz|\.zlib|\.Z)?)((?:\.final)?)$/;
-const PLACE = /^(?:(Backup-\d{8})|(v1)\/Backup-\d{1,12}|(v2))\/([^/]+)$/;
+const LAYOUT_PATH = /^(?:(Backup-\d{8})|(v1)\/Backup-\d{1,12}|(v2))\/([^/]+)$/;
 
 /** Parses the file name of a snapshot of the Go etcd-ops or gardener. Returns undefined if neither tool would recognise the name. */
 export function parseSnapshotName(name: string): SnapshotName | undefined {
@@ -68,7 +68,7 @@ export function formatSnapshotName(name: SnapshotName): string {
 
 /** Parses a path in a cluster's folder. Returns undefined for other files, and for the chunks of an upload. */
 export function parseForeignKey(path: string): ForeignKey | undefined {
-  const [, seed, v1, v2, file] = PLACE.exec(path) ?? [];
+  const [, seed, v1, v2, file] = LAYOUT_PATH.exec(path) ?? [];
   const name = file === undefined ? undefined : parseSnapshotName(file);
   if (name === undefined) return undefined;
   if (seed !== undefined) {

@@ -141,8 +141,8 @@ async function encryptMerged(
     sealDigest(facts.lastRevisionDigest),
   ]);
   const { clusterId, timeline, firstRevision, lastRevision, bytes: plainBytes } = facts;
-  const place = { clusterId: clusterId.toString(16), timeline, firstRevision, lastRevision };
-  return encryptStage(recipients, { ...place, plainBytes, content, lastRevisionDigest })(readFileAhead(path));
+  const position = { clusterId: clusterId.toString(16), timeline, firstRevision, lastRevision };
+  return encryptStage(recipients, { ...position, plainBytes, content, lastRevisionDigest })(readFileAhead(path));
 }
 
 async function entryOf(

@@ -103,7 +103,7 @@ class RowsByKey {
   }
 
   #link(scanned: Int32Array, row: number, at: number): void {
-    const place = this.#keys.find(scanned, row + SCANNED_KEY);
+    const address = this.#keys.find(scanned, row + SCANNED_KEY);
     const { doubles, words } = this.#keys;
     const { view } = this.#output;
     const main = scannedMain(scanned, row);
@@ -114,15 +114,15 @@ class RowsByKey {
     view.setInt32(at + 8, sub, true);
     view.setInt32(at + 12, size, true);
     view.setInt32(at + 16, page, true);
-    view.setInt32(at + 20, words[place + KEY_NEWEST]!, true);
+    view.setInt32(at + 20, words[address + KEY_NEWEST]!, true);
     const keyBytes = (size & 1) === 1 ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
-    doubles[(place >>> 1) + KEY_ROW_BYTES]! += keyBytes + (size >>> 1);
-    doubles[(place >>> 1) + KEY_MAIN] = main;
-    words[place + KEY_ROWS]!++;
-    words[place + KEY_SUB] = sub;
-    words[place + KEY_SIZE] = size;
-    words[place + KEY_PAGE] = page;
-    words[place + KEY_NEWEST] = ++this.count;
+    doubles[(address >>> 1) + KEY_ROW_BYTES]! += keyBytes + (size >>> 1);
+    doubles[(address >>> 1) + KEY_MAIN] = main;
+    words[address + KEY_ROWS]!++;
+    words[address + KEY_SUB] = sub;
+    words[address + KEY_SIZE] = size;
+    words[address + KEY_PAGE] = page;
+    words[address + KEY_NEWEST] = ++this.count;
   }
 }
 
@@ -140,10 +140,10 @@ async function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number, y
   };
   let keyOffset = bytesOffset;
   await inOrder((number) => {
-    const place = keys.placeOf(number);
+    const address = keys.addressOf(number);
     const at = output.reserve(KEY_BYTES);
     const { view } = output;
-    for (let word = 2; word < KEY_WORDS; word++) view.setInt32(at + word * 4, keys.words[place + word]!, true);
+    for (let word = 2; word < KEY_WORDS; word++) view.setInt32(at + word * 4, keys.words[address + word]!, true);
     view.setFloat64(at, keyOffset, true);
     keyOffset += keys.lengthOf(number);
   });

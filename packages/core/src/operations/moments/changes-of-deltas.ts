@@ -79,16 +79,16 @@ class ChangedKeys {
       const start = offsets[row]! + (tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
       userKey.find(data, start, offsets[row + 1]!);
       if (!this.#matches(data, userKey.start, userKey.end)) continue;
-      const place = this.#keys.findBytes(data, userKey.start, userKey.end);
+      const address = this.#keys.findBytes(data, userKey.start, userKey.end);
       const { doubles, words } = this.#keys;
       const main = block.main(row);
-      if (words[place + KEY_ROWS] === 0) {
+      if (words[address + KEY_ROWS] === 0) {
         const isNew =
           !tombstone && createRevisionOf(data, { start, keyEnd: userKey.end, end: offsets[row + 1]! }) === main;
-        words[place + KEY_ROWS] = isNew ? ABSENT : PRESENT;
+        words[address + KEY_ROWS] = isNew ? ABSENT : PRESENT;
       }
-      doubles[place / 2 + KEY_MAIN] = main;
-      words[place + KEY_SIZE] = tombstone ? 0 : offsets[row + 1]! - start;
+      doubles[address / 2 + KEY_MAIN] = main;
+      words[address + KEY_SIZE] = tombstone ? 0 : offsets[row + 1]! - start;
     }
   }
 
@@ -97,12 +97,12 @@ class ChangedKeys {
     this.#keys.forgetSlots();
     const { doubles, words } = this.#keys;
     for (const number of sortKeys(this.#keys)) {
-      const place = this.#keys.placeOf(number);
-      const wasThere = words[place + KEY_ROWS] === PRESENT;
-      const storedBytes = words[place + KEY_SIZE]!;
+      const address = this.#keys.addressOf(number);
+      const wasThere = words[address + KEY_ROWS] === PRESENT;
+      const storedBytes = words[address + KEY_SIZE]!;
       if (!wasThere && storedBytes === 0) continue;
       const change = !wasThere ? 'created' : storedBytes === 0 ? 'deleted' : 'changed';
-      const revision = doubles[place / 2 + KEY_MAIN]!;
+      const revision = doubles[address / 2 + KEY_MAIN]!;
       yield { key: this.#keys.key(number), change, revision, storedBytes };
     }
   }

@@ -13,7 +13,7 @@ import { deltasNotInDoubt } from '../../repository/proofs/proof-doubts.ts';
 import { planRestoreFrom } from '../../repository/planning/resolve-time.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { restoreAround, type RestoreAroundOptions, type RestoreAroundReport } from '../restore/restore-around.ts';
-import { checkPlaces } from '../restore/target-places.ts';
+import { checkTargetPaths } from '../restore/target-paths.ts';
 import { DroppedVersions, type VersionSource } from './dropped-versions.ts';
 import { GrownMoment } from './grown-moment.ts';
 import { DATABASE_NAME, makeIndexed, openIndexed, type IndexedFiles, type OpenProgress } from './indexed-files.ts';
@@ -88,7 +88,7 @@ const PEER_URL = 'http://localhost:2380';
 export async function openMoment(options: OpenMomentOptions): Promise<StoredMoment> {
   const { store, inventory, restoreTo, identities, signal } = options;
   const plan = options.plan ?? (await planRestoreFrom(store, inventory, restoreTo, { identities, signal }));
-  checkPlaces([options.cache.directory], { store, plan });
+  checkTargetPaths([options.cache.directory], { store, plan });
   const { revision, timeline, full: base } = plan;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
   // If the caller asked for a time, the restore plan has resolved it to a revision. Use that revision from here on.

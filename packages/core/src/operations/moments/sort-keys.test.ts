@@ -19,9 +19,9 @@ test.each([
   for (let index = 0; index < count; index++) {
     const tail = Array.from({ length: random.integer(0, lengthMax) }, () => LETTERS[random.integer(0, 5)]!);
     const key = Buffer.concat([Buffer.from(prefix), Buffer.from(tail)]);
-    const place = keys.findBytes(Buffer.concat([key, key]), key.length, key.length * 2);
-    expect(seen.get(key.toString('hex')) ?? place).toBe(place);
-    seen.set(key.toString('hex'), place);
+    const address = keys.findBytes(Buffer.concat([key, key]), key.length, key.length * 2);
+    expect(seen.get(key.toString('hex')) ?? address).toBe(address);
+    seen.set(key.toString('hex'), address);
   }
   const sorted = [...sortKeys(keys)].map((number) => keys.key(number).toString('hex'));
   expect(keys.count).toBe(seen.size);

@@ -130,10 +130,10 @@ function moveShortKeysFirst(keys: UserKeys, order: Uint32Array, { start, end, sh
 function insertionSort(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): void {
   for (let index = start + 1; index < end; index++) {
     const moving = order[index]!;
-    let place = index;
-    for (; place > start && keys.compare(order[place - 1]!, moving, shared) > 0; place--) {
-      order[place] = order[place - 1]!;
+    let position = index;
+    for (; position > start && keys.compare(order[position - 1]!, moving, shared) > 0; position--) {
+      order[position] = order[position - 1]!;
     }
-    order[place] = moving;
+    order[position] = moving;
   }
 }

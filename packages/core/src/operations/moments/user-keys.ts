@@ -23,9 +23,9 @@ const WORDS_MAX = 2 ** 31;
 const STEP_SHIFT = 20;
 
 /**
- * A hash set of user keys in flat memory, for building the key index. Each key has a `number` (its order of first appearance) and a `place`
- * (the offset of its record in `words`). A record has the layout of index-format.ts and is followed by the key's bytes, so a lookup costs
- * only two cache misses. Each key takes its length plus about 64 bytes.
+ * A hash set of user keys in flat memory, for building the key index. Each key has a `number` (its order of first appearance) and an
+ * `address` (the offset of its record in `words`). A record has the layout of index-format.ts and is followed by the key's bytes, so a
+ * lookup costs only two cache misses. Each key takes its length plus about 64 bytes.
  */
 export class UserKeys {
   count = 0;
@@ -35,7 +35,7 @@ export class UserKeys {
   bytes: Buffer;
   /** The number of words in use. No record is at offset 0, and all records are at even offsets, so that their doubles are aligned. */
   #used = 2;
-  #places: Int32Array;
+  #addresses: Int32Array;
   /**
    * A hash table with open addressing, in which 0 marks a free slot. The lower bits of a slot hold the record's offset divided by two, and
    * the remaining bits hold part of the key's hash. Most non-matching keys are therefore rejected without reading them, which would miss
@@ -52,7 +52,7 @@ export class UserKeys {
    */
   constructor(expected = 0, bytesMax = 0) {
     this.#slots = new Int32Array(powerOfTwo(Math.max(SLOTS_MIN, expected * 1.5 + 1)));
-    this.#places = new Int32Array(this.#slots.length);
+    this.#addresses = new Int32Array(this.#slots.length);
     const words = Math.max(WORDS_MIN, bytesMax / 4, expected * KEY_WORDS * 2);
     this.words = new Int32Array(powerOfTwo(Math.min(words, RESERVED_WORDS_MAX)));
     this.doubles = new Float64Array(this.words.buffer);
@@ -77,13 +77,13 @@ export class UserKeys {
   find(packed: Int32Array, at: number): number {
     const slots = this.#slots;
     const mask = slots.length - 1;
-    const placeMask = (this.words.length >>> 1) - 1;
+    const addressMask = (this.words.length >>> 1) - 1;
     const hash = packed[at + PACKED_HASH]!;
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
       const found = slots[slot]!;
       if (found === 0) return this.#add(packed, at);
-      const place = (found & placeMask) << 1;
-      if (((found ^ hash) & ~placeMask) === 0 && this.#equals(place, packed, at)) return place;
+      const address = (found & addressMask) << 1;
+      if (((found ^ hash) & ~addressMask) === 0 && this.#equals(address, packed, at)) return address;
     }
   }
 
@@ -96,14 +96,14 @@ export class UserKeys {
     const slots = this.#slots;
     const { words } = this;
     const mask = slots.length - 1;
-    const placeMask = (words.length >>> 1) - 1;
+    const addressMask = (words.length >>> 1) - 1;
     let sum = 0;
     for (let index = 0; index < count; index++) sum ^= slots[packed[starts[index]! + PACKED_HASH]! & mask]!;
     for (let index = 0; index < count; index++) {
       // Do not test whether the slot really belongs to the key. A test would add a branch, and each mispredicted branch stalls the CPU.
-      const place = (slots[packed[starts[index]! + PACKED_HASH]! & mask]! & placeMask) << 1;
-      const last = place + KEY_WORDS - 1 + wordsFor(packed[starts[index]! + PACKED_LENGTH]!);
-      sum ^= words[place]! ^ words[last & (words.length - 1)]!;
+      const address = (slots[packed[starts[index]! + PACKED_HASH]! & mask]! & addressMask) << 1;
+      const last = address + KEY_WORDS - 1 + wordsFor(packed[starts[index]! + PACKED_LENGTH]!);
+      sum ^= words[address]! ^ words[last & (words.length - 1)]!;
     }
     return sum;
   }
@@ -113,17 +113,17 @@ export class UserKeys {
     this.#slots.buffer.transfer(0);
   }
 
-  placeOf(number: number): number {
-    return this.#places[number]!;
+  addressOf(number: number): number {
+    return this.#addresses[number]!;
   }
 
   /** Where the bytes of a key begin in `bytes`. */
   offsetOf(number: number): number {
-    return this.#places[number]! * 4 + KEY_BYTES;
+    return this.#addresses[number]! * 4 + KEY_BYTES;
   }
 
   lengthOf(number: number): number {
-    return this.words[this.#places[number]! + KEY_LENGTH]!;
+    return this.words[this.#addresses[number]! + KEY_LENGTH]!;
   }
 
   /** Returns a view, valid until a key is added. */
@@ -180,12 +180,12 @@ export class UserKeys {
     return word >>> 0;
   }
 
-  #equals(place: number, packed: Int32Array, at: number): boolean {
+  #equals(address: number, packed: Int32Array, at: number): boolean {
     const { words } = this;
     const length = packed[at + PACKED_LENGTH]!;
-    let difference = words[place + KEY_LENGTH]! ^ length;
+    let difference = words[address + KEY_LENGTH]! ^ length;
     for (let word = wordsFor(length) - 1; word >= 0 && difference === 0; word--) {
-      difference = words[place + KEY_WORDS + word]! ^ packed[at + PACKED_BYTES + word]!;
+      difference = words[address + KEY_WORDS + word]! ^ packed[at + PACKED_BYTES + word]!;
     }
     return difference === 0;
   }
@@ -193,28 +193,28 @@ export class UserKeys {
   #add(packed: Int32Array, at: number): number {
     const length = packed[at + PACKED_LENGTH]!;
     const count = wordsFor(length);
-    const place = this.#used;
-    const end = place + KEY_WORDS + count + (count & 1);
-    if (end >>> STEP_SHIFT !== place >>> STEP_SHIFT) requireMemory(4 << STEP_SHIFT, 4 * place);
+    const address = this.#used;
+    const end = address + KEY_WORDS + count + (count & 1);
+    if (end >>> STEP_SHIFT !== address >>> STEP_SHIFT) requireMemory(4 << STEP_SHIFT, 4 * address);
     // At most two thirds of the slots are in use.
     if (end > this.words.length || this.count * 3 >= this.#slots.length * 2) this.#grow(end);
     const { words } = this;
-    words[place + HASH] = packed[at + PACKED_HASH]!;
-    words[place + KEY_LENGTH] = length;
-    for (let word = 0; word < count; word++) words[place + KEY_WORDS + word] = packed[at + PACKED_BYTES + word]!;
-    this.#places[this.count++] = place;
+    words[address + HASH] = packed[at + PACKED_HASH]!;
+    words[address + KEY_LENGTH] = length;
+    for (let word = 0; word < count; word++) words[address + KEY_WORDS + word] = packed[at + PACKED_BYTES + word]!;
+    this.#addresses[this.count++] = address;
     this.#used = end;
-    this.#enter(place);
-    return place;
+    this.#enter(address);
+    return address;
   }
 
-  #enter(place: number): void {
+  #enter(address: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;
-    const hash = this.words[place + HASH]!;
+    const hash = this.words[address + HASH]!;
     let slot = hash & mask;
     while (slots[slot] !== 0) slot = (slot + 1) & mask;
-    slots[slot] = (hash & -(this.words.length >>> 1)) | (place >>> 1);
+    slots[slot] = (hash & -(this.words.length >>> 1)) | (address >>> 1);
   }
 
   /**
@@ -237,12 +237,12 @@ export class UserKeys {
       this.bytes = Buffer.from(larger.buffer);
     }
     const slots = Math.max(this.#slots.length, powerOfTwo((this.count + 1) * 1.5));
-    const places = this.#places.subarray(0, this.count);
+    const addresses = this.#addresses.subarray(0, this.count);
     this.forgetSlots();
-    requireMemory(4 * slots + places.byteLength, 4 * this.#used);
+    requireMemory(4 * slots + addresses.byteLength, 4 * this.#used);
     this.#slots = new Int32Array(slots);
-    if (slots > this.#places.length) (this.#places = new Int32Array(slots)).set(places);
-    for (const place of places) this.#enter(place);
+    if (slots > this.#addresses.length) (this.#addresses = new Int32Array(slots)).set(addresses);
+    for (const address of addresses) this.#enter(address);
   }
 }
 

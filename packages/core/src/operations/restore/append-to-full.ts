@@ -28,9 +28,9 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { verify, sha256, skipHashCheck } = settings;
   const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
   const checks = { verify, sha256, skipHashCheck };
-  const place = { path, isDurable, isLayered, unpacked };
+  const destination = { path, isDurable, isLayered, unpacked };
   const fetched = opened.use(
-    await beginFull({ store, full, identities, signal, ...checks, ...place, onBytes: onCopied, onWhole }),
+    await beginFull({ store, full, identities, signal, ...checks, ...destination, onBytes: onCopied, onWhole }),
   );
   const syncing = await syncBehind(job);
   // `pages` and `lower` both refer to the stored full snapshot, which supplies any page that the new file does not have. `pages` is needed

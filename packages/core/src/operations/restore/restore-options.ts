@@ -14,7 +14,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { WantedReceipt } from '../../formats/datadir/receipt.ts';
 import type { FetchMethod, UnpackedFull } from './fetch-full.ts';
 import type { DatabaseOutcome, KeepHistory } from './history/keep-history.ts';
-import { checkPlaces } from './target-places.ts';
+import { checkTargetPaths } from './target-paths.ts';
 import type { Warning } from '../../base/warnings.ts';
 
 /** Phases of a restore, in order. */
@@ -198,7 +198,7 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
   const membership = options.membership ?? computeMembership(options.initialCluster, options.token);
   if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is specified', zh: '没有指定数据目录' });
   const members = options.dataDirs.map((wanted) => settleMember(wanted, membership));
-  checkPlaces(directoriesOf(members), options);
+  checkTargetPaths(directoriesOf(members), options);
   if (new Set(members.map(({ member }) => member.id)).size !== members.length) {
     throw usage({ en: 'A member has two data directories, but may have only one', zh: '同一个成员有两个数据目录' });
   }

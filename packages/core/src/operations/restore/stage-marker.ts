@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { writeFileAtomic } from '../../base/atomic-file.ts';
 import { keepTouched } from '../../base/keep-touched.ts';
 import { tryReadJson } from '../../base/lenient-json.ts';
-import { placeOfPids, processStart } from '../../base/process-start.ts';
+import { pidNamespaceId, processStart } from '../../base/process-start.ts';
 
 /**
  * The name of the marker file, which identifies the process that owns a working directory. A restore builds its result in such a directory
@@ -86,7 +86,7 @@ export class StageLock implements Disposable {
       tool: 'etcd-ops',
       id: this.id,
       host: hostname(),
-      place: placeOfPids(),
+      place: pidNamespaceId(),
       pid: process.pid,
       processStart: processStart(process.pid),
       ...(this.#request === undefined ? {} : { request: this.#request }),
@@ -125,11 +125,13 @@ export async function isAtWork(
 ): Promise<boolean> {
   const { id, host, pid, processStart: start } = marker;
   if (pid === undefined) return false;
-  const here = placeOfPids();
+  const here = pidNamespaceId();
   // Marker files from earlier etcd-ops releases do not record the PID namespace (`place`). If the marker has this host's name, assume the
   // PID namespace of this process.
-  const place = marker.place ?? (host === hostname() ? here : '');
-  if (place === here && here !== '' && start !== undefined) return pid !== process.pid && processStart(pid) === start;
+  const pidNamespace = marker.place ?? (host === hostname() ? here : '');
+  if (pidNamespace === here && here !== '' && start !== undefined) {
+    return pid !== process.pid && processStart(pid) === start;
+  }
   const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
   const before = await touchedAt(path);
   if (before === undefined || deadHeartbeats.get(id ?? work) === before) return false;

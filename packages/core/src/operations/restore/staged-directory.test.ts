@@ -4,7 +4,7 @@ import { lstat, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { placeOfPids, processStart } from '../../base/process-start.ts';
+import { pidNamespaceId, processStart } from '../../base/process-start.ts';
 import { StageLock } from './stage-marker.ts';
 import { StagedDirectory } from './staged-directory.ts';
 
@@ -103,7 +103,7 @@ describe('StagedDirectory', () => {
         const dead = spawnSync(process.execPath, ['-e', '']).pid;
         await writeFile(
           join(work, 'etcd-ops-restore.json'),
-          JSON.stringify({ place: placeOfPids(), pid: dead, processStart: '1' }),
+          JSON.stringify({ place: pidNamespaceId(), pid: dead, processStart: '1' }),
         );
         await mkdir(join(work, 'content/member/snap'), { recursive: true });
       },
@@ -123,7 +123,7 @@ describe('StagedDirectory', () => {
     await mkdir(`${target}.part`);
     await writeFile(
       join(`${target}.part`, 'etcd-ops-restore.json'),
-      JSON.stringify({ place: placeOfPids(), pid: process.ppid, processStart: processStart(process.ppid) }),
+      JSON.stringify({ place: pidNamespaceId(), pid: process.ppid, processStart: processStart(process.ppid) }),
     );
     await expect(StagedDirectory.prepare(target)).rejects.toThrow(/is restoring into it/);
   });

@@ -175,18 +175,18 @@ async function expectedHashes(
   for (const other of fulls) {
     const { revision } = other.manifest;
     const compactRevision = comparedCompaction(full, other);
-    const place = { with: 'full' as const, key: other.key, revision, compactRevision, hash: 0 };
+    const comparison = { with: 'full' as const, key: other.key, revision, compactRevision, hash: 0 };
     const reason = isOfCluster(other)
-      ? unusableReason(place, chain)
+      ? unusableReason(comparison, chain)
       : 'it does not come from a member of the cluster: it was computed from backups, perhaps from these';
-    if (reason !== undefined) unusable.push(withoutHash(place, reason));
+    if (reason !== undefined) unusable.push(withoutHash(comparison, reason));
     else {
       try {
         const known = options.hashesOfFulls?.find(({ key }) => key === other.key);
         usable.push(known ?? (await hashStoredFull(other, compactRevision, scratch, options)));
       } catch (error) {
         if (!(error instanceof DamagedObjectError) && !isUnreadableHere(error)) throw error;
-        unusable.push(withoutHash(place, describeError(error)));
+        unusable.push(withoutHash(comparison, describeError(error)));
       }
     }
   }

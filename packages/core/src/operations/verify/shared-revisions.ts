@@ -50,9 +50,9 @@ export class SharedRevisions<Entry extends DeltaRange> {
 
   /** Records a delta's digest for one revision range. Returns a `Disagreement` if another delta has a different digest for that range. */
   compare(entry: Entry, span: RevisionSpan, digest: string): Disagreement<Entry> | undefined {
-    const place = `${entry.timeline}/${span.from}`;
-    const known = this.#known.get(place);
-    if (known === undefined) this.#known.set(place, { entry, digest });
+    const position = `${entry.timeline}/${span.from}`;
+    const known = this.#known.get(position);
+    if (known === undefined) this.#known.set(position, { entry, digest });
     return known === undefined || known.digest === digest ? undefined : { one: known.entry, other: entry, span };
   }
 }

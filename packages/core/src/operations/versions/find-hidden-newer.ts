@@ -71,8 +71,8 @@ export async function findHiddenNewer(
   const view = await readVersionsView(store, { cluster: inventory.cluster, nowMs: Date.now(), signal });
   const keys = view.kind === 'read' ? view.changes.map(({ key }) => key) : deleted;
   const furthest = keys
-    .flatMap((key) => placeBeyond(key, search) ?? [])
-    .toSorted(byPlace)
+    .flatMap((key) => positionBeyond(key, search) ?? [])
+    .toSorted(byPosition)
     .at(-1);
   if (furthest === undefined) return { kind: 'none' };
   const { timeline, revision } = furthest;
@@ -131,10 +131,10 @@ function deletionTest(search: Search): (history: KeyHistory) => boolean {
   const { store, plan } = search;
   const { asOfMs } = store;
   return ({ key, versions }) => {
-    const place = placeBeyond(key, search);
+    const position = positionBeyond(key, search);
     const stored = versions.findLast((one) => !one.isDeleteMarker && one.createdAtMs <= (asOfMs ?? Infinity));
-    if (place === undefined || stored === undefined) return false;
-    if (stored.createdAtMs < plan.full.modifiedAtMs && place.timeMs < (plan.latestObservedMs ?? 0)) return false;
+    if (position === undefined || stored === undefined) return false;
+    if (stored.createdAtMs < plan.full.modifiedAtMs && position.timeMs < (plan.latestObservedMs ?? 0)) return false;
     return (asOfMs === undefined ? currentVersion(versions) : versionAt(versions, asOfMs)) === undefined;
   };
 }
@@ -143,17 +143,17 @@ function deletionTest(search: Search): (history: KeyHistory) => boolean {
  * If the backup with this key is newer than the state to restore, returns its revision and its timeline. For a full snapshot, only the
  * manifest counts, because a snapshot without a manifest was never completed.
  */
-function placeBeyond(key: string, { plan, only }: Search): (HistoryPosition & { timeMs: number }) | undefined {
+function positionBeyond(key: string, { plan, only }: Search): (HistoryPosition & { timeMs: number }) | undefined {
   const parsed = parseObjectKey(key);
   if (parsed?.kind !== 'delta' && parsed?.kind !== 'manifest') return undefined;
   const { timeline } = parsed;
-  const place =
+  const position =
     parsed.kind === 'delta'
       ? { timeline, revision: parsed.last, timeMs: parsed.lastObservedMs }
       : { timeline, revision: parsed.revision, timeMs: parsed.createdAtMs };
-  return byPlace(place, plan) > 0 && (!only || timeline === plan.timeline) ? place : undefined;
+  return byPosition(position, plan) > 0 && (!only || timeline === plan.timeline) ? position : undefined;
 }
 
-function byPlace(left: HistoryPosition, right: HistoryPosition): number {
+function byPosition(left: HistoryPosition, right: HistoryPosition): number {
   return left.timeline - right.timeline || left.revision - right.revision;
 }

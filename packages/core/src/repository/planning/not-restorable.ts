@@ -14,7 +14,7 @@ const RANGES_NAMED_MAX = 5;
  */
 export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError {
   const { cluster, incomplete, damaged } = inventory;
-  const place = timeline === undefined ? '' : `, timeline ${timeline},`;
+  const where = timeline === undefined ? '' : `, timeline ${timeline},`;
   const extras = [
     incomplete.length === 0 ? undefined : `${incomplete.length} incomplete`,
     damaged.length === 0 ? undefined : `${damaged.length} damaged (${damaged[0]!.key}: ${damaged[0]!.reason})`,
@@ -27,7 +27,7 @@ export function noBackup(inventory: Inventory, timeline?: number): EtcdOpsError 
     damaged: damaged.length,
     key: damaged[0]?.key ?? incomplete[0]?.key,
   };
-  const message = `Cluster ${cluster}${place} has no complete full snapshot${found}`;
+  const message = `Cluster ${cluster}${where} has no complete full snapshot${found}`;
   const code = codeOfDamage(damaged, timeline);
   if (code === undefined && incomplete.length === 0) {
     return new EtcdOpsError('NO_BACKUP', {

@@ -137,8 +137,8 @@ function planOf(
     case 'latest': {
       const timeline = timelines[0]!;
       const revision = rangesOf(timeline).at(-1)!.to;
-      const place = { timeline: timeline.timeline, revision };
-      const later = capturedLater(inventory, place, { only: target.timeline !== undefined });
+      const position = { timeline: timeline.timeline, revision };
+      const later = capturedLater(inventory, position, { only: target.timeline !== undefined });
       if (later !== undefined && allowOlder !== true) throw newestNotRestorable(later);
       const begun = target.timeline === undefined ? emptyTimelineWarnings(usable, timeline) : [];
       const warnings = later === undefined ? begun : [laterWarning(later)];

@@ -1,4 +1,4 @@
-import { placeOfPids, processStart } from '../../base/process-start.ts';
+import { pidNamespaceId, processStart } from '../../base/process-start.ts';
 import type { ObjectInfo, ObjectStore } from '../../storage/common/object-store.ts';
 import { DOCUMENT_BYTES_MAX } from '../../base/checked-json.ts';
 import { deleteUnlessLocked } from '../end-record.ts';
@@ -112,7 +112,7 @@ export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number):
 
 /** Returns whether a daemon's process has certainly exited. Only a process on this machine and in this PID namespace can be checked. */
 function isKnownDead(process: WriterRecord['process']): boolean {
-  if (process === undefined || process.place === '' || process.place !== placeOfPids()) return false;
+  if (process === undefined || process.place === '' || process.place !== pidNamespaceId()) return false;
   return processStart(process.pid) !== process.start;
 }
 
@@ -123,7 +123,7 @@ function isKnownDead(process: WriterRecord['process']): boolean {
  */
 export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord, 'clusterId' | 'endpoints'>): boolean {
   const { process, clusterId, endpoints } = record;
-  const isHere = process !== undefined && process.place !== '' && process.place === placeOfPids();
+  const isHere = process !== undefined && process.place !== '' && process.place === pidNamespaceId();
   return isHere && clusterId === own.clusterId && endpoints.some((endpoint) => own.endpoints.includes(endpoint));
 }
 

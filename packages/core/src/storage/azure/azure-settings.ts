@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { plainValue } from '../../base/plain-value.ts';
-import { CredentialFiles, type CredentialPlace, type CredentialValues } from '../common/credential-files.ts';
+import { CredentialFiles, type CredentialLocation, type CredentialValues } from '../common/credential-files.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import type { SpecOf } from '../common/store-spec.ts';
 
@@ -106,7 +106,7 @@ export class AzureSettingsSource {
  * Chooses the source of the credentials. Sources are tried in the same order as in Gardener's etcd-backup-restore (getCredentials in
  * abs_snapstore.go).
  */
-function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
+function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialLocation | undefined {
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: 'Azure has no profiles, so a credentials profile cannot be used', zh: 'Azure 没有 profile' },
@@ -125,14 +125,16 @@ function credentialSource({ credentials }: AzureSpec, environment: Environment):
 }
 
 /** Opens the credential files. A Gardener secret may hold one JSON file instead of a file for each value. */
-async function credentialFiles(place: CredentialPlace | undefined): Promise<CredentialFiles | undefined> {
-  if (place === undefined || 'file' in place) return place && new CredentialFiles(place, { jsonRemedy: JSON_REMEDY });
+async function credentialFiles(location: CredentialLocation | undefined): Promise<CredentialFiles | undefined> {
+  if (location === undefined || 'file' in location) {
+    return location && new CredentialFiles(location, { jsonRemedy: JSON_REMEDY });
+  }
   // An unreadable folder is reported later, when its values are read.
-  const names = await readdir(place.directory).catch((): string[] => []);
+  const names = await readdir(location.directory).catch((): string[] => []);
   const json = names.includes('storageAccount')
     ? undefined
     : names.toSorted().find((name) => /^[^.].*\.json$/.test(name));
-  return new CredentialFiles(json === undefined ? place : { file: join(place.directory, json) }, {
+  return new CredentialFiles(json === undefined ? location : { file: join(location.directory, json) }, {
     jsonRemedy: JSON_REMEDY,
   });
 }

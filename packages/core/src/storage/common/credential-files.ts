@@ -19,7 +19,7 @@ const ACCESS_KEY_REMEDY: LocalizedText = {
 export type CredentialValues = Readonly<Record<string, string>>;
 
 /** The location of credentials: either a folder with one file per value, or a single file that holds all values. */
-export type CredentialPlace = { directory: string } | { file: string };
+export type CredentialLocation = { directory: string } | { file: string };
 
 interface FileFormat {
   /** The advice to show if a credential file is not a JSON object. The advice lists the fields that the provider expects. */
@@ -30,28 +30,29 @@ interface FileFormat {
 
 /** Reads credentials from files, and reads them again when a file changes. Keys can therefore be rotated without a restart. */
 export class CredentialFiles {
-  readonly #place: CredentialPlace;
+  readonly #location: CredentialLocation;
   readonly #parse: NonNullable<FileFormat['parse']>;
   #known: { version: string; values: CredentialValues } | undefined;
 
-  constructor(place: CredentialPlace, { jsonRemedy = ACCESS_KEY_REMEDY, parse }: FileFormat = {}) {
+  constructor(location: CredentialLocation, { jsonRemedy = ACCESS_KEY_REMEDY, parse }: FileFormat = {}) {
     this.#parse = parse ?? ((path, text) => parseJson(path, text, jsonRemedy));
-    this.#place = place;
+    this.#location = location;
   }
 
   /** The path to show in error messages. */
   get path(): string {
-    return 'directory' in this.#place ? this.#place.directory : this.#place.file;
+    return 'directory' in this.#location ? this.#location.directory : this.#location.file;
   }
 
   /** @throws EtcdOpsError STORE_CREDENTIALS when a file cannot be read. The message never contains its contents. */
   async read(): Promise<CredentialValues> {
     try {
-      const paths = 'directory' in this.#place ? await listCredentialFiles(this.#place.directory) : [this.#place.file];
+      const paths =
+        'directory' in this.#location ? await listCredentialFiles(this.#location.directory) : [this.#location.file];
       const version = await versionOf(paths);
       if (this.#known?.version !== version) {
         const values =
-          'directory' in this.#place
+          'directory' in this.#location
             ? await readFolder(paths)
             : await this.#parse(this.path, await readText(paths[0]!));
         this.#known = { version, values: withoutBase64(values) };

@@ -216,11 +216,11 @@ export function resolveStorePaths(spec: StoreSpec, directory: string): StoreSpec
 }
 
 /** Returns a string that identifies a store's location, based only on its configuration. */
-export function storePlace(spec: StoreSpec): string {
+export function storeLocationKey(spec: StoreSpec): string {
   if (spec.provider === 'Local') return `Local ${spec.bucket.replace(/(?<=^\/|[^/])\/+$/, '')}`;
   const { provider, bucket, prefix = '', endpoint = '' } = spec;
-  const { placeSetting = '' } = providerOf(provider);
-  const owner = (spec as Readonly<Record<string, unknown>>)[placeSetting];
+  const { locationSetting = '' } = providerOf(provider);
+  const owner = (spec as Readonly<Record<string, unknown>>)[locationSetting];
   const parts = [provider, bucket, prefix.replace(/\/$/, ''), endpoint.replace(/\/$/, '')];
   return (typeof owner === 'string' ? [...parts, owner] : parts).join(' ');
 }
@@ -232,7 +232,7 @@ export function describeStoreSpec(spec: StoreSpec): string {
 }
 
 /** Returns the path or URL of an object, in the form that file managers and the provider's own tools use. */
-export function placeOfObject(store: StoreSpec, key: string): string {
+export function objectLocation(store: StoreSpec, key: string): string {
   if (store.provider === 'Local') return join(resolve(store.bucket), key);
   const prefix = store.prefix === undefined ? '' : `${store.prefix.replace(/\/$/, '')}/`;
   return `${schemeOf(store.provider)}${store.bucket}/${prefix}${key}`;

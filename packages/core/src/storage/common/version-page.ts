@@ -12,7 +12,7 @@ export interface VersionPage {
  * Where a page of object versions starts. If the previous page returned a continuation token (`next`), that token is used. Otherwise the
  * page starts after the key `after`.
  */
-export interface VersionPlace {
+export interface VersionCursor {
   after?: string | undefined;
   next?: string | undefined;
 }
@@ -38,7 +38,7 @@ export function parseVersionPage(body: Buffer): VersionPage {
 }
 
 /** Returns the key marker and the version id marker with which to request a page of versions. */
-export function versionMarkers({ after, next }: VersionPlace): { key?: string; versionId?: string } {
+export function versionMarkers({ after, next }: VersionCursor): { key?: string; versionId?: string } {
   if (next === undefined) return after === undefined ? {} : { key: after };
   const [key, versionId] = JSON.parse(next) as [string, string];
   return versionId === '' ? { key } : { key, versionId };

@@ -66,8 +66,8 @@ export class GcsSettingsSource {
         }),
       });
     }
-    const place = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
-    const path = place === undefined ? undefined : await findCredentialFile(place);
+    const location = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
+    const path = location === undefined ? undefined : await findCredentialFile(location);
     const endpoint = originOf(
       this.#spec.endpoint ?? (await endpointBeside(path)) ?? emulatorOf(this.#environment) ?? 'storage.googleapis.com',
     );
@@ -81,19 +81,19 @@ export class GcsSettingsSource {
   }
 }
 
-async function findCredentialFile(place: string): Promise<string> {
-  const found = await stat(place).catch(() => undefined);
+async function findCredentialFile(location: string): Promise<string> {
+  const found = await stat(location).catch(() => undefined);
   // If the path does not exist, try to read it anyway. The read then throws an error that names the cause.
-  if (found === undefined) await readCredentialFile(place);
-  if (found?.isDirectory() !== true) return place;
-  const names = await readdir(place).catch((error: unknown) => {
-    throw unreadableCredentials(error, place);
+  if (found === undefined) await readCredentialFile(location);
+  if (found?.isDirectory() !== true) return location;
+  const names = await readdir(location).catch((error: unknown) => {
+    throw unreadableCredentials(error, location);
   });
   const others = names.filter((name) => /^[^.].*\.json$/.test(name));
   const name = GARDENER_FILES.find((known) => names.includes(known)) ?? (others.length === 1 ? others[0] : undefined);
-  if (name !== undefined) return join(place, name);
+  if (name !== undefined) return join(location, name);
   throw unusable(
-    `${place} contains neither ${GARDENER_FILES.join(' nor ')}. It has ${others.length} other JSON files instead of exactly one, so the credentials file cannot be identified`,
+    `${location} contains neither ${GARDENER_FILES.join(' nor ')}. It has ${others.length} other JSON files instead of exactly one, so the credentials file cannot be identified`,
   );
 }
 

@@ -73,10 +73,10 @@ test('move renames a file on the same device, and refuses anything but an ordina
 });
 
 test('move to another device copies and then removes the file', async (context) => {
-  const place = folder.startsWith('/dev/shm/') ? '/tmp' : '/dev/shm';
-  const other = await mkdtemp(`${place}/local-store-`).catch(() => context.skip(`${place} cannot be written`));
+  const otherDisk = folder.startsWith('/dev/shm/') ? '/tmp' : '/dev/shm';
+  const other = await mkdtemp(`${otherDisk}/local-store-`).catch(() => context.skip(`${otherDisk} cannot be written`));
   try {
-    context.skip((await stat(other)).dev === (await stat(folder)).dev, `${place} is no other device`);
+    context.skip((await stat(other)).dev === (await stat(folder)).dev, `${otherDisk} is no other device`);
     await writeFile(join(other, 'spool'), 'far away');
     const store = new LocalStore(join(folder, 'devices'));
     await store.putFile('a/b', join(other, 'spool'), { move: true });

@@ -7,8 +7,8 @@ export const ossAdapter: Adapter<OssStoreSpec> = {
     const { openOssBucket } = await import('./oss-open.ts');
     return await openOssBucket(spec);
   },
-  async checkCredentials(place) {
-    const files = new CredentialFiles(place);
+  async checkCredentials(location) {
+    const files = new CredentialFiles(location);
     files.require(await files.read(), ['accessKeyID', 'accessKeySecret']);
   },
 };

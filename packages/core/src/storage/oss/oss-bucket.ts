@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { asBuffer } from '../../base/byte-slice.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
-import type { VersionPage, VersionPlace } from '../common/version-page.ts';
+import type { VersionCursor, VersionPage } from '../common/version-page.ts';
 import { ossBucketFacts, readWorm } from './oss-bucket-facts.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { combineCrc64, crc64 } from './oss-crc64.ts';
@@ -212,7 +212,7 @@ export class OssBucket implements RemoteBucket {
     await extendOssRetention(this.#calls, { bucket: this.#bucket, key }, lock, options);
   }
 
-  async listVersionsPage(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage> {
+  async listVersionsPage(prefix: string, options: RequestOptions & VersionCursor): Promise<VersionPage> {
     return await listOssVersions(this.#calls, { bucket: this.#bucket, prefix }, options);
   }
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { tryParseJson } from '../../base/lenient-json.ts';
 import { decodeLines, NotTextError, readBounded } from '../../base/text-file.ts';
-import { CredentialFiles, type CredentialPlace } from '../common/credential-files.ts';
+import { CredentialFiles, type CredentialLocation } from '../common/credential-files.ts';
 import { systemErrorCode } from '../common/local-errors.ts';
 import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 
@@ -12,10 +12,10 @@ const FILE_BYTES_MAX = 64 * 1024;
  * Reads credentials from a directory of files, as the Go etcd-ops uses, or from a JSON file, as Gardener uses. Those tools define
  * `accessKeyID`, `accessKeySecret` and `storageEndpoint`. This version also accepts `securityToken` and `region`.
  */
-export function credentialPlace(place: CredentialPlace): OssCredentialSource {
-  const files = new CredentialFiles(place);
+export function credentialsAt(location: CredentialLocation): OssCredentialSource {
+  const files = new CredentialFiles(location);
   return {
-    name: `the ${'directory' in place ? 'directory' : 'file'} ${files.path}`,
+    name: `the ${'directory' in location ? 'directory' : 'file'} ${files.path}`,
     read: async () => {
       const values = await files.read();
       files.require(values, ['accessKeyID', 'accessKeySecret']);

@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '../common/proxy-environment.ts';
-import { credentialPlace, credentialProfile, withoutEmpty } from './oss-credential-files.ts';
+import { credentialProfile, credentialsAt, withoutEmpty } from './oss-credential-files.ts';
 import type { OssCredentialSource } from './oss-credentials.ts';
 import { ecsRoleSource, oidcRoleSource } from './oss-role-credentials.ts';
 
@@ -22,13 +22,13 @@ export function ossCredentialSources(
   env: Environment = process.env,
 ): OssCredentialSource[] {
   const profiles = env['ALIBABA_CLOUD_CONFIG_FILE'] ?? join(homedir(), '.aliyun', 'config.json');
-  if (named?.directory !== undefined) return [credentialPlace({ directory: named.directory })];
-  if (named?.file !== undefined) return [credentialPlace({ file: named.file })];
+  if (named?.directory !== undefined) return [credentialsAt({ directory: named.directory })];
+  if (named?.file !== undefined) return [credentialsAt({ file: named.file })];
   if (named?.profile !== undefined) return [credentialProfile(profiles, named.profile)];
   const directory = readVariable(env, 'ALICLOUD_APPLICATION_CREDENTIALS');
-  if (directory !== undefined) return [credentialPlace({ directory })];
+  if (directory !== undefined) return [credentialsAt({ directory })];
   const file = readVariable(env, 'ALICLOUD_APPLICATION_CREDENTIALS_JSON');
-  if (file !== undefined) return [credentialPlace({ file })];
+  if (file !== undefined) return [credentialsAt({ file })];
   return [
     ...KEY_VARIABLES.map((names) => variableSource(env, names)),
     ...oidcSources(env),
@@ -41,7 +41,7 @@ export function ossCredentialSources(
  * Returns the endpoint and region from the environment variables. They apply only if neither the store's configuration nor its credentials
  * specify them.
  */
-export function ossPlaceOfEnvironment(env: Environment = process.env): { endpoint?: string; region?: string } {
+export function ossAddressFromEnvironment(env: Environment = process.env): { endpoint?: string; region?: string } {
   const endpoint = readVariable(env, 'OSS_ENDPOINT');
   const region = readVariable(env, 'OSS_REGION') ?? readVariable(env, 'ALIBABA_CLOUD_REGION_ID');
   return { ...(endpoint === undefined ? {} : { endpoint }), ...(region === undefined ? {} : { region }) };

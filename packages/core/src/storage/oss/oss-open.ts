@@ -1,7 +1,7 @@
 import { OssBucket } from './oss-bucket.ts';
 import { OssCalls } from './oss-calls.ts';
 import { OssCredentialChain, type OssCredentials } from './oss-credentials.ts';
-import { machineEnvironment, ossCredentialSources, ossPlaceOfEnvironment } from './oss-credentials-env.ts';
+import { machineEnvironment, ossAddressFromEnvironment, ossCredentialSources } from './oss-credentials-env.ts';
 import { parseOssEndpoint, type OssEndpoint } from './oss-endpoint.ts';
 import { loadOssSdk } from './oss-sdk.ts';
 import { OssTransport } from './oss-transport.ts';
@@ -24,7 +24,7 @@ export async function openOssBucket(
   const Sdk = await loadOssSdk();
   const http = await httpOptionsOf(spec, env);
   const credentials = await chain.get();
-  const fromEnvironment = ossPlaceOfEnvironment();
+  const fromEnvironment = ossAddressFromEnvironment();
   const locate = (found: OssCredentials): OssEndpoint =>
     parseOssEndpoint(spec.endpoint ?? found.endpoint ?? fromEnvironment.endpoint, {
       bucket,

@@ -1,6 +1,6 @@
 import { element } from '../common/list-page.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
-import { parseVersionPage, versionMarkers, type VersionPage, type VersionPlace } from '../common/version-page.ts';
+import { parseVersionPage, versionMarkers, type VersionCursor, type VersionPage } from '../common/version-page.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
 import type { OssCalls } from './oss-calls.ts';
@@ -13,9 +13,9 @@ import type { OssCalls } from './oss-calls.ts';
 export async function listOssVersions(
   calls: OssCalls,
   { bucket, prefix }: { bucket: string; prefix: string },
-  { signal, ...place }: RequestOptions & VersionPlace,
+  { signal, ...cursor }: RequestOptions & VersionCursor,
 ): Promise<VersionPage> {
-  const { key, versionId } = versionMarkers(place);
+  const { key, versionId } = versionMarkers(cursor);
   const query = {
     'max-keys': '1000',
     'encoding-type': 'url',

@@ -56,7 +56,7 @@ export const REMOTE_PROVIDERS = {
     }),
     flags: { storeAccount: { setting: 'account' } },
     endpointPath: { pattern: /^\/[a-z0-9]{3,24}$/, shown: '/<account>' },
-    placeSetting: 'account',
+    locationSetting: 'account',
   },
   GCS: {
     schemes: ['gs', 'gcs'],

@@ -32,5 +32,5 @@ export interface RemoteProvider {
   /** The path that may follow the host in an endpoint, if any. `shown` is its form in messages: `/<account>`. */
   endpointPath?: { pattern: RegExp; shown: string };
   /** The setting that distinguishes two buckets of the same name, such as Azure's `account`. It is absent if bucket names are unique. */
-  placeSetting?: string;
+  locationSetting?: string;
 }

@@ -1,4 +1,4 @@
-import type { CredentialPlace } from '../common/credential-files.ts';
+import type { CredentialLocation } from '../common/credential-files.ts';
 import type { RemoteBucket } from './remote-bucket.ts';
 
 /** The adapter for one provider. It loads the provider's SDK only in `open`. */
@@ -9,5 +9,5 @@ export interface Adapter<Spec> {
    * Reads a folder or file of credentials as `open` would, and sends nothing.
    * @throws EtcdOpsError STORE_CREDENTIALS naming what is missing or unreadable.
    */
-  checkCredentials(place: CredentialPlace, spec: Spec): Promise<void>;
+  checkCredentials(location: CredentialLocation, spec: Spec): Promise<void>;
 }

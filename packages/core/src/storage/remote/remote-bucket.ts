@@ -2,7 +2,7 @@ import type { SpecificCode } from '../../base/errors.ts';
 import type { ListPage } from '../common/list-page.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { ObjectVersion } from '../common/object-versions.ts';
-import type { VersionPage, VersionPlace } from '../common/version-page.ts';
+import type { VersionCursor, VersionPage } from '../common/version-page.ts';
 
 /** Limits of one kind of server. */
 export interface BucketLimits {
@@ -207,7 +207,7 @@ export interface RemoteBucket {
    * `next` requests the following page. `after` is a key with that prefix at which the first page begins. The page may still include that
    * key, and also earlier keys if the server ignores `after`.
    */
-  listVersionsPage?(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage>;
+  listVersionsPage?(prefix: string, options: RequestOptions & VersionCursor): Promise<VersionPage>;
   /** Returns whether a delete marker hides an object. It is present if the service reports this in its response for a missing object. */
   hasDeleteMarker?(key: string, options: RequestOptions): Promise<boolean>;
   bucketFacts?(options: RequestOptions): Promise<BucketFacts>;

@@ -158,7 +158,7 @@ class Listing {
     if (ranges === undefined) return false;
     stretch.done = true;
     const index = this.#stretches.indexOf(stretch);
-    for (const [place, range] of ranges.entries()) this.#begin(range, index + 1 + place);
+    for (const [offset, range] of ranges.entries()) this.#begin(range, index + 1 + offset);
     this.#wake();
     return true;
   }

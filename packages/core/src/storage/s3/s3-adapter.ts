@@ -8,9 +8,9 @@ export const s3Adapter: Adapter<S3StoreSpec> = {
     const { S3Bucket } = await loadSdk('@aws-sdk/client-s3', () => import('./s3-bucket.ts'));
     return new S3Bucket(spec);
   },
-  async checkCredentials(place) {
+  async checkCredentials(location) {
     const { s3CredentialFiles } = await import('./s3-credential-file.ts');
-    const files = s3CredentialFiles(place, awsEnvironment());
+    const files = s3CredentialFiles(location, awsEnvironment());
     const values = await files.read();
     if (values['roleARN'] === undefined) files.require(values, ['accessKeyID', 'secretAccessKey']);
   },

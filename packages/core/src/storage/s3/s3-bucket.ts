@@ -15,7 +15,7 @@ import { Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { ListPage } from '../common/list-page.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
-import type { VersionPage, VersionPlace } from '../common/version-page.ts';
+import type { VersionCursor, VersionPage } from '../common/version-page.ts';
 import type {
   BucketLimits,
   CachedCredentials,
@@ -231,7 +231,7 @@ export class S3Bucket implements RemoteBucket {
     await extendS3Lock(this.#connection, this.#at(key, options), lock, options);
   }
 
-  async listVersionsPage(prefix: string, options: RequestOptions & VersionPlace): Promise<VersionPage> {
+  async listVersionsPage(prefix: string, options: RequestOptions & VersionCursor): Promise<VersionPage> {
     return await listS3Versions(this.#connection, { bucket: this.#spec.bucket, prefix }, options);
   }
 

@@ -3,7 +3,7 @@ import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity';
 import { stretched } from '../../base/response-timer.ts';
 import { useChecksums, type UploadChecksums } from './s3-checksums.ts';
 import { refuseWrongAnswers } from './s3-defined-answers.ts';
-import { isAmazon, type S3Place } from './s3-places.ts';
+import { isAmazon, type S3Target } from './s3-targets.ts';
 import { leaveLargeBodiesUnsigned } from './s3-unsigned-payload.ts';
 import type { S3Identity, S3Settings, S3CustomerKey } from './s3-settings.ts';
 import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
@@ -47,7 +47,7 @@ const SHORT_LIVED_MS = 5 * 60_000;
 export interface S3ClientOptions {
   spec: S3StoreSpec;
   settings: S3Settings;
-  place: S3Place;
+  target: S3Target;
   environment: Environment;
   /** Returns the current credentials. It is called before requests, so that changes to credential files take effect at once. */
   identity: () => Promise<S3Identity>;
@@ -61,27 +61,27 @@ export interface S3ClientOptions {
 export function createS3Client({
   spec,
   settings,
-  place,
+  target,
   environment,
   identity,
   resolved,
   onServer,
 }: S3ClientOptions): S3Client {
-  const checksums = uploadChecksums(spec, place);
-  const { endpoint, proxyEnv } = place;
+  const checksums = uploadChecksums(spec, target);
+  const { endpoint, proxyEnv } = target;
   const tls = settings.insecureSkipVerify ? { rejectUnauthorized: false } : {};
   const ca = settings.ca === undefined ? [] : [settings.ca];
-  const handlerOf = (through: S3Place['proxyEnv']) => ({
+  const handlerOf = (through: S3Target['proxyEnv']) => ({
     connectionTimeout: stretched(CONNECT_TIMEOUT_MS),
     socketTimeout: stretched(spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT),
     httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through },
     httpsAgent: new TrustingAgent({ keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through, ...tls }, ca),
   });
-  const tokenClient = { requestHandler: handlerOf(tokenProxyOf(settings, place, environment)) };
+  const tokenClient = { requestHandler: handlerOf(tokenProxyOf(settings, target, environment)) };
   const config: S3ClientConfig = {
     maxAttempts: 1,
     followRegionRedirects: false,
-    forcePathStyle: place.pathStyle,
+    forcePathStyle: target.pathStyle,
     requestChecksumCalculation: checksums === 'crc32' ? 'WHEN_SUPPORTED' : 'WHEN_REQUIRED',
     // The SDK need not validate responses. Our file formats have their own checksums, which protect the data from end to end.
     responseChecksumValidation: 'WHEN_REQUIRED',
@@ -112,7 +112,7 @@ export function createS3Client({
  * Chooses the checksum to send with uploads. Amazon stores the CRC-32 with the object. Other servers differ in which checksums they
  * support, but all verify the signed SHA-256 of the payload.
  */
-function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Place): UploadChecksums {
+function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Target): UploadChecksums {
   return spec.checksums ?? (isAmazon(endpoint) ? 'crc32' : 'md5-of-small');
 }
 
@@ -120,12 +120,12 @@ function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Place): UploadChecks
  * Returns the proxy settings for requests to STS, the AWS token service. The SDK would reuse the bucket's proxy settings, but NO_PROXY
  * often lists only a private S3 endpoint. If the proxy has failed for the bucket, it is not used for STS either.
  */
-function tokenProxyOf({ region = 'us-east-1' }: S3Settings, place: S3Place, env: Environment): S3Place['proxyEnv'] {
+function tokenProxyOf({ region = 'us-east-1' }: S3Settings, target: S3Target, env: Environment): S3Target['proxyEnv'] {
   const isProxied = (proxyEnv: object): boolean => Object.keys(proxyEnv).length > 0;
-  const bucket = place.endpoint ?? `https://s3.${region}.amazonaws.com`;
-  if (!isProxied(place.proxyEnv) && isProxied(proxyEnvironment(bucket, env))) return {};
+  const bucket = target.endpoint ?? `https://s3.${region}.amazonaws.com`;
+  if (!isProxied(target.proxyEnv) && isProxied(proxyEnvironment(bucket, env))) return {};
   const sts = env['AWS_ENDPOINT_URL_STS'] || env['AWS_ENDPOINT_URL'] || `https://sts.${region}.amazonaws.com`;
-  return URL.canParse(sts) ? proxyEnvironment(sts, env) : place.proxyEnv;
+  return URL.canParse(sts) ? proxyEnvironment(sts, env) : target.proxyEnv;
 }
 
 function credentialsOf(

@@ -7,7 +7,7 @@ import { setVariables } from '../common/machine-env.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 
 /** Endpoint and region from the configuration of Amazon's SDKs. */
-export interface ConfiguredPlace {
+export interface ConfiguredAddress {
   endpoint?: string | undefined;
   region?: string | undefined;
 }
@@ -20,11 +20,11 @@ export interface ConfiguredPlace {
  * AWS_ENDPOINT_URL, the profile's services section, and the profile's `endpoint_url`. `ignore_configured_endpoint_urls` disables all of
  * these.
  */
-export async function configuredPlace(
+export async function configuredAddress(
   environment: Environment,
   profile: string | undefined,
   files: { configFilepath?: string; filepath?: string } = {},
-): Promise<ConfiguredPlace> {
+): Promise<ConfiguredAddress> {
   const { configFile, credentialsFile } = await loadSharedConfigFiles(files);
   const name = profile ?? nonEmpty(environment['AWS_PROFILE']) ?? 'default';
   const settings: Readonly<Record<string, string | undefined>> = { ...credentialsFile[name], ...configFile[name] };

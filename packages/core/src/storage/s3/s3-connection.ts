@@ -13,8 +13,8 @@ import type { CachedCredentials, RequestOptions } from '../remote/remote-bucket.
 import { createS3Client } from './s3-client.ts';
 import { findUnreadableConfiguration } from './s3-configured.ts';
 import { readS3Failure, type S3Failure } from './s3-errors.ts';
-import { findPlace } from './s3-find-place.ts';
-import { s3Places, type S3Place } from './s3-places.ts';
+import { findS3Target } from './s3-find-target.ts';
+import { s3Targets, type S3Target } from './s3-targets.ts';
 import { inRegion, regionToFollow } from './s3-region.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { S3SettingsSource, type S3Settings } from './s3-settings.ts';
@@ -60,7 +60,7 @@ export class S3Connection {
   }
 
   get description(): string {
-    const { endpoint = this.#spec.endpoint, proxyEnv = {} } = this.#current?.place ?? {};
+    const { endpoint = this.#spec.endpoint, proxyEnv = {} } = this.#current?.target ?? {};
     const proxy = Object.values(proxyEnv)[0];
     const through = proxy !== undefined && URL.canParse(proxy) ? ` through the proxy ${new URL(proxy).host}` : '';
     return `S3 ${this.#spec.bucket}${endpoint === undefined ? '' : ` at ${endpoint}`}${through}`;
@@ -202,14 +202,14 @@ export class S3Connection {
   /** @throws errors of the SDK, or WrongAnswer when no way to reach the bucket was found. */
   async #open(settings: S3Settings): Promise<Opened> {
     const { bucket } = this.#spec;
-    const places = s3Places(settings, { bucket, env: this.#environment });
-    const clientOf = (place: S3Place): S3Client => {
-      const key = JSON.stringify([settings, place.proxyEnv]);
+    const targets = s3Targets(settings, { bucket, env: this.#environment });
+    const clientOf = (target: S3Target): S3Client => {
+      const key = JSON.stringify([settings, target.proxyEnv]);
       const resolved = this.#resolved?.key === key ? this.#resolved.provider : undefined;
       const created = createS3Client({
         spec: this.#spec,
         settings,
-        place,
+        target,
         resolved,
         environment: this.#environment,
         identity: async () => {
@@ -227,9 +227,9 @@ export class S3Connection {
         settings.identity.kind === 'keys' ? undefined : { key, provider: resolved ?? created.config.credentials };
       return created;
     };
-    if (places.length === 1) return { settings, place: places[0]!, client: clientOf(places[0]!) };
+    if (targets.length === 1) return { settings, target: targets[0]!, client: clientOf(targets[0]!) };
     let client: S3Client | undefined;
-    const place = await findPlace(places, async (candidate) => {
+    const target = await findS3Target(targets, async (candidate) => {
       client?.destroy();
       client = clientOf(candidate);
       const list = async (): Promise<unknown> =>
@@ -243,7 +243,7 @@ export class S3Connection {
       client?.destroy();
       throw error;
     });
-    return { settings, place, client: client! };
+    return { settings, target, client: client! };
   }
 
   #rememberSecrets({ identity, customerKey }: S3Settings): void {
@@ -255,7 +255,7 @@ export class S3Connection {
 /** A client with the settings from which it was created. */
 interface Opened {
   settings: S3Settings;
-  place: S3Place;
+  target: S3Target;
   client: S3Client;
 }
 

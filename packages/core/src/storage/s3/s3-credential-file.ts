@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
-import { CredentialFiles, type CredentialPlace, type CredentialValues } from '../common/credential-files.ts';
+import { CredentialFiles, type CredentialLocation, type CredentialValues } from '../common/credential-files.ts';
 import { credentialValue } from '../common/credential-value.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { parseKeyRecords, type KeyRecord } from './s3-key-records.ts';
@@ -39,8 +39,8 @@ const USE_PROFILE = {
 };
 
 /** Returns a reader for a credentials folder, or for a file in any of the formats in which S3 access keys are distributed. */
-export function s3CredentialFiles(place: CredentialPlace, environment: Environment): CredentialFiles {
-  return new CredentialFiles(place, {
+export function s3CredentialFiles(location: CredentialLocation, environment: Environment): CredentialFiles {
+  return new CredentialFiles(location, {
     parse: (path, text) => parseFile(path, text, environment['AWS_PROFILE'] || 'default'),
   });
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ImitatedS3 } from '../testing/imitated-s3.ts';
 import { S3Bucket } from './s3-bucket.ts';
-import { configuredPlace } from './s3-configured.ts';
+import { configuredAddress } from './s3-configured.ts';
 import { inRegion } from './s3-region.ts';
 
 const region = 'eu-west-1';
@@ -44,8 +44,8 @@ test('AWS_DEFAULT_REGION counts where nothing else gives a region', async () => 
   await using service = await ImitatedS3.start({ region });
   const files = { filepath: service.directory, configFilepath: service.directory };
   const environment = { AWS_DEFAULT_REGION: region };
-  expect(await configuredPlace(environment, undefined, files)).toEqual({ region });
-  expect(await configuredPlace({ ...environment, AWS_REGION: 'x' }, undefined, files)).toEqual({ region: 'x' });
+  expect(await configuredAddress(environment, undefined, files)).toEqual({ region });
+  expect(await configuredAddress({ ...environment, AWS_REGION: 'x' }, undefined, files)).toEqual({ region: 'x' });
   service.server.faults.add({ times: 1, effect: { kind: 'refuse', status: 400, code: 'InvalidRegion' } });
   expect((await new S3Bucket(service.spec(), environment).listPage('', {})).objects).toEqual([]);
 });

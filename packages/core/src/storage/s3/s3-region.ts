@@ -1,6 +1,6 @@
 import type { Environment } from '../common/proxy-environment.ts';
 import { readS3Failure } from './s3-errors.ts';
-import type { S3Endpoint } from './s3-places.ts';
+import type { S3Endpoint } from './s3-targets.ts';
 
 /** The pattern of a valid region. A region becomes part of a host name, so any other value in a response is ignored. */
 const REGION = /^[a-z\d][a-z\d-]{0,62}$/i;

@@ -2,9 +2,9 @@ import type { CredentialFiles, CredentialValues } from '../common/credential-fil
 import type { Environment } from '../common/proxy-environment.ts';
 import { readStoreCertificates } from '../common/store-certificates.ts';
 import type { S3StoreSpec, StoreCredentials } from '../common/store-spec.ts';
-import { configuredCaFile, configuredPlace, type ConfiguredPlace } from './s3-configured.ts';
+import { configuredAddress, configuredCaFile, type ConfiguredAddress } from './s3-configured.ts';
 import { s3CredentialFiles } from './s3-credential-file.ts';
-import { isAmazon, regionOfEndpoint, type S3Endpoint } from './s3-places.ts';
+import { isAmazon, regionOfEndpoint, type S3Endpoint } from './s3-targets.ts';
 
 /** The settings for reaching a bucket. They combine the store's configuration with values that are stored alongside the credentials. */
 export interface S3Settings extends S3Endpoint {
@@ -34,7 +34,7 @@ export class S3SettingsSource {
   readonly #spec: S3StoreSpec;
   readonly #files: CredentialFiles | undefined;
   readonly #environment: Environment;
-  #configured: Promise<ConfiguredPlace> | undefined;
+  #configured: Promise<ConfiguredAddress> | undefined;
 
   constructor(spec: S3StoreSpec, environment: Environment) {
     this.#spec = spec;
@@ -48,7 +48,7 @@ export class S3SettingsSource {
     const values = (await this.#files?.read()) ?? {};
     const caFile = spec.caFile ?? (values['trustedCaCert'] ? undefined : await configuredCaFile(this.#environment));
     return {
-      ...(await this.#placeOf(values)),
+      ...(await this.#findAddress(values)),
       forcePathStyle: spec.forcePathStyle ?? booleanOf(values['s3ForcePathStyle']),
       insecureSkipVerify: spec.insecureSkipVerify ?? booleanOf(values['insecureSkipVerify']) ?? false,
       ca: caFile === undefined ? values['trustedCaCert'] : await readStoreCertificates(caFile),
@@ -61,11 +61,11 @@ export class S3SettingsSource {
    * Determines the endpoint and region. The AWS SDK's configuration is ignored if the store is on a non-Amazon server, because that server
    * may reject an AWS region.
    */
-  async #placeOf(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
+  async #findAddress(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
     const spec = this.#spec;
     const named = withScheme(spec.endpoint ?? values['endpoint']);
     const configured = isAmazon(named)
-      ? await (this.#configured ??= configuredPlace(this.#environment, spec.credentials?.profile))
+      ? await (this.#configured ??= configuredAddress(this.#environment, spec.credentials?.profile))
       : {};
     const endpoint = named ?? withScheme(configured.endpoint);
     const region = spec.region ?? values['region'] ?? regionOfEndpoint(endpoint) ?? configured.region;

@@ -1,6 +1,6 @@
 import { HeadObjectCommand, ListObjectVersionsCommand, PutObjectRetentionCommand } from '@aws-sdk/client-s3';
 import type { LockExtension } from '../common/object-store.ts';
-import { parseVersionPage, versionMarkers, type VersionPage, type VersionPlace } from '../common/version-page.ts';
+import { parseVersionPage, versionMarkers, type VersionCursor, type VersionPage } from '../common/version-page.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
 import type { S3Connection } from './s3-connection.ts';
 import { readWhole, type WireResponse } from './s3-defined-answers.ts';
@@ -12,7 +12,7 @@ const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListVersionsRe
 export async function listS3Versions(
   connection: S3Connection,
   { bucket, prefix }: { bucket: string; prefix: string },
-  options: RequestOptions & VersionPlace,
+  options: RequestOptions & VersionCursor,
 ): Promise<VersionPage> {
   const { key: KeyMarker, versionId: VersionIdMarker } = versionMarkers(options);
   const command = new ListObjectVersionsCommand({ Bucket: bucket, Prefix: prefix, KeyMarker, VersionIdMarker });

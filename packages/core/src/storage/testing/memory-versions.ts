@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, ObjectStore, VersionChoice } from '../common/object-store.ts';
-import type { VersionPlace } from '../common/version-page.ts';
+import type { VersionCursor } from '../common/version-page.ts';
 import type { RemoteBucket, RemoteObject, RemoteRange, RemoteRead, RemoteVersion } from '../remote/remote-bucket.ts';
 import { RemoteStore } from '../remote/remote-store.ts';
 
@@ -85,7 +85,7 @@ export class MemoryVersions implements RemoteBucket {
 
   async listVersionsPage(
     prefix: string,
-    { after = '', next = '0' }: VersionPlace,
+    { after = '', next = '0' }: VersionCursor,
   ): Promise<{ versions: RemoteVersion[]; next?: string }> {
     const found = this.#kept
       .filter(({ key }) => key.startsWith(prefix) && key > after)

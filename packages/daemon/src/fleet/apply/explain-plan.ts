@@ -52,16 +52,16 @@ async function explainCluster(
     if (after === undefined || listed !== undefined) {
       return [{ en: 'The registered configuration of this cluster cannot be read.', zh: '无法读取其已登记的配置。' }];
     }
-    const place = describeStoreSpec(after.store);
-    return [{ en: `The backups go to ${place}.`, zh: `其备份写入 ${place}。` }];
+    const location = describeStoreSpec(after.store);
+    return [{ en: `The backups go to ${location}.`, zh: `其备份写入 ${location}。` }];
   }
   if (after !== undefined) return await explainChange({ before, after, stores });
   if (action === 'keep') {
-    const place = describeStoreSpec(before.store);
+    const location = describeStoreSpec(before.store);
     return [
       {
-        en: `This cluster is still backed up to ${place}. Add --prune to stop backing it up.`,
-        zh: `它仍会备份到 ${place}。加 --prune 可停止。`,
+        en: `This cluster is still backed up to ${location}. Add --prune to stop backing it up.`,
+        zh: `它仍会备份到 ${location}。加 --prune 可停止。`,
       },
     ];
   }

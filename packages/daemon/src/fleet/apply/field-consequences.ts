@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { encryptionDigest, type ClusterSpec } from '@etcd-ops/bus';
-import { describeDuration, describeStoreSpec, fingerprintOf, readRecipients, storePlace } from '@etcd-ops/core';
+import { describeDuration, describeStoreSpec, fingerprintOf, readRecipients, storeLocationKey } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
 import { formatBytes, fullsAndDeltas, type LocalizedText } from '@etcd-ops/texts';
 import { etcdWarnings } from '../cluster-warnings.ts';
@@ -158,7 +158,7 @@ export async function explainChange(change: SpecChange): Promise<LocalizedText[]
 export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after } = change;
   return [
-    ...(storePlace(before.store) === storePlace(after.store) ? [] : await explainStore(change)),
+    ...(storeLocationKey(before.store) === storeLocationKey(after.store) ? [] : await explainStore(change)),
     ...(encryptionDigest(before) === encryptionDigest(after) ? [] : await explainEncryption(change)),
   ];
 }
@@ -167,12 +167,12 @@ export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> 
 export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['stores']): Promise<LocalizedText[]> {
   const stored = await stores.readBackups(spec);
   const count = stored && fullsAndDeltas(stored.fulls, stored.deltas);
-  const place = describeStoreSpec(spec.store);
+  const location = describeStoreSpec(spec.store);
   const keys = keyNames([...(stored?.recipients ?? []), await readFingerprints(spec)]);
   return [
     {
-      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${place}, but retention and test restores no longer apply to them. To restore these backups, pass their store to \`etcd-ops restore\`.`,
-      zh: `${spec.name} 的备份${count ? `（${count.zh}）` : ''}留在 ${place}，不再清理或验证。要恢复它们，请向 \`etcd-ops restore\` 指定该存储。`,
+      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${location}, but retention and test restores no longer apply to them. To restore these backups, pass their store to \`etcd-ops restore\`.`,
+      zh: `${spec.name} 的备份${count ? `（${count.zh}）` : ''}留在 ${location}，不再清理或验证。要恢复它们，请向 \`etcd-ops restore\` 指定该存储。`,
     },
     ...(keys === undefined
       ? []
@@ -210,14 +210,15 @@ async function explainConnection({ before, after }: SpecChange): Promise<Localiz
 
 async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
   const { before, after, stores } = change;
-  if (storePlace(before.store) === storePlace(after.store)) return await appliesFromNextTask(change);
-  const place = describeStoreSpec(after.store);
-  const promoted = before.destinations?.find(({ store }) => storePlace(store) === storePlace(after.store));
-  const isStillUsed = after.destinations?.some(({ store }) => storePlace(store) === storePlace(before.store)) === true;
+  if (storeLocationKey(before.store) === storeLocationKey(after.store)) return await appliesFromNextTask(change);
+  const location = describeStoreSpec(after.store);
+  const promoted = before.destinations?.find(({ store }) => storeLocationKey(store) === storeLocationKey(after.store));
+  const isStillUsed =
+    after.destinations?.some(({ store }) => storeLocationKey(store) === storeLocationKey(before.store)) === true;
   return [
     {
-      en: `New backups go to ${place}, and existing backups are not moved there. The restorer services cannot restore this cluster until the new store has a full snapshot.`,
-      zh: `新的备份写入 ${place}，已有备份不会迁移。该存储有了全量备份之后，各服务才能再次恢复。`,
+      en: `New backups go to ${location}, and existing backups are not moved there. The restorer services cannot restore this cluster until the new store has a full snapshot.`,
+      zh: `新的备份写入 ${location}，已有备份不会迁移。该存储有了全量备份之后，各服务才能再次恢复。`,
     },
     ...(promoted === undefined
       ? []
@@ -298,29 +299,29 @@ async function explainRetention(
   after: RetainedStore,
   stores: SpecChange['stores'],
 ): Promise<LocalizedText[]> {
-  const place = describeStoreSpec(after.store);
+  const location = describeStoreSpec(after.store);
   const removed = await stores.countRemovals(before, after);
   if (removed === undefined) {
     return [
       {
-        en: `Backups in ${place} that the new retention policy does not keep are deleted permanently. The number of these backups is unknown, because this host cannot read any backups in that store.`,
-        zh: `${place} 中新保留策略不再保留的备份将被永久删除。本机读不到那里的备份，因此数量未知。`,
+        en: `Backups in ${location} that the new retention policy does not keep are deleted permanently. The number of these backups is unknown, because this host cannot read any backups in that store.`,
+        zh: `${location} 中新保留策略不再保留的备份将被永久删除。本机读不到那里的备份，因此数量未知。`,
       },
     ];
   }
   if (removed.fulls + removed.deltas === 0) {
     return [
       {
-        en: `The new retention policy keeps every existing backup in ${place} that the old policy keeps.`,
-        zh: `${place} 的现有备份中，原策略保留的备份，新策略也都保留。`,
+        en: `The new retention policy keeps every existing backup in ${location} that the old policy keeps.`,
+        zh: `${location} 的现有备份中，原策略保留的备份，新策略也都保留。`,
       },
     ];
   }
   const count = fullsAndDeltas(removed.fulls, removed.deltas);
   return [
     {
-      en: `The new retention policy DELETES ${count.en} in ${place} that the old policy keeps.`,
-      zh: `新的保留策略将永久删除 ${place} 中原本保留的 ${count.zh}。`,
+      en: `The new retention policy DELETES ${count.en} in ${location} that the old policy keeps.`,
+      zh: `新的保留策略将永久删除 ${location} 中原本保留的 ${count.zh}。`,
     },
   ];
 }
@@ -329,22 +330,22 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
   const { before, after, stores } = change;
   const texts: LocalizedText[] = [];
   const findStoreIn = (spec: ClusterSpec, store: ClusterSpec['store']) =>
-    [spec, ...(spec.destinations ?? [])].find((one) => storePlace(one.store) === storePlace(store));
+    [spec, ...(spec.destinations ?? [])].find((one) => storeLocationKey(one.store) === storeLocationKey(store));
   for (const { store } of before.destinations ?? []) {
     if (findStoreIn(after, store) !== undefined) continue;
-    const place = describeStoreSpec(store);
+    const location = describeStoreSpec(store);
     texts.push(
-      { en: `Backups are no longer copied to ${place}.`, zh: `停止复制到 ${place}。` },
+      { en: `Backups are no longer copied to ${location}.`, zh: `停止复制到 ${location}。` },
       ...(await explainLeftBehind({ ...before, store }, stores)),
     );
   }
   for (const { store, retention } of after.destinations ?? []) {
     const old = findStoreIn(before, store);
-    const place = describeStoreSpec(store);
+    const location = describeStoreSpec(store);
     if (old === undefined || old === before) {
       texts.push({
-        en: `The backups are copied to ${place}, where the retention policy of that copy destination applies.`,
-        zh: `备份将复制到 ${place}，并按该复制目标的保留策略清理。`,
+        en: `The backups are copied to ${location}, where the retention policy of that copy destination applies.`,
+        zh: `备份将复制到 ${location}，并按该复制目标的保留策略清理。`,
       });
     }
     if (old !== undefined && !isDeepStrictEqual(old.retention, retention)) {

@@ -9,7 +9,7 @@ import {
   readInventory,
   responseTimeout,
   retentionPolicyOf,
-  storePlace,
+  storeLocationKey,
   type ObjectStore,
   type StoreSpec,
 } from '@etcd-ops/core';
@@ -100,7 +100,7 @@ export class StoreInspector {
     spec: StoreSpec,
     read: (store: ObjectStore, signal: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {
-    if (this.#failed.has(storePlace(spec))) return undefined;
+    if (this.#failed.has(storeLocationKey(spec))) return undefined;
     const signal = responseTimeout(READ_TIMEOUT_MS);
     let store: ObjectStore | undefined;
     try {
@@ -108,7 +108,7 @@ export class StoreInspector {
       return await read(store, signal);
     } catch (error) {
       if (!isEtcdOpsError(error) && !signal.aborted) throw error;
-      this.#failed.add(storePlace(spec));
+      this.#failed.add(storeLocationKey(spec));
       return undefined;
     } finally {
       await store?.close?.();

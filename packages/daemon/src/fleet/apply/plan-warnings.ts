@@ -7,7 +7,7 @@ import {
   TASKS_STREAM,
   type Bus,
 } from '@etcd-ops/bus';
-import { describeStoreSpec, fetchAll, storePlace, type StoreSpec } from '@etcd-ops/core';
+import { describeStoreSpec, fetchAll, storeLocationKey, type StoreSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { Fleet } from '../fleet-file.ts';
 import type { StoreInspector } from './inspect-stores.ts';
@@ -33,7 +33,7 @@ export async function findUnregistered(
   const known = new Set(clusters.map(({ name }) => name));
   const stores = [
     ...new Map(
-      clusters.flatMap(({ after }) => (after === undefined ? [] : [[storePlace(after.store), after.store]])),
+      clusters.flatMap(({ after }) => (after === undefined ? [] : [[storeLocationKey(after.store), after.store]])),
     ).values(),
   ];
   const inUse = new Set(observed.clusters.map(({ spec }) => spec && JSON.stringify(spec.store)));
@@ -48,10 +48,10 @@ export async function findUnregistered(
     }
     if (names.length > 0) unregistered.push({ store, clusters: names });
     if (listed[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
-    const place = describeStoreSpec(store);
+    const location = describeStoreSpec(store);
     warnings.push({
-      en: `${place} cannot be read from this host, so it is unknown whether the store works and what it contains.`,
-      zh: `本机无法读取 ${place}，因此不知道它是否可用、存有什么。`,
+      en: `${location} cannot be read from this host, so it is unknown whether the store works and what it contains.`,
+      zh: `本机无法读取 ${location}，因此不知道它是否可用、存有什么。`,
     });
   }
   return { unregistered, warnings };

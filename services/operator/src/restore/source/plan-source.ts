@@ -63,10 +63,10 @@ export async function planFromSource(run: TaskRun): Promise<PlannedState> {
 
 async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
   const { context } = run.operator;
-  const { inventory, store, place } = listed;
+  const { inventory, store, location } = listed;
   const { cluster: repository } = inventory;
   if (inventory.timelines.length === 0 && inventory.damaged.length === 0) {
-    throw new TaskFailure(`There are no backups of ${repository} in ${place}.${await nameRepositories(run, store)}`);
+    throw new TaskFailure(`There are no backups of ${repository} in ${location}.${await nameRepositories(run, store)}`);
   }
   const chosen = await planWantedState(run.task.spec.restore!.to, (to) =>
     planIn(run, listed, { to: wantedMoment(resolvePin(to, listed)) }),
@@ -84,8 +84,8 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
     answer: await describePlan(run, planned),
     warnings: chosen.warnings,
     source: {
-      facts: { store: place, repository, clusterId: full.manifest.clusterId, newestRevision, newestTime },
-      sentence: `The data comes from the repository ${repository} in ${place}, which this task only reads. The backups there end at revision ${newestRevision}, which dates from ${age}.`,
+      facts: { store: location, repository, clusterId: full.manifest.clusterId, newestRevision, newestTime },
+      sentence: `The data comes from the repository ${repository} in ${location}, which this task only reads. The backups there end at revision ${newestRevision}, which dates from ${age}.`,
       authEnabled: full.manifest.authEnabled,
     },
   };
@@ -99,7 +99,7 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
 export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
   const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};
   const listed = await listSource(run);
-  if (listed.place !== source?.store) return undefined;
+  if (listed.location !== source?.store) return undefined;
   await using planned = await planIn(run, listed, { to: { kind: 'revision', timeline, revision }, safeBump: true });
   if (planned.plan.full.manifest.clusterId !== source.clusterId) return undefined;
   // Skip the warnings about Kubernetes' encryption keys, because the plan that the user approved already contains them.
@@ -134,7 +134,7 @@ async function listSource(run: TaskRun) {
   const store = await openReadOnly(repository.store, context);
   const identities = await readIdentities(run, repository);
   const inventory = await readInventory(store, repository.name, { signal });
-  return { store, identities, inventory, place: storeIdentity(repository.store) };
+  return { store, identities, inventory, location: storeIdentity(repository.store) };
 }
 
 async function planIn({ operator }: TaskRun, listed: Listed, wanted: WantedRestore): Promise<PlannedRestore> {

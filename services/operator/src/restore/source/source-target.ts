@@ -1,7 +1,7 @@
 // Handles the target StatefulSet of a restore from `restore.source`. If the StatefulSet has its own EtcdBackup, that EtcdBackup is used to
 // back up etcd's current data before the restore replaces it.
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
-import { isEtcdOpsError, placeOfObject } from '@etcd-ops/core';
+import { isEtcdOpsError, objectLocation } from '@etcd-ops/core';
 import { backupOfCluster } from '@etcd-ops/service-kit';
 import { describeThrown } from '../../control/conditions.ts';
 import { taskCommand } from '../../control/task-command.ts';
@@ -95,7 +95,7 @@ function describeWriter(backup: string): string {
  */
 function isSource(run: TaskRun, { name, store }: Repository): boolean {
   const source = restoredRepository(run);
-  return name === source.name && placeOfObject(store, name) === placeOfObject(source.store, name);
+  return name === source.name && objectLocation(store, name) === objectLocation(source.store, name);
 }
 
 /**

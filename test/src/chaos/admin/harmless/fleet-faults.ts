@@ -5,7 +5,7 @@ import { BACKUP_MACHINE, LASTING, type FleetStage } from './fleet-stage.ts';
 import { newest, OF_LOSS, OF_REFUSAL, REFUSAL_RULE_MS, refuseUploads } from './host-faults.ts';
 import { WAIT } from './host-stage.ts';
 import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
-import { limitsOn, RULES, WEBHOOK } from './places.ts';
+import { limitsOn, RULES, WEBHOOK } from './observers.ts';
 import { WATCHER_KEY_ID } from './services.ts';
 import type { Fault } from './stage.ts';
 import { WORKSTATION } from './workstation.ts';

@@ -12,13 +12,13 @@ import { DELTA_PERIOD_MS, WRITE_PERIOD_MS } from '../host.ts';
 import { WAIT } from './host-stage.ts';
 import { UNSTORED_MS } from './limits.ts';
 import { Machines } from './machines.ts';
-import { placesOn, rulesPlace, webhookPlace, type Seat } from './places.ts';
+import { observersOn, rulesObserver, webhookObserver, type Seat } from './observers.ts';
 import { Services } from './services.ts';
 import { truthsOf, type Stage } from './stage.ts';
 import { setUpWorkstation, WORKSTATION } from './workstation.ts';
 
 export const BACKUP_MACHINE = 'the backup machine';
-/** No act removes these clusters, and the places that show only one cluster are asked about them. */
+/** No act removes these clusters, and the observers that show only one cluster are asked about them. */
 export const LASTING = ['busy-1', 'idle-1'] as const;
 const OTHERS = ['busy-2', 'idle-2', 'idle-3', 'idle-4', 'idle-5', 'idle-6'];
 const EVENT_BYTES_MAX = 32 * 2 ** 20;
@@ -98,11 +98,11 @@ export async function startFleet(owned: AsyncDisposableStack) {
     webhook,
     oracle,
     actsFromMs,
-    places: [
-      ...placesOn(BACKUP_MACHINE, () => seats),
-      ...placesOn(WORKSTATION, () => workstation),
-      webhookPlace(webhook),
-      rulesPlace(prometheus),
+    observers: [
+      ...observersOn(BACKUP_MACHINE, () => seats),
+      ...observersOn(WORKSTATION, () => workstation),
+      webhookObserver(webhook),
+      rulesObserver(prometheus),
     ],
     truths: () => [...backlogs.flatMap(truthsOf), ...services.truths(), ...caused],
     views: () => ({ targets: services.running(), run }),

@@ -1,7 +1,7 @@
 import type { S3Bucket } from '../../../fixture/index.ts';
 import { ACTIVE, STANDBY, type HostStage } from './host-stage.ts';
 import { LEASE_MS, NOTIFY_MS, PROBE_MS, RULE_MS, UNSTORED_MS } from './limits.ts';
-import { limitsOn, RULES, WEBHOOK } from './places.ts';
+import { limitsOn, RULES, WEBHOOK } from './observers.ts';
 import type { Fault } from './stage.ts';
 import { WORKSTATION } from './workstation.ts';
 

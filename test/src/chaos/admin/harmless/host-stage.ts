@@ -8,7 +8,7 @@ import type { Host } from '../host.ts';
 import { startSite } from '../site.ts';
 import { HANDOVER_MS } from './limits.ts';
 import { Machines } from './machines.ts';
-import { placesOn, rulesPlace, webhookPlace, type Seat } from './places.ts';
+import { observersOn, rulesObserver, webhookObserver, type Seat } from './observers.ts';
 import { OF_OUTAGE, truthsOf, type Stage } from './stage.ts';
 import { setUpWorkstation, WORKSTATION } from './workstation.ts';
 
@@ -74,12 +74,12 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
     webhook,
     oracle: site.oracle,
     actsFromMs: 0,
-    places: [
-      ...placesOn(ACTIVE, () => seatsOf([active()])),
-      ...(count > 1 ? placesOn(STANDBY, () => seatsOf(all().filter((one) => one !== active()))) : []),
-      ...placesOn(WORKSTATION, () => workstation),
-      webhookPlace(webhook),
-      rulesPlace(prometheus),
+    observers: [
+      ...observersOn(ACTIVE, () => seatsOf([active()])),
+      ...(count > 1 ? observersOn(STANDBY, () => seatsOf(all().filter((one) => one !== active()))) : []),
+      ...observersOn(WORKSTATION, () => workstation),
+      webhookObserver(webhook),
+      rulesObserver(prometheus),
     ],
     truths: () => [...truthsOf(backlog), ...truthsOfHosts(all(), count)],
     views: () => ({ targets: all(), run: (words) => active().run(words) }),

@@ -18,11 +18,11 @@ export const PROBE_MS = 60_000;
 export const NOTIFY_MS = 90_000;
 /** `for` of the rule EtcdOpsProblem, and of the rules EtcdOpsServiceDown and EtcdOpsNotCaptured. */
 export const RULE_MS = { problem: 180_000, down: 300_000 };
-/** This is added to every limit, for the polls between a fault and a place on a busy machine. */
+/** This is added to every limit, for the polls between a fault and an observer on a busy machine. */
 export const MARGIN_MS = 20_000;
 
 /**
- * For how long a place may report a problem that has ended. The services' data is about ten seconds old, and the console keeps an answer
- * for ten more. A notification ends after 15 s, and waits up to 10 s for its call. Prometheus scrapes, and then evaluates.
+ * For how long an observer may report a problem that has ended. The services' data is about ten seconds old, and the console keeps an
+ * answer for ten more. A notification ends after 15 s, and waits up to 10 s for its call. Prometheus scrapes, and then evaluates.
  */
 export const LAG_MS = { command: 10_000, console: 20_000, webhook: 40_000, rules: 40_000 };

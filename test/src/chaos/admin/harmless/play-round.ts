@@ -25,13 +25,13 @@ export interface Round {
   /** Harmless acts. The last may be a fault. */
   names: readonly string[];
   random: Random;
-  /** How long the places are still asked after the last harmless act. */
+  /** How long the observers are still asked after the last harmless act. */
   watchMs: number;
   /** Gets each line of the transcript at once. */
   onLine: (line: string) => void;
 }
 
-/** Plays acts while all places are asked, and lets the oracle judge the answers. */
+/** Plays acts while all observers are asked, and lets the oracle judge the answers. */
 export async function playRound<On extends Stage>(layout: Layout<On>, round: Round): Promise<Outcome> {
   const { names, random, watchMs, onLine } = round;
   await using owned = new AsyncDisposableStack();
@@ -48,7 +48,7 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
   };
   await eventually(() => hasHeartbeat(stage, Date.now() - SILENCE_MS), WAIT);
   const [findings, duties, ofFault]: [string[], Duty[], Truth[]] = [[], [], []];
-  const survey = owned.use(new Survey(stage.places, () => [...stage.truths(), ...ofFault], note));
+  const survey = owned.use(new Survey(stage.observers, () => [...stage.truths(), ...ofFault], note));
   try {
     await eventually(() => survey.hasHeardAll, WAIT);
     for (const name of names) {
@@ -98,9 +98,16 @@ export async function playRound<On extends Stage>(layout: Layout<On>, round: Rou
 
 function dutiesOf<On>({ ids, clusters, limitsMs, mayNotKnow = [] }: Fault<On>): Duty[] {
   const faultMs = Date.now();
-  return Object.entries(limitsMs).flatMap(([place, limitMs]) =>
+  return Object.entries(limitsMs).flatMap(([observer, limitMs]) =>
     clusters.map((cluster) => {
-      return { place, cluster, ids, faultMs, limitMs: limitMs + MARGIN_MS, mayNotKnow: mayNotKnow.includes(place) };
+      return {
+        observer,
+        cluster,
+        ids,
+        faultMs,
+        limitMs: limitMs + MARGIN_MS,
+        mayNotKnow: mayNotKnow.includes(observer),
+      };
     }),
   );
 }

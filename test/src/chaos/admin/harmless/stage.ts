@@ -6,7 +6,7 @@ import type { Oracle } from '../../oracle/oracle.ts';
 import type { Truth } from '../../oracle/reports.ts';
 import { DELTA_PERIOD_MS } from '../host.ts';
 import { UNSTORED_MS } from './limits.ts';
-import type { Place } from './places.ts';
+import type { Observer } from './observers.ts';
 
 /** The problems, failed tests of `check` and alerts that are true while no member of a cluster responds. */
 export const OF_OUTAGE = [
@@ -18,7 +18,7 @@ export const OF_OUTAGE = [
 export interface Stage {
   webhook: Webhook;
   oracle: Oracle;
-  places: Place[];
+  observers: Observer[];
   /** Harmless acts wait until this time. */
   actsFromMs: number;
   /** Returns the problems that are true now, from what the drill has done and from the bucket. */
@@ -41,9 +41,9 @@ export interface Fault<On> {
   ids: readonly string[];
   /** The clusters for which the fault must be reported. */
   clusters: readonly string[];
-  /** The limit of each place that can see the fault. */
+  /** The limit of each observer that can see the fault. */
   limitsMs: Readonly<Record<string, number>>;
-  /** The places whose source the fault takes away. */
+  /** The observers whose source the fault takes away. */
   mayNotKnow?: readonly string[];
 }
 

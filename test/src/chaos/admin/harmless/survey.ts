@@ -1,15 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Answer, Duty, Evidence, Period, Reading, Truth } from '../../oracle/reports.ts';
-import type { Place } from './places.ts';
+import type { Observer } from './observers.ts';
 
 const TRUTH_PERIOD_MS = 250;
-/** The pause between two questions to one place. Each command takes CPU time from the services, so the pace drops between the acts. */
+/** The pause between two questions to one observer. Each command takes CPU time from the services, so the pace drops between the acts. */
 export const PAUSE_MS = { act: 3_000, rest: 20_000 };
 const ANSWER_MS_MAX = 180_000;
 
-/** Keeps asking all places, and records their answers together with the problems that were true at the time. */
+/** Keeps asking all observers, and records their answers together with the problems that were true at the time. */
 export class Survey implements AsyncDisposable {
-  readonly #places: readonly Place[];
+  readonly #observers: readonly Observer[];
   readonly #answers: Answer[] = [];
   readonly #truths: (Truth & Period)[] = [];
   readonly #acts: (Period & { name: string })[] = [];
@@ -20,13 +20,13 @@ export class Survey implements AsyncDisposable {
   #isOver = false;
 
   /** @param note Gets each answer that differs from the previous answer to the same question. */
-  constructor(places: readonly Place[], truths: () => readonly Truth[], note: (text: string) => void) {
+  constructor(observers: readonly Observer[], truths: () => readonly Truth[], note: (text: string) => void) {
     this.#note = note;
-    this.#places = places;
-    this.#loops = [this.#followTruths(truths), ...places.map((place) => this.#keepAsking(place))];
+    this.#observers = observers;
+    this.#loops = [this.#followTruths(truths), ...observers.map((observer) => this.#keepAsking(observer))];
   }
 
-  /** Runs an act, during which every place must answer. */
+  /** Runs an act, during which every observer must answer. */
   async during(name: string, pauseMs: number, work: () => Promise<void>): Promise<void> {
     const act = { name, fromMs: Date.now(), untilMs: Infinity };
     this.#acts.push(act);
@@ -40,14 +40,14 @@ export class Survey implements AsyncDisposable {
   }
 
   get hasHeardAll(): boolean {
-    return this.#places.every(({ name }) => this.#answers.some(({ place }) => place === name));
+    return this.#observers.every(({ name }) => this.#answers.some(({ observer }) => observer === name));
   }
 
-  /** Returns whether each place has answered a question about the duty's cluster that was asked after the limit. */
+  /** Returns whether each observer has answered a question about the duty's cluster that was asked after the limit. */
   hasHeard(duties: readonly Duty[]): boolean {
-    return duties.every(({ place, cluster, faultMs, limitMs }) =>
+    return duties.every(({ observer, cluster, faultMs, limitMs }) =>
       this.#answers.some(
-        (one) => one.place === place && (one.cluster ?? cluster) === cluster && one.fromMs >= faultMs + limitMs,
+        (one) => one.observer === observer && (one.cluster ?? cluster) === cluster && one.fromMs >= faultMs + limitMs,
       ),
     );
   }
@@ -55,7 +55,7 @@ export class Survey implements AsyncDisposable {
   /** Waits for the questions that are under way, and returns the record. */
   async end(): Promise<Omit<Evidence, 'duties'>> {
     await this[Symbol.asyncDispose]();
-    const lagsMs = Object.fromEntries(this.#places.map(({ name, lagMs }) => [name, lagMs]));
+    const lagsMs = Object.fromEntries(this.#observers.map(({ name, lagMs }) => [name, lagMs]));
     return { lagsMs, answers: this.#answers, truths: this.#truths, acts: this.#acts };
   }
 
@@ -79,13 +79,13 @@ export class Survey implements AsyncDisposable {
     }
   }
 
-  async #keepAsking(place: Place): Promise<void> {
+  async #keepAsking(observer: Observer): Promise<void> {
     while (!this.#isOver) {
       const fromMs = Date.now();
       const timeout = delay(ANSWER_MS_MAX, failure('no answer in time'), { ref: false });
-      const reading = await Promise.race([place.ask().catch(failure), timeout]);
+      const reading = await Promise.race([observer.ask().catch(failure), timeout]);
       const untilMs = Date.now();
-      if (reading !== undefined) this.#record({ ...reading, place: place.name, fromMs, untilMs });
+      if (reading !== undefined) this.#record({ ...reading, observer: observer.name, fromMs, untilMs });
       // On a busy machine, a probe rests for as long as it has run, unless an act begins.
       const acts = this.#acts.length;
       const isResting = (): boolean => Date.now() - untilMs < Math.max(this.#pauseMs, untilMs - fromMs);
@@ -95,8 +95,8 @@ export class Survey implements AsyncDisposable {
 
   #record(answer: Answer): void {
     this.#answers.push(answer);
-    const { place, machine, cluster, fromMs, untilMs, reason, reports } = answer;
-    const question = [place, machine, cluster].filter(Boolean).join(', ');
+    const { observer, machine, cluster, fromMs, untilMs, reason, reports } = answer;
+    const question = [observer, machine, cluster].filter(Boolean).join(', ');
     const names = reports.map((one) => `${one.isCritical ? 'CRITICAL ' : ''}${one.id} ${one.cluster ?? ''}`.trim());
     const said = reason ?? ([...new Set(names)].join(', ') || 'no problem');
     const message = reports.find(({ isCritical }) => isCritical)?.message ?? '';

@@ -3,7 +3,7 @@ import { enterUi } from '../../../console/start-ui.ts';
 import { runCliOk, UserShell, type S3Bucket } from '../../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../../oracle/new-machine.ts';
 import type { Machines } from './machines.ts';
-import type { Seat } from './places.ts';
+import type { Seat } from './observers.ts';
 
 export const WORKSTATION = 'a workstation';
 

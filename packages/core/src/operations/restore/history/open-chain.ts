@@ -47,14 +47,14 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
   const { verify, sha256, skipHashCheck, fetchersMax } = settings;
   const path = join(spoolDir, 'full.db');
   const checks = { verify, sha256, skipHashCheck };
-  const place = { path, isDurable: false, isLayered: true, unpacked: options.unpacked };
+  const destination = { path, isDurable: false, isLayered: true, unpacked: options.unpacked };
   const fetched = await fetchFull({
     store,
     full,
     identities,
     signal,
     ...checks,
-    ...place,
+    ...destination,
     onBytes: options.onFullBytes,
   });
   // `lower` is set if the full snapshot is read directly from the store's directory. `lower.runs` verifies the CRC of each block when the

@@ -6,8 +6,8 @@ import {
   intendedBucket,
   oldBucket,
   oldRepository,
-  parsePlace,
-  type Place,
+  parseLocation,
+  type BucketLocation,
 } from '@etcd-ops/texts/parse';
 import { invalidValueProblem, type ResolvedOptions } from './resolve-options.ts';
 import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/texts';
@@ -16,7 +16,7 @@ import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/tex
  * The option keys of each store that the user can specify: --bucket, --to-bucket and --from-bucket. `store` is the prefix of the store's
  * other option keys.
  */
-const PLACES = [
+const LOCATION_KEYS = [
   { bucket: 'bucket', provider: 'storageProvider', folder: 'storeFolder', store: 'store' },
   { bucket: 'toBucket', provider: 'toStorageProvider', folder: 'toStoreFolder', store: 'toStore' },
   { bucket: 'fromBucket', provider: 'fromStorageProvider', folder: 'fromStoreFolder', store: 'fromStore' },
@@ -28,13 +28,13 @@ const PLACES = [
  * versions of etcd-ops interpreted some paths differently. For example, they took `~/b` literally instead of expanding `~`. If the
  * directory that an earlier version would have used contains backups, the function reports a problem.
  */
-export function settlePlaces(
+export function settleLocations(
   { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
   encode: typeof encodeClusterName,
 ): { problems: UsageProblem[]; warnings: LocalizedText[] } {
   const problems: UsageProblem[] = [];
   const warnings: LocalizedText[] = [];
-  for (const keys of PLACES) {
+  for (const keys of LOCATION_KEYS) {
     const given = settings.get(keys.bucket);
     const text = options[keys.bucket];
     if (given === undefined || typeof text !== 'string') continue;
@@ -44,17 +44,18 @@ export function settlePlaces(
       ? settings.get(keys.provider) && options[keys.provider]
       : options['storageProvider'];
     try {
-      const place = parsePlace(text, givenProvider as StoreProvider | undefined);
-      const { provider, bucket, folder } = place;
+      const location = parseLocation(text, givenProvider as StoreProvider | undefined);
+      const { provider, bucket, folder } = location;
       const mistakenFor =
-        place.mistakenFor ?? (givenProvider === undefined ? guessRemoteBucket(options, text, keys.store) : undefined);
+        location.mistakenFor ??
+        (givenProvider === undefined ? guessRemoteBucket(options, text, keys.store) : undefined);
       if (mistakenFor !== undefined) {
         warnings.push(describeMistakenFolder(resolve(bucket), mistakenFor).whole);
         options[`${keys.store}MistakenFor`] = mistakenFor;
       }
-      if (hasOwnProvider) settleAccount(options, place, keys.store);
-      else if (place.account !== undefined && place.account !== options['storeAccount']) {
-        throw otherAccount(place.account);
+      if (hasOwnProvider) settleAccount(options, location, keys.store);
+      else if (location.account !== undefined && location.account !== options['storeAccount']) {
+        throw otherAccount(location.account);
       }
       const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
       if (old !== undefined && (givenProvider === undefined || givenProvider === 'Local')) problems.push(old);
@@ -82,7 +83,11 @@ function guessRemoteBucket(options: ResolvedOptions['options'], text: string, st
  * Copies the account and endpoint of a location into the options. `store` is the prefix of the option keys.
  * @throws ValueError if the options already name a different account.
  */
-function settleAccount(options: ResolvedOptions['options'], { account, endpoint }: Place, store: string): void {
+function settleAccount(
+  options: ResolvedOptions['options'],
+  { account, endpoint }: BucketLocation,
+  store: string,
+): void {
   if (account === undefined) return;
   const given = options[`${store}Account`];
   if (typeof given === 'string' && given !== account) {

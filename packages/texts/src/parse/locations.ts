@@ -9,11 +9,11 @@ import {
 import { refuseControl, parsePath } from './paths.ts';
 import { ValueError } from '../usage-error.ts';
 import type { LocalizedText } from '../language.ts';
-import { containsRepositories } from './old-places.ts';
+import { containsRepositories } from './old-locations.ts';
 import { azureAccount, intendedLocation, isServerAddress, isStoreAddress } from './store-addresses.ts';
 
 /** Location of repositories, parsed from one text. */
-export interface Place {
+export interface BucketLocation {
   provider: StoreProvider;
   /** The name of a bucket, or a local folder. */
   bucket: string;
@@ -59,7 +59,7 @@ const MAYBE_OTHER_HOST =
  * @param directory The directory against which relative paths are resolved.
  * @throws ValueError if the text contradicts the provider, or the store is not supported.
  */
-export function parsePlace(text: string, provider: StoreProvider | undefined, directory = '.'): Place {
+export function parseLocation(text: string, provider: StoreProvider | undefined, directory = '.'): BucketLocation {
   refuseControl(text);
   const plain = inOrdinaryWidth(text);
   const isLocal = provider === undefined || provider === 'Local';
@@ -74,7 +74,7 @@ export function parsePlace(text: string, provider: StoreProvider | undefined, di
     return { provider: 'Local', bucket: text, mistakenFor: text };
   }
   if (SECRET.test(plain)) throw credentialsInLocation();
-  if (hasScheme(plain)) return placeOfUrl(/^file:/i.test(text) ? text : plain, provider);
+  if (hasScheme(plain)) return parseLocationUrl(/^file:/i.test(text) ? text : plain, provider);
   if (provider === 'ABS' && azureAccount(plain.split('/', 1)[0]!) !== undefined) return bucketOf(provider, plain);
   if (isMistyped) throw OTHER_HOST.test(plain) ? otherHost(text) : notABucket(plain, isLocal ? text : undefined);
   if (!isLocal) return bucketOf(provider, plain);
@@ -146,7 +146,7 @@ function hasScheme(text: string): boolean {
   return providerOfScheme(scheme) !== undefined || OTHERS.test(scheme) || slashes.length > 1;
 }
 
-function placeOfUrl(url: string, provider: StoreProvider | undefined): Place {
+function parseLocationUrl(url: string, provider: StoreProvider | undefined): BucketLocation {
   const [, written = '', , rest = ''] = URL_PARTS.exec(url)!;
   const scheme = written.toLowerCase();
   const named = providerOfScheme(scheme);
@@ -160,7 +160,7 @@ function providerOfScheme(scheme: string): StoreProvider | undefined {
   return scheme === 'file' ? 'Local' : REMOTE_PROVIDER_NAMES.find((name) => providerOf(name).schemes.includes(scheme));
 }
 
-function bucketOf(provider: RemoteProviderName, path: string): Place {
+function bucketOf(provider: RemoteProviderName, path: string): BucketLocation {
   if (/[?#@]/.test(path)) throw credentialsInLocation();
   const parts = path.split('/').filter((part) => part !== '');
   const azure = provider === 'ABS' ? azureAccount(parts[0] ?? '') : undefined;

@@ -1,4 +1,4 @@
-/** Asks `status` and the console from each place, in each state of the daemons and of the store. */
+/** Asks `status` and the console on each host, in each state of the daemons and of the store. */
 import { open as openFile, utimes, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -14,17 +14,17 @@ import { enterUi, type RunningUi } from '../console/start-ui.ts';
 import { beforeSuite, missingProduction, startProduction, type Production, type UserShell } from '../fixture/index.ts';
 
 const WAIT = { timeoutMs: 120_000 };
-const PLACES = ['standby', 'workstation'] as const;
+const HOSTS = ['standby', 'workstation'] as const;
 
 interface Status {
   problems: { id: string }[];
   clusters: { problems: { id: string }[] }[];
 }
 
-describe('the verdict in each place', skipFor(missingProduction() ?? missingBrowser()), () => {
+describe('the verdict on each host', skipFor(missingProduction() ?? missingBrowser()), () => {
   let site: Production;
   let browser: Browser;
-  let shells: Record<(typeof PLACES)[number] | 'first', UserShell>;
+  let shells: Record<(typeof HOSTS)[number] | 'first', UserShell>;
   let consoles: Record<keyof typeof shells, RunningUi>;
 
   beforeSuite(async (owned) => {
@@ -49,9 +49,9 @@ describe('the verdict in each place', skipFor(missingProduction() ?? missingBrow
       ' ',
     );
   }
-  const verdictAt = (place: keyof typeof consoles) => consoles[place].ask<ClusterVerdict>('clusters/prod/verdict');
-  const untilVerdict = (place: keyof typeof consoles, expected: object) =>
-    eventually(async () => expect(await verdictAt(place)).toMatchObject(expected), WAIT);
+  const verdictAt = (host: keyof typeof consoles) => consoles[host].ask<ClusterVerdict>('clusters/prod/verdict');
+  const untilVerdict = (host: keyof typeof consoles, expected: object) =>
+    eventually(async () => expect(await verdictAt(host)).toMatchObject(expected), WAIT);
   const untilHeadline = (shown: Page, name: RegExp) =>
     shown.getByRole('heading', { level: 1, name }).waitFor({ timeout: WAIT.timeoutMs });
 
@@ -65,7 +65,7 @@ describe('the verdict in each place', skipFor(missingProduction() ?? missingBrow
   }
 
   test('while another host is active, the console gives the verdict of status and names that host', async () => {
-    for (const place of PLACES) expect(await statusAt(shells[place])).toBe('0');
+    for (const host of HOSTS) expect(await statusAt(shells[host])).toBe('0');
     const writer = { host: hostname() };
     expect(await verdictAt('standby')).toMatchObject({ verdict: 'well', problems: [], writer });
     expect(await verdictAt('workstation')).toMatchObject({ verdict: 'well', problems: [], writer });
@@ -110,10 +110,10 @@ describe('the verdict in each place', skipFor(missingProduction() ?? missingBrow
     const { policy } = site.s3.server;
     site.s3.server.policy = { ...policy!, Statement: [] };
     try {
-      for (const place of PLACES) {
-        expect(await statusAt(shells[place], '--cluster-name', 'prod')).toBe('9 store-unreadable');
-        await expectOnly(shells[place], /STORE_DENIED/g, 9, ['--cluster-name', 'prod']);
-        await untilVerdict(place, { verdict: 'critical', problems: [{ id: 'store-unreadable' }] });
+      for (const host of HOSTS) {
+        expect(await statusAt(shells[host], '--cluster-name', 'prod')).toBe('9 store-unreadable');
+        await expectOnly(shells[host], /STORE_DENIED/g, 9, ['--cluster-name', 'prod']);
+        await untilVerdict(host, { verdict: 'critical', problems: [{ id: 'store-unreadable' }] });
       }
       await untilHeadline(page, /^The backups cannot be read from here/);
       expect(await page.getByText(/STORE_DENIED/).count()).toBe(1);
@@ -144,13 +144,13 @@ describe('the verdict in each place', skipFor(missingProduction() ?? missingBrow
     await checkPage(former, 'after-handover');
   });
 
-  test('when all daemons have stopped, each place says so at once', async () => {
+  test('when all daemons have stopped, each host says so at once', async () => {
     const page = await consoles.standby.open(browser, '#/timeline');
     for (const host of site.hosts.slice(0, 2)) await host.daemon.stop();
     expect(await readStandbys(site.store, 'prod')).toMatchObject([{ canCapture: false }]);
-    for (const place of PLACES) {
-      expect(await statusAt(shells[place])).toBe('10 no-daemon');
-      await untilVerdict(place, { verdict: 'critical', problems: [{ id: 'no-daemon' }] });
+    for (const host of HOSTS) {
+      expect(await statusAt(shells[host])).toBe('10 no-daemon');
+      await untilVerdict(host, { verdict: 'critical', problems: [{ id: 'no-daemon' }] });
     }
     const { stdout, stderr } = await shells.workstation.run(['status']);
     expect(stdout).toContain(`The daemon on ${hostname()} has stopped`);

@@ -1,7 +1,7 @@
 import { WrongAnswer } from '../common/wrong-answer.ts';
 import { readS3Failure } from './s3-errors.ts';
-import type { S3Place } from './s3-places.ts';
 import { regionToFollow } from './s3-region.ts';
+import type { S3Target } from './s3-targets.ts';
 
 /** The error codes of servers that require virtual-hosted addressing, with the bucket's name in the host name. */
 const STYLE_REFUSED = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidden', 'VirtualHostDomainRequired'];
@@ -19,53 +19,56 @@ const OTHER_STYLE = [...STYLE_REFUSED, ...NO_SUCH_HOST];
 type Verdict = 'here' | 'another style' | 'another way' | 'unknown';
 
 /**
- * Finds out how to reach a bucket. Each candidate (`S3Place`) combines an endpoint, an addressing style and a proxy setting. The candidates
- * are tried in order with one read each, until one reaches the bucket. After a denied request or a timeout, no other addressing style is
- * tried.
+ * Finds out how to reach a bucket. Each candidate (`S3Target`) combines an endpoint, an addressing style and a proxy setting. The
+ * candidates are tried in order with one read each, until one reaches the bucket. After a denied request or a timeout, no other addressing
+ * style is tried.
  * @throws the S3 error that names the bucket's region; WrongAnswer when no response comes from S3; otherwise the first error. Callers must
  * never treat any of these errors as an empty bucket.
  */
-export async function findPlace(places: readonly S3Place[], read: (place: S3Place) => Promise<void>): Promise<S3Place> {
-  const failures: { place: S3Place; error: unknown }[] = [];
-  let skipped: S3Place['proxyEnv'] | undefined;
+export async function findS3Target(
+  targets: readonly S3Target[],
+  read: (target: S3Target) => Promise<void>,
+): Promise<S3Target> {
+  const failures: { target: S3Target; error: unknown }[] = [];
+  let skipped: S3Target['proxyEnv'] | undefined;
   // If the endpoint already contains the bucket's name, the server may read the bucket name from another part of the URL. "No such bucket"
   // then does not prove that our bucket is missing.
-  const isNameInHost = new Set(places.map(({ endpoint }) => endpoint)).size > 1;
-  for (const [index, place] of places.entries()) {
-    if (place.proxyEnv === skipped) continue;
+  const isNameInHost = new Set(targets.map(({ endpoint }) => endpoint)).size > 1;
+  for (const [index, target] of targets.entries()) {
+    if (target.proxyEnv === skipped) continue;
     try {
-      await read(place);
-      return place;
+      await read(target);
+      return target;
     } catch (error) {
-      const verdict = verdictOf(error, { place, isNameInHost });
-      if (verdict === 'here') return place;
+      const verdict = verdictOf(error, { target, isNameInHost });
+      if (verdict === 'here') return target;
       if (regionToFollow(error, {}) !== undefined) {
         throw error;
       }
-      failures.push({ place, error });
+      failures.push({ target, error });
       if (verdict === 'another style') continue;
-      const isLastWay = places.slice(index).every(({ proxyEnv }) => proxyEnv === place.proxyEnv);
+      const isLastWay = targets.slice(index).every(({ proxyEnv }) => proxyEnv === target.proxyEnv);
       if (verdict === 'unknown' || isLastWay) throw failures[0]!.error;
-      skipped = place.proxyEnv;
+      skipped = target.proxyEnv;
     }
   }
   if (!failures.some(({ error }) => error instanceof WrongAnswer)) throw failures[0]!.error;
-  throw new WrongAnswer(failures.map(({ place, error }) => `${placeText(place)}: ${textOf(error)}`).join('; '));
+  throw new WrongAnswer(failures.map(({ target, error }) => `${describeTarget(target)}: ${textOf(error)}`).join('; '));
 }
 
-function verdictOf(error: unknown, { place, isNameInHost }: { place: S3Place; isNameInHost: boolean }): Verdict {
+function verdictOf(error: unknown, { target, isNameInHost }: { target: S3Target; isNameInHost: boolean }): Verdict {
   const { status, reason } = readS3Failure(error);
   if (error instanceof WrongAnswer || OTHER_STYLE.includes(reason)) return 'another style';
   // The server has interpreted the bucket name as an object name or an unknown path.
   if ((status === 404 && (reason !== 'NoSuchBucket' || isNameInHost)) || status === 405) return 'another style';
   // The credentials are valid but have no permission to list objects, so the bucket is at this endpoint.
   if (status === 403 && reason === 'AccessDenied') return 'here';
-  const isProxied = Object.keys(place.proxyEnv).length > 0;
+  const isProxied = Object.keys(target.proxyEnv).length > 0;
   // An error response with an S3 error code came from the store. Any other came from the proxy.
   return isProxied && (status === undefined || /^HTTP \d/.test(reason)) ? 'another way' : 'unknown';
 }
 
-function placeText({ endpoint = 'Amazon S3', pathStyle }: S3Place): string {
+function describeTarget({ endpoint = 'Amazon S3', pathStyle }: S3Target): string {
   return `${endpoint} with the bucket in the ${pathStyle ? 'path' : 'host name'}`;
 }
 

@@ -1,4 +1,4 @@
-/** The probes. Each reads what a place shows to a user or a script. */
+/** The probes. Each reads what an observer shows to a user or a script. */
 import { notificationSchema, type Notification } from '@etcd-ops/bus';
 import type { RunningUi } from '../../../console/start-ui.ts';
 import type { CliResult, Webhook } from '../../../fixture/index.ts';
@@ -12,7 +12,7 @@ export const RULES = 'the alert rules';
 /** The exit code of `status` if no daemon responds, as during a handover. It says nothing about the backups. */
 const NO_RESPONSE = 10;
 
-export interface Place {
+export interface Observer {
   name: string;
   lagMs: number;
   /** Returns undefined while there is no machine to ask. */
@@ -38,9 +38,9 @@ interface Listed {
   findings?: { id: string; level: string; why: string }[];
 }
 
-/** Returns `status`, `check` and the console in one role. If several seats have that role, each place asks them in turn. */
-export function placesOn(role: string, seats: () => readonly Seat[]): Place[] {
-  const place = (what: string, lagMs: number, ask: (seat: Seat) => Promise<Reading>): Place => {
+/** Returns `status`, `check` and the console in one role. If several seats have that role, each observer asks them in turn. */
+export function observersOn(role: string, seats: () => readonly Seat[]): Observer[] {
+  const observer = (what: string, lagMs: number, ask: (seat: Seat) => Promise<Reading>): Observer => {
     let turn = 0;
     return {
       name: `${what} on ${role}`,
@@ -55,19 +55,19 @@ export function placesOn(role: string, seats: () => readonly Seat[]): Place[] {
     };
   };
   return [
-    place('status', LAG_MS.command, (seat) => askCommand(seat, ['status'])),
-    place('check', LAG_MS.command, (seat) => askCommand(seat, ['check', '--max-age', '25h', '--fail-on-critical'])),
-    place('the console', LAG_MS.console, askConsole),
+    observer('status', LAG_MS.command, (seat) => askCommand(seat, ['status'])),
+    observer('check', LAG_MS.command, (seat) => askCommand(seat, ['check', '--max-age', '25h', '--fail-on-critical'])),
+    observer('the console', LAG_MS.console, askConsole),
   ];
 }
 
-/** Gives the three places of a role the same limit. */
+/** Gives the three observers of a role the same limit. */
 export function limitsOn(role: string, limitMs: number): Record<string, number> {
   return Object.fromEntries(['status', 'check', 'the console'].map((what) => [`${what} on ${role}`, limitMs]));
 }
 
 /** An answer has the problems that are open, and the one-time events since the previous answer. */
-export function webhookPlace(webhook: Webhook): Place {
+export function webhookObserver(webhook: Webhook): Observer {
   const open = new Map<string | undefined, Report>();
   let read = 0;
   return {
@@ -97,7 +97,7 @@ export function eventsOf(calls: Webhook['calls']): Notification['happenings'] {
     .filter(({ what }) => what !== 'test');
 }
 
-export function rulesPlace(prometheus: Prometheus): Place {
+export function rulesObserver(prometheus: Prometheus): Observer {
   interface Alerts {
     alerts: { state: string; labels: Record<string, string>; annotations: { summary: string } }[];
   }

@@ -1,18 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { regionOfEndpoint, s3Places, type S3Place } from './s3-places.ts';
+import { regionOfEndpoint, s3Targets, type S3Target } from './s3-targets.ts';
 
 const HTTP_PROXY = 'http://proxy.example.com:3128';
 
-function placesOf(
+function targetsOf(
   endpoint: string | undefined,
   { bucket = 'backups', forcePathStyle, env = {} }: { bucket?: string; forcePathStyle?: boolean; env?: object } = {},
-): S3Place[] {
-  return s3Places({ endpoint, forcePathStyle, region: undefined }, { bucket, env: { ...env } });
+): S3Target[] {
+  return s3Targets({ endpoint, forcePathStyle, region: undefined }, { bucket, env: { ...env } });
 }
 
 /** `path https://host` or `host https://host`, with a suffix for connections through a proxy. */
-function told(places: readonly S3Place[]): string[] {
-  return places.map(({ endpoint = 'Amazon', pathStyle, proxyEnv }) => {
+function told(targets: readonly S3Target[]): string[] {
+  return targets.map(({ endpoint = 'Amazon', pathStyle, proxyEnv }) => {
     const through = Object.keys(proxyEnv).length > 0 ? ' by proxy' : '';
     return `${pathStyle ? 'path' : 'host'} ${endpoint}${through}`;
   });
@@ -38,29 +38,29 @@ test.for([
     ['host https://s3.example.com', 'path https://backups.s3.example.com', 'host https://backups.s3.example.com'],
   ],
 ] as const)('%s, bucket %s', ([endpoint, bucket, expected]) => {
-  expect(told(placesOf(endpoint, { bucket }))).toEqual(expected);
+  expect(told(targetsOf(endpoint, { bucket }))).toEqual(expected);
 });
 
 test('a configured style is the only one tried', () => {
   const endpoint = 'https://minio.example.com';
-  expect(told(placesOf(endpoint, { forcePathStyle: true }))).toEqual([`path ${endpoint}`]);
-  expect(told(placesOf(endpoint, { forcePathStyle: false }))).toEqual([`host ${endpoint}`]);
+  expect(told(targetsOf(endpoint, { forcePathStyle: true }))).toEqual([`path ${endpoint}`]);
+  expect(told(targetsOf(endpoint, { forcePathStyle: false }))).toEqual([`host ${endpoint}`]);
 });
 
 test('a proxy comes first, and the direct connection remains', () => {
   const env = { HTTP_PROXY, HTTPS_PROXY: HTTP_PROXY, NO_PROXY: 'inside.example.com' };
   const amazon = 'https://s3.eu-central-1.amazonaws.com';
-  expect(told(placesOf(amazon, { env }))).toEqual([`host ${amazon} by proxy`, `host ${amazon}`]);
-  expect(told(placesOf('http://minio:9000', { env }))).toEqual([
+  expect(told(targetsOf(amazon, { env }))).toEqual([`host ${amazon} by proxy`, `host ${amazon}`]);
+  expect(told(targetsOf('http://minio:9000', { env }))).toEqual([
     'path http://minio:9000 by proxy',
     'path http://minio:9000',
   ]);
-  expect(told(placesOf('http://127.0.0.1:9000', { env }))).toEqual(['path http://127.0.0.1:9000']);
-  expect(told(placesOf('https://s3.inside.example.com', { env }))).toHaveLength(2);
+  expect(told(targetsOf('http://127.0.0.1:9000', { env }))).toEqual(['path http://127.0.0.1:9000']);
+  expect(told(targetsOf('https://s3.inside.example.com', { env }))).toHaveLength(2);
 });
 
 /** The rule of the first release, which supported no proxy and only one way per bucket. */
-function firstRelease(endpoint: string | undefined, bucket: string, forced: boolean | undefined): S3Place {
+function firstRelease(endpoint: string | undefined, bucket: string, forced: boolean | undefined): S3Target {
   const { hostname } = new URL(endpoint ?? 'https://s3.amazonaws.com');
   const bare = hostname === 'localhost' || /^[\d.]+$|^\[/.test(hostname) || !hostname.includes('.');
   return { endpoint, pathStyle: forced ?? (bucket.includes('.') || (endpoint !== undefined && bare)), proxyEnv: {} };
@@ -82,8 +82,8 @@ describe('endpoints that worked with the first release still work', () => {
   );
   test.for(endpoints)('%s', (endpoint) => {
     for (const { forced, bucket, env } of settings) {
-      const places = placesOf(endpoint, { bucket, env, ...(forced === undefined ? {} : { forcePathStyle: forced }) });
-      expect(places).toContainEqual(firstRelease(endpoint, bucket, forced));
+      const targets = targetsOf(endpoint, { bucket, env, ...(forced === undefined ? {} : { forcePathStyle: forced }) });
+      expect(targets).toContainEqual(firstRelease(endpoint, bucket, forced));
     }
   });
 });

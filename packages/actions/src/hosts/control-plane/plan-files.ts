@@ -5,7 +5,7 @@ import { readManifest } from '../inspect/read-pods.ts';
 import { isControlPlane, namedPaths, pathsInFlags } from './named-paths.ts';
 
 /** A backed-up file that may be written to a host. */
-export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gid'> {
+export interface PlannedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gid'> {
   path: string;
   /** The content of a file, or the target of a link. */
   content: Buffer;
@@ -13,7 +13,7 @@ export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gi
    * The well-known directory that contains the file, such as `/etc/kubernetes`. A file outside these directories never replaces an existing
    * file.
    */
-  place: string | undefined;
+  knownDirectory: string | undefined;
   /**
    * True for a control plane manifest. It is first written outside the kubelet's manifest directory, so that its pod does not start before
    * etcd has its data.
@@ -24,12 +24,12 @@ export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gi
 /** The effect of writing a file to a host: the file is new, is the same as the existing file, or replaces it. */
 export type FileState = 'new' | 'same' | 'replaced';
 
-export interface Placement {
+export interface FilePlan {
   /**
    * The files, in the order in which they are written. etcd's manifest is written last. A later run treats a host with that manifest as
    * completely set up, so all other files must be in place before it.
    */
-  files: PlacedFile[];
+  files: PlannedFile[];
   /** The backed-up files that are not written. */
   skipped: string[];
   /** The skipped files that the control plane needs. */
@@ -47,7 +47,7 @@ export const MANIFESTS = '/etc/kubernetes/manifests';
  * Patterns for the well-known directories, such as /etc/kubernetes. Capture group 1 of each pattern is the directory itself, which the
  * administrator may have linked to another disk.
  */
-const PLACES = [
+const KNOWN_DIRECTORIES = [
   /^(\/etc\/(?:kubernetes|cni\/net\.d|haproxy|keepalived))\/./,
   /^(\/var\/lib\/kubelet)\/(?:pki(?:\/.+)?|[^/]+\.(?:yaml|env))$/,
   /^(\/etc\/(?:default|sysconfig))\/kubelet$/,
@@ -71,7 +71,7 @@ const LINKS_MAX = 8;
  * refer to, are allowed.
  * @param root The directory that contains the host's system directories. Paths in the manifests include it too.
  */
-export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
+export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
   const all = new Map(stored.map((file) => [`/${file.path.toString()}`, file]));
   const textOf = (path: string): string => all.get(path)?.content?.toString() ?? '';
   const pods = [...all.keys()]
@@ -112,10 +112,10 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
       mode: file.mode & (knownLocation(path) === undefined ? 0o644 : 0o755),
       uid: keepsOwners ? file.uid : 0,
       gid: keepsOwners ? file.gid : 0,
-      place: knownLocation(path),
+      knownDirectory: knownLocation(path),
       isParked: runs(path, isControlPlane),
     }));
-  const rank = ({ path, isParked }: PlacedFile): number =>
+  const rank = ({ path, isParked }: PlannedFile): number =>
     Number(isParked) + Number(runs(path, (pod) => programOf(pod) === 'etcd'));
   const required = new Set(pathsInFlags(pods).flatMap(({ path, isRequired }) => (isRequired ? inRoot(path) : [])));
   const credentials = pathsInFlags(pods).filter(({ flag, isRequired }) => isRequired && CREDENTIAL_FLAGS.test(flag));
@@ -133,7 +133,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
 }
 
 function knownLocation(path: string): string | undefined {
-  return PLACES.map((pattern) => pattern.exec(path)?.[1]).find(Boolean);
+  return KNOWN_DIRECTORIES.map((pattern) => pattern.exec(path)?.[1]).find(Boolean);
 }
 
 function targetOf(path: string, { target }: HostFile): string {

@@ -21,7 +21,7 @@ const PAGES = [
 export type Page = (typeof PAGES)[number];
 
 /** The console's route, which is kept in the URL fragment and so never reaches a server. It may hold names of keys, but no values. */
-export interface Place {
+export interface Route {
   page: Page;
   cluster?: string | undefined;
   /** The chosen point in time as `revision@timeline`, such as `48210377@2`. Without this field, the page shows the current state. */
@@ -60,16 +60,16 @@ const QUERY_PARAMETERS = [
   'find',
   'state',
   'lost',
-] as const satisfies (keyof Place)[];
+] as const satisfies (keyof Route)[];
 
-export type ClusterPlace = Place & { cluster: string };
+export type ClusterRoute = Route & { cluster: string };
 
 /** Returns whether a page plans an undelete or rollback of keys that were chosen on the keys page. */
 export function isPlanPage(page: Page): boolean {
   return page === 'undelete' || page === 'rollback';
 }
 
-export function parsePlace(hash: string): Place {
+export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
   const words = new URLSearchParams(query);
   const word = (name: string): string | undefined => words.get(name) ?? undefined;
@@ -78,18 +78,18 @@ export function parsePlace(hash: string): Place {
   return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, word(name)])) };
 }
 
-export function hrefOf({ page, ...words }: Place): string {
+export function hrefOf({ page, ...words }: Route): string {
   const given = Object.entries(words).filter((entry): entry is [string, string] => entry[1] !== undefined);
   return `#/${page}?${new URLSearchParams(given).toString()}`;
 }
 
-export function go(place: Place): void {
-  location.hash = hrefOf(place);
+export function go(route: Route): void {
+  location.hash = hrefOf(route);
 }
 
 /** Changes the URL without adding a history entry, for frequent small changes. */
-export function adjust(place: Place): void {
-  history.replaceState(history.state, '', hrefOf(place));
+export function adjust(route: Route): void {
+  history.replaceState(history.state, '', hrefOf(route));
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
 
@@ -109,6 +109,6 @@ function shownHash(): string {
   return unsavedHash() ?? location.hash;
 }
 
-export function usePlace(): Place {
-  return parsePlace(useSyncExternalStore(subscribe, shownHash));
+export function useRoute(): Route {
+  return parseRoute(useSyncExternalStore(subscribe, shownHash));
 }

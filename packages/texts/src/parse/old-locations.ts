@@ -21,7 +21,7 @@ function namesIn(folder: string): string[] {
   }
 }
 
-export interface OldPlace {
+export interface OldLocation {
   message: LocalizedText;
   remedy: LocalizedText;
 }
@@ -33,7 +33,7 @@ export interface OldPlace {
  * @param written The value as the user gave it.
  * @param now The folder that the value means in this version, or undefined for a remote bucket.
  */
-export function oldBucket(written: string, now: string | undefined, directory = '.'): OldPlace | undefined {
+export function oldBucket(written: string, now: string | undefined, directory = '.'): OldLocation | undefined {
   const old = resolve(directory, written);
   if (old === now || !containsRepositories(old)) return undefined;
   const typed = written.startsWith('/') ? written : `./${written}`;
@@ -47,7 +47,7 @@ export function oldBucket(written: string, now: string | undefined, directory = 
 }
 
 /** Detects backups under a cluster name with surrounding blanks, quotes or line ends, which earlier versions kept as part of the name. */
-export function oldRepository(old: string, now: string): OldPlace | undefined {
+export function oldRepository(old: string, now: string): OldLocation | undefined {
   if (old === now || !isRepository(old)) return undefined;
   const isFree = !isRepository(now);
   const command = isFree ? `mv ${visibleShellWord(old)} ${visibleShellWord(now)}` : undefined;

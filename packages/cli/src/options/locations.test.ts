@@ -7,7 +7,7 @@ import type { Command } from './define-command.ts';
 import { copyCommand } from '../copy/copy-command.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../snapshot/snapshot-command.ts';
-import { oldBucket, parsePlace } from '@etcd-ops/texts/parse';
+import { oldBucket, parseLocation } from '@etcd-ops/texts/parse';
 import { localize, UsageError, ValueError } from '@etcd-ops/texts';
 import { exportCommand } from '../layouts/export-command.ts';
 
@@ -41,8 +41,8 @@ test.each([
   ['./storage.googleapis.com/b', undefined, { provider: 'Local', bucket: './storage.googleapis.com/b' }],
   ['storage.googleapis.com/b', 'Local', { provider: 'Local', bucket: 'storage.googleapis.com/b' }],
   ['a:b', undefined, { provider: 'Local', bucket: 'a:b' }],
-] as const)('%s with the provider %s', (text, provider, place) => {
-  expect(parsePlace(text, provider)).toEqual(place);
+] as const)('%s with the provider %s', (text, provider, location) => {
+  expect(parseLocation(text, provider)).toEqual(location);
 });
 
 test.each([
@@ -67,8 +67,8 @@ test.each([
   ['minio:b', undefined, /is S3-compatible: write s3:/],
   ['https://b.oss-cn-hangzhou.aliyuncs.com', undefined, /the address of a storage server/],
 ] as const)('%s with the provider %s is refused', (text, provider, reason) => {
-  expect(() => parsePlace(text, provider)).toThrow(ValueError);
-  expect(() => parsePlace(text, provider)).toThrow(reason);
+  expect(() => parseLocation(text, provider)).toThrow(ValueError);
+  expect(() => parseLocation(text, provider)).toThrow(reason);
 });
 
 async function optionsOf(command: Command, line: string[], environment = {}): Promise<Record<string, unknown>> {
@@ -161,7 +161,7 @@ describe('a folder whose literal name an earlier version used', () => {
     async (written) => {
       await using dir = tempDir();
       repository(join(dir.path, written));
-      expect(parsePlace(written, undefined, dir.path)).toMatchObject({
+      expect(parseLocation(written, undefined, dir.path)).toMatchObject({
         provider: 'Local',
         bucket: written,
         mistakenFor: written,

@@ -1,14 +1,14 @@
 import type { ClusterProblem, Selection } from '@etcd-ops/http-api';
-import type { Place } from '../base/place.ts';
+import type { Route } from '../base/route.ts';
 
 /**
  * Returns two console routes for a deletion alarm. One shows the keys just before the deletion, and the other previews undoing the
  * deletion.
  */
-export function placesOfDeletion(
+export function deletionRoutes(
   cluster: string,
   { id, accident, what, name, revision, timeline }: NonNullable<ClusterProblem['deletion']>,
-): { keys: Place; undelete: Place } {
+): { keys: Route; undelete: Route } {
   const before = { cluster, at: `${revision}@${timeline}` };
   const where: Selection = what === 'namespace' ? { namespace: name } : { prefix: name };
   // If the deletion belongs to an accident, the link undoes the whole accident. If the deletion stands alone and removed a namespace, the

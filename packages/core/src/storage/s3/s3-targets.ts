@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
 
 /** One candidate for connecting to a bucket: an endpoint, an addressing style and proxy settings. */
-export interface S3Place {
+export interface S3Target {
   /** The endpoint. If it is undefined, Amazon's endpoint for the region is used. */
   endpoint: string | undefined;
   /** Uses `host/bucket/key` instead of `bucket.host/key`. */
@@ -19,7 +19,7 @@ export interface S3Endpoint {
   forcePathStyle: boolean | undefined;
 }
 
-type Style = Pick<S3Place, 'endpoint' | 'pathStyle'>;
+type Style = Pick<S3Target, 'endpoint' | 'pathStyle'>;
 
 /**
  * The clouds that expect the bucket's name in the host name (`bucket.host/key`). Three of them reject a bucket name in the path with status
@@ -58,10 +58,10 @@ export function regionOfEndpoint(endpoint: string | undefined): string | undefin
 }
 
 /**
- * Lists the candidates for connecting to a bucket, the most likely first. If there are several, s3-find-place.ts tries each with a read. If
- * a proxy is configured, a direct connection is tried last, for stores in the local network that are missing from NO_PROXY.
+ * Lists the candidates for connecting to a bucket, the most likely first. If there are several, s3-find-target.ts tries each with a read.
+ * If a proxy is configured, a direct connection is tried last, for stores in the local network that are missing from NO_PROXY.
  */
-export function s3Places(settings: S3Endpoint, { bucket, env }: { bucket: string; env: Environment }): S3Place[] {
+export function s3Targets(settings: S3Endpoint, { bucket, env }: { bucket: string; env: Environment }): S3Target[] {
   const styles = stylesOf(settings, bucket);
   const { endpoint = `https://s3.${settings.region ?? 'us-east-1'}.amazonaws.com` } = settings;
   const proxyEnv = proxyEnvironment(endpoint, env);

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { readValue, STORE_PROVIDERS } from '@etcd-ops/core';
-import { intendedBucket, oldBucket, parsePlace } from '@etcd-ops/texts/parse';
+import { intendedBucket, oldBucket, parseLocation } from '@etcd-ops/texts/parse';
 import { ValueError } from '@etcd-ops/texts';
 import type { SpecFault } from '../run/spec-faults.ts';
 import { type Path, valueAt, withValueAt } from './value-paths.ts';
@@ -9,7 +9,7 @@ import { type Path, valueAt, withValueAt } from './value-paths.ts';
  * Parses the `bucket` of every store in a hand-written cluster spec. Users may write a whole location in that field, such as
  * `s3://bucket/folder` or `~/backups`. The location is split into provider, bucket and prefix. Invalid locations are returned as `faults`.
  */
-export function withPlaces(written: unknown, directory: string): { value: unknown; faults: SpecFault[] } {
+export function withLocations(written: unknown, directory: string): { value: unknown; faults: SpecFault[] } {
   const faults: SpecFault[] = [];
   const destinations = valueAt(written, ['destinations']);
   const count = Array.isArray(destinations) ? destinations.length : 0;
@@ -42,7 +42,7 @@ function parseStoreLocation(
   // Do not report an invalid provider here. The schema validation reports it separately.
   if (given !== undefined && known === undefined) return { bucket: written };
   const text = readValue(written, 'word');
-  const { provider, bucket, folder, account, endpoint, mistakenFor } = parsePlace(text, known, directory);
+  const { provider, bucket, folder, account, endpoint, mistakenFor } = parseLocation(text, known, directory);
   const intended = known === undefined ? intendedBucket(text, settings) : undefined;
   if (intended !== undefined) {
     throw new ValueError({

@@ -5,7 +5,7 @@ import { FOREIGN_ANSWERS } from '@etcd-ops/test-kit';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ACCOUNT, BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 import { S3Bucket } from './s3-bucket.ts';
-import { findPlace } from './s3-find-place.ts';
+import { findS3Target } from './s3-find-target.ts';
 
 const HOST = 'minio.example.invalid';
 let service: ImitatedS3;
@@ -61,14 +61,14 @@ test('after a refusal no other style is tried, and a key without list permission
 });
 
 test('after a timeout no other style is tried', async () => {
-  const places = [true, false].map((pathStyle) => ({ endpoint: `http://${HOST}`, pathStyle, proxyEnv: {} }));
+  const targets = [true, false].map((pathStyle) => ({ endpoint: `http://${HOST}`, pathStyle, proxyEnv: {} }));
   const timeout = Object.assign(new Error('no answer'), { name: 'TimeoutError' });
   const tried: boolean[] = [];
   const read = async ({ pathStyle }: { pathStyle: boolean }): Promise<void> => {
     tried.push(pathStyle);
     throw timeout;
   };
-  await expect(findPlace(places, read)).rejects.toBe(timeout);
+  await expect(findS3Target(targets, read)).rejects.toBe(timeout);
   expect(tried).toEqual([true]);
 });
 
@@ -121,17 +121,17 @@ test('endpoint and region come from the variables, then from the named profile',
       `[profile store]\nservices = of-store\nregion = us-east-1\nendpoint_url = http://any.example.invalid\n` +
       `[services of-store]\ns3 =\n  endpoint_url = http://${HOST}\n`,
   );
-  const { configuredPlace } = await import('./s3-configured.ts');
+  const { configuredAddress } = await import('./s3-configured.ts');
   const files = { configFilepath: join(config, 'config'), filepath: join(config, 'credentials') };
-  expect(await configuredPlace({}, 'store', files)).toEqual({ endpoint: `http://${HOST}`, region: 'us-east-1' });
-  expect(await configuredPlace({}, undefined, files)).toEqual({
+  expect(await configuredAddress({}, 'store', files)).toEqual({ endpoint: `http://${HOST}`, region: 'us-east-1' });
+  expect(await configuredAddress({}, undefined, files)).toEqual({
     endpoint: 'http://default.example.invalid',
     region: 'eu-west-1',
   });
   const env = { AWS_ENDPOINT_URL: 'http://a.invalid', AWS_REGION: 'x', AWS_PROFILE: 'store' };
-  expect(await configuredPlace(env, undefined, files)).toEqual({ endpoint: 'http://a.invalid', region: 'x' });
+  expect(await configuredAddress(env, undefined, files)).toEqual({ endpoint: 'http://a.invalid', region: 'x' });
   const ofS3 = { ...env, AWS_ENDPOINT_URL_S3: 'http://b.invalid' };
-  expect((await configuredPlace(ofS3, undefined, files)).endpoint).toBe('http://b.invalid');
+  expect((await configuredAddress(ofS3, undefined, files)).endpoint).toBe('http://b.invalid');
   const ignored = { ...ofS3, AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: 'true' };
-  expect((await configuredPlace(ignored, undefined, files)).endpoint).toBeUndefined();
+  expect((await configuredAddress(ignored, undefined, files)).endpoint).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { placesOfDeletion } from './deletion-places.ts';
+import { deletionRoutes } from './deletion-routes.ts';
 
 const FACTS = { at: '2026-12-20T02:58:41Z', keys: 214, timeline: 2, revision: 900, others: 0 };
 
@@ -14,7 +14,7 @@ test.each([
   ],
   [{ what: 'keys', name: '/config/' }, { select: '{"prefix":"/config/"}' }, '{"prefix":"/config/"}'],
 ] as const)('the alarm %j leads to the state before it', (deletion, shown, select) => {
-  expect(placesOfDeletion('prod', { ...FACTS, ...deletion })).toEqual({
+  expect(deletionRoutes('prod', { ...FACTS, ...deletion })).toEqual({
     keys: { page: 'keys', cluster: 'prod', at: '900@2', ...shown },
     undelete: { page: 'undelete', cluster: 'prod', at: '900@2', select },
   });

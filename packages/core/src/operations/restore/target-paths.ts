@@ -11,19 +11,19 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
  * paths may lead to the same directory. The paths in `directories` must be absolute.
  * @throws EtcdOpsError USAGE naming the directories as given.
  */
-export function checkPlaces(
+export function checkTargetPaths(
   directories: readonly string[],
   { store, plan }: { store: Pick<ObjectStore, 'localPath'>; plan: Pick<RestorePlan, 'cluster' | 'full'> },
 ): void {
-  const places = directories.map((given) => ({ given, real: realPlace(given) }));
+  const targets = directories.map((given) => ({ given, real: resolveLinks(given) }));
   const root = rootOf(store, plan.full.key);
-  places.forEach(({ given, real }, index) => {
-    for (const other of places.slice(0, index)) refuseOverlap({ given, real }, other);
+  targets.forEach(({ given, real }, index) => {
+    for (const other of targets.slice(0, index)) refuseOverlap({ given, real }, other);
     if (root !== undefined) refuseInRepository({ given, real }, root, plan.cluster);
   });
 }
 
-interface Place {
+interface TargetPath {
   given: string;
   real: string;
 }
@@ -32,7 +32,7 @@ interface Place {
  * Throws if two directories are the same, or if one is inside the other. An inner directory would be moved when the restore renames the
  * outer one, or would make that rename fail.
  */
-function refuseOverlap(one: Place, other: Place): void {
+function refuseOverlap(one: TargetPath, other: TargetPath): void {
   if (one.given === other.given) {
     throw usage({
       en: `The directory ${one.given} is specified twice: each data and WAL directory must be separate`,
@@ -58,7 +58,7 @@ function refuseOverlap(one: Place, other: Place): void {
  * Refuses a target directory that is inside this cluster's backup repository, or inside a timeline folder of any other cluster. Other
  * locations in the store are allowed, because a local store can be any directory and may contain other files.
  */
-function refuseInRepository({ given, real }: Place, root: string, cluster: string): void {
+function refuseInRepository({ given, real }: TargetPath, root: string, cluster: string): void {
   const [folder, timeline] = relative(root, real).split(sep);
   const own = clusterPrefix(cluster).slice(0, -1);
   if (folder !== own && !/^t\d{8}$/.test(timeline ?? '')) return;
@@ -76,11 +76,11 @@ function refuseInRepository({ given, real }: Place, root: string, cluster: strin
 function rootOf(store: Pick<ObjectStore, 'localPath'>, key: string): string | undefined {
   const path = store.localPath?.(key);
   if (path === undefined || !path.endsWith(`${sep}${key}`)) return undefined;
-  return realPlace(path.slice(0, -key.length - 1));
+  return resolveLinks(path.slice(0, -key.length - 1));
 }
 
 /** Resolves all links, as far as the path exists. */
-function realPlace(path: string): string {
+function resolveLinks(path: string): string {
   const missing: string[] = [];
   for (let at = path; ; at = dirname(at)) {
     try {

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fullEntry } from '../../repository/testing/repository-samples.ts';
 import { LocalStore } from '../../storage/local/local-store.ts';
-import { checkPlaces } from './target-places.ts';
+import { checkTargetPaths } from './target-paths.ts';
 
 const full = fullEntry({ revision: 10 });
 let home: string;
@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
 
 const check = (...names: string[]): void =>
-  checkPlaces(
+  checkTargetPaths(
     names.map((name) => join(home, name)),
     { store, plan: { cluster: 'prod', full } },
   );
@@ -29,11 +29,11 @@ test('accepts separate directories, beside the repository and beside each other'
   expect(() => check('a', 'ab', 'bucket/restored', 'bucket/restored-wal', 'bucket.old/prod')).not.toThrow();
   const remote = { localPath: () => undefined };
   expect(() =>
-    checkPlaces([join(home, 'bucket/prod/x')], { store: remote, plan: { cluster: 'prod', full } }),
+    checkTargetPaths([join(home, 'bucket/prod/x')], { store: remote, plan: { cluster: 'prod', full } }),
   ).not.toThrow();
   const file = { localPath: (key: string) => key };
   const plan = { cluster: 'file', full: { ...full, key: join(home, 'bucket', full.key) } };
-  expect(() => checkPlaces([join(home, 'bucket/data')], { store: file, plan })).not.toThrow();
+  expect(() => checkTargetPaths([join(home, 'bucket/data')], { store: file, plan })).not.toThrow();
 });
 
 test('reports a directory that was given twice, even by two names', () => {
