@@ -33,10 +33,16 @@ export const FLEET_FAULTS = {
     limitsMs: { ...limitsOn(BACKUP_MACHINE, 0), ...limitsOn(WORKSTATION, LEASE_MS), [RULES]: RULE_MS.down },
     mayNotKnow: [`the console on ${BACKUP_MACHINE}`],
   },
-  'watcher-hangs': { strike: startHangingWatcher, ...WITHOUT_CAPTURE },
+  'watcher-hangs': {
+    async strike(fleet) {
+      await startStalledWatcher(fleet);
+      fleet.services.freeze('watcher');
+    },
+    ...WITHOUT_CAPTURE,
+  },
   'watcher-keeps-crashing': {
     async strike(fleet) {
-      await startHangingWatcher(fleet);
+      await startStalledWatcher(fleet);
       const over = new AbortController();
       const crashing = keepCrashing(fleet, over.signal);
       fleet.owned.defer(async () => {
@@ -73,10 +79,10 @@ export const FLEET_FAULTS = {
 } satisfies Record<string, Fault<FleetStage>>;
 
 /**
- * Replaces the watcher with one that cannot finish the start of any capture, because the store never answers it. It returns when the
- * captures have begun to start, because the limit of `not-stored` counts from then (docs/operations/monitoring.md).
+ * Replaces the watcher with one that the store never answers. That stalls the start of each capture for 15 s, after which it would run
+ * without the store. It returns when the captures have begun to start, because the limit of `not-stored` counts from then.
  */
-async function startHangingWatcher({ services, s3 }: FleetStage): Promise<void> {
+async function startStalledWatcher({ services, s3 }: FleetStage): Promise<void> {
   await services.stop('watcher', 'SIGKILL');
   const isOfWatcher = ({ headers }: Pick<(typeof s3.server.seen)[number], 'headers'>): boolean =>
     headers['authorization']?.includes(WATCHER_KEY_ID) === true;

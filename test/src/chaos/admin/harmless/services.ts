@@ -65,6 +65,12 @@ export class Services implements AsyncDisposable {
     await command.stop(signal);
   }
 
+  freeze(label: string): void {
+    const command = this.#wanted.get(label)!;
+    this.#ready.delete(command);
+    command.child.kill('SIGSTOP');
+  }
+
   /** Stops a process for good, so that the service discovery no longer lists it. */
   async remove(label: string, signal: NodeJS.Signals): Promise<void> {
     await this.stop(label, signal);
