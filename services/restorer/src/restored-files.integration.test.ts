@@ -24,7 +24,7 @@ async function restorerIn(dir: ReturnType<typeof tempDir>, signal: AbortSignal) 
     const request = restoreRequestSchema.parse({ cluster: 'test', dataDir: dir.file(`root/${name}`), ...fields });
     const openSource = async () => ({ store: repository.store });
     const options = { roots: [dir.file('root')], openSource, expiryMs, context: { signal, progress: () => {} } };
-    return (await runRestoreTask(taskOfRequest(request, 'id-1', 0), options)).summary!;
+    return (await runRestoreTask(taskOfRequest(request, 'id-1', 0), options)).summary;
   };
 }
 

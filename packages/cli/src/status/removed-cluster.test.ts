@@ -16,7 +16,7 @@ test.each([
   await using state = tempDir();
   writeFileSync(
     state.file('daemon.json'),
-    JSON.stringify({ stateDir: state.path, pid: 1, location: '', clusters: [SPEC] }),
+    JSON.stringify({ stateDir: state.path, pid: 1, place: '', clusters: [SPEC] }),
   );
   const repository = { ...STORED, ...(host !== undefined && { writer: { host, renewedAt: '', seenAt: '' } }) };
   const problems = await findRemovedCluster({ cluster, status: { repository } }, state.path);

@@ -113,7 +113,7 @@ const cookies = new Map<string, string>();
 
 /** Most reads return nothing, so a status other than 401 and 403 means that the request was admitted. */
 const ANSWERS: Readonly<Record<string, unknown>> = {
-  clusters: [{ name: 'prod', source: 'file', location: 'prod.db' }],
+  clusters: [{ name: 'prod', source: 'file', place: 'prod.db' }],
   value: { value: { kind: 'Secret' } },
   history: { isSecret: true },
 };
