@@ -40,6 +40,8 @@ test.for<[string, string, Scene]>([
   ['a successor with other rows', 'set aside 3', { stored: [3, 3, 'other'] }],
   ['rows that cannot be compared', 'kept 2', { stored: [5, 6] }],
   ['other rows behind a gap', 'set aside 2', { stored: [5, 5, 'other'] }],
+  ['a delta that follows it', 'drained 9', { stored: [6, 9] }],
+  ['a lost delta before it', 'kept 2', { uploaded: 3 }],
   ['a successor at work', 'kept 2', { isOtherActive: true }],
   ['a successor on the next timeline', 'drained 5', { timeline: 1, isOtherActive: true }],
   ['the state of another host', 'kept 2', { host: 'original' }],
