@@ -32,8 +32,11 @@ export function missingPrometheus(): string | undefined {
   return findBinary('prometheus') === undefined ? missingBinary('prometheus') : undefined;
 }
 
-/** Starts it with the configuration and the rules of deploy/prometheus; only the targets differ, and the interval is two seconds. */
-export async function startPrometheus(targets: readonly string[]): Promise<RunningPrometheus> {
+/**
+ * Starts it with the configuration and the rules of deploy/prometheus; only the targets and the intervals differ.
+ * @param scrapeMs The interval between scrapes, which also limits their timeout.
+ */
+export async function startPrometheus(targets: readonly string[], scrapeMs = 2_000): Promise<RunningPrometheus> {
   const program = findBinary('prometheus');
   if (program === undefined) throw new Error(missingBinary('prometheus'));
   const scratch = tempDir('etcd-ops-prometheus-');
@@ -44,7 +47,7 @@ export async function startPrometheus(targets: readonly string[]): Promise<Runni
     renameSync(scratch.file('targets.new'), scratch.file('targets.json'));
   };
   setTargets(targets);
-  writeFileSync(scratch.file('prometheus.yml'), configurationFor(scratch.file('targets.json')));
+  writeFileSync(scratch.file('prometheus.yml'), configurationFor(scratch.file('targets.json'), scrapeMs));
   const server = await spawnGuarded(
     program,
     [
@@ -81,13 +84,13 @@ interface Configuration {
   scrape_configs: { dns_sd_configs?: unknown }[];
 }
 
-function configurationFor(targetsFile: string): string {
+function configurationFor(targetsFile: string, scrapeMs: number): string {
   const configuration = parse(readFileSync(join(FOLDER, 'prometheus.yml'), 'utf8')) as Configuration;
   const [{ dns_sd_configs: _, ...job } = {}, ...others] = configuration.scrape_configs;
   if (others.length > 0) throw new Error('deploy/prometheus/prometheus.yml has a job that this test does not know');
   return stringify({
     ...configuration,
-    global: { ...configuration.global, scrape_interval: '2s', evaluation_interval: '2s' },
+    global: { ...configuration.global, scrape_interval: `${scrapeMs}ms`, evaluation_interval: '2s' },
     rule_files: configuration.rule_files.map((file) => join(FOLDER, file)),
     scrape_configs: [{ ...job, file_sd_configs: [{ files: [targetsFile] }] }],
   });

@@ -10,7 +10,7 @@ import type { Truth } from '../../oracle/reports.ts';
 import { SERVICE_NAMES } from '../../world/service-process.ts';
 import { DELTA_PERIOD_MS, WRITE_PERIOD_MS } from '../host.ts';
 import { WAIT } from './host-stage.ts';
-import { UNSTORED_MS } from './limits.ts';
+import { SCRAPE_MS, UNSTORED_MS } from './limits.ts';
 import { Machines } from './machines.ts';
 import { observersOn, rulesObserver, webhookObserver, type Seat } from './observers.ts';
 import { Services } from './services.ts';
@@ -74,7 +74,7 @@ export async function startFleet(owned: AsyncDisposableStack) {
     await runCliOk(words, shell.options({ through }));
   };
   await apply();
-  const prometheus = owned.use(await startPrometheus([]));
+  const prometheus = owned.use(await startPrometheus([], SCRAPE_MS));
   const notifications = { webhook: { url: `${webhook.url}/notify` }, heartbeat: { url: `${webhook.url}/heartbeat` } };
   const services = owned.use(
     new Services({ scratch, s3, through, prometheus, notifications, natsUrl: nats.url, ports: await freePorts(12) }),

@@ -6,7 +6,7 @@ import { Backlog } from '../../oracle/backlog.ts';
 import type { Truth } from '../../oracle/reports.ts';
 import type { Host } from '../host.ts';
 import { startSite } from '../site.ts';
-import { HANDOVER_MS } from './limits.ts';
+import { HANDOVER_MS, SCRAPE_MS } from './limits.ts';
 import { Machines } from './machines.ts';
 import { observersOn, rulesObserver, webhookObserver, type Seat } from './observers.ts';
 import { OF_OUTAGE, truthsOf, type Stage } from './stage.ts';
@@ -58,7 +58,10 @@ export async function startHosts(count: number, owned: AsyncDisposableStack) {
   };
   const [workstation, prometheus] = await Promise.all([
     setUpWorkstation({ machines, scratch, s3, clusters: ['prod'], flags: ['--identity-file', keyFile] }, owned),
-    startPrometheus(ports.map((port) => `127.0.0.1:${port}`)).then((started) => owned.use(started)),
+    startPrometheus(
+      ports.map((port) => `127.0.0.1:${port}`),
+      SCRAPE_MS,
+    ).then((started) => owned.use(started)),
     ...hosts.map(openSeat),
     eventually(() => hosts.slice(1).every(({ role }) => role === 'standby'), WAIT),
   ]);

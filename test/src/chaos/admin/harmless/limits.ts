@@ -16,8 +16,10 @@ export const OWNERSHIP_MS = 20_000;
 export const PROBE_MS = 60_000;
 /** Most problems are sent to the webhook within this time (docs/operations/notifications.md). */
 export const NOTIFY_MS = 90_000;
-/** `for` of the rule EtcdOpsProblem, and of the rules EtcdOpsServiceDown and EtcdOpsNotCaptured. */
-export const RULE_MS = { problem: 180_000, down: 300_000 };
+/** The default timeout of a scrape. With a shorter one, scrapes fail on a busy machine, and each failure restarts a rule's `for`. */
+export const SCRAPE_MS = 10_000;
+/** One scrape, and `for` of the rule EtcdOpsProblem, or of the rules EtcdOpsServiceDown and EtcdOpsNotCaptured. */
+export const RULE_MS = { problem: SCRAPE_MS + 180_000, down: SCRAPE_MS + 300_000 };
 /** This is added to every limit, for the polls between a fault and an observer on a busy machine. */
 export const MARGIN_MS = 20_000;
 
