@@ -44,6 +44,7 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
     if (found === null) return false;
     // Secrets get no excerpt. The value is checked as well as the key, because a copy of a Secret may be stored under any key.
     if (isSecretKey(pair.key) || readValue(pair).shown.kind === 'Secret') return query.secrets;
+    // Any object may name the kind Secret, for example as its owner. Such a value is found by all users, but also gets no excerpt.
     if (isSecretValue(pair.value)) return true;
     const [start, end] = [found.index, found.index + found[0].length];
     excerpts.push({
