@@ -9,9 +9,7 @@ import { readInventory } from './read-inventory.ts';
 import { planRestore, type RestorePlan } from './planning/plan-restore.ts';
 
 export interface NewestOpens {
-  /**
-   * Whether the given private keys decrypt all objects that are needed to restore the newest backup. It is true if no object is encrypted.
-   */
+  /** Whether the given private keys decrypt all objects that a restore of the newest backup needs. It is true if none is encrypted. */
   opens: boolean;
   full: string;
   /** The key of the newest delta. It is absent if nothing has changed since the full snapshot. */

@@ -62,9 +62,7 @@ export async function readReceipt(
   }
 }
 
-/**
- * If this repository is a copy of another store's repository, returns the receipt of the last completed copy. Otherwise returns undefined.
- */
+/** Returns the receipt of the last completed copy, or undefined if this repository is not a copy of another store's repository. */
 export async function readReplicaReceipt(
   store: ObjectStore,
   cluster: string,

@@ -7,9 +7,7 @@ import { bufferDeltaSource, DeltaReader, type DeltaSource } from '../formats/del
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { DeltaEntry } from './inventory.ts';
 
-/**
- * Encrypted deltas up to this size are downloaded whole. Opening one with range requests would read up to three chunks of 64 KiB anyway.
- */
+/** Deltas up to this size are downloaded whole. Opening an encrypted one by ranges would read up to three 64 KiB chunks anyway. */
 const OPENED_BYTES = 192 * 1024;
 
 export interface OpenDeltaOptions {

@@ -12,9 +12,7 @@ export function isLivePin({ until }: PinRecord, nowMs: number): boolean {
   return until === undefined || Date.parse(until) > nowMs;
 }
 
-/**
- * Returns the pins that `word` identifies. `word` may be a pin's name (compared case-insensitively), its id, or the final part of its id.
- */
+/** Returns the pins that `word` identifies. It may be a pin's name (compared case-insensitively), its id, or the final part of its id. */
 export function pinsNamed(pins: Pins, word: string): PinRecord[] {
   const wanted = word.normalize('NFKC').trim().toLowerCase();
   return pins

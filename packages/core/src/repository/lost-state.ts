@@ -46,10 +46,13 @@ interface KeyCounts {
 export function areMostKeysLost(before: KeyCounts, now: KeyCounts): boolean {
   if (before.keys === undefined || now.keys === undefined) return false;
   const lasting = (counts: KeyCounts): number => counts.keys! - (counts.leasedKeys ?? 0);
-  return isMost(before.keys, now.keys) && (before.leasedKeys === undefined || isMost(lasting(before), lasting(now)));
+  return (
+    isMostlyLost(before.keys, now.keys) &&
+    (before.leasedKeys === undefined || isMostlyLost(lasting(before), lasting(now)))
+  );
 }
 
-function isMost(before: number, now: number): boolean {
+function isMostlyLost(before: number, now: number): boolean {
   return before - now >= LOST_KEYS_MIN && now < before / 2;
 }
 
@@ -68,13 +71,13 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
  * newly written keys do not count as the keys being back. Full snapshots from etcd-ops 0.1 record no key count.
  */
 export function lostStates(inventory: Inventory): LostState[] {
-  const found = inventory.timelines.flatMap(({ fulls }) => fulls);
+  const allFulls = inventory.timelines.flatMap(({ fulls }) => fulls);
   const newest = newestFullOf(inventory);
   if (newest === undefined) return [];
   const pinned: TimelineEnd[] = (inventory.retention?.pins ?? []).map(({ record }) => record);
   const lastWithHistory = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganAnew(one, inventory))!;
   const forks = [...pinned, ...endsNotPinned(inventory, newest, pinned)].flatMap((record): LostState[] => {
-    const before = found.find(({ key }) => key === record.full);
+    const before = allFulls.find(({ key }) => key === record.full);
     if (record.endedBy === undefined || before === undefined || newest.timeline < record.endedBy) return [];
     const origin = restoreAfter(inventory, record, newest);
     const isLossless = origin?.isLossless && origin.timeline === record.timeline && origin.revision >= record.revision;
@@ -90,7 +93,7 @@ export function lostStates(inventory: Inventory): LostState[] {
     if (what === undefined && !isOpen) return [];
     // Skip a loss that a restore has repaired. Otherwise it would be reported again together with the next loss, with the advice to restore
     // an outdated state.
-    const between = found.filter((full) => full.timeline > timeline && full.timeline < newest.timeline);
+    const between = allFulls.filter((full) => full.timeline > timeline && full.timeline < newest.timeline);
     if (
       !isOpen &&
       between.some(({ manifest }) => wasRestored(manifest) && !areMostKeysLost(before.manifest, manifest))
@@ -133,7 +136,7 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   if (begun.fulls.some((full) => isOfCluster(full) && wasRestored(full.manifest))) return false;
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
-  const start = begun.record?.startedAtRevision ?? revision;
+  const startRevision = begun.record?.startedAtRevision ?? revision;
   const end = endOf(ended);
   const isTraced = origins !== undefined && encryption === undefined && cause === 'fork';
   if (raftIndex === undefined) {
@@ -141,9 +144,9 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   }
   // A short shared history is no evidence of a restore, because a client that fills an empty etcd may repeat the first writes of the old
   // history.
-  if (origin !== undefined) return origin.timeline === ended.timeline && 2 * start + START_ENTRIES_MAX < end;
+  if (origin !== undefined) return origin.timeline === ended.timeline && 2 * startRevision + START_ENTRIES_MAX < end;
   // Without the decryption key, the shared history can be determined reliably only for a snapshot that was never compacted.
-  return isTraced || compactRevision === -1 || 2 * start < end;
+  return isTraced || compactRevision === -1 || 2 * startRevision < end;
 }
 
 /**

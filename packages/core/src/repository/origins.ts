@@ -53,15 +53,15 @@ export function lastRestoredState(timeline: TimelineInventory): RestoredState | 
  */
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
   const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
-  const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
+  const recorded = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
   // Correct a wrong record from etcd-ops 0.9 or earlier. If etcd had never been written to (revision 1), and the decryption key was
   // unavailable, those versions assumed that any restored data continued the empty etcd's history.
-  if (known?.isLowerBound === true && after === 1) return { ...known, revision: 0 };
-  if (known !== undefined || startsAt <= after) return known;
-  const by = startsAt - after;
+  if (recorded?.isLowerBound === true && after === 1) return { ...recorded, revision: 0 };
+  if (recorded !== undefined || startsAt <= after) return recorded;
+  const jump = startsAt - after;
   // Every write needs a raft entry. If the raft log is at least as long as the jump, the revisions may really have been written, so no bump
   // is assumed.
-  if (origins !== undefined && raftIndex >= by) return undefined;
-  const isBump = (by >= SAFE_BUMP_MIN && startsAt % SAFE_BUMP_STEP === 0) || by % ROUND_BUMP_STEP === 0;
+  if (origins !== undefined && raftIndex >= jump) return undefined;
+  const isBump = (jump >= SAFE_BUMP_MIN && startsAt % SAFE_BUMP_STEP === 0) || jump % ROUND_BUMP_STEP === 0;
   return isBump ? { timeline: timeline.timeline, revision: after, startsAt, isLowerBound: true } : undefined;
 }

@@ -19,9 +19,9 @@ const RENEW_AFTER_MS = 10 * 60_000;
 const IMMUTABLE = new Set<ParsedKey['kind'] | undefined>(['full', 'delta', 'leases', 'summary', 'facts', 'proof']);
 
 /**
- * Caches objects as they are stored, so encrypted objects stay encrypted. Once the cache is full, it evicts nothing and adds nothing. The
- * reason is that a restore reads the same backups several times in the same order. If they do not all fit, evicting the oldest entry would
- * always remove the entry that is needed next.
+ * Caches objects as they are stored, so encrypted objects stay encrypted. A full cache adds nothing until `RENEW_AFTER_MS` empties it.
+ * Single entries are never evicted, because a restore reads the same backups several times in the same order. If they do not all fit,
+ * evicting the oldest entry would always remove the entry that is needed next.
  */
 export class ReadCache {
   readonly #reads = new Map<string, Promise<Buffer | undefined>>();
@@ -54,8 +54,8 @@ export class ReadCache {
 }
 
 /**
- * Returns a view of a store that caches immutable objects in memory, up to a limit. Use the view for only one command or request, because
- * it does not notice when a cached object is damaged or removed. A store that already has a cache is returned unchanged.
+ * Returns a view of a store that caches immutable objects in memory, up to a limit. The view does not notice when a cached object is
+ * damaged or removed in the store. A store that already has a cache is returned unchanged.
  */
 export function withReadCache(store: ObjectStore, cache = new ReadCache()): ObjectStore {
   if (store.preload !== undefined) return store;
@@ -64,13 +64,13 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   const reserve = (bytes: number): boolean => bytes <= limits.object && cache.reserve(bytes, limits.total);
 
   /** Returns the whole object if it is cached, or worth caching. */
-  const whole = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
+  const getEntire = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
     const name = nameOf(key);
-    const earlier = cache.find(name);
+    const earlierRead = cache.find(name);
     // Await only if the object has been requested before. Otherwise this read must be registered synchronously, so that concurrent readers
     // share one request.
-    const known = earlier && (await earlier);
-    if (known !== undefined || objectBytes === undefined) return known;
+    const cached = earlierRead && (await earlierRead);
+    if (cached !== undefined || objectBytes === undefined) return cached;
     const isWanted = (offset ?? length) === undefined || length === objectBytes || objectBytes <= limits.whole;
     if (!isWanted || !reserve(objectBytes)) return undefined;
     return await cache.keep(name, store.get(key, { ...options, objectBytes, bytesMax: objectBytes }));
@@ -81,8 +81,8 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
     if (!isImmutable(key)) return await store.get(key, options);
     const { offset, length, bytesMax = Infinity } = options;
     const name = `${nameOf(key)} ${offset} ${length}`;
-    const known = (await whole(key, options))?.subarray(offset).subarray(0, length) ?? (await cache.find(name));
-    if (known !== undefined && known.length <= bytesMax) return Buffer.from(known);
+    const cached = (await getEntire(key, options))?.subarray(offset).subarray(0, length) ?? (await cache.find(name));
+    if (cached !== undefined && cached.length <= bytesMax) return Buffer.from(cached);
     const bytes = await store.get(key, options);
     return reserve(bytes.length) ? Buffer.from(await cache.keep(name, Promise.resolve(bytes))) : bytes;
   };
@@ -90,8 +90,8 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   async function* stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
     const { offset, length, objectBytes = Infinity } = options;
     const isCached = store.localPath === undefined && (offset ?? length) === undefined && isImmutable(key);
-    const known = isCached ? await cache.find(nameOf(key)) : undefined;
-    if (known !== undefined) return yield Buffer.from(known);
+    const cached = isCached ? await cache.find(nameOf(key)) : undefined;
+    if (cached !== undefined) return yield Buffer.from(cached);
     if (!isCached || !reserve(objectBytes)) return yield* store.stream(key, options);
     const copy = Buffer.allocUnsafe(objectBytes);
     let bytes = 0;
@@ -106,15 +106,19 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   const preload: ObjectStore['preload'] = async (objects, signal) => {
     // Only small objects are prefetched. For a larger object the transfer takes most of the time, so prefetching would gain little.
     const small = objects.filter(({ key, bytes }) => bytes <= limits.whole && isImmutable(key));
-    await fetchAll(small, ({ key, bytes }, ahead) => orError(() => whole(key, { objectBytes: bytes, signal: ahead })), {
-      signal,
-    });
+    await fetchAll(
+      small,
+      ({ key, bytes }, ahead) => orError(() => getEntire(key, { objectBytes: bytes, signal: ahead })),
+      {
+        signal,
+      },
+    );
   };
 
-  const own: Partial<ObjectStore> = { get, stream, preload };
+  const overrides: Partial<ObjectStore> = { get, stream, preload };
   return new Proxy(store, {
     get(target, name): unknown {
-      const member: unknown = Reflect.get(Object.hasOwn(own, name) ? own : target, name);
+      const member: unknown = Reflect.get(Object.hasOwn(overrides, name) ? overrides : target, name);
       return typeof member === 'function' ? member.bind(target) : member;
     },
   });

@@ -113,7 +113,7 @@ export async function readInventory(
   const unavailable = inventory.unavailableFulls(listing);
   const found = inventory.finish();
   const strayHostFiles = attachHostFiles(found.timelines, listing);
-  const whole: Inventory = {
+  const result: Inventory = {
     ...found,
     retention,
     ...(promise && { promise }),
@@ -126,16 +126,15 @@ export async function readInventory(
     ...(strayHostFiles.length === 0 ? {} : { strayHostFiles }),
     ...(doubts.length === 0 ? {} : { doubts }),
   };
-  if (promise === undefined || lostSpans(whole).length === 0) return whole;
+  if (promise === undefined || lostSpans(result).length === 0) return result;
   // Check for a newer record of the restorable range. Garbage collection writes that record, and then deletes backups. If it runs without a
   // grace period, it may have done both while this function was reading the repository.
   const keys = await listPromises(store, cluster, signal);
   return keys.at(-1) === promise.keys.at(-1)
-    ? whole
-    : { ...whole, promise: (await readPromise(store, keys, signal)) ?? promise };
+    ? result
+    : { ...result, promise: (await readPromise(store, keys, signal)) ?? promise };
 }
 
-/** Lists the names of all objects in the folder of one cluster. */
 export async function listCluster(
   store: ObjectStore,
   cluster: string,
@@ -205,9 +204,7 @@ class InventoryBuilder {
   readonly #incomplete: IncompleteEntry[] = [];
   readonly #damaged: DamagedEntry[] = [];
   readonly #refusals = new Map<string, Error>();
-  /**
-   * Full snapshots whose manifests name another cluster, because the folder was renamed or the snapshots were copied into the wrong folder.
-   */
+  /** Full snapshots whose manifests name another cluster, because the folder was renamed or they were copied into the wrong folder. */
   readonly #fullsWithOtherName: { full: FullObject; manifest: FullManifest }[] = [];
 
   constructor(cluster: string, foreign: string[]) {

@@ -23,15 +23,18 @@ export function formerName(
   fulls: readonly NamedFull[],
   startedAtMs: (timeline: number) => number | undefined,
 ): string | undefined {
-  const ordered = fulls.toSorted((left, right) => left.createdAtMs - right.createdAtMs);
-  const names = ordered.map((full) => full.cluster).filter((name, index, all) => name !== all[index - 1]);
-  if (new Set(names).size !== names.length) return undefined;
-  const isContinued = names.includes(cluster);
-  if (!isContinued) return names.at(-1);
-  const others = ordered.filter((full) => full.cluster !== cluster);
-  const isOfTimeline = ({ timeline, createdAtMs, cause }: NamedFull): boolean =>
+  const oldestFirst = fulls.toSorted((left, right) => left.createdAtMs - right.createdAtMs);
+  const namesOverTime = oldestFirst.map((full) => full.cluster).filter((name, index, all) => name !== all[index - 1]);
+  // A name that comes back after another name cannot be explained by a rename.
+  if (new Set(namesOverTime).size !== namesOverTime.length) return undefined;
+  const hasCurrentName = namesOverTime.includes(cluster);
+  if (!hasCurrentName) return namesOverTime.at(-1);
+  const withFormerName = oldestFirst.filter((full) => full.cluster !== cluster);
+  const belongsToItsTimeline = ({ timeline, createdAtMs, cause }: NamedFull): boolean =>
     cause === 'import' || (startedAtMs(timeline) ?? Infinity) <= createdAtMs;
-  return names.at(-1) === cluster && others.every(isOfTimeline) ? names.at(-2) : undefined;
+  return namesOverTime.at(-1) === cluster && withFormerName.every(belongsToItsTimeline)
+    ? namesOverTime.at(-2)
+    : undefined;
 }
 
 /**

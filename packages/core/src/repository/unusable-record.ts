@@ -30,7 +30,7 @@ export function isMissingOrDamaged(error: unknown): boolean {
   return isEtcdOpsError(error, 'STORE_NOT_FOUND') || isDamagedRecord(error);
 }
 
-/** Returns whether an error means that a writer record is missing, damaged or in archive storage, and so gives no information. */
+/** Returns whether an error means that a record is missing, damaged or in archive storage, and so gives no information. */
 export function isNoRecord(error: unknown): boolean {
   return isArchived(error) || isMissingOrDamaged(error);
 }

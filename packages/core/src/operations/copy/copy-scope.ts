@@ -7,7 +7,6 @@ import { plannedLeases } from '../../repository/planning/planned-leases.ts';
 import { planRestore } from '../../repository/planning/plan-restore.ts';
 import { unusableObjects } from '../../repository/proofs/proof-doubts.ts';
 
-/** Selects which backups of a repository are copied. */
 export type CopyScope =
   | { kind: 'all' }
   /**
@@ -52,33 +51,30 @@ export function scopeOfCopy(inventory: Inventory, scope: CopyScope): CopiedTimel
     case 'snapshot':
       return chainOf(timelines, planRestore(inventory, scope).full.key);
     case 'since':
-      return since(timelines, scope.timeMs);
+      return selectSince(timelines, scope.timeMs);
   }
 }
 
-/**
- * Returns the full snapshots, deltas and lease objects to copy from a timeline. It omits small deltas that were merged into a usable larger
- * delta.
- */
-export function withoutSuperseded(whole: TimelineInventory, inventory: Inventory): CopiedTimeline {
-  const { timeline, fulls } = whole;
+/** Returns the backups to copy from a timeline. It omits small deltas that were merged into a usable larger delta. */
+export function withoutSuperseded(stored: TimelineInventory, inventory: Inventory): CopiedTimeline {
+  const { timeline, fulls } = stored;
   const unusable = unusableObjects(inventory);
-  const superseded = supersededDeltas(whole.deltas, ({ key }) => !unusable.has(key));
-  const deltas = whole.deltas.filter(({ key }) => !superseded.has(key));
-  return { timeline, fulls, deltas, leases: plannedLeases(whole, { from: 0, to: Infinity, deltas }) };
+  const superseded = supersededDeltas(stored.deltas, ({ key }) => !unusable.has(key));
+  const deltas = stored.deltas.filter(({ key }) => !superseded.has(key));
+  return { timeline, fulls, deltas, leases: plannedLeases(stored, { from: 0, to: Infinity, deltas }) };
 }
 
 function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimeline[] {
   for (const { timeline, fulls, deltas, leases } of timelines) {
     const full = fulls.find((one) => one.key === key);
     if (full === undefined) continue;
-    const end = new DeltaCoverage(deltas).reachFrom(full.revision);
+    const chainEnd = new DeltaCoverage(deltas).reachFrom(full.revision);
     return [
       {
         timeline,
         fulls: [full],
-        deltas: deltasAfter(deltas, full.revision).filter(({ first }) => first <= end),
-        leases: leases.filter(({ revision }) => revision >= full.revision && revision <= end),
+        deltas: deltasAfter(deltas, full.revision).filter(({ first }) => first <= chainEnd),
+        leases: leases.filter(({ revision }) => revision >= full.revision && revision <= chainEnd),
       },
     ];
   }
@@ -93,12 +89,12 @@ function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimel
  * `timeMs`. Several timelines may have ended before `timeMs`. Of those, only the most recent timeline is needed, because it has the state
  * at `timeMs`.
  */
-function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTimeline[] {
+function selectSince(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTimeline[] {
   const withFulls = timelines.filter(({ fulls }) => fulls.length > 0);
-  return withFulls.flatMap((found) => {
-    const { timeline, fulls, deltas, leases } = found;
+  return withFulls.flatMap((copied) => {
+    const { timeline, fulls, deltas, leases } = copied;
     const endedMs = latestOf([...fulls.map(reachedMsOf), ...deltas.map(lastSeenMs)]);
-    if (endedMs <= timeMs && found !== withFulls.at(-1)) return [];
+    if (endedMs <= timeMs && copied !== withFulls.at(-1)) return [];
     const base = fulls.findLast((full) => reachedMsOf(full) <= timeMs);
     const start = base?.revision ?? 0;
     return [
@@ -112,6 +108,7 @@ function since(timelines: readonly CopiedTimeline[], timeMs: number): CopiedTime
   });
 }
 
+/** Also returns the rival deltas that contain `revision`, because later deltas may continue any of them. */
 function deltasAfter(deltas: readonly DeltaEntry[], revision: number): DeltaEntry[] {
   const rivals = rivalsAt(findRivals(deltas), revision);
   return deltas.filter((delta) => delta.last > revision || rivals.includes(delta));

@@ -21,21 +21,21 @@ export async function renewClusterRecord(
   const { cluster, writers = [] } = sides.target.inventory;
   const key = clusterRecordKey(cluster);
   if (!sides.source.objects.has(key) || !sides.target.objects.has(key)) return;
-  const [ours, theirs] = await Promise.all([source, target].map((store) => readRecord(store, key, signal)));
-  if (ours === undefined || theirs === undefined || ours.body.equals(theirs.body)) return;
+  const [inSource, inTarget] = await Promise.all([source, target].map((store) => readRecord(store, key, signal)));
+  if (inSource === undefined || inTarget === undefined || inSource.body.equals(inTarget.body)) return;
   // Do not overwrite a newer `cluster.json`. The target's file can be newer when backups are copied back to the primary store, because a
   // running daemon keeps that store's file up to date.
-  const isOutdated =
-    ours.changedMs < theirs.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= ours.changedMs);
-  if (!isOutdated && !losesSecrets(theirs.record, ours.record)) {
-    await target.put(key, ours.body, signal && { signal });
-  } else if (losesSecrets(ours.record, theirs.record)) {
+  const isSourceOutdated =
+    inSource.changedMs < inTarget.changedMs || writers.some(({ modifiedAtMs }) => modifiedAtMs >= inSource.changedMs);
+  if (!isSourceOutdated && !losesSecrets(inTarget.record, inSource.record)) {
+    await target.put(key, inSource.body, signal && { signal });
+  } else if (losesSecrets(inSource.record, inTarget.record)) {
     // The target's record was recreated from scratch, and has lost the fields that only `init` writes. Restore those fields from the
     // source.
-    const ofInit = Object.entries(ours.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
+    const ofInit = Object.entries(inSource.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
     await target.put(
       key,
-      encodeClusterRecord({ ...Object.fromEntries(ofInit), ...theirs.record }),
+      encodeClusterRecord({ ...Object.fromEntries(ofInit), ...inTarget.record }),
       signal && { signal },
     );
   }

@@ -35,14 +35,14 @@ export async function findRowDifference(
     return { revision, isDamage: isDamage || !isWrittenBy(entries, database, revision) };
   };
   const yielder = new Yielder({ signal });
-  let hasMore = replayed.first();
-  for (let found = stored.first(); found; found = stored.next(), hasMore = replayed.next()) {
+  let hasReplayedRow = replayed.first();
+  for (let hasRow = stored.first(); hasRow; hasRow = stored.next(), hasReplayedRow = replayed.next()) {
     // The rebuilt database still has every row, because replaying the log does not run compactions. Skip the rows that a compaction has
     // removed from the member's database.
-    for (; hasMore && replayed.key.compare(stored.key) < 0; hasMore = replayed.next()) {
+    for (; hasReplayedRow && replayed.key.compare(stored.key) < 0; hasReplayedRow = replayed.next()) {
       if (decodeRevisionKey(replayed.key).main > compactRevision) return differenceAt(replayed.key);
     }
-    if (!hasMore || !replayed.key.equals(stored.key)) return differenceAt(stored.key);
+    if (!hasReplayedRow || !replayed.key.equals(stored.key)) return differenceAt(stored.key);
     if (!replayed.value.equals(stored.value)) {
       // The fields `version` and `create_revision` are determined by the key's earlier changes, which were equal in both databases. So if
       // only those two fields differ, the member's database is certainly damaged. This is not certain if a compaction has removed the

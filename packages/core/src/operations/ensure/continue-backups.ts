@@ -98,9 +98,9 @@ async function continueAt(
   const entries = run.slice(position + 1);
   const doubts = await replayInto(path, entries, { before: [...assumed, ...earlier], signal });
   addDoubts(doubts, { unknownLease: assumed.length });
-  const found = digestRows(path, revision, stored.revision);
-  const agrees = [...found].every(([one, rows]) => rows.join() === expected.get(one)?.join());
-  return agrees && found.size >= OVERLAP_REVISIONS_MIN ? { entries, doubts } : undefined;
+  const replayedDigests = digestRows(path, revision, stored.revision);
+  const agrees = [...replayedDigests].every(([one, rows]) => rows.join() === expected.get(one)?.join());
+  return agrees && replayedDigests.size >= OVERLAP_REVISIONS_MIN ? { entries, doubts } : undefined;
 }
 
 /**
@@ -125,8 +125,8 @@ async function findAnchors(
   }
   const anchors = new Map<Revision, Anchor>();
   for (const { revision, digest } of unique) {
-    const [position, other] = positions.get(digest)!;
-    if (position !== undefined && other === undefined) anchors.set(revision, { revision, position });
+    const [position, secondPosition] = positions.get(digest)!;
+    if (position !== undefined && secondPosition === undefined) anchors.set(revision, { revision, position });
   }
   return [...anchors.values()].slice(0, ANCHORS_MAX);
 }

@@ -19,9 +19,7 @@ const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
   ],
 };
 
-/**
- * External commands that acquire and hold a file lock. Each prints a line once it has the lock, and keeps the lock until its stdin closes.
- */
+/** External commands that acquire a file lock. Each prints a line once it has the lock, and keeps the lock until its stdin closes. */
 const HOLDERS: typeof PROBES = {
   flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'sh', '-c', 'echo; read _'],
   perl: (path) => [
@@ -60,7 +58,7 @@ export async function findLockHolder(
   const path = paths.find((one) => fileId(one) !== undefined);
   if (path === undefined) return undefined;
   const isHeld = await isLocked(path);
-  if (isHeld === undefined && locks === undefined) throw useUnknown(path);
+  if (isHeld === undefined && locks === undefined) throw cannotTellIfInUse(path);
   return isHeld === true ? { path, pid: undefined } : undefined;
 }
 
@@ -144,7 +142,7 @@ async function isLocked(path: string): Promise<boolean | undefined> {
   return undefined;
 }
 
-function useUnknown(path: string): EtcdOpsError {
+function cannotTellIfInUse(path: string): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: { en: `Cannot determine whether etcd is using ${path}`, zh: `无法确定是否有 etcd 正在使用 ${path}` },
     cause: new Error('There is no /proc/locks, and the lock could not be tested with flock or perl.'),

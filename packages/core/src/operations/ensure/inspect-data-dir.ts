@@ -83,8 +83,8 @@ export async function inspectDataDir(options: InspectOptions): Promise<DataDirSt
   const dataDir = resolve(options.dataDir);
   const walDir = options.walDir === undefined ? join(dataDir, 'member', 'wal') : resolve(options.walDir);
   const snapDir = join(dataDir, 'member', 'snap');
-  const shape = shapeOf(dataDir, options.walDir === undefined ? undefined : walDir);
-  if (shape !== undefined) return shape;
+  const stateByNames = classifyByFileNames(dataDir, options.walDir === undefined ? undefined : walDir);
+  if (stateByNames !== undefined) return stateByNames;
   const databasePath = join(snapDir, 'db');
   const segments = attempt(() => (isDirectory(walDir) ? listWalSegments(walDir) : []));
   const walPaths = segments.ok ? segments.value.map(({ path }) => path) : [];
@@ -115,6 +115,7 @@ class Broken extends Error {}
 function brokenReason(error: unknown): string | undefined {
   if (error instanceof Broken) return error.message;
   if (!isEtcdOpsError(error)) return undefined;
+  // Exit code 4 means damaged data.
   return error.exitCode === 4 ? describeError(error) : undefined;
 }
 
@@ -178,15 +179,15 @@ function startOf(
   { info, etcdVersion, warnings }: { info: StoreInfo; etcdVersion: string | undefined; warnings: Warning[] },
 ): { index: number; term: number } {
   const commit = wal.hardState?.commit ?? 0;
-  const marks = wal.snapshots.filter(({ index }) => index <= commit);
+  const committedSnapshots = wal.snapshots.filter(({ index }) => index <= commit);
   const beginning = { index: 0, term: 0 };
-  if (!needsSnapFile(etcdVersion ?? info.clusterVersion)) return marks.at(-1) ?? beginning;
+  if (!needsSnapFile(etcdVersion ?? info.clusterVersion)) return committedSnapshots.at(-1) ?? beginning;
   const snaps: { usable: SnapFile[]; damaged: { path: string; rule: string }[] } = isDirectory(snapDir)
     ? listSnapFiles(snapDir)
     : { usable: [], damaged: [] };
   warnings.push(...snaps.damaged.map(({ path, rule }) => new Warning('raftSnapshotDamaged', { path, rule })));
   const isRecorded = (snap: SnapFile): boolean =>
-    marks.some(({ index, term }) => index === snap.index && term === snap.term);
+    committedSnapshots.some(({ index, term }) => index === snap.index && term === snap.term);
   return snaps.usable.find(isRecorded) ?? beginning;
 }
 
@@ -244,9 +245,7 @@ function checkLog(wal: WalSummary, start: { index: number }, segments: readonly 
   return lastIndex;
 }
 
-/**
- * Returns the path of a database that was received from the leader. etcd stores it as `<index>.snap.db` until the raft snapshot is applied.
- */
+/** Returns the path under which etcd keeps a database from the leader until the raft snapshot is applied. */
 function snapDatabase(snapDir: string, index: number): string {
   return join(snapDir, `${index.toString(16).padStart(16, '0')}.snap.db`);
 }
@@ -264,15 +263,17 @@ function countMembers(file: BoltFile): number {
 }
 
 /** Classifies the directory by its file names alone. Returns undefined if it looks like an etcd data directory. */
-function shapeOf(dataDir: string, separateWalDir: string | undefined): DataDirState | undefined {
+function classifyByFileNames(dataDir: string, separateWalDir: string | undefined): DataDirState | undefined {
   const names = entriesOf(dataDir);
   const walNames = separateWalDir === undefined ? [] : entriesOf(separateWalDir);
   if (names === 'file') return { kind: 'foreign', reason: `${dataDir} is not a directory` };
   if (walNames === 'file') return { kind: 'foreign', reason: `${separateWalDir} is not a directory` };
   if (names.includes('member') && isDirectory(join(dataDir, 'member'))) {
     const inside = entriesOf(join(dataDir, 'member'));
-    const known = inside !== 'file' && inside.every((name) => MEMBER_ENTRY.test(name) || name === RECEIPT_NAME);
-    if (!known) return { kind: 'foreign', reason: `${dataDir}/member contains files that etcd does not write` };
+    const hasOnlyEtcdFiles =
+      inside !== 'file' && inside.every((name) => MEMBER_ENTRY.test(name) || name === RECEIPT_NAME);
+    if (!hasOnlyEtcdFiles)
+      return { kind: 'foreign', reason: `${dataDir}/member contains files that etcd does not write` };
     return inside.length === 0 && walNames.length === 0 ? { kind: 'missing' } : undefined;
   }
   if (names.length > 0) {

@@ -23,18 +23,15 @@ export interface MissingWrites {
 
 const KEYS_MAX = 100;
 
-/**
- * Counts the raft entries after `appliedIndex`, which are missing from the salvaged state, and collects the keys that they would have
- * written.
- */
+/** Counts the raft entries after `appliedIndex`, which the salvaged state is missing, and collects the keys that they would write. */
 export function findMissingWrites(log: SalvagedWal, appliedIndex: number, knownIndex: number): MissingWrites {
   const logEnd = log.runs.at(-1)?.at(-1)?.index ?? 0;
   const lastIndex = Math.max(appliedIndex, knownIndex);
-  const later = log.runs.flatMap((run) => run.filter(({ index }) => index > appliedIndex));
+  const unappliedEntries = log.runs.flatMap((run) => run.filter(({ index }) => index > appliedIndex));
   const keys = new Set<string>();
   let unappliedWrites = 0;
   using reader = new EntryReader();
-  for (const entry of later.filter(({ isRequest }) => isRequest)) {
+  for (const entry of unappliedEntries.filter(({ isRequest }) => isRequest)) {
     const writes = writesOf(decodeRaftRequest(reader.read(entry)));
     if (writes.length > 0) unappliedWrites++;
     for (const { key } of writes) if (keys.size < KEYS_MAX) keys.add(Buffer.from(key, 'latin1').toString());
@@ -42,7 +39,7 @@ export function findMissingWrites(log: SalvagedWal, appliedIndex: number, knownI
   return {
     appliedIndex,
     lastIndex,
-    unreadableEntries: lastIndex - appliedIndex - later.length,
+    unreadableEntries: lastIndex - appliedIndex - unappliedEntries.length,
     unappliedWrites,
     keys: [...keys],
     isEndKnown: log.hasCleanEnd && logEnd >= lastIndex,

@@ -58,12 +58,13 @@ export async function openBase(
   // did not start empty, replaying the log on that database would give a wrong state.
   if (index === 0) throw refuse('it has not applied any raft entry');
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
-  const own = run.find((entry) => entry.index === index);
-  const isOtherTerm = own !== undefined && term !== undefined && own.term !== term;
-  if (isBackup && (own === undefined || isOtherTerm)) {
+  const lastApplied = run.find((entry) => entry.index === index);
+  const isOtherTerm = lastApplied !== undefined && term !== undefined && lastApplied.term !== term;
+  if (isBackup && (lastApplied === undefined || isOtherTerm)) {
     throw refuse(`its last applied raft entry, ${index}, is not in the log`);
   }
   await checkPagesAndRows(file, signal);
+  // The result is not needed: the call throws if a lease is damaged.
   readLeases(file);
   // Ignore the log entries if their raft term differs from the term that the database expects. They may be obsolete entries of a former
   // leader, and the damage may have destroyed the next leader's entries that replaced them.
@@ -76,7 +77,7 @@ export async function openBase(
   if (isBackup && match.kind === 'unconfirmed') {
     throw refuse('the log does not contain the entry that wrote the last revision of this backup');
   }
-  return { path, entries, end: entries.at(-1) ?? { index, term: term ?? own?.term } };
+  return { path, entries, end: entries.at(-1) ?? { index, term: term ?? lastApplied?.term } };
 }
 
 /**
@@ -98,6 +99,7 @@ export async function copyPreviousCommit(source: string, target: string, signal?
   // is still complete.
   const [first, second] = readMetaPages(file.fd, Infinity, source).pages;
   if (first === undefined || second === undefined) return false;
+  // Zero the newer meta page, so that the older one is used.
   await file.write(Buffer.alloc(first.pageSize), 0, first.pageSize, second.txid > first.txid ? first.pageSize : 0);
   return true;
 }

@@ -110,8 +110,8 @@ export async function salvageDataDir(options: SalvageOptions): Promise<Salvage> 
   );
   const search = new BaseSearch(log, knownIndex, options);
   if (options.isDatabaseDistrusted !== true) await search.tryDatabases(snap.databases);
-  const own = await chooseOwnState(search.best, log, options);
-  let { state } = own;
+  const fromDataDir = await chooseOwnState(search.best, log, options);
+  let { state } = fromDataDir;
   state = (await search.tryFulls(state?.end.index ?? 0)) ?? state;
   const stored = options.stored?.(log.clusterId);
   const areBackupsAhead = (): boolean => (stored?.revision ?? 0) > (state?.info.revision ?? 0);
@@ -125,7 +125,7 @@ export async function salvageDataDir(options: SalvageOptions): Promise<Salvage> 
     problems: search.problems,
     missing: findMissingWrites(log, state?.end.index ?? 0, Math.max(knownIndex, search.claimedIndex)),
     mayBeStored: areBackupsAhead(),
-    disagreement: state === own.state ? own.disagreement : undefined,
+    disagreement: state === fromDataDir.state ? fromDataDir.disagreement : undefined,
   };
 }
 
@@ -183,15 +183,15 @@ class BaseSearch {
     const { scratchDir, signal } = this.#options;
     for (const [position, path] of paths.entries()) {
       if ((this.best?.end.index ?? -1) >= this.#knownIndex) return;
-      const isIntact = await this.#passes(async () => {
+      const isIntact = await this.#runCatchingDamage(async () => {
         this.claimedIndex = Math.max(this.claimedIndex, Number(readStoreInfoAt(path).consistentIndex));
-        await this.#offer(path, { kind: 'database', name: path });
+        await this.#keepIfBest(path, { kind: 'database', name: path });
       }, this.problems);
       if (isIntact) continue;
       const previous = join(scratchDir, `previous-${position}`);
-      await this.#passes(async () => {
+      await this.#runCatchingDamage(async () => {
         if (!(await copyPreviousCommit(path, previous, signal))) return;
-        await this.#offer(previous, { kind: 'previous-commit', name: path });
+        await this.#keepIfBest(previous, { kind: 'previous-commit', name: path });
       }, []);
       if (this.best?.path !== previous) await rm(previous, { force: true });
     }
@@ -203,7 +203,7 @@ class BaseSearch {
     if (fulls === undefined || reachedIndex >= (this.#log.runs.at(-1)?.at(-1)?.index ?? 0)) return undefined;
     for await (const { key, path } of fulls(this.#log.clusterId)) {
       let base: Base | undefined;
-      await this.#passes(async () => {
+      await this.#runCatchingDamage(async () => {
         this.#fullIndex ??= Number(readStoreInfoAt(path).consistentIndex);
         base = await openBase(path, this.#log, { isBackup: true, signal });
       }, []);
@@ -227,17 +227,18 @@ class BaseSearch {
     return { path, info: readStoreInfoAt(path), source, appliedEntries: entries.length, end: { index, term }, doubts };
   }
 
-  async #offer(path: string, source: SalvagedState['source']): Promise<void> {
+  async #keepIfBest(path: string, source: SalvagedState['source']): Promise<void> {
     const base = await openBase(path, this.#log, { isBackup: false, signal: this.#options.signal });
     if (base.end.index > (this.best?.end.index ?? 0)) this.best = { ...base, source };
   }
 
   /** Runs `work`. If it finds damage, this adds the damage to `problems` and returns false. */
-  async #passes(work: () => Promise<void>, problems: string[]): Promise<boolean> {
+  async #runCatchingDamage(work: () => Promise<void>, problems: string[]): Promise<boolean> {
     try {
       await work();
       return true;
     } catch (error) {
+      // Exit code 4 means damaged data.
       if (!isEtcdOpsError(error) || error.exitCode !== 4) throw error;
       problems.push(describeError(error));
       return false;

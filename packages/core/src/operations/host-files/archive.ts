@@ -82,23 +82,23 @@ export async function unpackHostFiles(name: string, packed: Buffer): Promise<Hos
 
 function fileOf(header: Headers, content: Buffer): HostFile {
   const { name, type, mode = 0, linkname, pax } = header;
-  const number = (key: string): number => {
+  const readPaxNumber = (key: string): number => {
     const value = Number(pax?.[key]);
     if (!Number.isFinite(value)) throw new Error(`${name} has no ${key}`);
     return value;
   };
-  const raw = (key: string, text: string): Buffer =>
+  const readName = (key: string, text: string): Buffer =>
     pax?.[key] === undefined ? Buffer.from(text) : Buffer.from(pax[key], 'base64');
   const facts = {
-    path: raw(RAW_PATH, name.replace(/\/$/, '')),
+    path: readName(RAW_PATH, name.replace(/\/$/, '')),
     mode: mode & 0o7777,
-    uid: number('uid'),
-    gid: number('gid'),
-    mtime: number('mtime'),
+    uid: readPaxNumber('uid'),
+    gid: readPaxNumber('gid'),
+    mtime: readPaxNumber('mtime'),
   };
   if (type === 'directory') return { ...facts, type };
   if (type === 'file') return { ...facts, type, content };
-  if (type === 'symlink') return { ...facts, type, target: raw(RAW_LINK, linkname ?? '') };
+  if (type === 'symlink') return { ...facts, type, target: readName(RAW_LINK, linkname ?? '') };
   throw new Error(`${name} has the unsupported file type ${type}`);
 }
 

@@ -63,7 +63,7 @@ export async function readHostFiles(paths: readonly string[], exclude: readonly 
 
 class Reader {
   readonly files: HostFile[] = [];
-  readonly #seen = new Map<string, { path: Buffer; stats: string }>();
+  readonly #fingerprints = new Map<string, { path: Buffer; stats: string }>();
   readonly #beganMs = Date.now();
   readonly #exclude: readonly string[];
   #bytes = 0;
@@ -75,21 +75,22 @@ class Reader {
   async addNamed(given: string): Promise<void> {
     const path = Buffer.from(resolve(given));
     const stats = await lstat(path, { bigint: true }).catch((error: unknown) => {
-      throw missingOr(path, error);
+      throw missingOrUnreadable(path, error);
     });
     await this.#add(path, stats);
     if (!stats.isSymbolicLink()) return;
     const target = await realpath(path, { encoding: 'buffer' }).catch((error: unknown) => {
-      throw missingOr(path, error);
+      throw missingOrUnreadable(path, error);
     });
     await this.#add(target, await lstat(target, { bigint: true }));
   }
 
   /** Checks that nothing has changed since it was read. Directories are compared too, so this also detects added and deleted files. */
   async assertUnchanged(): Promise<void> {
-    for (const { path, stats } of this.#seen.values()) {
-      const now = await lstat(path, { bigint: true }).catch(() => undefined);
-      const isAtRest = now !== undefined && fingerprint(now) === stats && !this.#isRecent(now.ctimeMs);
+    for (const { path, stats } of this.#fingerprints.values()) {
+      const currentStats = await lstat(path, { bigint: true }).catch(() => undefined);
+      const isAtRest =
+        currentStats !== undefined && fingerprint(currentStats) === stats && !this.#isRecent(currentStats.ctimeMs);
       if (!isAtRest) throw new ChangedError(shown(path));
     }
   }
@@ -105,9 +106,9 @@ class Reader {
 
   async #add(path: Buffer, stats: BigIntStats): Promise<void> {
     const name = path.toString('latin1');
-    if (this.#seen.has(name)) return;
-    this.#seen.set(name, { path, stats: fingerprint(stats) });
-    if (this.#seen.size > HOST_FILES_MAX) throw tooMuch(path, `there are more than ${HOST_FILES_MAX} files`);
+    if (this.#fingerprints.has(name)) return;
+    this.#fingerprints.set(name, { path, stats: fingerprint(stats) });
+    if (this.#fingerprints.size > HOST_FILES_MAX) throw tooMuch(path, `there are more than ${HOST_FILES_MAX} files`);
     const facts = {
       path: path.subarray(1),
       mode: Number(stats.mode & 0o7777n),
@@ -121,6 +122,7 @@ class Reader {
       });
       this.files.push({ ...facts, type: 'symlink', target });
     } else if (stats.isDirectory()) {
+      // The root directory `/` gets no entry, because its name in the archive would be empty.
       if (path.length > 1) this.files.push({ ...facts, type: 'directory' });
       await this.#addFolder(path);
     } else if (stats.isFile()) {
@@ -197,7 +199,7 @@ function tooMuch(path: Buffer, why: string): Error {
 }
 
 /** Builds the error for a path that the user specified, but that is missing or unreadable. */
-function missingOr(path: Buffer, error: unknown): Error {
+function missingOrUnreadable(path: Buffer, error: unknown): Error {
   if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unreadable(path, error);
   return refusedFile(shown(path), { problem: 'missing', why: 'it does not exist' });
 }

@@ -105,14 +105,14 @@ export function chooseHostFiles(
     if (target.kind === 'revision') return revision <= target.revision;
     return target.kind === 'latest' || reachedMsOf(full) <= target.timeMs;
   };
-  const found = inventory.timelines
+  const ofAllHosts = inventory.timelines
     .flatMap(({ fulls }) => fulls)
     .filter(isWanted)
     .flatMap(({ hostFiles = [] }) => hostFiles);
-  const own = found.filter((entry) => entry.host === host);
-  const chosen = own.findLast(({ changedAtMs = 0 }) => changedAtMs <= changedByMs) ?? own[0];
+  const ofHost = ofAllHosts.filter((entry) => entry.host === host);
+  const chosen = ofHost.findLast(({ changedAtMs = 0 }) => changedAtMs <= changedByMs) ?? ofHost[0];
   if (chosen !== undefined) return chosen;
-  const hosts = [...new Set(found.map((entry) => entry.host))].toSorted();
+  const hosts = [...new Set(ofAllHosts.map((entry) => entry.host))].toSorted();
   const { cluster } = inventory;
   throw new EtcdOpsError('HOST_FILES_MISSING', {
     message: `The backups of ${cluster} contain no files of the host ${host}${hosts.length === 0 ? '' : `. They contain files only of ${hosts.join(', ')}`}`,

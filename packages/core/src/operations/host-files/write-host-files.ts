@@ -58,11 +58,11 @@ export async function writeHostFiles(
     const folders = files
       .filter(({ type }) => type === 'directory')
       .toSorted((one, two) => Buffer.compare(one.path, two.path));
-    const made: { folder: HostFile; path: Buffer }[] = [];
+    const createdFolders: { folder: HostFile; path: Buffer }[] = [];
     try {
       for (const folder of folders) {
         const path = await tree.makeFolder(folder.path);
-        if (path !== undefined) made.push({ folder, path });
+        if (path !== undefined) createdFolders.push({ folder, path });
       }
       // Links are created last, so that no file can be written through one of them.
       for (const file of missing.filter(({ type }) => type === 'file')) await tree.writeFile(file, overwrite);
@@ -70,7 +70,7 @@ export async function writeHostFiles(
     } finally {
       // Set the modes and times of directories last, because a directory may be read-only, and writing into it changes its time. Set them
       // even if writing a file has failed, because a retry would skip the directories that already exist.
-      for (const { folder, path } of made.toReversed()) await tree.finish(path, folder);
+      for (const { folder, path } of createdFolders.toReversed()) await tree.finish(path, folder);
     }
     return { written: missing.length, unchanged: files.length - folders.length - missing.length };
   } catch (error) {
@@ -88,11 +88,13 @@ async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: b
   const missing: HostFile[] = [];
   const occupied: Buffer[] = [];
   for (const file of files) {
-    const found = await tree.find(file);
-    if (file.type === 'directory' ? found === 'other' : found === 'folder' || (found === 'other' && !overwrite)) {
+    const existing = await tree.find(file);
+    if (
+      file.type === 'directory' ? existing === 'other' : existing === 'folder' || (existing === 'other' && !overwrite)
+    ) {
       occupied.push(file.path);
     }
-    if (file.type !== 'directory' && found !== 'same') missing.push(file);
+    if (file.type !== 'directory' && existing !== 'same') missing.push(file);
   }
   if (occupied.length === 0) return missing;
   const more = occupied.length > SHOWN_MAX ? ` and ${occupied.length - SHOWN_MAX} more` : '';
@@ -191,15 +193,15 @@ class Tree {
 
   /**
    * Resolves the parent directory of a path. Existing symbolic links are followed as long as they stay inside the target directory. Returns
-   * undefined if the parent is missing and `make` is false.
+   * undefined if the parent is missing and `createsMissing` is false.
    */
-  async #parent(path: Buffer, make: boolean): Promise<Buffer | undefined> {
+  async #parent(path: Buffer, createsMissing: boolean): Promise<Buffer | undefined> {
     let targetPath = this.root;
     for (const part of partsOf(path).slice(0, -1)) {
       const next = join(targetPath, part);
       const stats = await lstat(next).catch(orMissing);
       if (stats === undefined) {
-        if (!make) return undefined;
+        if (!createsMissing) return undefined;
         await mkdir(next, { mode: 0o755 });
         targetPath = next;
         continue;

@@ -22,10 +22,7 @@ export interface InspectMemberOptions extends InspectStoreOptions {
   walDir?: string | undefined;
 }
 
-/**
- * Checks a data directory by the rules that etcd applies at startup, and reads all of its parts. If a running etcd has the directory open,
- * nothing is read.
- */
+/** Checks a data directory by etcd's startup rules, and reads all of its parts. Nothing is read if a running etcd has it open. */
 export async function inspectMember(options: InspectMemberOptions): Promise<InspectedMember> {
   const { signal, onProgress } = options;
   const dataDir = resolve(options.dataDir);
@@ -35,23 +32,24 @@ export async function inspectMember(options: InspectMemberOptions): Promise<Insp
   if (state.kind !== 'healthy' && state.kind !== 'broken') return inspected;
   const snapDir = join(dataDir, 'member', 'snap');
   const walDir = options.walDir === undefined ? join(dataDir, 'member', 'wal') : resolve(options.walDir);
-  const part = async <Part>(path: string, read: () => Promise<Part> | Part): Promise<Part | undefined> => {
+  const readPart = async <Part>(path: string, read: () => Promise<Part> | Part): Promise<Part | undefined> => {
     if (!existsSync(path)) return undefined;
     try {
       return await read();
     } catch (error) {
+      // Exit code 4 means damaged data.
       if (!isEtcdOpsError(error) || error.exitCode !== 4) throw error;
       inspected.damages.push(error);
       return undefined;
     }
   };
   const database = join(snapDir, 'db');
-  const store = await part(database, () => inspectStore(database, { signal, onProgress }));
-  const wal = await part(walDir, async () => {
+  const store = await readPart(database, () => inspectStore(database, { signal, onProgress }));
+  const wal = await readPart(walDir, async () => {
     const segments = listWalSegments(walDir);
     return segments.length === 0 ? undefined : await inspectWal(segments, signal);
   });
-  const snapshot = await part(snapDir, () => {
+  const snapshot = await readPart(snapDir, () => {
     const newest = listSnapFiles(snapDir).usable[0];
     return newest === undefined ? undefined : inspectRaftSnapshot(newest.path);
   });

@@ -43,12 +43,12 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
   });
   const { hardState, lastIndex, torn } = summary;
   if (torn !== undefined) refuseDamagedLength(torn);
-  const reached = Math.max(lastIndex ?? 0, ...summary.snapshots.map(({ index }) => index));
+  const logEnd = Math.max(lastIndex ?? 0, ...summary.snapshots.map(({ index }) => index));
   // Check that the log contains all committed entries. Skip the check if the log has no entries at all. That is normal for a new WAL
   // segment, which contains only a copy of raft's HardState.
-  if (hardState !== undefined && lastIndex !== undefined && hardState.commit > reached) {
+  if (hardState !== undefined && lastIndex !== undefined && hardState.commit > logEnd) {
     throw new EtcdOpsError('WAL_DAMAGED', {
-      message: `${segments.at(-1)?.path}: the log marks entry ${hardState.commit} as committed, but ends at ${reached}`,
+      message: `${segments.at(-1)?.path}: the log marks entry ${hardState.commit} as committed, but ends at ${logEnd}`,
     });
   }
   return { ...summary, ...counts };

@@ -14,10 +14,7 @@ import { isOutOfSpace } from '../../disk/describe-shortage.ts';
 
 export interface PlainDatabaseOptions extends Omit<RecognisedFile, 'kind'> {
   identities?: Identities | undefined;
-  /**
-   * The size of the decompressed database according to the manifest. It limits how much is written to disk when a malformed file is
-   * unpacked.
-   */
+  /** The size of the decompressed database according to the manifest. It limits how much a malformed file can write to disk. */
   plainBytes?: number | undefined;
   tempDir?: string | undefined;
   signal?: AbortSignal | undefined;
@@ -59,12 +56,12 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
     const decompress = decompressStream(codec, { plainBytesMax });
     const sink = await newFileSink(plain, { highWaterMark: CHUNK_BYTES });
     if (archive !== undefined) return await pipeline(unpackSnapshot(path), sink, { signal });
-    const inside = (content: AsyncIterable<Buffer>): AsyncIterable<Buffer> => unpackSnapshot(path, content);
+    const extractSnapshot = (content: AsyncIterable<Buffer>): AsyncIterable<Buffer> => unpackSnapshot(path, content);
     const source = createReadStream(path, { highWaterMark: CHUNK_BYTES });
     let done = 0;
     source.on('data', (chunk) => onProgress?.('unpack', (done += chunk.length), bytes));
-    if (encryption === undefined) await pipeline(source, decompress, inside, sink, { signal });
-    else await pipeline(source, decryptStage(path, identities), decompress, inside, sink, { signal });
+    if (encryption === undefined) await pipeline(source, decompress, extractSnapshot, sink, { signal });
+    else await pipeline(source, decryptStage(path, identities), decompress, extractSnapshot, sink, { signal });
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (signal?.aborted === true) {

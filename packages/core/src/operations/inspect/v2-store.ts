@@ -22,23 +22,24 @@ interface V2Node {
  * that field. Source: etcd server/etcdserver/api/v2store/node.go.
  */
 export function v2KeysOf(json: Buffer): V2Keys {
-  const found: V2Keys = { keys: 0, examples: [] };
-  if (json.length === 0) return found;
+  const userKeys: V2Keys = { keys: 0, examples: [] };
+  if (json.length === 0) return userKeys;
   const root = childrenOf(asObject(asObject(JSON.parse(json.toString('utf8')))['Root']));
-  const open: { path: string; node: Record<string, unknown> }[] = [];
-  if (root !== undefined && Object.hasOwn(root, USER_ROOT)) open.push({ path: '', node: asObject(root[USER_ROOT]) });
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+  const unvisited: { path: string; node: Record<string, unknown> }[] = [];
+  if (root !== undefined && Object.hasOwn(root, USER_ROOT))
+    unvisited.push({ path: '', node: asObject(root[USER_ROOT]) });
+  for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
     const children = childrenOf(next.node);
     if (children === undefined) {
-      found.keys++;
-      if (found.examples.length < EXAMPLES_MAX) found.examples.push(next.path);
+      userKeys.keys++;
+      if (userKeys.examples.length < EXAMPLES_MAX) userKeys.examples.push(next.path);
       continue;
     }
     for (const [name, node] of Object.entries(children).toReversed()) {
-      open.push({ path: `${next.path}/${name}`, node: asObject(node) });
+      unvisited.push({ path: `${next.path}/${name}`, node: asObject(node) });
     }
   }
-  return found;
+  return userKeys;
 }
 
 /**

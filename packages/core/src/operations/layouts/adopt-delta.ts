@@ -12,9 +12,7 @@ import { eventsToDeltas } from './events-to-deltas.ts';
 import { readDeltaJson, writeNewFile } from './foreign-bytes.ts';
 import type { ForeignObject } from './foreign-repository.ts';
 
-/**
- * A delta of another backup tool that exceeds this size is imported as several etcd-ops deltas, because each of those is built in memory.
- */
+/** Another tool's delta that exceeds this size is imported as several etcd-ops deltas, because each of those is built in memory. */
 const DELTA_BYTES_TARGET = 16 * 1024 * 1024;
 
 /** The etcd-ops repository into which the backups of another tool are imported. */

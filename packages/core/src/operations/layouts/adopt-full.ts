@@ -20,7 +20,7 @@ import { decompressed, writeNewFile } from './foreign-bytes.ts';
 import { boundedDatabase } from './packed-snapshot.ts';
 import type { ForeignCodec } from './snapshot-name.ts';
 
-const NEVER = new AbortController().signal;
+const NEVER_ABORTED = new AbortController().signal;
 
 /** A full snapshot that another tool took. It may have any file name. */
 export interface ForeignFull {
@@ -66,8 +66,8 @@ export function importIdOf(key: string): string {
  */
 export function targetOfStore(info: Pick<StoreInfo, 'storageVersion' | 'clusterVersion' | 'term'>): EtcdTarget {
   const written = info.storageVersion ?? info.clusterVersion;
-  const known = written === undefined ? undefined : targetOfVersion(written);
-  if (known !== undefined && (known !== '3.4' || info.term === undefined)) return known;
+  const storedLine = written === undefined ? undefined : targetOfVersion(written);
+  if (storedLine !== undefined && (storedLine !== '3.4' || info.term === undefined)) return storedLine;
   return info.term === undefined ? '3.4' : '3.5';
 }
 
@@ -123,18 +123,18 @@ async function storeFull(
   path: string,
   { key: foreignKey, timeline, createdAtMs }: ForeignFull,
   { hashes, runs, info }: CheckedFull,
-  { store, cluster, clusterId, packing, signal = NEVER }: AdoptTarget,
+  { store, cluster, clusterId, packing, signal = NEVER_ABORTED }: AdoptTarget,
 ): Promise<AdoptedFull> {
   const plain = { path, bytes: hashes.bytes, sha256: hashes.sha256, runs, isReadBack: true };
   const stored = await packFile(plain, { target: `${path}.packed`, packing, signal });
   const { codec, recipients } = packing;
   const { revision, compactRevision, lastRevisionDigest: digest, lastRevisionRows } = info;
   const facts = { cluster, timeline, revision, codec };
-  const taken = { ...facts, createdAtMs, ...encryptionOfPacking(packing) };
+  const keyFields = { ...facts, createdAtMs, ...encryptionOfPacking(packing) };
   // Other tools put only whole seconds into their file names, so two snapshots can have the same revision and time. Add milliseconds to the
   // time until the object name is unused, so that neither snapshot overwrites the other.
-  while ((await store.stat(manifestKey(fullKey(taken)))) !== undefined) taken.createdAtMs++;
-  const key = fullKey(taken);
+  while ((await store.stat(manifestKey(fullKey(keyFields)))) !== undefined) keyFields.createdAtMs++;
+  const key = fullKey(keyFields);
   const manifest: FullManifest = {
     version: 1,
     kind: 'full',
@@ -145,8 +145,8 @@ async function storeFull(
     clusterId: clusterId.toString(16),
     memberId: '0',
     etcdVersion: info.storageVersion ?? `${targetOfStore(info)}.0`,
-    createdAt: new Date(taken.createdAtMs).toISOString(),
-    finishedAt: new Date(taken.createdAtMs).toISOString(),
+    createdAt: new Date(keyFields.createdAtMs).toISOString(),
+    finishedAt: new Date(keyFields.createdAtMs).toISOString(),
     ...(recipients === undefined ? {} : { encryption: { format: 'age', recipients: [...recipients.fingerprints] } }),
     ...checksumFields(plain, stored, packing),
     authRevision: Number(info.authRevision),

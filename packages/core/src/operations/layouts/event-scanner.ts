@@ -7,7 +7,7 @@ import { JsonCursor, NEED_MORE } from './json-cursor.ts';
  * longer.
  */
 const EVENT_BYTES_MAX = 256 * 1024 * 1024;
-const NOTHING = Buffer.alloc(0);
+const EMPTY = Buffer.alloc(0);
 const [OPEN_BRACKET, CLOSE_BRACKET, COMMA] = [0x5b, 0x5d, 0x2c];
 /** The value of DELETE in etcd's mvccpb.Event.EventType. */
 const DELETE = 1n;
@@ -33,11 +33,8 @@ export class EventScanner {
   #pendingBytes = 0;
   /** Offset of `#pending` in the whole delta. */
   #base = 0;
-  /**
-   * The number of bytes to wait for before parsing again. Without this threshold, a large event would be parsed again for each of its
-   * chunks.
-   */
-  #wanted = 1;
+  /** Without this threshold, a large event would be parsed again for each of its chunks. */
+  #bytesBeforeNextParse = 1;
   #state: 'begin' | 'first' | 'next' | 'end' = 'begin';
 
   constructor(options: { eventBytesMax?: number } = {}) {
@@ -48,35 +45,35 @@ export class EventScanner {
   *push(chunk: Buffer): Generator<KeyEvent, void, undefined> {
     this.#pending.push(chunk);
     this.#pendingBytes += chunk.length;
-    if (this.#pendingBytes < this.#wanted) return;
+    if (this.#pendingBytes < this.#bytesBeforeNextParse) return;
     const bytes = this.#pending.length === 1 ? chunk : Buffer.concat(this.#pending);
     const cursor = new JsonCursor(bytes, 0, this.#base);
-    let done = 0;
+    let parsedBytes = 0;
     try {
       for (;;) {
         const event = this.#step(cursor);
-        done = cursor.position;
+        parsedBytes = cursor.position;
         if (event !== undefined) yield event;
       }
     } catch (error) {
       if (error !== NEED_MORE) throw error;
     }
-    const rest = bytes.subarray(done);
+    const rest = bytes.subarray(parsedBytes);
     this.#pending = [rest];
     this.#pendingBytes = rest.length;
-    this.#base += done;
+    this.#base += parsedBytes;
     if (rest.length > this.#eventBytesMax) {
       throw new EtcdOpsError('LIMIT_EXCEEDED', {
         message: `The event at byte ${this.#base} has more than ${this.#eventBytesMax} bytes`,
       });
     }
-    this.#wanted = done === 0 ? Math.min(rest.length * 2, this.#eventBytesMax + 1) : 1;
+    this.#bytesBeforeNextParse = parsedBytes === 0 ? Math.min(rest.length * 2, this.#eventBytesMax + 1) : 1;
   }
 
   /** Call after the last chunk. */
   *finish(): Generator<KeyEvent, void, undefined> {
-    this.#wanted = 1;
-    yield* this.push(NOTHING);
+    this.#bytesBeforeNextParse = 1;
+    yield* this.push(EMPTY);
     if (this.#state === 'end') return;
     throw new EtcdOpsError('DELTA_DAMAGED', {
       message: `JSON, byte ${this.#base}: the list of events is truncated`,
@@ -126,7 +123,14 @@ function readEvent(cursor: JsonCursor): KeyEvent {
 }
 
 function readKeyValue(cursor: JsonCursor): KeyValue {
-  const kv: KeyValue = { key: NOTHING, createRevision: 0, modRevision: 0, version: 0, value: NOTHING, lease: 0n };
+  const kv: KeyValue = {
+    key: EMPTY,
+    createRevision: 0,
+    modRevision: 0,
+    version: 0,
+    value: EMPTY,
+    lease: 0n,
+  };
   cursor.object((name) => {
     if (name === 'key') kv.key = cursor.base64();
     else if (name === 'value') kv.value = cursor.base64();

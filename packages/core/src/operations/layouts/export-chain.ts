@@ -50,21 +50,21 @@ export function planExport(
   const { upTo, onlyNewest, target } = options;
   const targetTimelines = target?.inventory.timelines ?? [];
   const coverage = new DeltaCoverage(deltas);
-  const usable = newestOfEach(fulls.filter(({ revision }) => revision <= upTo));
-  const end = Math.min(upTo, Math.max(...usable.map(({ revision }) => coverage.reachFrom(revision))));
-  const known = Math.max(
+  const usable = newestPerRevision(fulls.filter(({ revision }) => revision <= upTo));
+  const exportEnd = Math.min(upTo, Math.max(...usable.map(({ revision }) => coverage.reachFrom(revision))));
+  const targetEnd = Math.max(
     0,
     ...targetTimelines.flatMap((one) => [
       ...one.fulls.map((full) => full.revision),
       ...one.deltas.map(({ last }) => last),
     ]),
   );
-  const head = Math.max(...fulls.map(({ revision }) => coverage.reachFrom(revision)));
-  if (known > head) {
+  const sourceEnd = Math.max(...fulls.map(({ revision }) => coverage.reachFrom(revision)));
+  if (targetEnd > sourceEnd) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: {
-        en: `The target already contains revision ${known}, but the backup history (timeline) to export ends at revision ${head}`,
-        zh: `目标中已有 revision ${known}，而该时间线止于 ${head}`,
+        en: `The target already contains revision ${targetEnd}, but the backup history (timeline) to export ends at revision ${sourceEnd}`,
+        zh: `目标中已有 revision ${targetEnd}，而该时间线止于 ${sourceEnd}`,
       },
       remedy: {
         en: 'The target contains backups of another cluster or timeline. Export into an empty directory.',
@@ -78,10 +78,10 @@ export function planExport(
       .toSorted((left, right) => left.first - right.first || left.last - right.last),
   );
   const links = usable.map((full, index) => {
-    const next = usable[index + 1]?.revision ?? end;
+    const next = usable[index + 1]?.revision ?? exportEnd;
     const to = Math.max(full.revision, Math.min(next, coverage.reachFrom(full.revision)));
-    const isThere = targetTimelines.some((one) => one.fulls.some(({ revision }) => revision === full.revision));
-    return { full, writesFull: !isThere, to, reached: Math.min(to, targetCoverage.reachFrom(full.revision)) };
+    const isInTarget = targetTimelines.some((one) => one.fulls.some(({ revision }) => revision === full.revision));
+    return { full, writesFull: !isInTarget, to, reached: Math.min(to, targetCoverage.reachFrom(full.revision)) };
   });
   return onlyNewest ? links.slice(-1) : links;
 }
@@ -137,7 +137,7 @@ export async function exportChain(links: readonly ExportLink[], options: ExportO
 }
 
 /** Keeps only the newest of several full snapshots of one revision. */
-function newestOfEach(fulls: readonly FullEntry[]): FullEntry[] {
+function newestPerRevision(fulls: readonly FullEntry[]): FullEntry[] {
   return fulls.filter((full, index) => fulls[index + 1]?.revision !== full.revision);
 }
 

@@ -66,8 +66,8 @@ export async function planImport(job: ImportJob, { store, cluster, signal }: Ado
   );
   const coverage = new Map(inventory.timelines.map(({ timeline, deltas }) => [timeline, new DeltaCoverage(deltas)]));
   const timelineOf = numberTimelines(job.items, inventory, there);
-  return job.items.map((found) => {
-    const item = { ...found, timeline: timelineOf.get(found.timeline)! };
+  return job.items.map((sourceItem) => {
+    const item = { ...sourceItem, timeline: timelineOf.get(sourceItem.timeline)! };
     const isThere =
       item.kind === 'full'
         ? there.has(importIdOf(item.key))
@@ -90,17 +90,17 @@ function numberTimelines(
 ): Map<number, number> {
   const numbers = new Map<number, number>();
   let newest = timelines.at(-1)?.timeline ?? 0;
-  let end = Math.max(0, ...(timelines.at(-1) === undefined ? [] : chains(timelines.at(-1)!).map(({ to }) => to)));
+  let targetEnd = Math.max(0, ...(timelines.at(-1) === undefined ? [] : chains(timelines.at(-1)!).map(({ to }) => to)));
   for (const timeline of [...new Set(items.map((item) => item.timeline))].toSorted((left, right) => left - right)) {
     const fulls = items.filter((item) => item.kind === 'full' && item.timeline === timeline);
-    const known = fulls.map(({ key }) => there.get(importIdOf(key))).find((number) => number !== undefined);
-    const begins = Math.min(...fulls.map(({ last }) => last));
+    const importedAs = fulls.map(({ key }) => there.get(importIdOf(key))).find((number) => number !== undefined);
+    const firstRevision = Math.min(...fulls.map(({ last }) => last));
     // When a single snapshot file is imported, its revision is given as 0, because it is unknown until the file is read.
-    const continues = newest > 0 && numbers.size === 0 && (begins === 0 || begins >= end);
-    const number = known ?? (continues ? newest : newest + 1);
+    const continues = newest > 0 && numbers.size === 0 && (firstRevision === 0 || firstRevision >= targetEnd);
+    const number = importedAs ?? (continues ? newest : newest + 1);
     numbers.set(timeline, number);
     newest = Math.max(newest, number);
-    end = Infinity;
+    targetEnd = Infinity;
   }
   return numbers;
 }
@@ -169,9 +169,9 @@ async function writeRecords(
   await putOnce(store, clusterRecordKey(cluster), record, options);
   const timelines = [...new Set(plan.map(({ item }) => item.timeline))].toSorted((left, right) => left - right);
   for (const timeline of timelines) {
-    const own = plan.filter(({ item }) => item.timeline === timeline).map(({ item }) => item);
-    const before = plan.filter(({ item }) => item.timeline === timeline - 1).map(({ item }) => item);
-    const started = Math.min(...own.map(createdMsOf));
+    const ofTimeline = plan.filter(({ item }) => item.timeline === timeline).map(({ item }) => item);
+    const ofPreviousTimeline = plan.filter(({ item }) => item.timeline === timeline - 1).map(({ item }) => item);
+    const started = Math.min(...ofTimeline.map(createdMsOf));
     const facts = {
       version: 1,
       kind: 'timeline',
@@ -179,13 +179,13 @@ async function writeRecords(
       clusterId: id,
       startedAt: new Date(started).toISOString(),
     } as const;
-    const previous = Math.max(0, ...before.map(({ last }) => last));
+    const previous = Math.max(0, ...ofPreviousTimeline.map(({ last }) => last));
     const bytes = encodeTimelineRecord(
       timeline === 1
         ? { ...facts, startedAtRevision: 0, cause: 'first' }
         : {
             ...facts,
-            startedAtRevision: Math.min(...own.map(({ last }) => last)),
+            startedAtRevision: Math.min(...ofTimeline.map(({ last }) => last)),
             cause: 'fork',
             previousTimeline: timeline - 1,
             previousRevision: previous,

@@ -26,7 +26,7 @@ class LzwDecoder {
   #width = WIDTH_MIN;
   /** The highest code in the table. The next entry that is defined gets the code after it. */
   #highest = END;
-  #last: number | undefined;
+  #previousCode: number | undefined;
   #ended = false;
 
   get hasEnded(): boolean {
@@ -62,29 +62,31 @@ class LzwDecoder {
     if (code === CLEAR) {
       this.#width = WIDTH_MIN;
       this.#highest = END;
-      this.#last = undefined;
+      this.#previousCode = undefined;
       return 0;
     }
     if (code === END) {
       this.#ended = true;
       return 0;
     }
-    if (code > this.#highest + (this.#last === undefined ? 0 : 1)) throw damaged(`the code ${code} is not defined`);
+    if (code > this.#highest + (this.#previousCode === undefined ? 0 : 1))
+      throw damaged(`the code ${code} is not defined`);
+    // A code may name the entry that this step defines. It then stands for the previous bytes, followed by their first byte.
     const isNew = code > this.#highest;
     let length = isNew ? 1 : 0;
-    let walk = isNew ? this.#last! : code;
+    let walk = isNew ? this.#previousCode! : code;
     for (; walk > END; walk = this.#prefix[walk]!) this.#stack[length++] = this.#suffix[walk]!;
     this.#stack[length++] = walk;
     if (isNew) this.#stack[0] = walk;
     this.#define(walk);
-    this.#last = code;
+    this.#previousCode = code;
     return length;
   }
 
   #define(firstByte: number): void {
-    if (this.#last === undefined || this.#highest + 1 >= TABLE_LENGTH) return;
+    if (this.#previousCode === undefined || this.#highest + 1 >= TABLE_LENGTH) return;
     this.#highest++;
-    this.#prefix[this.#highest] = this.#last;
+    this.#prefix[this.#highest] = this.#previousCode;
     this.#suffix[this.#highest] = firstByte;
     if (this.#highest + 1 >= 1 << this.#width && this.#width < WIDTH_MAX) this.#width++;
   }

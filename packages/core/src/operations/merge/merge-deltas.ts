@@ -105,11 +105,11 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const encryptionField = recipients === undefined ? {} : { encryption: 'age' as const };
   const name = { cluster: job.cluster, timeline: job.timeline, first, last, lastObservedMs, ...encryptionField };
   const key = deltaKey(name);
-  const sum = { key, inputs: job.inputs.length, inputBytes: job.bytes, rows: facts.rowCount, first, last };
+  const summary = { key, inputs: job.inputs.length, inputBytes: job.bytes, rows: facts.rowCount, first, last };
   const spoolDir = scratch;
-  const there = await entryOf(store, { ...name, key });
-  if (there !== undefined && (await isIntact(there, { spoolDir, writtenSha256: facts.sha256 }, options))) {
-    return { ...sum, outcome: 'exists', bytes: there.bytes };
+  const existing = await entryOf(store, { ...name, key });
+  if (existing !== undefined && (await isIntact(existing, { spoolDir, writtenSha256: facts.sha256 }, options))) {
+    return { ...summary, outcome: 'exists', bytes: existing.bytes };
   }
   const aborting = signal === undefined ? {} : { signal };
   if (recipients === undefined) await store.putFile(key, path, { move: true, ...aborting });
@@ -127,7 +127,7 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
     if (error instanceof DamagedObjectError) await store.delete([key]).catch(() => undefined);
     throw error;
   }
-  return { ...sum, outcome: 'created', bytes: stored.bytes };
+  return { ...summary, outcome: 'created', bytes: stored.bytes };
 }
 
 /** Encrypts the merged delta with age, and adds the header fields that stay unencrypted. */
@@ -189,7 +189,7 @@ async function writeMerged(
   };
   const yielder = new Yielder({ signal });
   const leases = new MergedLeases();
-  const between = await recordsBetween(job, options);
+  const leaseObjects = await readUnmergedLeases(job, options);
   let encoder: DeltaEncoder | undefined;
   let clusterId: bigint | undefined;
   const fetched = fetchDeltas({
@@ -207,14 +207,15 @@ async function writeMerged(
       encoder ??= newEncoder(reader, options, parts);
       clusterId ??= reader.facts.clusterId;
       requireSameHistory(entry, reader, clusterId);
-      const reached = Math.max(first - 1, encoder.lastRevision);
-      for await (const block of reader.rowBlocks({ fromRevision: reached + 1, toRevision: last, signal })) {
-        encoder.addRows(block, block.firstRowAbove(reached), block.firstRowAbove(last));
+      const mergedUpTo = Math.max(first - 1, encoder.lastRevision);
+      for await (const block of reader.rowBlocks({ fromRevision: mergedUpTo + 1, toRevision: last, signal })) {
+        encoder.addRows(block, block.firstRowAbove(mergedUpTo), block.firstRowAbove(last));
         if (parts.length >= PARTS_PER_WRITE) await writeParts();
         await yielder.tick(block.bytes.length);
       }
       leases.add(await reader.leases());
-      while ((between[0]?.revision ?? Infinity) <= reader.facts.lastRevision) leases.add(between.shift()!.records);
+      while ((leaseObjects[0]?.revision ?? Infinity) <= reader.facts.lastRevision)
+        leases.add(leaseObjects.shift()!.records);
       for (const { revision, observedMs } of await reader.times()) {
         if (revision >= first && revision <= last) encoder.addTime(revision, observedMs);
       }
@@ -237,13 +238,13 @@ async function writeMerged(
  * Reads the lease records that were captured while no key changed, sorted by revision. If an input delta is itself the result of a merge,
  * it may already contain these records.
  */
-async function recordsBetween({ leases, inputs }: MergeJob, options: MergeOptions): Promise<LeaseObject[]> {
+async function readUnmergedLeases({ leases, inputs }: MergeJob, options: MergeOptions): Promise<LeaseObject[]> {
   const isFolded = (entry: LeaseEntry): boolean => inputs.some((input) => foldsIn(input, entry));
-  const between: LeaseObject[] = [];
+  const leaseObjects: LeaseObject[] = [];
   for (const entry of leases) {
-    if (!isFolded(entry)) between.push(await readStoredLeases(options.store, entry, options));
+    if (!isFolded(entry)) leaseObjects.push(await readStoredLeases(options.store, entry, options));
   }
-  return between;
+  return leaseObjects;
 }
 
 /**

@@ -88,9 +88,7 @@ interface Run {
   from: number;
   /** Sorted by last revision. */
   deltas: DeltaEntry[];
-  /**
-   * The time at which each delta was observed. The times are adjusted so that they never decrease, because the clocks of hosts may differ.
-   */
+  /** When each delta was observed. The times are adjusted so that they never decrease, because the clocks of hosts may differ. */
   timesMs: number[];
 }
 
@@ -116,10 +114,7 @@ function planRun(
   return jobs.toSorted((left, right) => left.first - right.first);
 }
 
-/**
- * Finds the deltas near a range of revisions. Callers must request the ranges in ascending order, which lets this class avoid scanning all
- * deltas for each range.
- */
+/** Finds the deltas that overlap a range of revisions. Ranges must be requested in ascending order, which avoids scanning all deltas. */
 class NearbyDeltas {
   readonly #byFirst: readonly DeltaEntry[];
   #next = 0;
@@ -160,9 +155,13 @@ function closedWindows(
 function runsOf(deltas: readonly DeltaEntry[]): Run[] {
   const byLast = deltas.toSorted((left, right) => left.last - right.last || left.first - right.first);
   return new DeltaCoverage(deltas).runs.map(({ from, to }) => {
-    const own = byLast.filter(({ first, last }) => first >= from && last <= to);
+    const ofRun = byLast.filter(({ first, last }) => first >= from && last <= to);
     let latestMs = 0;
-    return { from, deltas: own, timesMs: own.map((delta) => (latestMs = Math.max(latestMs, delta.lastObservedMs))) };
+    return {
+      from,
+      deltas: ofRun,
+      timesMs: ofRun.map((delta) => (latestMs = Math.max(latestMs, delta.lastObservedMs))),
+    };
   });
 }
 

@@ -58,10 +58,10 @@ export async function buildIndex(
   const keys = new UserKeys(file.meta.highWaterMark, file.fileBytes);
   const rows = new RowsByKey(output, keys);
   const yielder = new Yielder({ signal: options.signal });
-  await using own = new ScanBeside();
+  await using ownScan = new ScanBeside();
   let bytesDone = 0;
   options.onProgress?.(0, file.fileBytes);
-  for await (const { words, end, pageBytes } of (options.scan ?? own).batches(file, lower)) {
+  for await (const { words, end, pageBytes } of (options.scan ?? ownScan).batches(file, lower)) {
     for (let at = 0; at < end;) at = rows.add(words, at, end);
     bytesDone += pageBytes;
     options.onProgress?.(Math.min(bytesDone, file.fileBytes), file.fileBytes);
@@ -131,15 +131,15 @@ async function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number, y
   const recordsOffset = output.offset;
   const bytesOffset = recordsOffset + keys.count * KEY_BYTES;
   keys.forgetSlots();
-  const order = await sortKeysYielding(keys, yielder);
-  const inOrder = async (write: (number: number) => void): Promise<void> => {
-    for (let start = 0; start < order.length; start += WRITTEN_KEYS) {
-      order.subarray(start, start + WRITTEN_KEYS).forEach(write);
+  const sortedNumbers = await sortKeysYielding(keys, yielder);
+  const forEachKey = async (write: (number: number) => void): Promise<void> => {
+    for (let start = 0; start < sortedNumbers.length; start += WRITTEN_KEYS) {
+      sortedNumbers.subarray(start, start + WRITTEN_KEYS).forEach(write);
       await yielder.turn();
     }
   };
   let keyOffset = bytesOffset;
-  await inOrder((number) => {
+  await forEachKey((number) => {
     const address = keys.addressOf(number);
     const at = output.reserve(KEY_BYTES);
     const { view } = output;
@@ -147,7 +147,7 @@ async function writeKeys(output: AppendFile, keys: UserKeys, rowCount: number, y
     view.setFloat64(at, keyOffset, true);
     keyOffset += keys.lengthOf(number);
   });
-  await inOrder((number) => {
+  await forEachKey((number) => {
     const offset = keys.offsetOf(number);
     output.append(keys.bytes, offset, offset + keys.lengthOf(number));
   });

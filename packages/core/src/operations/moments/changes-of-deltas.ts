@@ -23,9 +23,7 @@ export interface ChangesOfDeltasOptions extends DeltaSpan {
  * It grows later if needed.
  */
 const KEYS_EXPECTED_MAX = 500_000;
-/**
- * These two values record whether a key existed at the revision `from`. That is derived from the key's first change after that revision.
- */
+/** Whether a key existed at the revision `from`. That is derived from the key's first change after that revision. */
 const ABSENT = 1;
 const PRESENT = 2;
 /** The protobuf tag of `create_revision` in a KeyValue (field 2, a varint). */

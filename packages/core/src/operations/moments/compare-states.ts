@@ -55,12 +55,12 @@ export interface CompareStatesOptions {
  */
 export async function compareStates(options: CompareStatesOptions): Promise<Comparison> {
   const { before, after, selection, open } = options;
-  const found = await compareByDeltas(options);
-  if (found !== undefined && !options.values) return found;
+  const byDeltas = await compareByDeltas(options);
+  if (byDeltas !== undefined && !options.values) return byDeltas;
   // Open the later state first, because its revision history usually contains the earlier state as well.
   const later = await open(after);
   const earlier = await open(before);
-  if (found !== undefined) return { ...found, moments: { before: earlier, after: later } };
+  if (byDeltas !== undefined) return { ...byDeltas, moments: { before: earlier, after: later } };
   const isOneHistory = before !== undefined && before.timeline === after?.timeline;
   return compareMoments(earlier, later, { selection, isOneHistory });
 }

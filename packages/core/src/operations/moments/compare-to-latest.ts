@@ -20,23 +20,23 @@ export interface CompareToLatestOptions extends CompareStatesOptions {
 export async function compareToLatest(options: CompareToLatestOptions): Promise<Comparison> {
   const { inventory, before, after, from } = options;
   const compared = await compareStates(options);
-  const first =
+  const originalPlan =
     from.kind === 'revision' && from.timeline === undefined ? planInOriginalTimeline(inventory, before) : before;
-  const ended = inventory.timelines.filter(
-    ({ timeline, fulls }) => timeline >= first.timeline && timeline < after.timeline && fulls.length > 0,
+  const endedTimelines = inventory.timelines.filter(
+    ({ timeline, fulls }) => timeline >= originalPlan.timeline && timeline < after.timeline && fulls.length > 0,
   );
-  if (ended.length === 0) return compared;
+  if (endedTimelines.length === 0) return compared;
   let { changes } = compared;
   const earlierMoments = new Map<number, Comparison['moments']>();
-  for (const { timeline } of ended.toReversed()) {
-    const end = planRestore(inventory, { kind: 'latest', timeline }, { allowOlder: true });
-    const earlier = await compareStates({
+  for (const { timeline } of endedTimelines.toReversed()) {
+    const finalState = planRestore(inventory, { kind: 'latest', timeline }, { allowOlder: true });
+    const inEndedTimeline = await compareStates({
       ...options,
-      before: timeline < before.timeline ? first : before,
-      after: end,
+      before: timeline < before.timeline ? originalPlan : before,
+      after: finalState,
     });
-    earlierMoments.set(timeline, earlier.moments);
-    changes = withEarlier(changes, earlier.changes, timeline);
+    earlierMoments.set(timeline, inEndedTimeline.moments);
+    changes = withEarlier(changes, inEndedTimeline.changes, timeline);
   }
   return { ...compared, changes, earlierMoments };
 }

@@ -22,10 +22,10 @@ export function planHistory(
   const steps: HistoryStep[] = [];
   let reached = after;
   while (reached < to) {
-    const end = Math.min(to, coverage.reachFrom(reached));
-    for (const entry of chooseDeltas(deltas, reached, end) ?? []) {
-      steps.push({ kind: 'delta', entry, after: reached, to: Math.min(entry.last, end) });
-      reached = Math.min(entry.last, end);
+    const deltasEnd = Math.min(to, coverage.reachFrom(reached));
+    for (const entry of chooseDeltas(deltas, reached, deltasEnd) ?? []) {
+      steps.push({ kind: 'delta', entry, after: reached, to: Math.min(entry.last, deltasEnd) });
+      reached = Math.min(entry.last, deltasEnd);
     }
     if (reached >= to) break;
     const gapEnd = (deltas.find(({ first }) => first > reached)?.first ?? Infinity) - 1;

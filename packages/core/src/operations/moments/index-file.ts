@@ -54,8 +54,7 @@ export class IndexFile implements Disposable {
   readonly #recordsOffset: number;
   readonly #fileBytes: number;
   readonly #windows = new Map<number, Window>();
-  /** The previous result of `lowerBound`. */
-  #latest = 0;
+  #previousLowerBound = 0;
   #open = true;
 
   private constructor(path: string, descriptor: number) {
@@ -96,7 +95,7 @@ export class IndexFile implements Disposable {
     let low = 0;
     let high = this.keyCount;
     // Most callers look up many keys in ascending order, so the search starts near the previous result.
-    for (let near = this.#latest, step = 1; near < high; near += step, step *= 2) {
+    for (let near = this.#previousLowerBound, step = 1; near < high; near += step, step *= 2) {
       if (!this.#isBelow(near, key)) high = near;
       else low = near + 1;
     }
@@ -105,7 +104,7 @@ export class IndexFile implements Disposable {
       if (this.#isBelow(middle, key)) low = middle + 1;
       else high = middle;
     }
-    this.#latest = low;
+    this.#previousLowerBound = low;
     return low;
   }
 
@@ -131,8 +130,8 @@ export class IndexFile implements Disposable {
 
   /** Returns the previous row of the same key. */
   before({ number }: IndexedRow): IndexedRow | undefined {
-    const own = HEADER_BYTES + (number - 1) * ROW_BYTES;
-    const previous = this.#window(own).view.getUint32((own % WINDOW_BYTES) + 20, true);
+    const rowOffset = HEADER_BYTES + (number - 1) * ROW_BYTES;
+    const previous = this.#window(rowOffset).view.getUint32((rowOffset % WINDOW_BYTES) + 20, true);
     if (previous === 0) return undefined;
     const offset = HEADER_BYTES + (previous - 1) * ROW_BYTES;
     const { view } = this.#window(offset);

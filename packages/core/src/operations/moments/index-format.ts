@@ -21,9 +21,7 @@ export const ROW_BYTES = 24;
 export const KEY_BYTES = 48;
 export const KEY_WORDS = KEY_BYTES / 4;
 
-/**
- * The offsets of the fields in the index's record for one key. An f64 field's offset is in units of 8 bytes, and all others in units of 4.
- */
+/** The offsets of the fields in one key's record. An f64 field's offset is in units of 8 bytes, and all others in units of 4. */
 export const KEY_ROW_BYTES = 1;
 export const KEY_MAIN = 2;
 export const KEY_LENGTH = 6;
@@ -33,7 +31,6 @@ export const KEY_SIZE = 9;
 export const KEY_PAGE = 10;
 export const KEY_NEWEST = 11;
 
-/** The index's record for one row. */
 export interface IndexedRow {
   /** The position of this row in etcd's `key` bucket, counted from 1. */
   number: number;

@@ -5,9 +5,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { buildIndex, type BuildIndexOptions } from './build-index.ts';
 import { IndexFile } from './index-file.ts';
 
-/**
- * The names of the two files in a cache entry: a restored database, and an index that maps each etcd key to its versions in that database.
- */
+/** The two files in a cache entry: a restored database, and an index that maps each etcd key to its versions in that database. */
 export const DATABASE_NAME = 'db';
 const INDEX_NAME = 'keys';
 

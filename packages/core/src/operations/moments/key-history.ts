@@ -80,7 +80,7 @@ export async function* keyHistory(
   const steps = stretches.flatMap(({ timeline, after, to }) =>
     planHistory(timeline, { after: Math.max(after, from), to: Math.min(to, until) }),
   );
-  const present = stretches.at(-1)!.timeline.timeline;
+  const currentTimeline = stretches.at(-1)!.timeline.timeline;
   const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
   const deltas = steps.flatMap((step) => (step.kind === 'delta' ? [step.entry] : []));
   const memory = new DeltaMemory(DELTA_BYTES_MAX);
@@ -95,7 +95,7 @@ export async function* keyHistory(
         step.kind === 'full'
           ? historyOfFull((await unpacked.next()).value!, step, options)
           : historyOfDelta((await fetched.next()).value!, step, options);
-      if (timeline === present) yield* entries;
+      if (timeline === currentTimeline) yield* entries;
       else for await (const entry of entries) yield { ...entry, timeline };
     } catch (error) {
       throw asDamageOf(step.entry.key, error);

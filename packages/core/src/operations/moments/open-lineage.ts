@@ -45,26 +45,24 @@ export async function openLineage(
   let inventory = given;
   // Process the oldest timeline first. Finding the origin of a restore requires the complete history of the earlier timelines.
   for (const { timeline } of given.timelines.filter((one) => one.timeline <= wanted)) {
-    const own = inventory.timelines.find((one) => one.timeline === timeline)!;
-    const found: Origin[] = [];
-    for (const full of findUntracedFulls(inventory, own).filter(
+    const current = inventory.timelines.find((one) => one.timeline === timeline)!;
+    const origins: Origin[] = [];
+    for (const full of findUntracedFulls(inventory, current).filter(
       ({ createdAtMs }) => createdAtMs >= (options.sinceMs ?? 0),
     )) {
       const origin = await traceFull(store, inventory, full, options);
-      if (origin !== undefined) found.push(origin);
+      if (origin !== undefined) origins.push(origin);
     }
-    if (found.length === 0) continue;
+    if (origins.length === 0) continue;
     inventory = {
       ...inventory,
-      timelines: inventory.timelines.map((one) => (one === own ? { ...own, traced: found } : one)),
+      timelines: inventory.timelines.map((one) => (one === current ? { ...current, traced: origins } : one)),
     };
   }
   return lineageOf(inventory, wanted);
 }
 
-/**
- * Finds the restores of the cluster for which the restored revision is not known exactly. Returns the first full snapshot after each one.
- */
+/** Returns the first full snapshot after each restore of the cluster whose restored revision is not known exactly. */
 function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
   const [first] = timeline.fulls;
   if (first === undefined || timeline.traced !== undefined) return [];

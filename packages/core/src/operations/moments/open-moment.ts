@@ -92,7 +92,8 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
   const { revision, timeline, full: base } = plan;
   const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
   // If the caller asked for a time, the restore plan has resolved it to a revision. Use that revision from here on.
-  const settled: RestoreTarget = restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
+  const resolvedTarget: RestoreTarget =
+    restoreTo.kind === 'snapshot' ? restoreTo : { kind: 'revision', revision, timeline };
   const readLater = async ({ revision: from }: CachedFacts): Promise<LaterRows | undefined> => {
     // Do not use deltas that failed a verification, unless the restore plan uses them too. A plan uses such a delta only if no other backup
     // has the revision, and it then includes a warning.
@@ -116,7 +117,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
         (restoreTo.kind !== 'snapshot' || full === base.key) &&
         fulls.some(({ key, manifest }) => key === full && manifest.storedSha256 === fullSha256),
       restore: (target, isLayered) =>
-        restoreAround({ ...target, store, inventory, identities, restoreTo: settled, isLayered }),
+        restoreAround({ ...target, store, inventory, identities, restoreTo: resolvedTarget, isLayered }),
       readLater: restoreTo.kind === 'snapshot' ? undefined : readLater,
     },
     options,
@@ -127,7 +128,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
 export async function openPlannedMoment(planned: PlannedMoment, options: MomentSettings): Promise<StoredMoment> {
   const { plan, origin } = planned;
   const cache = new MomentCache(options.cache);
-  const known = cache.find(
+  const cached = cache.find(
     (entry) =>
       entry.origin === origin &&
       entry.timeline === plan.timeline &&
@@ -135,8 +136,8 @@ export async function openPlannedMoment(planned: PlannedMoment, options: MomentS
       plan.revision <= entry.revision &&
       planned.isCurrent(entry),
   );
-  const files = known === undefined ? undefined : openEntry(known);
-  if (files !== undefined) return momentOf(files, planned, known!);
+  const files = cached === undefined ? undefined : openEntry(cached);
+  if (files !== undefined) return momentOf(files, planned, cached!);
   const grown = await growMoment(planned, cache);
   return grown ?? (await layeredIfSound((isLayered) => restoreMoment(planned, cache, options, isLayered)));
 }
@@ -252,7 +253,7 @@ async function restoreMoment(
     lower: cachedLower,
   };
   const damaged = report.damaged.map(({ key: name, problem }) => new Warning('damagedNotUsed', { key: name, problem }));
-  const warned = {
+  const planAsRestored = {
     ...plan,
     full: report.plan.full,
     deltas: report.plan.deltas,
@@ -260,7 +261,7 @@ async function restoreMoment(
   };
   const mayStay = cache.isInMemory || !isEncrypted(report.plan);
   if (mayStay) await cache.keep(folder, facts);
-  return momentOf(files, { ...planned, plan: warned }, facts);
+  return momentOf(files, { ...planned, plan: planAsRestored }, facts);
 }
 
 /** @throws EtcdOpsError OBJECT_DAMAGED if the file was deleted, so that another full snapshot is used. */

@@ -58,8 +58,7 @@ export class RowScanner {
   readonly #userKey = new UserKey();
   #words = new Int32Array(BATCH_WORDS + SPARE_WORDS);
   #end = 0;
-  /** The offset at which the last record in the current batch begins. */
-  #last = 0;
+  #lastRecordOffset = 0;
   #pageBytes = 0;
 
   constructor(fromKey?: Uint8Array) {
@@ -82,7 +81,10 @@ export class RowScanner {
   *#flushBatch(): Generator<ScannedRows, void, undefined> {
     const words = this.#words;
     if (this.#end > 0) {
-      this.#nextKey = encodeRevisionKey(scannedMain(words, this.#last), (words[this.#last + SCANNED_SUB]! >>> 0) + 1);
+      this.#nextKey = encodeRevisionKey(
+        scannedMain(words, this.#lastRecordOffset),
+        (words[this.#lastRecordOffset + SCANNED_SUB]! >>> 0) + 1,
+      );
     }
     yield { words, end: this.#end, pageBytes: this.#pageBytes, nextKey: this.#nextKey };
     this.#words = this.spare ?? new Int32Array(BATCH_WORDS + SPARE_WORDS);
@@ -115,7 +117,7 @@ export class RowScanner {
     words[at + SCANNED_SUB] = view.getInt32(offset + SUB_OFFSET);
     words[at + SCANNED_SIZE] = (valueBytes << 1) | (isTombstoneRow(leaf, entry) ? 1 : 0);
     words[at + SCANNED_PAGE] = leaf.id;
-    this.#last = at;
+    this.#lastRecordOffset = at;
   }
 
   #addKey(source: DataView, start: number, end: number): void {

@@ -87,7 +87,7 @@ class SelectedMoment<Source extends Moment> implements Moment {
   /** Returns the parts of `range` that are selected, in ascending or descending order as `range` specifies. */
   protected parts({ from, to, descending = false }: KeyRange): KeyRange[] {
     const parts = this.selection.ranges
-      .map((one) => ({ from: later(one.from, from), to: earlier(one.to, to), descending }))
+      .map((one) => ({ from: higherKey(one.from, from), to: lowerKey(one.to, to), descending }))
       .filter((part) => part.from === undefined || part.to === undefined || compare(part.from, part.to) < 0);
     return descending ? parts.toReversed() : parts;
   }
@@ -127,12 +127,12 @@ function compare(left: Uint8Array, right: Uint8Array): number {
   return compareBytes(left, 0, left.length, right, 0, right.length);
 }
 
-function later(left: Uint8Array | undefined, right: Uint8Array | undefined): Uint8Array | undefined {
+function higherKey(left: Uint8Array | undefined, right: Uint8Array | undefined): Uint8Array | undefined {
   if (left === undefined || right === undefined) return left ?? right;
   return compare(left, right) >= 0 ? left : right;
 }
 
-function earlier(left: Uint8Array | undefined, right: Uint8Array | undefined): Uint8Array | undefined {
+function lowerKey(left: Uint8Array | undefined, right: Uint8Array | undefined): Uint8Array | undefined {
   if (left === undefined || right === undefined) return left ?? right;
   return compare(left, right) <= 0 ? left : right;
 }

@@ -101,22 +101,22 @@ async function traceOverwrittenKeys(
   const { file } = restored;
   const [source, raised] = [sourcesOf(inventory, restored)[0]?.timeline, raisedTo(file)];
   if (source === undefined || raised === undefined) return undefined;
-  const [end, lastRow] = [endOf(source), lastRowUpTo(file, raised)];
+  const [backupsEnd, lastRow] = [endOf(source), lastRowUpTo(file, raised)];
   const isOwn = source.timeline === restored.timeline;
   const foreign = isOwn ? foreignBump(source.timeline, raised) : undefined;
   const survivor: Origin = { timeline: source.timeline, revision: lastRow, startsAt: raised, isLowerBound: true };
-  const isNear = lastRow <= end + UNSTORED_REVISIONS_MAX;
-  if (lastRowUpTo(file, end) > 0 || !(isNear || isOwn)) return foreign;
+  const isNear = lastRow <= backupsEnd + UNSTORED_REVISIONS_MAX;
+  if (lastRowUpTo(file, backupsEnd) > 0 || !(isNear || isOwn)) return foreign;
   const creationOf = ({ key, put }: StoredHistoryEntry): string => `${put?.createRevision} ${key.toString('latin1')}`;
-  const all = { ...options, range: {} };
+  const forAllKeys = { ...options, range: {} };
   const unmatched = new Set<string>();
-  for await (const entry of historyOfFile(file.path, { ...all, to: lastRow })) {
-    if (entry.put !== undefined && entry.put.createRevision <= end) unmatched.add(creationOf(entry));
+  for await (const entry of historyOfFile(file.path, { ...forAllKeys, to: lastRow })) {
+    if (entry.put !== undefined && entry.put.createRevision <= backupsEnd) unmatched.add(creationOf(entry));
   }
   // Nothing is left to compare if the surviving member had also deleted and recreated every key. If that is plausible, assume that the
   // cluster was restored from such a member. The member's revisions that were never backed up then count as a gap.
-  if (unmatched.size === 0) return isOwn && isNear && end > EMPTY_REVISION ? survivor : foreign;
-  for await (const entry of keyHistory(store, chainTo(source, end), all)) {
+  if (unmatched.size === 0) return isOwn && isNear && backupsEnd > EMPTY_REVISION ? survivor : foreign;
+  for await (const entry of keyHistory(store, chainTo(source, backupsEnd), forAllKeys)) {
     unmatched.delete(creationOf(entry));
     if (unmatched.size === 0) return survivor;
   }
@@ -214,9 +214,9 @@ async function compareDigests(
   signal: AbortSignal | undefined,
 ): Promise<DigestMatch> {
   const { timeline, fulls, deltas } = source.timeline;
-  const [end, raised] = [endOf(source.timeline), raisedTo(file)];
+  const [backupsEnd, raised] = [endOf(source.timeline), raisedTo(file)];
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
-  const ends = [
+  const recordedDigests = [
     ...fulls.map(({ revision, manifest }) => ({
       revision,
       rowCount: manifest.lastRevisionRows,
@@ -229,7 +229,9 @@ async function compareDigests(
       read: async () => (await readDeltaEnd(store, delta, signal)).lastRevisionDigest,
     })),
   ];
-  const candidates = ends.filter(({ revision }) => revision <= lastRow).toSorted((a, b) => b.revision - a.revision);
+  const candidates = recordedDigests
+    .filter(({ revision }) => revision <= lastRow)
+    .toSorted((a, b) => b.revision - a.revision);
   let shared: Revision | undefined;
   let tries = 0;
   let isContradicted = false;
@@ -245,15 +247,20 @@ async function compareDigests(
     if (shared !== undefined || ++tries === DIGESTS_MAX) break;
   }
   const fitsUncompared =
-    tries === 0 && candidates.length > 0 && lastRow <= end + UNSTORED_REVISIONS_MAX && (raised ?? 0) > end;
-  const isForeign = lastRow > end && (end <= EMPTY_REVISION || isContradicted);
+    tries === 0 &&
+    candidates.length > 0 &&
+    lastRow <= backupsEnd + UNSTORED_REVISIONS_MAX &&
+    (raised ?? 0) > backupsEnd;
+  const isForeign = lastRow > backupsEnd && (backupsEnd <= EMPTY_REVISION || isContradicted);
   const revision = raised === undefined ? (shared ?? 0) : lastRow;
   const certainty =
-    revision === end && shared === end ? ({ isLossless: true } as const) : ({ isLowerBound: true } as const);
+    revision === backupsEnd && shared === backupsEnd
+      ? ({ isLossless: true } as const)
+      : ({ isLowerBound: true } as const);
   return {
     fits: shared !== undefined || (fitsUncompared && !isForeign),
     isForeign,
-    end,
+    end: backupsEnd,
     origin: { timeline, revision, startsAt: raised ?? revision, ...certainty },
     shared,
     inheritedTo: source.stretches.at(-1)!.after,
@@ -321,19 +328,21 @@ async function originAfter(
   file: BoltFile,
   options: TraceOptions,
 ): Promise<Origin> {
-  const [end, raised] = [endOf(source.timeline), raisedTo(file)];
+  const [backupsEnd, raised] = [endOf(source.timeline), raisedTo(file)];
   const { compactRevision } = readStoreRevisions(file);
-  const limit = Math.min(end, Math.max(compactRevision, shared), nextRowAfter(file, shared) - 1);
-  const all = { ...options, range: {} };
-  const kept =
-    compactRevision < shared ? new LiveKeys() : await LiveKeys.of(historyOfFile(file.path, { ...all, to: shared }));
-  const missing = new Set<string>();
-  let [revision, reading, isContradicted] = [shared, shared, false];
-  for await (const entry of keyHistory(store, source, { ...all, after: shared, to: limit })) {
-    if (entry.revision > reading && missing.size === 0) revision = entry.revision - 1;
-    reading = entry.revision;
-    if ((isContradicted = kept.has(entry.key))) break;
-    missing[entry.put === undefined ? 'delete' : 'add'](entry.key.toString('latin1'));
+  const limit = Math.min(backupsEnd, Math.max(compactRevision, shared), nextRowAfter(file, shared) - 1);
+  const forAllKeys = { ...options, range: {} };
+  const keysInSnapshot =
+    compactRevision < shared
+      ? new LiveKeys()
+      : await LiveKeys.of(historyOfFile(file.path, { ...forAllKeys, to: shared }));
+  const putKeysNotDeleted = new Set<string>();
+  let [revision, lastReadRevision, isContradicted] = [shared, shared, false];
+  for await (const entry of keyHistory(store, source, { ...forAllKeys, after: shared, to: limit })) {
+    if (entry.revision > lastReadRevision && putKeysNotDeleted.size === 0) revision = entry.revision - 1;
+    lastReadRevision = entry.revision;
+    if ((isContradicted = keysInSnapshot.has(entry.key))) break;
+    putKeysNotDeleted[entry.put === undefined ? 'delete' : 'add'](entry.key.toString('latin1'));
   }
   const { timeline } = source.timeline;
   const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
@@ -341,18 +350,21 @@ async function originAfter(
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
   // The snapshot has revisions that are newer than the backups. A row in the backups may therefore be missing from the snapshot simply
   // because one of those newer revisions overwrote the key.
-  if (limit === end && lastRow > end && compactRevision > end) {
-    return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
+  if (limit === backupsEnd && lastRow > backupsEnd && compactRevision > backupsEnd) {
+    return { ...at(raised === undefined ? backupsEnd : lastRow), isLowerBound: true };
   }
-  if (missing.size > 0) return at(revision);
-  if (limit < end) return at(limit);
-  const chain = chainTo(stretchAt(source, end).timeline, end);
-  const count = compactRevision < end ? 0 : (await LiveKeys.of(keyHistory(store, chain, { ...all, to: end }))).count;
+  if (putKeysNotDeleted.size > 0) return at(revision);
+  if (limit < backupsEnd) return at(limit);
+  const chain = chainTo(stretchAt(source, backupsEnd).timeline, backupsEnd);
+  const count =
+    compactRevision < backupsEnd
+      ? 0
+      : (await LiveKeys.of(keyHistory(store, chain, { ...forAllKeys, to: backupsEnd }))).count;
   // Compare the number of keys in the snapshot with the number in the backups. This is the only way to notice a deletion after the last
   // backup, because neither the backups nor the compacted snapshot has its tombstone.
-  return kept.count < count
-    ? { ...at(raised === undefined ? end : end + 1), isLowerBound: true }
-    : { ...at(end), isLossless: true };
+  return keysInSnapshot.count < count
+    ? { ...at(raised === undefined ? backupsEnd : backupsEnd + 1), isLowerBound: true }
+    : { ...at(backupsEnd), isLossless: true };
 }
 
 function rowsOf(file: BoltFile): Bucket {

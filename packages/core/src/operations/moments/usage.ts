@@ -82,8 +82,8 @@ function beginsWith(key: Buffer, start: Buffer): boolean {
 }
 
 function emptyUsage(start: Buffer): PrefixUsage {
-  const nothing = { keys: 0, liveBytes: 0, revisions: 0, bytes: 0, keysBefore: 0, liveBytesBefore: 0 };
-  return { prefix: Buffer.from(start), ...nothing };
+  const zeroCounters = { keys: 0, liveBytes: 0, revisions: 0, bytes: 0, keysBefore: 0, liveBytesBefore: 0 };
+  return { prefix: Buffer.from(start), ...zeroCounters };
 }
 
 export function addUsage(sum: Omit<PrefixUsage, 'prefix'>, item: UsageItem): void {
@@ -108,9 +108,7 @@ export function usageOf({ key, storedBytes, rows, rowBytes }: KeyRows): UsageIte
   };
 }
 
-/**
- * Yields the space that each key uses at one point in time, together with the space that it used at an earlier point of the same history.
- */
+/** Yields the space that each key uses at one point in time, and the space that it used at an earlier point of the same history. */
 export async function* usageItems(
   moment: StoredMoment,
   before: Moment,

@@ -19,7 +19,7 @@ const DEACTIVATE = 2;
  */
 export class Alarms {
   active: { memberId: bigint; alarm: number }[];
-  /** The single alarm type that etcd enforces, or undefined if etcd enforces all types. */
+  /** The single alarm type that etcd enforces. It is NONE if etcd enforces no type, and undefined if it enforces all types. */
   #onlyEnforced: number | undefined;
 
   constructor(stored: readonly StoredAlarm[]) {

@@ -14,7 +14,7 @@ import { txnChecksOf, type TxnChecks } from './txn-checks.ts';
 /** Receives the rows that etcd would write to its database, in order. A tombstone has only a key. */
 export type RowSink = (row: KeyValue, sub: number, isTombstone: boolean) => void;
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_VALUE = new Uint8Array(0);
 /**
  * The limits of a lease's TTL. The minimum is one and a half election timeouts, assuming the default of one second. Source: Grant in etcd
  * server/lease/lessor.go.
@@ -39,9 +39,7 @@ export interface ApplierOptions {
  */
 export class RequestApplier {
   revision: Revision;
-  /**
-   * The leases that the requests granted and revoked. They are recorded separately, because a grant or a revocation is not a key change.
-   */
+  /** The leases that the requests granted and revoked. They are recorded separately, because neither is a key change. */
   readonly leaseRecords: LeaseRecord[] = [];
   /** Number of changes of users, roles or permissions. */
   authChanges = 0;
@@ -84,12 +82,12 @@ export class RequestApplier {
     const { caller } = request;
     if (caller.authRevision > this.#auth.revision) addDoubts(this.doubts, { unknownUsers: 1 });
     if (request.kind === 'alarm') return this.alarms.apply(request, this.#checks.certain.despiteAlarms);
-    const effects = this.#effects;
+    const effectsBefore = this.#effects;
     this.#rules.isWaived = this.alarms.skipsPermissions && !this.#checks.certain.rightsInAlarm;
     this.#reasons.clear();
     if (this.alarms.skipsAnAlarm) this.#reasons.add('duringAlarm');
     this.#carryOut(request);
-    if (this.#effects === effects) return;
+    if (this.#effects === effectsBefore) return;
     for (const reason of this.#reasons) addDoubts(this.doubts, { [reason]: 1 });
   }
 
@@ -217,7 +215,7 @@ export class RequestApplier {
 
   #deleteKey(key: string): void {
     this.#keyspace.delete(key);
-    const row = { createRevision: 0, modRevision: this.revision + 1, version: 0, lease: 0n, value: NOTHING };
+    const row = { createRevision: 0, modRevision: this.revision + 1, version: 0, lease: 0n, value: EMPTY_VALUE };
     this.#onRow({ ...row, key: Buffer.from(key, 'latin1') }, this.#changes++, true);
   }
 

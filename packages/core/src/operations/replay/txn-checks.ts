@@ -42,8 +42,9 @@ const OLDEST_MINOR = 4;
  */
 export function txnChecksOf(version: string | undefined): { certain: TxnChecks; possible: TxnChecks } {
   const [, minor, patch] = /^v?3\.(\d+)(?:\.(\d+))?/.exec(version ?? '') ?? [];
-  const at = (line: number, release: number): TxnChecks => {
-    const has = (check: keyof TxnChecks): boolean => line >= OLDEST_MINOR && release >= (FIRST_PATCH[check][line] ?? 0);
+  const checksOfRelease = (minorVersion: number, patchVersion: number): TxnChecks => {
+    const has = (check: keyof TxnChecks): boolean =>
+      minorVersion >= OLDEST_MINOR && patchVersion >= (FIRST_PATCH[check][minorVersion] ?? 0);
     return {
       nestedRights: has('nestedRights'),
       putRights: has('putRights'),
@@ -54,7 +55,7 @@ export function txnChecksOf(version: string | undefined): { certain: TxnChecks; 
     };
   };
   return {
-    certain: at(Number(minor ?? 0), Number(patch ?? 0)),
-    possible: at(Number(minor ?? Infinity), Number(patch ?? Number.MAX_SAFE_INTEGER)),
+    certain: checksOfRelease(Number(minor ?? 0), Number(patch ?? 0)),
+    possible: checksOfRelease(Number(minor ?? Infinity), Number(patch ?? Number.MAX_SAFE_INTEGER)),
   };
 }

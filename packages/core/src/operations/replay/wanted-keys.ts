@@ -41,9 +41,7 @@ export class WantedKeys {
     return this.#spans.length > 0;
   }
 
-  /**
-   * Returns whether the key with this hash was added as a single key, either by a request or by `remember`. Key ranges are not considered.
-   */
+  /** Returns whether the key with this hash was added as a single key, by a request or by `remember`. Key ranges are not considered. */
   hasPoint(hash: KeyHash): boolean {
     return this.#points.find(hash) !== -1;
   }

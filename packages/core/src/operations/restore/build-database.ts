@@ -159,6 +159,7 @@ export function checkDatabase(
   const info = readStoreInfo(file);
   const { bumpedRevision } = settings;
   const revision = bumpedRevision ?? options.plan.revision + (options.lastKeys === undefined ? 0 : 1);
+  // The raft log of a new cluster has one entry per member, so the raft index equals the number of members.
   const expected = [revision, bumpedRevision ?? compactRevision, settings.membership.members.length];
   const found = [info.revision, info.compactRevision, Number(info.consistentIndex)];
   if (found.some((value, index) => value !== expected[index])) {

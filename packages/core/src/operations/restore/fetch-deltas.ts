@@ -45,9 +45,7 @@ export interface FetchDeltasOptions {
    * only CRCs are checked.
    */
   spoolDir?: string | undefined;
-  /**
-   * The number of deltas to fetch in advance while the caller reads the current one. By default, small deltas use the limit of `prefetch`.
-   */
+  /** How many deltas to fetch in advance while the caller reads the current one. By default, small deltas use the limit of `prefetch`. */
   fetchersMax?: number | undefined;
   /** Buffers to reuse, for callers that fetch their deltas in several separate calls. */
   memory?: DeltaMemory | undefined;
@@ -62,9 +60,7 @@ export interface FetchDeltasOptions {
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
-  /**
-   * Which deltas are checked by SHA-256 before they are read. The default is `all`. The CRC of each block that is read is always checked.
-   */
+  /** Which deltas are checked by SHA-256 before they are read; default: `all`. The CRC of each block that is read is always checked. */
   sha256?: Sha256Checks | undefined;
   signal?: AbortSignal | undefined;
   onBytes?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
@@ -191,14 +187,13 @@ async function spoolObject(
 ): Promise<void> {
   const syncBehind = entry.bytes > SHORT_LIVED_BYTES_MAX && isSyncedBehind(path, { isDurable: false });
   await using spool = await WriteBehind.create(path, { syncBehind });
-  const stored = ofSize(store.stream(entry.key, { signal, objectBytes: entry.bytes }), entry);
+  const stored = requireListedSize(store.stream(entry.key, { signal, objectBytes: entry.bytes }), entry);
   const plain = entry.encryption === undefined ? stored : decryptStage(entry.key, identities)(stored);
   for await (const chunk of plain) await spool.write(chunk);
   await spool.finish(spool.bytes);
 }
 
-/** Fails unless the number of bytes equals the listed size. */
-async function* ofSize(chunks: AsyncIterable<Buffer>, entry: DeltaEntry): AsyncGenerator<Buffer> {
+async function* requireListedSize(chunks: AsyncIterable<Buffer>, entry: DeltaEntry): AsyncGenerator<Buffer> {
   let bytes = 0;
   for await (const chunk of chunks) {
     bytes += chunk.length;

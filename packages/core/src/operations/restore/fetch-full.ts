@@ -119,7 +119,7 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
  * Returns the run checksums of the full snapshot from which an overlay reads its other pages. The checksums verify those pages as they are
  * read.
  */
-function runsOf({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
+function overlayChecksums({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;
   const isCheckedOnRead = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;
   return isCheckedOnRead ? new SingleRuns(plainCrc32) : undefined;
@@ -134,18 +134,18 @@ interface TakenFull {
 
 async function copyLocalFull(local: string, check: FullCheck, options: FetchFullOptions): Promise<TakenFull> {
   const { full, path, signal, onBytes } = options;
-  const size = (await stat(local).catch((error: unknown) => missing(options, error))).size;
+  const size = (await stat(local).catch((error: unknown) => throwUnopened(options, error))).size;
   if (size !== full.manifest.storedBytes) throw wrongSize(options, size);
   const cloned = await tryClone(local, path);
   if (cloned && !check.needsBytes) return { method: 'cloned', bytes: size };
   // Checks the bytes of the new file: a clone is read back, a copy is checked while it is written.
   await using source = cloned
     ? await open(path, 'r')
-    : await open(local, 'r').catch((error: unknown) => missing(options, error));
+    : await open(local, 'r').catch((error: unknown) => throwUnopened(options, error));
   const isLayered = !cloned && options.isLayered === true;
   if (isLayered) {
     await copyMetaPages(source, path);
-    const runs = runsOf(options);
+    const runs = overlayChecksums(options);
     if (runs !== undefined) return { method: 'layered', bytes: size, runs };
   }
   let bytes = 0;
@@ -265,7 +265,7 @@ function plainSink(target: WriteBehind, check: FullCheck): Writable {
   });
 }
 
-function missing({ full }: FetchFullOptions, cause: unknown): never {
+function throwUnopened({ full }: FetchFullOptions, cause: unknown): never {
   throw asUnopened(full.key, cause);
 }
 

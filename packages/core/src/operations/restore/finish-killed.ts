@@ -27,23 +27,23 @@ export async function finishKilledRestore(
   const receipts = await Promise.all(members.map(({ dataDir }) => readReceipt(resolve(dataDir))));
   const published = receipts.find((receipt) => receipt?.id === id);
   if (published === undefined) return undefined;
-  const left = await Promise.all(
+  const leftovers = await Promise.all(
     members.map(async ({ dataDir, walDir }, position) => ({
       isWaiting: receipts[position]?.id !== id,
       data: await StagedDirectory.leftAt(dataDir),
       wal: walDir === undefined ? undefined : await StagedDirectory.leftAt(walDir),
     })),
   );
-  const waiting = left.flatMap(({ isWaiting, data }) => (isWaiting ? [data] : []));
-  for (const stage of waiting) {
+  const unpublished = leftovers.flatMap(({ isWaiting, data }) => (isWaiting ? [data] : []));
+  for (const stage of unpublished) {
     if (stage === undefined || (await readReceipt(stage.content))?.id !== id) return undefined;
   }
-  const stages = left.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
+  const stages = leftovers.flatMap(({ data, wal }) => [data, wal]).filter((stage) => stage !== undefined);
   try {
     // The original restore process may in fact still be running, so take ownership of all its staging directories before renaming any. If
     // that process failed while it still owned them, its cleanup would delete even the directories that were already at their final paths.
     for (const stage of stages) await stage.takeOver(id);
-    for (const stage of waiting) await stage!.publish();
+    for (const stage of unpublished) await stage!.publish();
     // The restore has succeeded even if this cleanup fails.
     await Promise.allSettled(stages.map((stage) => stage.close()));
   } finally {

@@ -19,7 +19,6 @@ export interface LeasePlan {
   /** Numbers of leases whose TTL comes from the full snapshot (`kept`) and from captured lease records (`fromDeltas`). */
   kept: number;
   fromDeltas: number;
-  /** Leases whose TTL is unknown. */
   unknown: bigint[];
 }
 
@@ -111,8 +110,8 @@ export class LeaseIndex {
     const { atSize, upTo } = this.#sweep;
     if (this.facts.size < atSize) return;
     for (const [id, { gone = Infinity, known, hint }] of this.facts) {
-      const seen = Math.max(known?.askedAtRevision ?? 0, hint?.askedAtRevision ?? 0);
-      if (gone <= upTo && seen <= gone && !this.#scope.ofFull.has(id)) this.facts.delete(id);
+      const lastSeenRevision = Math.max(known?.askedAtRevision ?? 0, hint?.askedAtRevision ?? 0);
+      if (gone <= upTo && lastSeenRevision <= gone && !this.#scope.ofFull.has(id)) this.facts.delete(id);
     }
     this.forgottenUpTo = upTo;
     const { size } = this.facts;

@@ -106,22 +106,22 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
   let { plan } = options;
   for (;;) {
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
-    const used = held.plan;
-    plan = used;
+    const heldPlan = held.plan;
+    plan = heldPlan;
     // If the restore now starts from a different full snapshot, check the new plan's deltas for diverged histories. So far, only the
     // revisions of the original plan have been checked.
-    if (used.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, used, options);
+    if (heldPlan.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, heldPlan, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
       const chosen = safeBump === undefined ? {} : { safeBump };
-      return { ...report, ...chosen, warnings: [...warnings, ...report.warnings], plan: used, damaged };
+      return { ...report, ...chosen, warnings: [...warnings, ...report.warnings], plan: heldPlan, damaged };
     };
     try {
-      const signed = receipt && {
+      const receiptOption = receipt && {
         receipt: { id: receipt.id, resultOf: (built: BuiltReport) => receipt.resultOf(withChoices(built)) },
       };
-      const hints = leaseHintsFor(used, inventory, exclude);
-      return withChoices(await restore({ ...rest, ...bump, inventory, plan: used, ...hints, ...signed }));
+      const hints = leaseHintsFor(heldPlan, inventory, exclude);
+      return withChoices(await restore({ ...rest, ...bump, inventory, plan: heldPlan, ...hints, ...receiptOption }));
     } catch (error) {
       if (
         !(error instanceof DamagedObjectError) ||

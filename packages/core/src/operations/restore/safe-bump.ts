@@ -51,7 +51,7 @@ const SECOND_MS = 1000;
 const SAFETY_FACTOR = 2;
 /** The bumped revision is rounded up to a multiple of this number, so that it is easy to recognise in a log. */
 const ROUND_TO = 1000;
-const TOP = Number.MAX_SAFE_INTEGER - ROUND_TO;
+const REVISION_MAX = Number.MAX_SAFE_INTEGER - ROUND_TO;
 
 interface Point {
   revision: Revision;
@@ -67,22 +67,25 @@ interface Point {
 export function planSafeBump(inventory: Inventory, options: SafeBumpOptions): SafeBump {
   const points = inventory.timelines.map(pointsOf);
   const begins = inventory.timelines.flatMap(beginOf);
-  const asked: Point = { revision: options.revision, timeMs: 0 };
-  const all: Point[] = [...points.flat(), ...begins, ...unusablePoints(inventory), asked];
+  const restored: Point = { revision: options.revision, timeMs: 0 };
+  const all: Point[] = [...points.flat(), ...begins, ...unusablePoints(inventory), restored];
   const highest = all.reduce((best, point) => {
     const isHigher = point.revision > best.revision || (point.revision === best.revision && point.timeMs > best.timeMs);
     return isHigher ? point : best;
   });
   const latestMs = latestOf(all.map(({ timeMs }) => timeMs));
-  const densest = inventory.timelines.reduce((most, found, at) => Math.max(most, densestSecond(found, points[at]!)), 0);
-  const rateIsAssumed = densest <= RATE_ASSUMED;
-  const ratePerSecond = rateIsAssumed ? RATE_ASSUMED : Math.min(densest, RATE_TOP);
+  const highestRate = inventory.timelines.reduce(
+    (most, found, at) => Math.max(most, densestSecond(found, points[at]!)),
+    0,
+  );
+  const rateIsAssumed = highestRate <= RATE_ASSUMED;
+  const ratePerSecond = rateIsAssumed ? RATE_ASSUMED : Math.min(highestRate, RATE_TOP);
   // If the backups record no capture time, assume that the last change was captured one day before the newest full snapshot was created.
-  const madeMs = latestOf(inventory.timelines.flatMap(({ fulls }) => fulls.map(reachedMsOf)));
-  const unseenMs = DAY_MS + (madeMs === 0 ? 0 : Math.max(0, options.nowMs - madeMs));
-  const lagMs = Math.max(options.lagMsMin ?? LAG_MS_MIN, latestMs === 0 ? unseenMs : options.nowMs - latestMs);
+  const newestFullMs = latestOf(inventory.timelines.flatMap(({ fulls }) => fulls.map(reachedMsOf)));
+  const assumedLagMs = DAY_MS + (newestFullMs === 0 ? 0 : Math.max(0, options.nowMs - newestFullMs));
+  const lagMs = Math.max(options.lagMsMin ?? LAG_MS_MIN, latestMs === 0 ? assumedLagMs : options.nowMs - latestMs);
   const ahead = Math.ceil(SAFETY_FACTOR * ratePerSecond * (lagMs / 1000));
-  const revision = Math.min(Math.ceil((highest.revision + ahead + 1) / ROUND_TO) * ROUND_TO, TOP);
+  const revision = Math.min(Math.ceil((highest.revision + ahead + 1) / ROUND_TO) * ROUND_TO, REVISION_MAX);
   const facts = {
     by: revision - options.revision,
     revision,

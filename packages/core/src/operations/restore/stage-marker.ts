@@ -28,7 +28,7 @@ const POLLS = 30;
  */
 const deadHeartbeats = new Map<string, number>();
 
-/** The content of the marker file in a working directory. It identifies the owning process, and has the data that `StageLock.note` added. */
+/** The content of the marker file. It identifies the owning process, and has the data that `StageLock.note` added. */
 export interface StageMarker {
   tool: 'etcd-ops';
   /** The ID of the restore attempt that owns the working directory (see `StageLock`). */
@@ -125,23 +125,23 @@ export async function isAtWork(
 ): Promise<boolean> {
   const { id, host, pid, processStart: start } = marker;
   if (pid === undefined) return false;
-  const here = pidNamespaceId();
+  const ownNamespace = pidNamespaceId();
   // Marker files from earlier etcd-ops releases do not record the PID namespace (`place`). If the marker has this host's name, assume the
   // PID namespace of this process.
-  const pidNamespace = marker.place ?? (host === hostname() ? here : '');
-  if (pidNamespace === here && here !== '' && start !== undefined) {
+  const pidNamespace = marker.place ?? (host === hostname() ? ownNamespace : '');
+  if (pidNamespace === ownNamespace && ownNamespace !== '' && start !== undefined) {
     return pid !== process.pid && processStart(pid) === start;
   }
   const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
-  const before = await touchedAt(path);
-  if (before === undefined || deadHeartbeats.get(id ?? work) === before) return false;
+  const firstHeartbeatMs = await touchedAt(path);
+  if (firstHeartbeatMs === undefined || deadHeartbeats.get(id ?? work) === firstHeartbeatMs) return false;
   for (let poll = 0; poll < POLLS; poll++) {
     await delay(silenceMs / POLLS, undefined, { signal });
     // Any change to the heartbeat file means that the restore is running. Even a deleted heartbeat file counts, because only a running
     // restore deletes it.
-    if ((await touchedAt(path)) !== before) return true;
+    if ((await touchedAt(path)) !== firstHeartbeatMs) return true;
   }
-  deadHeartbeats.set(id ?? work, before);
+  deadHeartbeats.set(id ?? work, firstHeartbeatMs);
   return false;
 }
 

@@ -22,8 +22,7 @@ export async function remainsAt(
 ): Promise<Partial<StageMarker> | 'foreign' | undefined> {
   const entries = await namesIn(work);
   if (entries === undefined) return undefined;
-  // The directory has no marker file naming its owner. It may still belong to a restore that was killed before writing the marker, or after
-  // removing it.
+  // A directory without a marker file may still belong to a restore that was killed before writing the marker, or after removing it.
   const isOurs = entries !== 'no directory' && entries.every((name) => name.startsWith(MARKER) || OWN_NAME.test(name));
   if (!isOurs && !entries.includes(MARKER)) return 'foreign';
   const marker = await readMarker(work);

@@ -13,7 +13,6 @@ const CONTENT = 'content';
 const activeTargets = new Set<string>();
 
 interface PrepareOptions {
-  /** Id of the restore request. */
   request?: string | undefined;
   /**
    * Called if a killed restore left files in this working directory, before they are removed. It receives the content of that restore's
@@ -68,7 +67,7 @@ export class StagedDirectory {
     activeTargets.add(target);
     let stage: StagedDirectory | undefined;
     try {
-      const inside = await isEmptyDirectory(target);
+      const inside = await requireAbsentOrEmpty(target);
       // The target exists, so this restore works inside it. But a killed restore may have run before the target was created or mounted, and
       // left its working directory next to the target. Delete that directory.
       if (inside) await removeRemains(workOf(target, false), { onStale, signal });
@@ -257,15 +256,15 @@ export async function refuseOccupiedMember({
   dataDir: string;
   walDir?: string | undefined;
 }): Promise<void> {
-  await isEmptyDirectory(dataDir);
+  await requireAbsentOrEmpty(dataDir);
   // A killed restore may already have moved its WAL directory to the final path. That is not an error, because the next restore deletes
   // that WAL.
   const wasBegun = [true, false].some((inside) => existsSync(workOf(dataDir, inside)));
-  if (walDir !== undefined && !wasBegun) await isEmptyDirectory(walDir);
+  if (walDir !== undefined && !wasBegun) await requireAbsentOrEmpty(walDir);
 }
 
 /** Returns false if the target does not exist, and true if it is an empty directory. Otherwise it throws. */
-async function isEmptyDirectory(target: string): Promise<boolean> {
+async function requireAbsentOrEmpty(target: string): Promise<boolean> {
   const type = await entryType(target);
   if (type === undefined) return false;
   if (type === 'other') throw occupied(target, 'it is not a directory');

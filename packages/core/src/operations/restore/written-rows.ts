@@ -53,9 +53,7 @@ export function createWriteThrottle(writer: BoltWriter, syncing: SyncBehind | un
   };
 }
 
-/**
- * Completes the `key` bucket. It checks that the planned revision was reached, and appends the placeholder entry if the revision is bumped.
- */
+/** Completes the `key` bucket. It checks that the planned revision was reached, and appends the placeholder entry of a revision bump. */
 export function finishRows(edge: RightEdge, { lastRevision }: AppendedDeltas, { options, settings }: RowsJob): void {
   if (lastRevision !== options.plan.revision) throw endsEarly(lastRevision, options.plan.revision);
   // A revision bump is an entry without a value at the new revision, as in etcdutl. Source: modifyLatestRevision in

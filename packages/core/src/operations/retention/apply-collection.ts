@@ -79,14 +79,18 @@ export async function applyCollection(
     recordsRemoved: 0,
     recordsRefused: [],
   };
-  const refusal = await unlessFull(async () => {
+  const outOfSpaceError = await catchOutOfSpace(async () => {
     await writeMarks(store, cluster, collection.stage.mark, options.now());
     await recordPromise(collection, options);
   });
   if (collection.stage.remove.length > 0 || (options.graceMs === 0 && report.marked.length > 0)) {
-    await removeDue(collection, { ...options, needsNoMark: refusal !== undefined && options.graceMs === 0 }, report);
+    await removeDue(
+      collection,
+      { ...options, needsNoMark: outOfSpaceError !== undefined && options.graceMs === 0 },
+      report,
+    );
   }
-  if (refusal !== undefined) await finishInFullStore(refusal, collection, options, report);
+  if (outOfSpaceError !== undefined) await finishInFullStore(outOfSpaceError, collection, options, report);
   // Read the clock before reading the pins and holds, which expire. If the clock were read later, a record that was renewed in the meantime
   // could appear to have expired.
   const nowMs = options.now();
@@ -115,7 +119,7 @@ async function recordPromise({ inventory, losses, promise }: Collection, options
 }
 
 /** Runs a write, and returns its error if the store is out of space. Any other error is thrown. */
-async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | undefined> {
+async function catchOutOfSpace(write: () => Promise<void>): Promise<EtcdOpsError | undefined> {
   const outcome = await orError(write);
   if (!isEtcdOpsError(outcome)) return undefined;
   if (OUT_OF_SPACE.test(describeError(outcome))) return outcome;
@@ -127,7 +131,7 @@ async function unlessFull(write: () => Promise<void>): Promise<EtcdOpsError | un
  * restorable range. It throws if some of the requested work could not be done.
  */
 async function finishInFullStore(
-  refusal: EtcdOpsError,
+  outOfSpaceError: EtcdOpsError,
   collection: Collection,
   options: CollectionOptions,
   { marked, removed }: CollectionReport,
@@ -135,15 +139,15 @@ async function finishInFullStore(
   const { inventory } = collection;
   // This write can still fail, because a store may take minutes to notice the freed space. The old record of restorable revisions then
   // stays in place, so the backups that were just deleted are reported as a gap.
-  if ((await unlessFull(() => recordPromise(collection, options))) !== undefined) {
-    if (options.acceptsLosses === true) throw refusal;
+  if ((await catchOutOfSpace(() => recordPromise(collection, options))) !== undefined) {
+    if (options.acceptsLosses === true) throw outOfSpaceError;
     const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
     if (isObsolete && inventory.promise?.record !== undefined) await options.store.delete(inventory.promise.keys);
   }
   if (options.graceMs === 0 || marked.length === 0) return;
-  throw EtcdOpsError.relayed(refusal.code, {
-    message: describeError(refusal),
-    facts: refusal.facts,
+  throw EtcdOpsError.relayed(outOfSpaceError.code, {
+    message: describeError(outOfSpaceError),
+    facts: outOfSpaceError.facts,
     remedy: {
       en: 'The store is full, so the backups could not be marked for deletion. Make sure that no restore is running, then run `etcd-ops gc apply` with the same retention rules and --garbage-collection-grace 0s. That flag deletes the expired backups immediately, without marking them first.',
       zh: '存储已满，无法为备份写入删除标记。请确认没有恢复任务在运行，再用相同的规则执行 `etcd-ops gc apply` 并加上 --garbage-collection-grace 0s，这样无需标记即可删除。',
@@ -188,21 +192,21 @@ async function removeDue(
   report: CollectionReport,
 ): Promise<void> {
   const { store, cluster, graceMs, needsNoMark, signal, onRemoved } = options;
-  const known = new Set(recordsOf(inventory).pins.map(({ key }) => key));
-  const done = new Set<RetentionDecision>();
+  const knownPins = new Set(recordsOf(inventory).pins.map(({ key }) => key));
+  const attempted = new Set<RetentionDecision>();
   for (;;) {
     const records = await readRetentionRecords(store, cluster, { signal });
     const nowMs = options.now();
-    if (livePins(records, nowMs).some(({ key }) => !known.has(key))) {
+    if (livePins(records, nowMs).some(({ key }) => !knownPins.has(key))) {
       report.pinnedMeanwhile = true;
       return;
     }
     const due = stageRemoval(plan, records, { nowMs, graceMs, needsNoMark }).remove.filter(
-      (decision) => !done.has(decision),
+      (decision) => !attempted.has(decision),
     );
     const batch = due.slice(0, REMOVALS_BETWEEN_CHECKS);
     if (batch.length === 0) return;
-    for (const decision of batch) done.add(decision);
+    for (const decision of batch) attempted.add(decision);
     const result: RemovedObjects = await removeObjects(store, batch, { signal, onRemoved });
     report.removed.push(...result.removed);
     report.refused.push(...result.refused);
@@ -225,31 +229,31 @@ async function tidyMarks(
 ): Promise<void> {
   const { store, cluster } = options;
   const gone = new Set(report.removed);
-  const wanted = new Set(plan.remove.filter((decision) => !gone.has(decision)).flatMap(({ keys }) => keys));
+  const keysToRemove = new Set(plan.remove.filter((decision) => !gone.has(decision)).flatMap(({ keys }) => keys));
   const staying = new Set(plan.keep.flatMap(({ keys }) => keys));
   const refusedKeys = new Set(report.refused.flatMap(({ decision }) => decision.keys));
   const at = new Date(options.now()).toISOString();
   const prefix = clusterPrefix(cluster);
   for (const mark of records.marks) {
     const keys = markedKeys(mark);
-    const left = keys.filter((key) => wanted.has(key));
-    if (left.length === 0) {
+    const stillMarked = keys.filter((key) => keysToRemove.has(key));
+    if (stillMarked.length === 0) {
       await tryRecord(mark.key, () => endRecord(store, mark.key), options, report);
       continue;
     }
-    const refused = left.filter((key) => refusedKeys.has(key));
+    const refused = stillMarked.filter((key) => refusedKeys.has(key));
     // Rewrite a mark only if it lists an object that is now being kept. It is harmless if a mark lists objects that were already deleted,
     // because readers see from the store's listing that those are gone.
     const isStale = keys.some((key) => staying.has(key));
     if (refused.length === 0 && !isStale) continue;
-    const before = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));
+    const refusalsByKey = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));
     for (const key of refused) {
-      before.set(key, { key: key.slice(prefix.length), at, times: (before.get(key)?.times ?? 0) + 1 });
+      refusalsByKey.set(key, { key: key.slice(prefix.length), at, times: (refusalsByKey.get(key)?.times ?? 0) + 1 });
     }
-    const noted = [...before].filter(([key]) => wanted.has(key)).map(([, one]) => one);
+    const noted = [...refusalsByKey].filter(([key]) => keysToRemove.has(key)).map(([, one]) => one);
     const record = {
       ...mark.record,
-      keys: left.map((key) => key.slice(prefix.length)),
+      keys: stillMarked.map((key) => key.slice(prefix.length)),
       ...(noted.length === 0 ? {} : { refused: noted }),
     };
     await tryRecord(mark.key, () => putMark(store, mark.key, record), options, report);
@@ -281,16 +285,14 @@ async function deleteEndedRecords(
   report: CollectionReport,
 ): Promise<void> {
   let staying = 0;
-  for (const { key } of ended.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs)) {
+  for (const { key } of ended.toSorted((stillMarked, right) => stillMarked.modifiedAtMs - right.modifiedAtMs)) {
     options.signal?.throwIfAborted();
     const isGone = await tryRecord(key, () => options.store.delete([key]), options, report);
     if (!isGone && ++staying === STAYING_RECORDS_MAX) return;
   }
 }
 
-/**
- * Writes or deletes one record of garbage collection, and returns whether the store accepted the change. A refusal does not stop the run.
- */
+/** Writes or deletes one pin, hold or mark, and returns whether the store accepted the change. A refusal does not stop the run. */
 async function tryRecord(
   key: string,
   change: () => Promise<void>,

@@ -16,12 +16,12 @@ export function decideDeltas(
   options: Pick<RetentionOptions, 'nowMs' | 'orphanGraceMs'>,
 ): ObjectDecision[] {
   const isOld = ({ modifiedAtMs }: DeltaEntry): boolean => options.nowMs - modifiedAtMs >= options.orphanGraceMs;
-  const needs = Map.groupBy(kept.spans, ({ code }) => code);
-  const needed = [...needs.values()].map((spans) => ({ set: new RevisionSpans(spans), ...spans[0]! }));
-  const usable = new RevisionSpans(kept.chains.map(({ full, to }) => ({ first: full.revision + 1, last: to })));
+  const spansByCode = Map.groupBy(kept.spans, ({ code }) => code);
+  const neededRanges = [...spansByCode.values()].map((spans) => ({ set: new RevisionSpans(spans), ...spans[0]! }));
+  const inAnyChain = new RevisionSpans(kept.chains.map(({ full, to }) => ({ first: full.revision + 1, last: to })));
   const keptFulls = timeline.fulls.filter(({ key }) => kept.fulls.has(key));
-  const oldestKept = keptFulls[0]?.revision ?? Infinity;
-  const newest = timeline.fulls.at(-1)?.revision ?? 0;
+  const oldestKeptRevision = keptFulls[0]?.revision ?? Infinity;
+  const newestFullRevision = timeline.fulls.at(-1)?.revision ?? 0;
   const inWindow = new RevisionSpans(kept.window?.restorable ?? []);
   const rivals = findRivals(timeline.deltas);
   const rivalsOfFulls = new Set(keptFulls.flatMap(({ revision }) => rivalsAt(rivals, revision)));
@@ -30,13 +30,13 @@ export function decideDeltas(
     const keep = (code: RetentionCode, reason: string) => ({ remove: false, code, reason });
     const remove = (code: RetentionCode, reason: string) => ({ remove: true, code, reason });
     if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
-    const need = needed.find(({ set }) => set.meets(delta));
+    const need = neededRanges.find(({ set }) => set.meets(delta));
     if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
     if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
     // Keep a delta that is newer than the newest full snapshot, unless the cluster has since moved on to a new timeline. Keep it even if
     // revisions before it are missing, because those may still be uploaded, or a new snapshot may follow.
-    if (delta.last > newest && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
-    if (usable.meets(delta) || delta.last <= oldestKept) return remove('unneeded', 'no kept full needs it');
+    if (delta.last > newestFullRevision && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
+    if (inAnyChain.meets(delta) || delta.last <= oldestKeptRevision) return remove('unneeded', 'no kept full needs it');
     if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');
     return remove('stranded', 'no chain reaches it');
   };

@@ -17,24 +17,25 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
   const { leases = [], fulls, deltas } = timeline;
   if (leases.length === 0) return [];
   const keptDeltas = deltas.filter(context.isKept);
-  const ends = new Set([
+  const keptEndRevisions = new Set([
     ...keptDeltas.map(({ last }) => last),
     ...fulls.filter(context.isKept).map((full) => full.revision),
   ]);
-  const newest = [...fulls.map(({ revision }) => revision), ...deltas.map(({ last }) => last)].reduce(
+  const newestRevision = [...fulls.map(({ revision }) => revision), ...deltas.map(({ last }) => last)].reduce(
     (left, right) => Math.max(left, right),
     0,
   );
-  const folded = new Set(foldedLeases(leases, keptDeltas));
+  const mergedIntoDeltas = new Set(foldedLeases(leases, keptDeltas));
   const decide = (entry: LeaseEntry): { remove: boolean; code: RetentionCode; reason: string } => {
     if (context.nowMs - entry.modifiedAtMs < context.orphanGraceMs) {
       return { remove: false, code: 'young', reason: 'it is young' };
     }
-    if (ends.has(entry.revision)) return { remove: false, code: 'needed', reason: 'what it follows stays' };
-    if (folded.has(entry)) {
+    if (keptEndRevisions.has(entry.revision)) return { remove: false, code: 'needed', reason: 'what it follows stays' };
+    if (mergedIntoDeltas.has(entry)) {
       return { remove: true, code: 'superseded', reason: 'a larger delta holds the same records' };
     }
-    if (entry.revision > newest) return { remove: false, code: 'unrecorded', reason: 'nothing newer replaces it yet' };
+    if (entry.revision > newestRevision)
+      return { remove: false, code: 'unrecorded', reason: 'nothing newer replaces it yet' };
     return { remove: true, code: 'unneeded', reason: 'no kept full needs it' };
   };
   return leases.map((entry) => {

@@ -40,9 +40,9 @@ function pinId(side: Side, timeline: number): string {
 /** Returns the open dispute, or undefined if there is none. During a dispute, the newest backups may not come from the real cluster. */
 export function findDispute({ retention, timelines }: Inventory): Dispute | undefined {
   const pins = (retention?.pins ?? []).map(({ record }) => record);
-  const own = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));
-  if (own?.dispute === undefined) return undefined;
-  const { dispute, timeline, revision } = own;
+  const hostPin = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));
+  if (hostPin?.dispute === undefined) return undefined;
+  const { dispute, timeline, revision } = hostPin;
   const isSettled = !pins.some(({ id }) => id === pinId('rival', dispute.timeline));
   const hasResumed = timelines.some((one) => one.timeline > dispute.timeline && one.fulls.length > 0);
   return isSettled && hasResumed ? undefined : { ...dispute, before: { timeline, revision }, isSettled };
@@ -69,7 +69,7 @@ export async function readDisplacedHost(
 }
 
 /**
- * Pins both histories of a dispute. The original host's history is pinned at `seen`, the last state that this host captured, because later
+ * Pins both histories of a dispute. The original host's history is pinned at `lastCaptured`, the last state that it captured, because later
  * revisions may come from the other daemon. Returns false if no backup of the original host is left.
  * @throws EtcdOpsError as `createPin` does.
  */
@@ -77,11 +77,11 @@ export async function openDispute(
   store: ObjectStore,
   cluster: string,
   dispute: Parties,
-  seen: Dispute['before'],
+  lastCaptured: Dispute['before'],
 ): Promise<boolean> {
   const inventory = await readInventory(store, cluster);
   const range = restorableRanges(inventory).findLast(
-    (one) => one.timeline === seen.timeline && one.from <= seen.revision,
+    (one) => one.timeline === lastCaptured.timeline && one.from <= lastCaptured.revision,
   );
   if (range === undefined) return false;
   const { host, rival, timeline } = dispute;
@@ -97,7 +97,7 @@ export async function openDispute(
   await createPin(store, {
     ...common,
     id: pinId('host', timeline),
-    target: { kind: 'revision', timeline: seen.timeline, revision: Math.min(seen.revision, range.to) },
+    target: { kind: 'revision', timeline: lastCaptured.timeline, revision: Math.min(lastCaptured.revision, range.to) },
     reason: `the history of ${host}, which was displaced by ${rival}`,
   });
   return true;

@@ -8,18 +8,14 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 
 /** A hold expires this long after its last renewal. */
 const TTL_MS = 300_000;
-/**
- * The number of times that a hold is renewed within its TTL. There are several renewals, so that the hold survives if one of them fails.
- */
+/** The number of times that a hold is renewed within its TTL, so that the hold survives if one renewal fails. */
 const RENEWALS = 3;
 
 export interface HoldOptions {
   cluster: string;
   /** Why the backups are being protected from garbage collection, such as `restore` or `copy`. It is shown to users. */
   purpose: string;
-  /**
-   * The backups to protect: a full snapshot, and its deltas up to the revision `to`. If this is absent, the whole repository is protected.
-   */
+  /** The backups to protect: a full snapshot, and its deltas up to the revision `to`. By default, the whole repository is protected. */
   chain?: { timeline: number; full: string; to: number };
   ttlMs?: number;
   now?: () => number;

@@ -22,7 +22,7 @@ export interface LastStateOptions {
 }
 
 /** The errors that mean that there is no restorable state to pin. */
-const NOTHING: readonly ErrorCode[] = [
+const NOT_RESTORABLE_CODES: readonly ErrorCode[] = [
   'NO_BACKUP',
   'REVISION_NOT_RESTORABLE',
   'NEWEST_NOT_RESTORABLE',
@@ -101,7 +101,7 @@ async function pinIfRestorable(store: ObjectStore, options: PinOptions): Promise
   try {
     return (await createPin(store, options)).record;
   } catch (error) {
-    if (NOTHING.some((code) => isEtcdOpsError(error, code))) return undefined;
+    if (NOT_RESTORABLE_CODES.some((code) => isEtcdOpsError(error, code))) return undefined;
     throw error;
   }
 }

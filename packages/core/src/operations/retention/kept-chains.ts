@@ -22,11 +22,7 @@ export interface KeptChains {
   isClosed: boolean;
 }
 
-/**
- * Selects, for each timeline, the full snapshots that retention keeps and the revisions whose deltas they need.
- *
- * An interim full snapshot does not count towards the number of snapshots that the policy keeps.
- */
+/** Selects, for each timeline, the full snapshots that retention keeps and the revisions whose deltas they need. */
 export function keptChains(
   inventory: Inventory,
   policy: RetentionPolicy,
@@ -37,8 +33,7 @@ export function keptChains(
   const lastWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newestChain = chainsOf.get(lastWithFull?.timeline ?? 0)?.at(-1);
   const clock = clockOf(inventory, options.nowMs);
-  // Interim snapshots, which are taken only to shorten a long series of deltas, are not counted. Otherwise they would displace older
-  // snapshots, and a busy cluster would keep less history than a quiet one.
+  // Interim snapshots are not counted, or they would displace older snapshots, and a busy cluster would keep less history than a quiet one.
   const counted = all.filter(({ manifest }) => manifest.interim !== true);
   const wanted = wantedFulls(
     counted.map((full) => ({ key: full.key, reachedMs: reachedMsOf(full) })),
@@ -55,21 +50,24 @@ export function keptChains(
     wanted,
     hosts: newestHostFiles(all),
   };
-  const forced = new Set(
+  const keptWithoutWindow = new Set(
     [...wanted.keys(), required.newest, required.proven?.record.full].filter((key) => key !== undefined),
   );
   const windowMs = policy.windowMs;
   const needs =
     windowMs > 0
-      ? windowNeeds(inventory, chainsOf, { startMs: clock.agingMs - windowMs, windowMs, keptFulls: forced })
+      ? windowNeeds(inventory, chainsOf, { startMs: clock.agingMs - windowMs, windowMs, keptFulls: keptWithoutWindow })
       : new Map<number, WindowNeed>();
   return new Map(
     inventory.timelines.map(({ timeline }) => {
-      const own = chainsOf.get(timeline)!;
+      const timelineChains = chainsOf.get(timeline)!;
       const window = needs.get(timeline);
       const pins = (options.pins ?? []).filter((pin) => pin.timeline === timeline);
-      const kept = keptOf(own, required, { window, pins, withBase: policy.deltaRetention === 'with-base' });
-      return [timeline, { ...kept, chains: own, window, isClosed: timeline < (lastWithFull?.timeline ?? 0) }];
+      const kept = keptOf(timelineChains, required, { window, pins, withBase: policy.deltaRetention === 'with-base' });
+      return [
+        timeline,
+        { ...kept, chains: timelineChains, window, isClosed: timeline < (lastWithFull?.timeline ?? 0) },
+      ];
     }),
   );
 }
@@ -102,7 +100,7 @@ function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
 }
 
 function keptOf(
-  own: readonly Chain[],
+  timelineChains: readonly Chain[],
   { newest, newestTrusted, newestCounted, proven, wanted, hosts }: RequiredFulls,
   { window, pins, withBase }: { window: WindowNeed | undefined; pins: readonly PinnedPoint[]; withBase: boolean },
 ): Pick<KeptChains, 'fulls' | 'spans'> {
@@ -113,7 +111,7 @@ function keptOf(
     const above = { first: full.revision + 1, last: last ?? to };
     if (above.first <= above.last) spans.push({ ...above, code, reason });
   };
-  const byKey = new Map(own.map((chain) => [chain.full.key, chain]));
+  const byKey = new Map(timelineChains.map((chain) => [chain.full.key, chain]));
   const find = (key: string | undefined): Chain | undefined => (key === undefined ? undefined : byKey.get(key));
   for (const chain of [find(newest), find(newestTrusted), find(newestCounted)]) {
     if (chain !== undefined) keep(chain, 'newest', 'the newest chain');
@@ -121,27 +119,29 @@ function keptOf(
   const provenChain = find(proven?.record.full);
   if (provenChain !== undefined) keep(provenChain, 'proven', 'the last chain that was proved', proven?.provenTo);
   for (const pin of pins) {
-    const chain = chainOfPin(own, byKey.get(pin.full), pin.revision);
+    const chain = chainOfPin(timelineChains, byKey.get(pin.full), pin.revision);
     if (chain !== undefined) keep(chain, 'pinned', `pinned at revision ${pin.revision}`, pin.revision);
   }
-  for (const chain of own) {
+  for (const chain of timelineChains) {
     const reason = wanted.get(chain.full.key);
     if (reason !== undefined) keep(chain, 'rule', reason, withBase ? chain.to : chain.full.revision);
   }
-  const oldestWithDeltas = own.find(({ full }) => full.key === newestCounted || (withBase && wanted.has(full.key)));
-  for (const chain of own.filter(({ full }) => full.manifest.interim === true)) {
+  const oldestWithDeltas = timelineChains.find(
+    ({ full }) => full.key === newestCounted || (withBase && wanted.has(full.key)),
+  );
+  for (const chain of timelineChains.filter(({ full }) => full.manifest.interim === true)) {
     const { revision } = chain.full;
     if (revision >= (oldestWithDeltas?.full.revision ?? Infinity)) keep(chain, 'rule', 'shortens a chain that is kept');
     else if (revision >= (window?.from ?? Infinity)) keep(chain, 'window', 'shortens a chain in the window', revision);
   }
   const inWindow = 'inside of the point-in-time window';
-  for (const chain of own) {
+  for (const chain of timelineChains) {
     if (window?.fulls.has(chain.full.key) === true) keep(chain, 'window', inWindow, chain.full.revision);
   }
   for (const lead of window?.leads ?? []) {
     spans.push({ ...lead, code: 'window', reason: 'leads into the point-in-time window' });
   }
-  for (const chain of own) {
+  for (const chain of timelineChains) {
     const names = hosts.get(chain.full.key);
     if (names === undefined) continue;
     keep(chain, 'host-files', `has the newest files of ${names.join(' and ')}`, chain.full.revision);
@@ -154,10 +154,17 @@ function keptOf(
  * pin names. The second is the nearest snapshot before the revision. The last choice is a later snapshot, from which a restore must remove
  * the newer revisions.
  */
-function chainOfPin(own: readonly Chain[], preferred: Chain | undefined, revision: number): Chain | undefined {
+function chainOfPin(
+  timelineChains: readonly Chain[],
+  preferred: Chain | undefined,
+  revision: number,
+): Chain | undefined {
   const canRestore = ({ from, to }: Chain): boolean => from <= revision && revision <= to;
   if (preferred !== undefined && canRestore(preferred)) return preferred;
-  return own.findLast((chain) => chain.full.revision <= revision && canRestore(chain)) ?? own.find(canRestore);
+  return (
+    timelineChains.findLast((chain) => chain.full.revision <= revision && canRestore(chain)) ??
+    timelineChains.find(canRestore)
+  );
 }
 
 /**

@@ -19,7 +19,7 @@ import { pollUntil } from '../../base/waiting.ts';
 import { findPin, isLivePin, pinsNamed } from '../../repository/find-pin.ts';
 
 const SINGLE_CHECKS_MAX = 4 * READS_AHEAD;
-const RIVAL_WAIT = { everyMs: 100, timeoutMs: 3_000 };
+const NAME_CONFLICT_WAIT = { everyMs: 100, timeoutMs: 3_000 };
 
 export interface PinOptions {
   /** A recent listing of the repository, if the caller has one. */
@@ -123,18 +123,18 @@ export async function requireFreeName(
   ownId?: string,
 ): Promise<void> {
   if (name === undefined) return;
-  let rival: PinRecord | undefined;
+  let sameNamePin: PinRecord | undefined;
   const isDecided = async (): Promise<boolean> => {
     const { pins } = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
-    rival = pinsNamed(pins, name).find((pin) => pin.id !== ownId && isLivePin(pin, nowMs));
-    return rival === undefined || ownId === undefined || rival.id < ownId;
+    sameNamePin = pinsNamed(pins, name).find((pin) => pin.id !== ownId && isLivePin(pin, nowMs));
+    return sameNamePin === undefined || ownId === undefined || sameNamePin.id < ownId;
   };
-  await pollUntil(isDecided, { ...RIVAL_WAIT, signal });
-  if (rival === undefined) return;
+  await pollUntil(isDecided, { ...NAME_CONFLICT_WAIT, signal });
+  if (sameNamePin === undefined) return;
   throw new EtcdOpsError('USAGE', {
     message: {
-      en: `A pin named ${name} already exists: it has pinned revision ${rival.revision} since ${rival.createdAt}`,
-      zh: `名为 ${name} 的固定点已存在：它自 ${rival.createdAt} 起固定了 revision ${rival.revision}`,
+      en: `A pin named ${name} already exists: it has pinned revision ${sameNamePin.revision} since ${sameNamePin.createdAt}`,
+      zh: `名为 ${name} 的固定点已存在：它自 ${sameNamePin.createdAt} 起固定了 revision ${sameNamePin.revision}`,
     },
     remedy: (say) => ({
       en: `Choose another name, or remove the existing pin with ${say.command('unpin', name)}.`,

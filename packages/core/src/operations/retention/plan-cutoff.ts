@@ -71,7 +71,7 @@ export async function planCutoff(
   { store, cluster, now, signal }: Pick<CollectionOptions, 'store' | 'cluster' | 'now' | 'signal'>,
 ): Promise<CutoffCollection> {
   const listed: ObjectInfo[] = [];
-  const inventory = await readInventory(store, cluster, { signal, onListed: (found) => void listed.push(found) });
+  const inventory = await readInventory(store, cluster, { signal, onListed: (object) => void listed.push(object) });
   const [records, nowMs] = [recordsOf(inventory), now()];
   // Check for temporarily unreadable full snapshots. Such a snapshot may be the only one from which the oldest remaining state, or a pinned
   // state, can be restored.
@@ -135,22 +135,24 @@ export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
  * Returns the lowest revision that one timeline may keep. Even a timeline that began after the cutoff may contain older revisions, because
  * it was restored from an earlier one.
  */
-function floorOf(found: TimelineInventory, { timeline, revision }: Cutoff): number {
-  if (found.timeline <= timeline) return found.timeline === timeline ? revision : Infinity;
-  const start = forkOriginOf(found)?.startsAt ?? found.record?.startedAtRevision ?? Infinity;
-  return Math.min(revision, start, found.fulls[0]?.revision ?? 1);
+function lowestKeptRevision(timelineBackups: TimelineInventory, { timeline, revision }: Cutoff): number {
+  if (timelineBackups.timeline <= timeline) return timelineBackups.timeline === timeline ? revision : Infinity;
+  const start = forkOriginOf(timelineBackups)?.startsAt ?? timelineBackups.record?.startedAtRevision ?? Infinity;
+  return Math.min(revision, start, timelineBackups.fulls[0]?.revision ?? 1);
 }
 
 /**
  * Returns the full snapshots that contain data from before the cutoff. A snapshot that was taken from etcd includes free pages, which can
  * hold recently deleted values. So it contains older data even if it was compacted at exactly the cutoff revision.
  */
-function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
-  const floor = floorOf(found, cutoff);
+function oldFulls(timelineBackups: TimelineInventory, cutoff: Cutoff): FullEntry[] {
+  const floor = lowestKeptRevision(timelineBackups, cutoff);
   const { timeMs = 0, reachedByMs = Infinity } = cutoff;
   const isRebuilt = (full: FullEntry): boolean =>
     full.manifest.cause === 'compact' && full.createdAtMs >= timeMs && reachedMsOf(full) <= reachedByMs;
-  return found.fulls.filter((full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)));
+  return timelineBackups.fulls.filter(
+    (full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)),
+  );
 }
 
 /**
@@ -158,19 +160,19 @@ function oldFulls(found: TimelineInventory, cutoff: Cutoff): FullEntry[] {
  * to a replacement full snapshot. The pin keeps its original snapshot only if the replacement would have different etcd users.
  */
 function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
-  const found = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
-  if (found === undefined || !canRestore(found, pin.revision)) return [];
+  const timelineBackups = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
+  if (timelineBackups === undefined || !canRestore(timelineBackups, pin.revision)) return [];
   const { full, deltas } = planRestore(inventory, { kind: 'snapshot', key: pin.id });
   if (!precedes(pin, cutoff)) {
-    const newest = found.fulls.findLast(({ revision }) => revision === full.revision)!;
+    const newest = timelineBackups.fulls.findLast(({ revision }) => revision === full.revision)!;
     return authDiffers(newest.manifest, full.manifest) ? [full.key] : [];
   }
   const last = deltas.at(-1)?.last ?? 0;
   return [
     full,
-    ...found.deltas.filter((delta) => delta.last > full.revision && delta.first <= last),
-    ...rivalsAt(findRivals(found.deltas), full.revision),
-    ...(found.leases ?? []).filter(({ revision }) => revision >= full.revision && revision <= pin.revision),
+    ...timelineBackups.deltas.filter((delta) => delta.last > full.revision && delta.first <= last),
+    ...rivalsAt(findRivals(timelineBackups.deltas), full.revision),
+    ...(timelineBackups.leases ?? []).filter(({ revision }) => revision >= full.revision && revision <= pin.revision),
   ].map(({ key }) => key);
 }
 
@@ -210,28 +212,31 @@ type Rewrites = Pick<CutoffCollection, 'rebuild' | 'trim'>;
 function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<string>): Rewrites {
   const { timeline, revision } = cutoff;
   const unusable = unusableObjects(inventory);
-  const rebuild = inventory.timelines.flatMap((found) =>
-    [...Map.groupBy(found.fulls, (full) => full.revision).values()]
+  const rebuild = inventory.timelines.flatMap((timelineBackups) =>
+    [...Map.groupBy(timelineBackups.fulls, (full) => full.revision).values()]
       .map((equal) => equal.findLast(({ key }) => !unusable.has(key)) ?? equal.at(-1)!)
       .filter((source) => old.has(source.key) && !precedes(source, cutoff))
-      .map((source) => ({ source, revision: source.revision, compactAt: floorOf(found, cutoff) })),
+      .map((source) => ({ source, revision: source.revision, compactAt: lowestKeptRevision(timelineBackups, cutoff) })),
   );
-  const own = inventory.timelines.find((found) => found.timeline === timeline);
-  if (own === undefined) return { rebuild, trim: [] };
-  const base = canRestore(own, revision)
+  const cutoffTimeline = inventory.timelines.find((timelineBackups) => timelineBackups.timeline === timeline);
+  if (cutoffTimeline === undefined) return { rebuild, trim: [] };
+  const base = canRestore(cutoffTimeline, revision)
     ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
     : undefined;
   // A full snapshot at exactly the cutoff revision may be needed. A later full snapshot can restore the cutoff revision too, but does not
   // record the time of that revision.
-  const needsOwn = base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
-  if (needsOwn) rebuild.unshift({ source: base, revision, compactAt: revision });
+  const needsFullAtCutoff =
+    base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
+  if (needsFullAtCutoff) rebuild.unshift({ source: base, revision, compactAt: revision });
   const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;
   const trimmed = new Set(
-    own.deltas.filter(({ key, first }) => first === revision + 1 && !unusable.has(key)).map(endOf),
+    cutoffTimeline.deltas.filter(({ key, first }) => first === revision + 1 && !unusable.has(key)).map(endOf),
   );
   return {
     rebuild,
-    trim: own.deltas.filter((delta) => old.has(delta.key) && delta.last > revision && !trimmed.has(endOf(delta))),
+    trim: cutoffTimeline.deltas.filter(
+      (delta) => old.has(delta.key) && delta.last > revision && !trimmed.has(endOf(delta)),
+    ),
   };
 }
 
@@ -252,12 +257,12 @@ function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff
     },
   }));
   const deltas = trim.map((delta) => ({ ...delta, key: '', first: cutoff.revision + 1 }));
-  const timelines = inventory.timelines.map((found) => {
-    const isOwn = ({ timeline }: { timeline: number }): boolean => timeline === found.timeline;
+  const timelines = inventory.timelines.map((timelineBackups) => {
+    const isOwn = ({ timeline }: { timeline: number }): boolean => timeline === timelineBackups.timeline;
     return {
-      ...found,
-      fulls: [...found.fulls, ...fulls.filter(isOwn)].sort((left, right) => left.revision - right.revision),
-      deltas: [...found.deltas, ...deltas.filter(isOwn)].sort((left, right) => left.first - right.first),
+      ...timelineBackups,
+      fulls: [...timelineBackups.fulls, ...fulls.filter(isOwn)].sort((left, right) => left.revision - right.revision),
+      deltas: [...timelineBackups.deltas, ...deltas.filter(isOwn)].sort((left, right) => left.first - right.first),
     };
   });
   return { ...inventory, timelines };

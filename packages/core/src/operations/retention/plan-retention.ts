@@ -24,11 +24,11 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
   const decided = decideObjects(inventory, policy, options);
   // Plan again without the objects to be deleted, until the plan stops changing. If clocks were wrong, an object may have been kept only
   // because of the timestamp of an object that is being deleted.
-  for (let left = inventory, found = removableKeys(decided, options); found.length > 0;) {
-    left = without(left, new Set(found));
+  for (let left = inventory, removable = removableKeys(decided, options); removable.length > 0;) {
+    left = without(left, new Set(removable));
     const again = decideObjects(left, policy, options);
-    found = removableKeys(again, options);
-    for (const key of found) decided.set(key, again.get(key)!);
+    removable = removableKeys(again, options);
+    for (const key of removable) decided.set(key, again.get(key)!);
   }
   const plan: RetentionPlan = { keep: [], remove: [] };
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
@@ -39,13 +39,13 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
     plan.keep.push(decision);
     return [];
   };
-  const isInput = ({ key }: DeltaEntry): boolean => decided.get(key)!.decision.code === 'superseded';
-  const inputs = deltas.filter(isInput).sort((left, right) => left.last - right.last || right.first - left.first);
+  const isMergeInput = ({ key }: DeltaEntry): boolean => decided.get(key)!.decision.code === 'superseded';
+  const inputs = deltas.filter(isMergeInput).sort((left, right) => left.last - right.last || right.first - left.first);
   plan.remove = [
     ...fulls.flatMap(keepOrReturnRemoval),
     ...inputs.flatMap(keepOrReturnRemoval),
     ...deltas
-      .filter((delta) => !isInput(delta))
+      .filter((delta) => !isMergeInput(delta))
       .flatMap(keepOrReturnRemoval)
       .toReversed(),
   ];
@@ -66,20 +66,20 @@ function removableKeys(decided: ReadonlyMap<string, ObjectDecision>, { locked }:
 
 /** Decides for every full snapshot and delta whether it is kept. The result is indexed by object key. */
 function decideObjects(
-  whole: Inventory,
+  withMergeInputs: Inventory,
   policy: RetentionPolicy,
   options: RetentionOptions,
 ): Map<string, ObjectDecision> {
   const decided = new Map<string, ObjectDecision>();
   // Treat the small deltas that were merged into a larger delta as already deleted, so that a plan after their deletion gives the same
   // result.
-  const replaced = superseded(whole, options);
-  for (const { key, bytes } of allDeltas(whole.timelines)) {
+  const replaced = superseded(withMergeInputs, options);
+  for (const { key, bytes } of allDeltas(withMergeInputs.timelines)) {
     if (!replaced.has(key)) continue;
     const reason = 'a larger delta holds the same revisions';
     decided.set(key, { decision: { keys: [key], kind: 'delta', bytes, code: 'superseded', reason }, remove: true });
   }
-  const inventory = without(whole, replaced);
+  const inventory = without(withMergeInputs, replaced);
   const kept = keptChains(inventory, policy, options);
   for (const timeline of inventory.timelines) {
     const own = kept.get(timeline.timeline)!;

@@ -7,9 +7,7 @@ export type RetentionRule =
   | { kind: 'always' }
   /** Keeps the newest `count` snapshots. They are ordered by their timeline and revision, so that a wrong clock has no effect. */
   | { kind: 'last'; count: number }
-  /**
-   * Keeps the newest snapshot in each of the last `count` hours, days, weeks, months or years that have a snapshot. Weeks begin on Monday.
-   */
+  /** Keeps the newest snapshot in each of the last `count` periods that have a snapshot. Weeks begin on Monday. */
   | { kind: 'each'; period: CalendarPeriod; count: number }
   /** Keeps the snapshots that are at most `durationMs` older than the newest backup. */
   | { kind: 'within'; durationMs: number }
@@ -36,9 +34,7 @@ export interface RetentionPolicy {
    *   contained in a full snapshot.
    */
   deltaRetention: DeltaRetention;
-  /**
-   * The point-in-time window: every revision and time within this period stays restorable, regardless of the rules. 0 disables the window.
-   */
+  /** Every revision and time within this period stays restorable, regardless of the rules. 0 disables this point-in-time window. */
   windowMs: number;
   /** IANA name of the time zone for hours, days, weeks, months and years. */
   timeZone: string;

@@ -4,9 +4,7 @@ import { hostFilesFolder, type HostFilesKeyFacts } from '../../repository/keys/h
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { RetentionDecision } from './retention-decision.ts';
 
-/**
- * After this many refused deletions in a row, the remaining deletions are not attempted, because the store would probably refuse them too.
- */
+/** After this many refused deletions in a row, the rest are not attempted, because the store would probably refuse them too. */
 const REFUSED_IN_A_ROW_MAX = 5;
 
 export interface RemoveObjectsOptions {

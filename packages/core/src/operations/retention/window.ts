@@ -45,12 +45,12 @@ export function windowNeeds(
   { startMs, windowMs, keptFulls }: { startMs: number; windowMs: number; keptFulls: ReadonlySet<string> },
 ): Map<number, WindowNeed> {
   const needs = new Map<number, WindowNeed>();
-  let isSuperseded = false;
+  let isReplacedBeforeWindow = false;
   for (const timeline of inventory.timelines.toReversed()) {
     const chains = chainsOf.get(timeline.timeline) ?? [];
     if (chains.length === 0) continue;
     const { entry, before } = bordersOf(timeline, chains, startMs);
-    if (entry === undefined && isSuperseded) continue;
+    if (entry === undefined && isReplacedBeforeWindow) continue;
     const from = beginOf(entry, before);
     if (from < Infinity) {
       const fulls = new Set([before?.full, entry?.full].flatMap((full) => (full === undefined ? [] : [full.key])));
@@ -61,7 +61,7 @@ export function windowNeeds(
       needs.set(timeline.timeline, need);
     }
     const hasBegun = timeline.record === undefined || Date.parse(timeline.record.startedAt) <= startMs;
-    if (before !== undefined && hasBegun) isSuperseded = true;
+    if (before !== undefined && hasBegun) isReplacedBeforeWindow = true;
   }
   return needs;
 }
@@ -76,7 +76,7 @@ function bordersOf(
   chains: readonly Chain[],
   startMs: number,
 ): { entry?: Point; before?: Point } {
-  const reached = new RevisionSpans(chains.map(({ from, to }) => ({ first: from, last: to })));
+  const restorableSpans = new RevisionSpans(chains.map(({ from, to }) => ({ first: from, last: to })));
   const earliest = new Map<number, Point>();
   const add = (point: Point): void => {
     const known = earliest.get(point.revision);
@@ -84,7 +84,7 @@ function bordersOf(
   };
   for (const full of timeline.fulls) add({ revision: full.revision, timeMs: reachedMsOf(full), full });
   for (const delta of timeline.deltas) {
-    const isReached = reached.meets({ first: delta.last, last: delta.last });
+    const isReached = restorableSpans.meets({ first: delta.last, last: delta.last });
     if (delta.lastObservedMs > 0 && isReached) add({ revision: delta.last, timeMs: delta.lastObservedMs, delta });
   }
   let entry: Point | undefined;
@@ -129,13 +129,13 @@ function firstOfSpans(
 /** Adds full snapshots until every restorable revision from `need.from` on has a snapshot from which it can be restored. */
 function addBases(chains: readonly Chain[], need: WindowNeed, keptFulls: ReadonlySet<string>): void {
   const isKept = ({ full }: Chain): boolean => keptFulls.has(full.key) || need.fulls.has(full.key);
-  const covered = unionOf(chains.filter((chain) => isKept(chain) && chain.full.revision >= need.from));
+  const endOfCoveredRange = unionOf(chains.filter((chain) => isKept(chain) && chain.full.revision >= need.from));
   const byFrom = chains.toSorted((left, right) => left.from - right.from);
   const cursor = { below: 0, from: 0, cut: undefined as Chain | undefined };
   for (let revision = need.from; ;) {
     const next = nextRestorable(byFrom, revision, cursor, chains);
     if (next === undefined) return;
-    const end = covered(next.revision);
+    const end = endOfCoveredRange(next.revision);
     if (end !== undefined) {
       revision = end + 1;
       continue;

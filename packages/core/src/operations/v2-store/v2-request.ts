@@ -29,8 +29,8 @@ const NS_PER_MS = 1_000_000n;
  */
 export function readV2Request(data: Buffer): V2Request | undefined {
   const fields = fieldsOf(data);
-  const own = requestOf(fields);
-  if (own !== undefined) return own;
+  const direct = requestOf(fields);
+  if (direct !== undefined) return direct;
   const inner = fields.find(({ field, value }) => field === 2 && typeof value !== 'bigint')?.value;
   return inner === undefined ? undefined : requestOf(fieldsOf(inner as Buffer));
 }

@@ -72,14 +72,14 @@ export class V2Tree {
   /** Returns the users' keys, by name. */
   keys(): V2Key[] {
     const found: V2Key[] = [];
-    const open = [{ key: '', node: this.#find(USER_ROOT) }];
-    for (let next = open.pop(); next !== undefined; next = open.pop()) {
+    const unvisited = [{ key: '', node: this.#find(USER_ROOT) }];
+    for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
       const { key, node } = next;
       if (node === undefined) continue;
       if (node.children === undefined) {
         found.push({ key, value: node.value, ...(node.expiresMs === undefined ? {} : { expiresMs: node.expiresMs }) });
       } else {
-        for (const [name, child] of node.children) open.push({ key: `${key}/${name}`, node: child });
+        for (const [name, child] of node.children) unvisited.push({ key: `${key}/${name}`, node: child });
       }
     }
     return found.toSorted((left, right) => (left.key < right.key ? -1 : 1));
@@ -101,9 +101,9 @@ export class V2Tree {
   }
 
   #set(path: string, request: V2Request): void {
-    const before = this.#find(path);
-    if (request.isRefresh && before === undefined) return;
-    const value = request.isRefresh ? before!.value : request.value;
+    const existing = this.#find(path);
+    if (request.isRefresh && existing === undefined) return;
+    const value = request.isRefresh ? existing!.value : request.value;
     this.#create(path, { ...request, value }, { replace: true });
   }
 
@@ -111,8 +111,8 @@ export class V2Tree {
     if (path === '/' || path === '/0' || path === USER_ROOT) return;
     const parent = this.#walk(posix.dirname(path));
     const name = posix.basename(path);
-    const before = parent?.children?.get(name);
-    if (parent === undefined || (before !== undefined && (!replace || before.children !== undefined))) return;
+    const existing = parent?.children?.get(name);
+    if (parent === undefined || (existing !== undefined && (!replace || existing.children !== undefined))) return;
     this.#index++;
     const node = request.isDirectory ? directory(this.#index) : { ...directory(this.#index), children: undefined };
     parent.children!.set(name, { ...node, value: request.value, expiresMs: expiryOf(request) });

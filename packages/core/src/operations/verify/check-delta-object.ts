@@ -68,8 +68,8 @@ export async function checkDeltaObject(options: CheckDeltaOptions): Promise<Chec
       if (timeline !== entry.timeline) {
         throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another timeline' });
       }
-      const isHashed = writtenSha256 === undefined || writtenSha256 === reader.facts.sha256;
-      await reader.verify({ hash: !isHashed, signal });
+      const isSha256Verified = writtenSha256 === undefined || writtenSha256 === reader.facts.sha256;
+      await reader.verify({ hash: !isSha256Verified, signal });
       const contradicted: DigestClaim[] = [];
       for (const claim of claims) {
         const digest = await digestOfRevisionIn(reader, claim.revision, signal);

@@ -98,14 +98,14 @@ export class RowComparison {
   #compareOne(block: RowBlock, row: number): number {
     const { data, offsets } = block;
     const start = offsets[row]!;
-    const order = this.#leaf === undefined ? 1 : this.#compareKeys(this.#leaf, data, start);
-    if (order === 0) {
+    const keyOrder = this.#leaf === undefined ? 1 : this.#compareKeys(this.#leaf, data, start);
+    if (keyOrder === 0) {
       this.#compareValues(this.#leaf!, block, row);
       this.#advance(1);
       return row + 1;
     }
     const sub = readMain(data, start + 9);
-    if (order < 0) {
+    if (keyOrder < 0) {
       const revision = rowMain(this.#leaf!, this.#entry);
       this.difference = { revision, rule: `the full has row ${this.#sub()}, and the deltas do not` };
       return row;
@@ -119,6 +119,7 @@ export class RowComparison {
 
   #compareKeys(leaf: LeafView, data: Buffer, start: number): number {
     const offset = leaf.keyOffset(this.#entry);
+    // This call throws if the entry's key is not a valid revision.
     rowMain(leaf, this.#entry);
     const end = offset + REVISION_KEY_BYTES;
     return compareBytes(leaf.buffer, offset, end, data, start, start + REVISION_KEY_BYTES);

@@ -25,11 +25,11 @@ export interface EdgeTimeline {
  * deltas are correct.
  */
 export function edgeSpans(timeline: EdgeTimeline, full: { revision: number }, settledTo: number): RevisionSpan[] {
-  const before = timeline.fulls.reduce(
+  const previousFullRevision = timeline.fulls.reduce(
     (most, other) => (other.revision < full.revision && isOfCluster(other) ? Math.max(most, other.revision) : most),
     0,
   );
-  const after = settledTo > 0 ? settledTo : before;
+  const after = settledTo > 0 ? settledTo : previousFullRevision;
   return new DeltaCoverage(timeline.deltas).runs
     .map(({ from, to }) => ({ from: Math.max(from, after + 1), to: Math.min(to, full.revision) }))
     .filter(({ from, to }) => from <= to);

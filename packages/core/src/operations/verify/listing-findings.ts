@@ -9,7 +9,7 @@ import type { Finding } from './verify-report.ts';
  * is checked.
  */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
-  const isMeant = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
+  const isSelected = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
   // Find the newest timeline that has a full snapshot. It is normal for an earlier timeline to have no full snapshot left. Garbage
   // collection deletes a timeline's full snapshots before its deltas, and never deletes the record that describes the timeline.
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
@@ -48,14 +48,14 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
       return { id: 'in-doubt', kind: 'failed', what: key, why: reason, remedy };
     }),
     ...gaps(inventory)
-      .filter(isMeant)
+      .filter(isSelected)
       .map((gap): Finding => {
         const remedy =
           'These revisions were deleted or never captured. Copy the backups back from another store, or see docs/operations/retention.md#lost-backups.';
         return { id: 'gap', kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
       }),
     ...inventory.timelines
-      .filter((found) => isMeant(found) && found.fulls.length === 0 && !hasExpired(found))
+      .filter((found) => isSelected(found) && found.fulls.length === 0 && !hasExpired(found))
       .map((found): Finding => {
         const remedy =
           'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take a full snapshot yourself.';

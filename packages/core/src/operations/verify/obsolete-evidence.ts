@@ -43,7 +43,7 @@ export function obsoleteEvidence(
     proofs.filter(({ proof, verdict }) => proof === 'edge' && verdict === 'failed').map(({ timeline }) => timeline),
   );
   const newest = inventory.timelines.at(-1)?.timeline ?? 0;
-  const seen = new Map<string, number>();
+  const proofCounts = new Map<string, number>();
   const oldProofs = proofs
     .toSorted((left, right) => right.provedAtMs - left.provedAtMs)
     .filter(({ timeline, revision, createdAtMs, proof, verdict }) => {
@@ -51,8 +51,8 @@ export function obsoleteEvidence(
       if (fulls.length > 0 && proof === 'edge' && hasFailedEdge.has(timeline)) return false;
       if (!fulls.some((full) => full.revision === revision && full.createdAtMs === createdAtMs)) return true;
       const name = `${timeline}/${revision}/${createdAtMs}/${proof}/${verdict === 'open'}`;
-      seen.set(name, (seen.get(name) ?? 0) + 1);
-      return seen.get(name)! > PROOFS_MAX;
+      proofCounts.set(name, (proofCounts.get(name) ?? 0) + 1);
+      return proofCounts.get(name)! > PROOFS_MAX;
     });
   const oldWitnesses = [...Map.groupBy(witnesses, ({ timeline }) => timeline)].flatMap(([timeline, entries]) => {
     const fulls = timelines.get(timeline)?.fulls ?? [];
@@ -72,23 +72,24 @@ function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEnt
   const kept = new Set(timelines.flatMap((one) => summariesOfRestorable(summaries, one.timeline, rangesOf(one))));
   // Find the last restorable revision. Records of later revisions are kept, because a future full snapshot may make those revisions
   // restorable.
-  const end = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
-  for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0)) if (entry.last > end) kept.add(entry);
+  const lastRestorable = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
+  for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0))
+    if (entry.last > lastRestorable) kept.add(entry);
   return summaries.filter((entry) => !kept.has(entry) && entry.timeline <= (newest?.timeline ?? 0));
 }
 
 function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): FactsEntry[] {
   const kept = new Set(inventory.timelines.flatMap((timeline) => factsOfRestorable(facts, timeline)));
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
-  const end = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
+  const lastRestorable = newest === undefined ? 0 : rangesOf(newest).at(-1)!.to;
   // Keep the `facts` objects that are newer than all backups. The backups that they describe may not have been uploaded yet.
   const isAhead = ({ timeline, last }: FactsEntry): boolean =>
-    timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= end);
+    timeline > (newest?.timeline ?? 0) || (timeline === newest?.timeline && last >= lastRestorable);
   return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));
 }
 
 /**
- * Deletes the auxiliary records that `obsoleteEvidence` selects, except those under an object lock. Returns how many were deleted.
+ * Deletes the auxiliary records that `obsoleteEvidence` selects, except those under an object lock. Returns how many were selected.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function removeObsoleteEvidence(

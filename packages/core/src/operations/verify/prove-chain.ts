@@ -75,7 +75,7 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
   const beganMs = monotonicMs();
   const plan = planOfChain(options);
   await using scratch = await makeScratch(scratchDir);
-  scratch.require(furtherBytes(plan, options));
+  scratch.require(extraScratchBytes(plan, options));
   let proven: ChainOutcome;
   try {
     proven = await rebuildAndCompare(plan, scratch.path, options);
@@ -268,7 +268,7 @@ async function outcomeOfFailure(
 }
 
 /** Returns the temporary disk space that a test restore needs, in addition to a full snapshot that is already unpacked. */
-function furtherBytes(plan: RestorePlan, options: ProveChainOptions): number {
+function extraScratchBytes(plan: RestorePlan, options: ProveChainOptions): number {
   const largest = (options.fulls ?? []).reduce((most, { manifest }) => Math.max(most, manifest.plainBytes), 0);
   const needed = Math.max(plan.expectedDbBytes, largest);
   const { scratchBytesMax } = options;

@@ -43,13 +43,16 @@ export function planOutcome(
   targets: readonly ChainTarget[],
 ): { plan: RestorePlan; target: ChainTarget } {
   const timeline = Math.max(...targets.map(({ full }) => full.timeline));
-  const own = targets.filter(({ full }) => full.timeline === timeline);
-  const revision = scope.kind === 'revision' ? scope.revision : Math.max(...own.map(({ to }) => to));
+  const newestTargets = targets.filter(({ full }) => full.timeline === timeline);
+  const revision = scope.kind === 'revision' ? scope.revision : Math.max(...newestTargets.map(({ to }) => to));
   const restoreTo: RestoreTarget = { kind: 'revision', revision, timeline };
   // If the user asked to verify one snapshot, the restore starts from that snapshot, even if a later one is nearer to the revision.
-  const timelines = scope.kind === 'snapshot' ? [{ ...own[0]!.timeline, fulls: [own[0]!.full] }] : inventory.timelines;
+  const timelines =
+    scope.kind === 'snapshot'
+      ? [{ ...newestTargets[0]!.timeline, fulls: [newestTargets[0]!.full] }]
+      : inventory.timelines;
   const plan = planRestore({ ...inventory, timelines }, restoreTo);
-  return { plan, target: own.find(({ full }) => full.key === plan.full.key) ?? own.at(-1)! };
+  return { plan, target: newestTargets.find(({ full }) => full.key === plan.full.key) ?? newestTargets.at(-1)! };
 }
 
 /**

@@ -18,16 +18,16 @@ export async function wasRemovedMeanwhile(
   const fresh = await readInventory(store, cluster, { signal });
   const isListed = fresh.timelines.some(({ fulls, deltas }) => [...fulls, ...deltas].some(hasKey(error.objectKey)));
   if (isListed) return false;
-  const now = fresh.timelines.find(({ timeline }) => timeline === listed.timeline);
-  const oldest = now?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
+  const relisted = fresh.timelines.find(({ timeline }) => timeline === listed.timeline);
+  const oldest = relisted?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
   // This timeline has no full snapshots left. If a later timeline exists, the backups have simply expired. If it is still the active
   // timeline, the backups are lost.
-  if (now === undefined || oldest === Infinity) {
+  if (relisted === undefined || oldest === Infinity) {
     return fresh.timelines.some(({ timeline, fulls }) => timeline > listed.timeline && fulls.length > 0);
   }
-  const still = restorableRanges(withOnlyTimeline(fresh, now));
+  const stillRestorable = restorableRanges(withOnlyTimeline(fresh, relisted));
   return restorableRanges(withOnlyTimeline(fresh, listed)).every(({ from, to }) => {
-    return to < oldest || still.some((range) => range.from <= Math.max(from, oldest) && range.to >= to);
+    return to < oldest || stillRestorable.some((range) => range.from <= Math.max(from, oldest) && range.to >= to);
   });
 }
 

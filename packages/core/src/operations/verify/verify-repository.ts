@@ -163,6 +163,7 @@ class Verification {
 
   async #readFulls(fulls: readonly FullEntry[]): Promise<void> {
     for (const full of fulls) {
+      // Only the findings are needed, so the unpacked file is deleted at once.
       await using _unpacked = await this.#readFull(full);
     }
   }
@@ -298,7 +299,7 @@ class Verification {
     } = this.#options;
     const { onProgress, onProof, rehearse, witnessesMax = WITNESSES_DEFAULT } = this.#options;
     const witnesses = await ChainWitnesses.list(store, inventory.cluster, signal);
-    const last = planOutcome(inventory, this.#options.scope ?? { kind: 'all' }, this.#scoped.targets);
+    const outcomeCheck = planOutcome(inventory, this.#options.scope ?? { kind: 'all' }, this.#scoped.targets);
     for (const target of this.#scoped.targets) {
       await this.#readFulls(target.fulls);
       await using unpacked = await this.#readFull(target.full);
@@ -306,7 +307,7 @@ class Verification {
       // A local snapshot without compression or encryption should be copied only once. If a boot test follows, this test restore reads the
       // snapshot without copying it. The boot test then copies the snapshot, verifies its CRCs, and measures the time of a real restore.
       const isRehearsed =
-        target === last.target && rehearse !== undefined && rehearse.obstacle(last.plan) === undefined;
+        target === outcomeCheck.target && rehearse !== undefined && rehearse.obstacle(outcomeCheck.plan) === undefined;
       const chain = await proveChain({
         ...target,
         unpacked: isRehearsed ? unpacked : copy,
@@ -322,7 +323,8 @@ class Verification {
       });
       for (const finding of proofFindings(chain)) this.#addFinding(finding);
       const isRebuilt = chain.verdict !== 'failed' && chain.restoreMs !== undefined;
-      const record = target === last.target && isRebuilt ? await this.#proveOutcome(chain, last.plan, copy) : chain;
+      const record =
+        target === outcomeCheck.target && isRebuilt ? await this.#proveOutcome(chain, outcomeCheck.plan, copy) : chain;
       this.#proofs.push(record);
       await onProof?.(record);
     }
@@ -411,11 +413,11 @@ const GONE_REMEDY =
 function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<string, DigestClaim[]> {
   const timelines = new Map<number, TimelineInventory>(inventory.timelines.map((found) => [found.timeline, found]));
   const claims = new Map<string, DigestClaim[]>();
-  for (const { key, timeline, first, last } of deltas) {
+  for (const { key, timeline, first, last: outcomeCheck } of deltas) {
     const fulls = timelines.get(timeline)?.fulls ?? [];
     const found = fulls.flatMap((full): DigestClaim[] => {
       const { lastRevisionDigest: digest } = full.manifest;
-      return digest === null || full.revision < first || full.revision > last
+      return digest === null || full.revision < first || full.revision > outcomeCheck
         ? []
         : [{ revision: full.revision, digest, key: full.key }];
     });

@@ -64,11 +64,12 @@ type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
  */
 export async function planLocks(store: ObjectStore, inventory: Inventory, options: LockPlanOptions): Promise<LockPlan> {
   const { nowMs, point, signal } = options;
-  const shown = (await store.bucketFacts?.(signal === undefined ? {} : { signal }))?.objectLock;
-  if (store.extendLock === undefined || shown?.enabled === false) throw notLockable(store);
-  const isDefaultWanted = point?.untilMs === undefined && (shown === undefined || shown.isDefaultUnknown === true);
+  const reportedLock = (await store.bucketFacts?.(signal === undefined ? {} : { signal }))?.objectLock;
+  if (store.extendLock === undefined || reportedLock?.enabled === false) throw notLockable(store);
+  const isDefaultWanted =
+    point?.untilMs === undefined && (reportedLock === undefined || reportedLock.isDefaultUnknown === true);
   const observed = isDefaultWanted ? await observeDefaultLock(store, inventory, nowMs) : undefined;
-  const bucket = observed === undefined ? shown : { enabled: true, ...observed };
+  const bucket = observed === undefined ? reportedLock : { enabled: true, ...observed };
   const isDefaultUnknown = isDefaultWanted && observed === undefined;
   const parts = point === undefined ? chainParts(inventory) : [];
   const locks = await readObjectLocks(store, parts.flatMap(keysOfPart), signal);
@@ -157,7 +158,7 @@ function changesOf(
   context: LockPlanOptions & { store: ObjectStore; bucket: BucketFacts['objectLock'] },
 ): LockPlan {
   const { nowMs, store, bucket } = context;
-  const usual =
+  const defaultMode =
     context.mode ?? bucket?.defaultMode ?? [...locks.values()].find((lock) => lock?.mode !== undefined)?.mode;
   const changes = [...requiredLocks].flatMap(([key, { neededMs, setMs }]): LockChange[] => {
     const lock = locks.get(key);
@@ -166,7 +167,7 @@ function changesOf(
     if (lock?.ofBucket === true) throw lockedByBucket(store);
     // An active lock keeps its mode (governance or compliance). Changing the mode either needs the permission to bypass locks, or is
     // impossible.
-    const mode = (beforeMs > 0 ? lock?.mode : undefined) ?? usual;
+    const mode = (beforeMs > 0 ? lock?.mode : undefined) ?? defaultMode;
     if (mode === undefined) throw noMode(store);
     return [{ key, retainUntilMs: setMs, mode, ...(beforeMs === 0 ? {} : { beforeMs }) }];
   });

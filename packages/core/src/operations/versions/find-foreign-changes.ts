@@ -87,10 +87,12 @@ export async function findForeignChanges(
   }
   const all = [...histories.values()];
   const touched = all.filter((history) => history.versions.length > 1 || !history.versions[0]!.isCurrent);
-  const hasDeletions = touched.some(({ parsed, versions: own }) => DELETED_BY_MARK.has(parsed.kind) && isDeleted(own));
-  const own = await readOwnDeletions(versions, hasDeletions ? all : [], options);
+  const hasDeletions = touched.some(
+    ({ parsed, versions: ofKey }) => DELETED_BY_MARK.has(parsed.kind) && isDeleted(ofKey),
+  );
+  const ownDeletions = await readOwnDeletions(versions, hasDeletions ? all : [], options);
   const judge = (history: History, ahead: AbortSignal) =>
-    judgeHistory(history, { versions, histories, own, signal: ahead }).catch(unlessExpired);
+    judgeHistory(history, { versions, histories, own: ownDeletions, signal: ahead }).catch(unlessExpired);
   const judged = await fetchAll(touched, judge, { readsAhead: READS_PARALLEL, signal });
   const found = judged.filter((change) => change !== undefined);
   const changes = found

@@ -86,8 +86,8 @@ export async function findHiddenNewer(
 async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal: AbortSignal): Promise<HiddenNewer> {
   if (signal.aborted) return { kind: 'unknown', code: 'STORE_BUSY' };
   const { versioning } = (await store.bucketFacts?.({ signal }).catch(() => undefined)) ?? {};
-  const hasNone = versioning === 'off' || (versioning === undefined && code === 'STORE_REFUSED');
-  return hasNone ? { kind: 'none' } : { kind: 'unknown', code };
+  const isUnversioned = versioning === 'off' || (versioning === undefined && code === 'STORE_REFUSED');
+  return isUnversioned ? { kind: 'none' } : { kind: 'unknown', code };
 }
 
 /**
@@ -99,22 +99,22 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
   const folder = timelinePrefix(inventory.cluster, plan.timeline);
   const prefix = only ? folder : `${clusterPrefix(inventory.cluster)}t`;
   const above = (kind: string, revision: number): string => `${folder}${kind}/${digits(revision + 1, REVISION_DIGITS)}`;
-  const stretches = [
+  const keyRanges = [
     ...['delta', 'full'].map((kind) => ({ from: above(kind, plan.revision), to: `${folder}${kind}/${LAST}` })),
     { from: folder + LAST, to: prefix + LAST },
   ];
   // Start the listing after the last existing delta, even if the revision to restore is higher. Deltas are sorted by their first revision,
   // and a deleted delta may begin before the newest full snapshot but end after it.
   const { deltas } = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)!;
-  const reached = deltas.reduce((highest, { last }) => Math.max(highest, last), 0);
+  const deltasEnd = deltas.reduce((highest, { last }) => Math.max(highest, last), 0);
   const isDeleted = deletionTest(search);
-  let after = above('delta', Math.min(reached, plan.revision));
+  let after = above('delta', Math.min(deltasEnd, plan.revision));
   for (let pages = 0; pages < PAGES_MAX; pages++) {
     const { histories, isLast } = await versions.page(prefix, { after, signal });
     const deleted = histories.filter(isDeleted).map(({ key }) => key);
     if (deleted.length > 0 || isLast) return deleted;
     const last = histories.at(-1)?.key ?? after;
-    const { from } = stretches.find(({ to }) => to > last) ?? { from: last };
+    const { from } = keyRanges.find(({ to }) => to > last) ?? { from: last };
     after = from > last ? from : last;
   }
   throw new EtcdOpsError('LIMIT_EXCEEDED', {

@@ -33,10 +33,7 @@ export function chainParts({ timelines }: Inventory): ChainPart[] {
   );
 }
 
-/**
- * Returns the keys of all objects in a `ChainPart`. This includes the objects that are needed for each of its revisions, such as the full
- * snapshot, and all of its deltas.
- */
+/** Returns the keys of all objects in a `ChainPart`: the full snapshot, its manifest and the deltas. */
 export function keysOfPart({ full, deltas }: Pick<ChainPart, 'full' | 'deltas'>): string[] {
   return [full.key, manifestKey(full.key), ...deltas.map(({ key }) => key)];
 }

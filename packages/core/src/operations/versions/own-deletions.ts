@@ -11,17 +11,12 @@ const DAY_MS = 86_400_000;
 
 /** Distinguishes the objects that garbage collection deleted from those that a user or another program deleted. */
 export interface OwnDeletions {
-  /**
-   * Returns whether a deletion is attributed to garbage collection. `atMs` is its time, or undefined if the provider does not record it.
-   */
+  /** Returns whether garbage collection made a deletion. `atMs` is its time, or undefined if the provider does not record it. */
   has(key: string, atMs: number | undefined): boolean;
 }
 
 interface Mark {
-  /**
-   * Garbage collection announces its deletions in a record called a mark. This version of the mark explains the deletions from this time
-   * on, by the store's clock.
-   */
+  /** This version of the mark explains the deletions from this time on, by the store's clock. */
   fromMs: number;
   untilMs: number;
 }
@@ -66,9 +61,8 @@ function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefin
 }
 
 /**
- * Garbage collection announces deletions in a mark record, and deletes the mark afterwards. Deletions of the marked objects are still
- * attributed to garbage collection for this long after the mark is gone. The reason is that one run may delete the mark while a concurrent
- * run is still deleting the objects.
+ * Deletions of marked objects are still attributed to garbage collection for this long after the mark is gone. The reason is that one run
+ * may delete the mark while a concurrent run is still deleting the objects.
  */
 const MARK_LINGERS_MS = 3_600_000;
 
@@ -81,15 +75,15 @@ async function readMarks(
   const marks = new Map<string, Mark[]>();
   const jobs = histories
     .filter(({ parsed }) => parsed.kind === 'mark')
-    .flatMap(({ key, versions: own }) =>
-      own.map((version, at) => async (): Promise<void> => {
+    .flatMap(({ key, versions: markVersions }) =>
+      markVersions.map((version, at) => async (): Promise<void> => {
         if (version.isDeleteMarker) return;
         const record = await readRecord(versions, { key, version, decode: decodeMark }, signal).catch(
           (error: unknown) => {
             if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
           },
         );
-        const endMs = version.endedAtMs ?? own[at + 1]?.createdAtMs ?? Infinity;
+        const endMs = version.endedAtMs ?? markVersions[at + 1]?.createdAtMs ?? Infinity;
         const mark = { fromMs: version.createdAtMs, untilMs: endMs + MARK_LINGERS_MS };
         for (const named of record?.keys ?? []) marks.set(prefix + named, [...(marks.get(prefix + named) ?? []), mark]);
       }),

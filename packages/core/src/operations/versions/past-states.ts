@@ -33,12 +33,12 @@ export function newestStateBefore(
   changeTimes: readonly number[],
 ): { whole: PastState; newest?: PastState } {
   const backups = objects.filter(({ parsed }) => ['full', 'manifest', 'delta'].includes(parsed.kind));
-  const written = backups.map(({ versions }) => versions[0]!.createdAtMs).toSorted((left, right) => left - right);
+  const uploadTimes = backups.map(({ versions }) => versions[0]!.createdAtMs).toSorted((left, right) => left - right);
   // A later time is worth checking only if a backup was uploaded since the previous candidate time.
   let next = 0;
   const promising = changeTimes.filter((timeMs) => {
     const before = next;
-    while (next < written.length && written[next]! < timeMs) next++;
+    while (next < uploadTimes.length && uploadTimes[next]! < timeMs) next++;
     return next > before;
   });
   const whole = stateBefore(backups, changeTimes[0]!);
@@ -56,11 +56,11 @@ function reachesFurther({ head }: PastState, { head: other }: PastState): boolea
 
 function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastState {
   const asOfMs = Math.ceil(timeMs) - 1;
-  const there = objects.filter(
+  const existing = objects.filter(
     ({ versions, spoiledAtMs = Infinity }) => spoiledAtMs > asOfMs && versionAt(versions, asOfMs) !== undefined,
   );
-  const keys = new Set(there.map(({ key }) => key));
-  const fulls = there.flatMap(({ key, parsed }) =>
+  const keys = new Set(existing.map(({ key }) => key));
+  const fulls = existing.flatMap(({ key, parsed }) =>
     parsed.kind === 'full' && keys.has(manifestKey(key)) ? [parsed] : [],
   );
   // Only the newest full snapshot matters, because an older snapshot with its deltas cannot reach a higher revision. The newest snapshot is
@@ -68,7 +68,7 @@ function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastSta
   const full = fulls.at(-1);
   if (full === undefined) return { asOfMs };
   const { timeline } = full;
-  const deltas = there.flatMap(({ parsed }) =>
+  const deltas = existing.flatMap(({ parsed }) =>
     parsed.kind === 'delta' && parsed.timeline === timeline ? [parsed] : [],
   );
   return { asOfMs, head: { timeline, revision: new DeltaCoverage(deltas).reachFrom(full.revision) } };

@@ -140,10 +140,10 @@ function parseManifestKey(key: string): RepositoryKey | undefined {
 }
 
 function parseFullKey(key: string): ({ kind: 'full' } & FullKeyFacts) | undefined {
-  const [, name, line, last, createdAtMs, suffix, encrypted] = FULL.exec(key) ?? [];
+  const [, name, timelineDigits, last, createdAtMs, suffix, encrypted] = FULL.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? '');
   const codec = codecOfSuffix(suffix ?? '');
-  const [timeline, revision] = [Number(line), Number(last)];
+  const [timeline, revision] = [Number(timelineDigits), Number(last)];
   if (cluster === undefined || codec === undefined || timeline === 0 || !isRevision(revision)) return undefined;
   return {
     kind: 'full',
@@ -175,9 +175,9 @@ function parseDeltaKey(key: string): ({ kind: 'delta' } & DeltaKeyFacts) | undef
 }
 
 function parseLeaseObjectKey(key: string): ({ kind: 'leases' } & LeaseObjectKeyFacts) | undefined {
-  const [, name, line, last, observedMs, tag, encrypted] = LEASES.exec(key) ?? [];
+  const [, name, timelineDigits, last, observedMs, tag, encrypted] = LEASES.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? '');
-  const [timeline, revision] = [Number(line), Number(last)];
+  const [timeline, revision] = [Number(timelineDigits), Number(last)];
   if (cluster === undefined || tag === undefined || timeline === 0 || !isRevision(revision)) return undefined;
   return {
     kind: 'leases',

@@ -53,9 +53,7 @@ export function outermostSummaries(all: readonly SummaryEntry[] | undefined, tim
   return outermost;
 }
 
-/**
- * Returns the summaries of etcd key deletions that can still be undone. A deletion can be undone if the revision before it is restorable.
- */
+/** Returns the summaries of deletions that can still be undone, which is the case if the revision before the deletion is restorable. */
 export function summariesOfRestorable(
   all: readonly SummaryEntry[] | undefined,
   timeline: number,

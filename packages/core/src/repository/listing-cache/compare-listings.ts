@@ -27,7 +27,7 @@ export function compareListings(before: readonly ObjectInfo[], now: readonly Obj
   const [goneKinds, addedKinds] = [kindsOf(gone), kindsOf([...added.keys()])];
   const hasLoss = BACKUP_KINDS.some((kind) => goneKinds.has(kind));
   const hasOddAddition = addedKinds.has('delta')
-    ? !fitIn(added, now)
+    ? !areDeltasExpected(added, now)
     : BACKUP_KINDS.some((kind) => addedKinds.has(kind));
   const hasFailedProof = addedKinds.has('proof') && [...added.keys()].some((key) => key.endsWith('-failed.json'));
   return {
@@ -45,7 +45,7 @@ function kindsOf(keys: readonly string[]): Set<string | undefined> {
  * Returns whether all added deltas are expected. A delta is expected if it continues the existing deltas, or if it appears to merge several
  * of them. A merged delta begins where one smaller delta begins, and ends where another ends.
  */
-function fitIn(added: ReadonlyMap<string, unknown>, all: readonly ObjectInfo[]): boolean {
+function areDeltasExpected(added: ReadonlyMap<string, unknown>, all: readonly ObjectInfo[]): boolean {
   const deltas = all.flatMap(({ key }) => {
     const name = parseObjectKey(key);
     return name?.kind === 'delta' ? { key, first: name.first, last: name.last } : [];

@@ -57,9 +57,7 @@ export type ListingAges = Partial<Record<Part | 'whole', number>> & { others: nu
 
 const caches = new WeakMap<ObjectStore, Map<string, { cache: ListingCache; unused: NodeJS.Timeout }>>();
 
-/**
- * Returns the listing cache that all users of this store share. Call this function each time, and do not keep a reference to the result.
- */
+/** Returns the listing cache that all users of this store share. Call this function each time, and keep no reference to the result. */
 export function listingCacheOf(store: ObjectStore, cluster: string): ListingCache {
   const ofStore = caches.get(store) ?? caches.set(store, new Map()).get(store)!;
   const entry = ofStore.get(cluster) ?? {
@@ -138,9 +136,7 @@ export class ListingCache {
     this.#records = new Map();
   }
 
-  /**
-   * Refreshes the parts that are older than `ages` allows. Returns a read-only store that serves listings and small records from memory.
-   */
+  /** Refreshes the parts that are older than `ages` allows. Returns a read-only store with listings and small records in memory. */
   async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
     const askedMs = performance.now();
     using turn = await this.#turns.take(signal);

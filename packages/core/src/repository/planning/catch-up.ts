@@ -43,8 +43,9 @@ export function findCatchUp(
   const later = stamps.filter((stamp) => stamp.timeMs > timeMs && stamp.revision <= (full?.revision ?? Infinity));
   const [first, second] = later;
   if (first === undefined || timeMs - previous.timeMs <= PAUSE_MS) return { examinedTo: previous.revision };
-  const isShared = first.revision - previous.revision > 1 || (second?.timeMs ?? Infinity) - first.timeMs < TOGETHER_MS;
-  if (!isShared) return { examinedTo: (second ?? first).revision };
+  const isTimestampShared =
+    first.revision - previous.revision > 1 || (second?.timeMs ?? Infinity) - first.timeMs < TOGETHER_MS;
+  if (!isTimestampShared) return { examinedTo: (second ?? first).revision };
   const pauseMs = first.timeMs - previous.timeMs;
   let [end, last] = [first, first];
   for (const stamp of later.slice(1)) {

@@ -40,9 +40,7 @@ interface DeltaPath {
   before: DeltaPath | undefined;
 }
 
-/**
- * Returns the cheapest path that reaches `revision`. The paths ascend by both end revision and cost, so the first match is the cheapest.
- */
+/** Returns the cheapest path that reaches `revision`. The paths ascend by end revision and cost, so the first match is the cheapest. */
 function firstReaching(paths: readonly DeltaPath[], revision: number): DeltaPath | undefined {
   return paths[firstIndex(paths.length, (index) => paths[index]!.end >= revision)];
 }

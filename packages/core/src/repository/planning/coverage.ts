@@ -61,9 +61,7 @@ export class DeltaCoverage {
     }
   }
 
-  /**
-   * Returns the last revision that contiguous deltas reach after `revision`, or `revision` itself if no delta contains the next revision.
-   */
+  /** Returns the last revision that contiguous deltas reach after `revision`, or `revision` itself if no delta has the next revision. */
   reachFrom(revision: number): number {
     const run = this.runs[firstIndex(this.runs.length, (index) => this.runs[index]!.to > revision)];
     return run !== undefined && run.from <= revision + 1 ? run.to : revision;

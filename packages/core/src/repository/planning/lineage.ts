@@ -36,16 +36,17 @@ export function lineageOf(inventory: Inventory, wanted?: number): Lineage {
 }
 
 function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: number): Stretch[] {
-  const whole = [{ timeline, after: 0, to }];
+  const ownTimelineOnly = [{ timeline, after: 0, to }];
   const origin = forkOriginOf(timeline);
   const source = inventory.timelines.find((one) => one.timeline === origin?.timeline);
-  if (origin === undefined || source === undefined) return whole;
+  if (origin === undefined || source === undefined) return ownTimelineOnly;
   const cut = Math.min(origin.revision, endOf(source), to);
-  const earlier = stretchesTo(inventory, source, cut);
+  const inherited = stretchesTo(inventory, source, cut);
   // Retention may have deleted the backups from which the cluster was restored. In that case, use only the current timeline. Its first full
   // snapshot still contains the restored keys.
-  if (!rangesOf(earlier.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) return whole;
-  return cut < to ? [...earlier, { timeline, after: cut, to }] : earlier;
+  if (!rangesOf(inherited.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to))
+    return ownTimelineOnly;
+  return cut < to ? [...inherited, { timeline, after: cut, to }] : inherited;
 }
 
 /** Returns the newest restorable revision of a timeline, or 0 if there is none. */

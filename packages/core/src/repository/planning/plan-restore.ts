@@ -140,8 +140,8 @@ function planOf(
       const position = { timeline: timeline.timeline, revision };
       const later = capturedLater(inventory, position, { only: target.timeline !== undefined });
       if (later !== undefined && allowOlder !== true) throw newestNotRestorable(later);
-      const begun = target.timeline === undefined ? emptyTimelineWarnings(usable, timeline) : [];
-      const warnings = later === undefined ? begun : [laterWarning(later)];
+      const newerTimelineWarnings = target.timeline === undefined ? emptyTimelineWarnings(usable, timeline) : [];
+      const warnings = later === undefined ? newerTimelineWarnings : [laterWarning(later)];
       return planAt(usable, timelines, timeline, revision, warnings);
     }
     case 'revision': {
@@ -154,9 +154,9 @@ function planOf(
       const { timeMs } = target;
       const resolved = resolveTimeByPoints(timelines, timeMs);
       const only = target.timeline !== undefined;
-      const behind = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
+      const pastEndWarnings = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
       const timeline = timelines.find((found) => found.timeline === resolved.timeline)!;
-      const warnings = [...describeResolved(resolved), ...behind];
+      const warnings = [...describeResolved(resolved), ...pastEndWarnings];
       const plan = planAt(usable, timelines, timeline, resolved.revision, warnings);
       return { ...plan, latestObservedMs: resolved.observedMs };
     }
@@ -184,15 +184,15 @@ export function timelinesFor(inventory: Inventory, timeline: number | undefined)
 }
 
 function planRevision(inventory: Inventory, timelines: readonly TimelineInventory[], revision: number): RestorePlan {
-  const able = timelines.filter((timeline) => canRestore(timeline, revision));
-  if (able.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
-  const others = able.slice(1).map(({ timeline }) => timeline);
+  const restorableIn = timelines.filter((timeline) => canRestore(timeline, revision));
+  if (restorableIn.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
+  const others = restorableIn.slice(1).map(({ timeline }) => timeline);
   const warning = new Warning('revisionInOtherTimelines', {
     others: others.join(', '),
     revision,
-    timeline: able[0]!.timeline,
+    timeline: restorableIn[0]!.timeline,
   });
-  return planAt(inventory, timelines, able[0]!, revision, others.length === 0 ? [] : [warning]);
+  return planAt(inventory, timelines, restorableIn[0]!, revision, others.length === 0 ? [] : [warning]);
 }
 
 function planAt(
@@ -206,8 +206,8 @@ function planAt(
   // Prefer a snapshot at or below the revision, because the deltas after it record which leases were granted or ended. A later snapshot
   // does not show which leases existed at the revision. Snapshots are sorted by revision and then by time, so the last match is the nearest
   // and newest.
-  const leading = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
-  const base = leading.findLast(({ full }) => !missesAuthChange(full, leading));
+  const reachingChains = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
+  const base = reachingChains.findLast(({ full }) => !missesAuthChange(full, reachingChains));
   if (base !== undefined) {
     const deltas = chooseDeltas(timeline.deltas, base.full.revision, revision);
     // This should not happen, because the revision was found to be restorable from these same deltas.
@@ -227,10 +227,10 @@ function planAt(
  * deltas contain no users or roles. An interim snapshot can therefore have a higher revision than a snapshot taken from the cluster, but
  * older users.
  */
-function missesAuthChange({ manifest }: FullEntry, leading: readonly { full: FullEntry }[]): boolean {
+function missesAuthChange({ manifest }: FullEntry, reachingChains: readonly { full: FullEntry }[]): boolean {
   if (manifest.interim !== true || isOfCluster({ manifest })) return false;
-  const real = leading.findLast(({ full }) => isOfCluster(full))?.full.manifest;
-  return real !== undefined && authDiffers(real, manifest);
+  const fromCluster = reachingChains.findLast(({ full }) => isOfCluster(full))?.full.manifest;
+  return fromCluster !== undefined && authDiffers(fromCluster, manifest);
 }
 
 function planSnapshot(inventory: Inventory, key: string): RestorePlan {
@@ -301,13 +301,13 @@ export function timeFromListing(
 
 /** Returns the earliest recorded time at which the cluster was at or above a revision. */
 function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: number): number | undefined {
-  const behind = [
+  const timesAtOrAbove = [
     ...fulls.filter((full) => full.revision >= revision).map(reachedMsOf),
     ...deltas
       .filter(({ last, lastObservedMs }) => last >= revision && lastObservedMs > 0)
       .map((one) => one.lastObservedMs),
   ];
-  return behind.reduce<number | undefined>(
+  return timesAtOrAbove.reduce<number | undefined>(
     (least, timeMs) => (least === undefined ? timeMs : Math.min(least, timeMs)),
     undefined,
   );

@@ -37,12 +37,12 @@ export function lostSpans(inventory: Inventory, further: readonly Span[] = []): 
     const { timeline } = found;
     const through = timelines.find((one) => one.timeline === timeline)?.through;
     if (through === undefined) return holes;
-    const front = { timeline, from: 1, to: (ranges[0]?.from ?? 0) - 1 };
-    return subtract([front, ...holes], [{ timeline, from: 1, to: through }]);
+    const beforeFirstRange = { timeline, from: 1, to: (ranges[0]?.from ?? 0) - 1 };
+    return subtract([beforeFirstRange, ...holes], [{ timeline, from: 1, to: through }]);
   });
-  const kept = [...restorableRanges(inventory), ...unknownSpans(inventory)];
-  const recorded = subtract(spans, kept).filter((span) => !isSkipped(span, inventory));
-  return subtract([...recorded, ...captured, ...further], kept);
+  const restorableOrUnknown = [...restorableRanges(inventory), ...unknownSpans(inventory)];
+  const recorded = subtract(spans, restorableOrUnknown).filter((span) => !isSkipped(span, inventory));
+  return subtract([...recorded, ...captured, ...further], restorableOrUnknown);
 }
 
 /**
@@ -66,15 +66,18 @@ export function promiseOf(
   fulls: PromiseRecord['fulls'],
 ): PromiseRecord {
   const newest = newestFullOf(inventory);
-  const earlier = inventory.promise?.record?.timelines ?? [];
-  const timelines = inventory.timelines.flatMap(({ timeline, fulls: own, deltas }) => {
-    if (timeline > (newest?.timeline ?? 0) || own.length + deltas.length === 0) return [];
-    const known = Math.max(own.at(-1)?.revision ?? 0, earlier.find((one) => one.timeline === timeline)?.through ?? 0);
+  const previouslyRecorded = inventory.promise?.record?.timelines ?? [];
+  const timelines = inventory.timelines.flatMap(({ timeline, fulls: timelineFulls, deltas }) => {
+    if (timeline > (newest?.timeline ?? 0) || timelineFulls.length + deltas.length === 0) return [];
+    const known = Math.max(
+      timelineFulls.at(-1)?.revision ?? 0,
+      previouslyRecorded.find((one) => one.timeline === timeline)?.through ?? 0,
+    );
     const ended = timeline === newest?.timeline ? [] : deltas;
     return { timeline, through: ended.reduce((end, { last }) => Math.max(end, last), known) };
   });
-  const later = timelines.map(({ timeline, through }) => ({ timeline, from: through + 1, to: Infinity }));
-  const spans = subtract(promised, later).slice(-ENTRIES_MAX);
+  const unlisted = timelines.map(({ timeline, through }) => ({ timeline, from: through + 1, to: Infinity }));
+  const spans = subtract(promised, unlisted).slice(-ENTRIES_MAX);
   return { version: 1, kind: 'promise', timelines, spans, fulls: fulls.slice(-ENTRIES_MAX) };
 }
 

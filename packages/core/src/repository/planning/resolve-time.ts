@@ -87,12 +87,12 @@ async function planWithTimes(
   const { timeline, revision, observedMs } = resolved;
   const timelines = timelinesFor(without(inventory, options.exclude ?? new Set()), target.timeline);
   const only = target.timeline !== undefined;
-  const behind = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
+  const pastEndWarnings = describeTimeBehindEnd(inventory, timelines, resolved, { timeMs, only });
   const plan = planRestore(inventory, { kind: 'revision', revision, timeline }, options);
   return {
     ...plan,
     latestObservedMs: observedMs,
-    warnings: [...describeResolved(resolved), ...behind, ...plan.warnings],
+    warnings: [...describeResolved(resolved), ...pastEndWarnings, ...plan.warnings],
   };
 }
 

@@ -180,11 +180,15 @@ function catchUpAfter(
  * gap, because the operator must decide what to restore instead.
  */
 function insideGap(gap: Gap, found: TimePoint, timeMs: number, all: readonly TimelineInventory[]): EtcdOpsError {
-  const behind =
+  const afterGapAdvice =
     gap.before === undefined ? '' : `. You can also restore revision ${gap.before}, the first after the gap`;
   const message = `The state at ${iso(timeMs)} was not captured: ${describeGap(gap)}`;
   const reached = gap.after === found.revision ? `, which etcd reached at ${iso(found.timeMs)}` : '';
-  return timeNotRestorable(`${message}. You can restore revision ${gap.after}${reached}${behind}`, all, iso(timeMs));
+  return timeNotRestorable(
+    `${message}. You can restore revision ${gap.after}${reached}${afterGapAdvice}`,
+    all,
+    iso(timeMs),
+  );
 }
 
 function isRestorable(ranges: readonly RestorableRange[], revision: number): boolean {

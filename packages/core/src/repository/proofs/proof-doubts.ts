@@ -40,9 +40,7 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRa
   return [...doubts].map(([key, reason]) => ({ key, reason }));
 }
 
-/**
- * Returns the objects that test restores could not read, unless they have since been deleted or replaced by objects of a different size.
- */
+/** Returns the objects that test restores could not read, unless they have since been deleted or replaced by objects of another size. */
 export function damageOf(chains: readonly ProofRecord[], objects: readonly { key: string; bytes: number }[]): Doubt[] {
   return objects
     .filter(({ key, bytes }) => chains.some(({ damaged }) => damaged?.key === key && damaged.bytes === bytes))

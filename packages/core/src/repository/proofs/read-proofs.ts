@@ -54,7 +54,6 @@ export interface Proofs {
   recovery?: { recoveryMs: number; measuredAt: string };
   /** All stored verification results, newest first, if there are any. */
   listed?: ListedProof[];
-  /** Records that cannot be read. */
   damaged: DamagedRecord[];
 }
 
@@ -229,7 +228,7 @@ function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const others = edges
     .filter((edge) => !isFailedEdge(edge))
     .map((edge) => ({ edge, away: distance(edge) }))
-    .filter(({ away }) => away < Number.POSITIVE_INFINITY)
+    .filter(({ away: revisionsAway }) => revisionsAway < Number.POSITIVE_INFINITY)
     .toSorted((left, right) => left.away - right.away || byTimeOfProof(left.edge, right.edge))
     .slice(0, EDGES_READ_MAX);
   return [...failed, ...others.map(({ edge }) => edge)];

@@ -16,13 +16,15 @@ import { isLiveWriter, readWriters } from '../writers/read-writers.ts';
 export async function recordDamage(
   store: ObjectStore,
   inventory: Inventory,
-  found: readonly DamagedEntry[],
+  newDamage: readonly DamagedEntry[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  if (found.length === 0) return;
-  const known = unusableObjects(inventory);
-  const reasons = new Map(found.filter(({ key }) => !known.has(key)).map(({ key, reason }) => [key, reason]));
-  const broken = inventory.timelines.flatMap((timeline) => brokenChains(timeline, known, reasons));
+  if (newDamage.length === 0) return;
+  const alreadyUnusable = unusableObjects(inventory);
+  const reasons = new Map(
+    newDamage.filter(({ key }) => !alreadyUnusable.has(key)).map(({ key, reason }) => [key, reason]),
+  );
+  const broken = inventory.timelines.flatMap((timeline) => brokenChains(timeline, alreadyUnusable, reasons));
   if (broken.length === 0) return;
   const { cluster } = inventory;
   await orError(async () => {
@@ -66,16 +68,18 @@ interface BrokenChain {
  */
 function brokenChains(
   { fulls, deltas }: TimelineInventory,
-  known: ReadonlyMap<string, string>,
-  found: ReadonlyMap<string, string>,
+  alreadyUnusable: ReadonlyMap<string, string>,
+  newDamage: ReadonlyMap<string, string>,
 ): BrokenChain[] {
-  const isUnusable = ({ key }: { key: string }): boolean => known.has(key) || found.has(key);
-  const ofFulls = fulls.filter(({ key }) => found.has(key)).map((full) => ({ full, to: full.revision, damaged: full }));
+  const isUnusable = ({ key }: { key: string }): boolean => alreadyUnusable.has(key) || newDamage.has(key);
+  const ofFulls = fulls
+    .filter(({ key }) => newDamage.has(key))
+    .map((full) => ({ full, to: full.revision, damaged: full }));
   const byBase = Map.groupBy(deltas.filter(isUnusable), ({ last }) =>
     fulls.findLast((full) => full.revision < last && !isUnusable(full)),
   );
   const ofDeltas = [...byBase].flatMap(([full, [first]]) =>
-    full !== undefined && found.has(first!.key) ? { full, to: first!.last, damaged: first! } : [],
+    full !== undefined && newDamage.has(first!.key) ? { full, to: first!.last, damaged: first! } : [],
   );
   return [...ofFulls, ...ofDeltas];
 }

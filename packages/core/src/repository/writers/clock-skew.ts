@@ -58,16 +58,16 @@ export class SkewMeter {
     const differs = leastMs >= CLOCK_SKEW_LIMIT_MS || mostMs <= -CLOCK_SKEW_LIMIT_MS;
     const agrees = leastMs > -CLOCK_SKEW_LIMIT_MS && mostMs < CLOCK_SKEW_LIMIT_MS;
     if (!differs && !agrees) return false;
-    const open = this.period?.isOver === false ? this.period : undefined;
+    const ongoing = this.period?.isOver === false ? this.period : undefined;
     const to = new Date(storedMs).toISOString();
     if (differs) {
       const certainMs = leastMs > 0 ? leastMs + ROUNDING_MS : mostMs - ROUNDING_MS;
-      const from = open?.from ?? new Date(this.#storedMs ?? storedMs).toISOString();
+      const from = ongoing?.from ?? new Date(this.#storedMs ?? storedMs).toISOString();
       this.period = { aheadSeconds: Math.round(certainMs / 1_000), from, to, isOver: false };
-    } else if (open !== undefined) this.period = { ...open, to, isOver: true };
+    } else if (ongoing !== undefined) this.period = { ...ongoing, to, isOver: true };
     this.#measured = ended;
     this.#storedMs = storedMs;
-    return differs !== (open !== undefined);
+    return differs !== (ongoing !== undefined);
   }
 }
 

@@ -215,9 +215,7 @@ export async function otherWriters(
   return await withFencingWriter(store, options, { all: entries.filter(isOther), live: live.filter(isOther) });
 }
 
-/**
- * The number of writer records that are kept regardless of their age. `ensure` uses them to find out which cluster a timeline belongs to.
- */
+/** This many writer records are kept regardless of their age. `ensure` uses them to find out which cluster a timeline belongs to. */
 const RECORDS_KEPT = 16;
 const RECORD_AGE_MS_MAX = 7 * 86_400_000;
 

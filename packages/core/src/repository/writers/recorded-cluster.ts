@@ -26,9 +26,7 @@ export interface RecordedCluster {
   localEndpoints: string[];
 }
 
-/**
- * The number of removed members to remember. It is enough to replace all members of a cluster of seven, the largest that etcd recommends.
- */
+/** The number of removed members to remember. It covers replacing all members of a cluster of seven, the largest that etcd recommends. */
 const FORMER_MAX = 7;
 
 /**
@@ -94,9 +92,7 @@ export function fallbackRecord(
 
 type Membership = Pick<RecordedCluster, 'members' | 'former'>;
 
-/**
- * Returns the membership to record for a new member list. A removed member is remembered until another member has started at its address.
- */
+/** Returns the membership to record for a new member list. A removed member is remembered until another has started at its address. */
 export function nextMembership(before: Membership | undefined, list: readonly RecordedMember[]): Membership {
   const members = list
     .map(({ id, name, peerUrls, clientUrls, isLearner }) => ({ id, name, peerUrls, clientUrls, isLearner }))

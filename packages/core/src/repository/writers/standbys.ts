@@ -24,10 +24,7 @@ const standbySchema = lazily(() =>
     /** The id of the etcd member at the first endpoint in the daemon's configuration. */
     member: idField(),
     ttlMs: countField(),
-    /**
-     * The most recent response that this standby daemon received from etcd. It is recorded only after etcd or the active daemon stops
-     * responding.
-     */
+    /** The revision that etcd last reported to this standby. It is recorded only if etcd or the active daemon has stopped responding. */
     seen: z.object({ clusterId: idField(), revision: countField(), at: timeField() }).exactOptional(),
     /** True if the daemon runs, its member responds and its disk has enough free space. Versions up to 0.8 do not write this field. */
     canCapture: z.boolean().exactOptional(),

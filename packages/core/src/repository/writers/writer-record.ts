@@ -14,7 +14,6 @@ const WRITER_ID = /^[0-9a-f]{16}$/;
  * versions of etcd-ops and bucket lifecycle rules treat both kinds alike.
  */
 export const STANDBY_ID_PREFIX = '57a4db10';
-/** The maximum TTL of a writer record. */
 const WRITER_TTL_MS_MAX = 86_400_000;
 const LIST_MAX = 100;
 

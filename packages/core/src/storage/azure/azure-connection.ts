@@ -27,9 +27,7 @@ import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-
  * newest version, which Azure's sovereign clouds and Azurite support only months later.
  */
 const SERVICE_VERSION = '2026-02-06';
-/**
- * Azure rejects a request whose date differs from its own clock by more than this. Source: "Authorize with Shared Key", on the Date header.
- */
+/** Azure rejects a request whose date differs from its clock by more than this. Source: "Authorize with Shared Key", the Date header. */
 const CLOCK_SKEW_MS_MAX = 15 * 60_000;
 
 /** An error that carries a signed request out of the Azure SDK. A replacement HTTP client throws it instead of sending the request. */
@@ -67,6 +65,7 @@ export class AzureConnection implements Dialect {
     refusals: ['STORE_CREDENTIALS'],
     renew: async () => {
       this.#client = undefined;
+      // The result says whether a retry may help. It is true only for the identities whose token was cached in the client.
       return ['workload', 'sdk'].includes(this.#settings.identity.kind);
     },
   };
@@ -96,6 +95,7 @@ export class AzureConnection implements Dialect {
   ): Promise<Result> {
     const request = await unlessAborted(this.#signed(callSdk, call.action), call.signal);
     const read = (answer: HttpAnswer): Result => {
+      // This call throws if the header is missing, which means that the response did not come from Azure.
       headerOf(answer, 'x-ms-request-id');
       return call.read(answer);
     };
@@ -123,11 +123,11 @@ export class AzureConnection implements Dialect {
     const settings = await this.#source.read();
     if (JSON.stringify(settings) !== JSON.stringify(this.#settings)) this.#client = undefined;
     this.#settings = settings;
-    const ended = await (this.#client ??= this.#open(settings)).then(callSdk).catch((error: unknown) => error);
-    if (ended instanceof InterceptedRequest) return ended.wire;
-    if (ended instanceof EtcdOpsError) throw ended;
+    const sdkOutcome = await (this.#client ??= this.#open(settings)).then(callSdk).catch((error: unknown) => error);
+    if (sdkOutcome instanceof InterceptedRequest) return sdkOutcome.wire;
+    if (sdkOutcome instanceof EtcdOpsError) throw sdkOutcome;
     // Nothing was sent to the store yet, so the failure must come from fetching a token.
-    const detail = ended instanceof Error ? ended.message : 'the SDK did not create a request';
+    const detail = sdkOutcome instanceof Error ? sdkOutcome.message : 'the SDK did not create a request';
     throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });
   }
 

@@ -189,26 +189,27 @@ function locate(
   values: CredentialValues,
   origin: string,
 ): { endpoint: string; account: string | undefined } {
-  const named = spec.account ?? values['storageAccount'];
-  if (named !== undefined && !/^[a-z0-9]{3,24}$/.test(named)) {
+  const namedAccount = spec.account ?? values['storageAccount'];
+  if (namedAccount !== undefined && !/^[a-z0-9]{3,24}$/.test(namedAccount)) {
     throw unusable(`The storage account in ${origin} must be a name of 3 to 24 lower-case letters and digits`);
   }
   // An endpoint that came with the credentials applies only to the account of those credentials.
   const isOtherAccount = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;
-  const written = spec.endpoint ?? (isOtherAccount ? undefined : values['endpoint']);
-  if (written === undefined && named === undefined) throw noAccount();
-  const text = written ?? `${named}.${values['domain'] ?? 'blob.core.windows.net'}`;
+  const givenEndpoint = spec.endpoint ?? (isOtherAccount ? undefined : values['endpoint']);
+  if (givenEndpoint === undefined && namedAccount === undefined) throw noAccount();
+  const text = givenEndpoint ?? `${namedAccount}.${values['domain'] ?? 'blob.core.windows.net'}`;
   const url = URL.parse(/^https?:\/\//i.test(text) ? text : `https://${text}`);
   if (url === null || url.search !== '' || url.username !== '') {
     throw unusable(
       `The endpoint or domain in ${origin} is not a plain URL such as https://account.blob.core.windows.net`,
     );
   }
-  const inPath = url.pathname.split('/')[1] || undefined;
-  const account = spec.account ?? inPath ?? named ?? /^([a-z0-9]+)\.(?:\w+\.)?blob\./.exec(url.hostname)?.[1];
+  const accountInPath = url.pathname.split('/')[1] || undefined;
+  const account =
+    spec.account ?? accountInPath ?? namedAccount ?? /^([a-z0-9]+)\.(?:\w+\.)?blob\./.exec(url.hostname)?.[1];
   // An emulator does not have a separate host name for each account.
   const isEmulatorHost = url.hostname === 'localhost' || isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0;
-  const path = inPath ?? (isEmulatorHost ? account : undefined);
+  const path = accountInPath ?? (isEmulatorHost ? account : undefined);
   if (isEmulatorHost && path === undefined) throw noAccount();
   return { endpoint: path === undefined ? url.origin : `${url.origin}/${path}`, account };
 }

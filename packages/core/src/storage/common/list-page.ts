@@ -26,17 +26,17 @@ export function parseListPage(body: Buffer, names: ListedNames): ListPage {
   const objects: ObjectInfo[] = [];
   let at = text.indexOf('<Contents>');
   const head = at < 0 ? text : text.slice(0, at);
-  let tail = head;
+  let pageElements = head;
   while (at >= 0) {
     const end = text.indexOf('</Contents>', at);
     if (end < 0) throw new Error('an entry in the list of objects has no closing tag');
     objects.push(parseObject(text.slice(at, end), names));
     at = text.indexOf('<Contents>', end);
-    if (at < 0) tail = head + text.slice(end);
+    if (at < 0) pageElements = head + text.slice(end);
   }
   // The XML elements that describe the whole page, such as `IsTruncated`, may come before or after the objects.
-  if (element(tail, 'IsTruncated') !== 'true') return { objects };
-  const next = element(tail, 'NextContinuationToken');
+  if (element(pageElements, 'IsTruncated') !== 'true') return { objects };
+  const next = element(pageElements, 'NextContinuationToken');
   if (next === undefined || next === '') throw new Error('a truncated list has no continuation token');
   return { objects, next: names === 'xml' ? decodeEntities(next) : next };
 }

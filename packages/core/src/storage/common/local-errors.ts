@@ -20,9 +20,7 @@ export function systemErrorCode(error: unknown): string {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 }
 
-/**
- * Returns whether the error means that the path does not exist. This includes the case that a parent in the path is a file, not a folder.
- */
+/** Returns whether the error means that the path does not exist. This includes the case that a parent in the path is a file. */
 export function isNotThere(error: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes(systemErrorCode(error));
 }

@@ -26,9 +26,7 @@ export interface ListOptions {
   isIgnored?: ((key: string) => boolean) | undefined;
   /** Set if the caller keeps the whole list. A store MAY then fetch all pages first, so that out-of-order pages cannot fail the call. */
   readsAll?: boolean;
-  /**
-   * The maximum number of keys per page. The self-test of a store sets it low, to test pagination with few objects. A store MAY ignore it.
-   */
+  /** The maximum number of keys per page. A store MAY ignore it. The self-test sets it low, to test pagination with few objects. */
   pageKeysMax?: number;
   signal?: AbortSignal;
 }
@@ -106,9 +104,7 @@ export interface LifecycleRule {
    * answer that question.
    */
   expiresAllVersions?: boolean;
-  /**
-   * The number of days after which unfinished multipart uploads are removed. This is the only lifecycle action that etcd-ops recommends.
-   */
+  /** Days after which unfinished multipart uploads are removed. This is the only lifecycle action that etcd-ops recommends. */
   abortUploadsAfterDays?: number;
 }
 
@@ -159,7 +155,7 @@ export interface ObjectStore {
    */
   putStream(key: string, source: AsyncIterable<Uint8Array>, options?: StreamWriteOptions): Promise<number>;
 
-  /** Reads a whole small object or a range into a buffer that the caller owns; refuses (LIMIT_EXCEEDED) more than `bytesMax` bytes (default 64 MiB). */
+  /** Reads a small object or a range into a buffer that the caller owns. More than `bytesMax` (default 64 MiB) is LIMIT_EXCEEDED. */
   get(key: string, options?: ReadOptions & { bytesMax?: number }): Promise<Buffer>;
   /** Streams an object with bounded memory. */
   stream(key: string, options?: ReadOptions): AsyncIterable<Buffer>;
@@ -195,9 +191,7 @@ export interface ObjectStore {
    * @throws EtcdOpsError STORE_NOT_FOUND
    */
   extendLock?(key: string, lock: LockExtension, version?: VersionChoice): Promise<void>;
-  /**
-   * Access to old object versions. It is present if the provider supports versioning, even if versioning is not enabled for this bucket.
-   */
+  /** Access to old object versions. It is present if the provider supports versioning, even if this bucket has not enabled it. */
   readonly versions?: StoreVersions | undefined;
   /** Reads the bucket's settings, for a check of the configuration. */
   bucketFacts?(options?: { signal?: AbortSignal }): Promise<BucketFacts>;

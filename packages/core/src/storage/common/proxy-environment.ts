@@ -78,9 +78,7 @@ function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean 
 
 const BITS = { 4: 32, 6: 128 } as const;
 
-/**
- * Returns whether an IP address matches one of the entries, which may be addresses or ranges such as `10.0.0.0/8` and `10.0.0.1-10.0.0.9`.
- */
+/** Returns whether an IP address matches an entry, which may be an address or a range such as `10.0.0.0/8` or `10.0.0.1-10.0.0.9`. */
 function isWithin(host: string, entries: readonly string[]): boolean {
   const version = isIP(host) as 0 | 4 | 6;
   if (version === 0) return false;

@@ -11,26 +11,34 @@ let sharedContext: SecureContext | undefined;
  * are not affected.
  */
 export class TrustingAgent extends Agent {
-  readonly #further: readonly string[];
+  readonly #extraCertificates: readonly string[];
   #context: SecureContext | undefined;
 
-  constructor(options: AgentOptions, further: readonly string[] = []) {
+  constructor(options: AgentOptions, extraCertificates: readonly string[] = []) {
     super(options);
-    this.#further = further;
+    this.#extraCertificates = extraCertificates;
   }
 
   /** Creates the TLS context at the first connection and then reuses it, because parsing the certificates takes longer than a handshake. */
   override createConnection(
     ...[options, done]: Parameters<Agent['createConnection']>
   ): ReturnType<Agent['createConnection']> {
-    this.#context ??= this.#further.length === 0 ? (sharedContext ??= createContext([])) : createContext(this.#further);
+    this.#context ??=
+      this.#extraCertificates.length === 0
+        ? (sharedContext ??= createContext([]))
+        : createContext(this.#extraCertificates);
     const trusting = { ...options, secureContext: this.#context };
     return super.createConnection(trusting, done);
   }
 }
 
-function createContext(further: readonly string[]): SecureContext {
-  const all = [...getCACertificates('default'), ...getCACertificates('system'), ...readExtraCas(), ...further];
+function createContext(extraCertificates: readonly string[]): SecureContext {
+  const all = [
+    ...getCACertificates('default'),
+    ...getCACertificates('system'),
+    ...readExtraCas(),
+    ...extraCertificates,
+  ];
   // Remove duplicates, ignoring white space. Most certificates are in both Node's and the system's list, but with different line lengths.
   const distinct = new Map(all.map((pem) => [pem.replaceAll(/\s/g, ''), pem]));
   return createSecureContext({ ca: [...distinct.values()] });

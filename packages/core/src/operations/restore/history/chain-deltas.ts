@@ -15,9 +15,7 @@ export interface ChainLink {
   to: Revision;
 }
 
-/**
- * Returns the deltas of a restore plan. Each comes with the range of revisions that the full snapshot and the earlier deltas do not cover.
- */
+/** Returns the deltas of a restore plan, each with the range of revisions that the full snapshot and the earlier deltas do not cover. */
 export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
   let reached = full.revision;
   return deltas.map((entry) => {
@@ -36,9 +34,7 @@ export interface ChainBlock {
   objectKey: string;
 }
 
-/**
- * Decides whether to read a delta or one of its blocks. It receives the positions [first, end) of the rows in it, and its last revision.
- */
+/** Decides whether to read a delta or one of its blocks, given the positions [first, end) of its rows and its last revision. */
 export type IsWanted = (first: number, end: number, lastRevision: Revision) => boolean;
 
 type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;
@@ -80,6 +76,7 @@ export class ChainDeltas {
   async *blocks(isWanted: IsWanted = () => true): AsyncGenerator<ChainBlock, void, undefined> {
     const firsts = this.#startPositions;
     const wanted = [...this.#links.entries()].filter(
+      // A delta without a recorded end position has not been opened yet, so it is always read.
       ([index, { to }]) => index + 1 >= firsts.length || isWanted(firsts[index]!, firsts[index + 1]!, to),
     );
     let next = 0;

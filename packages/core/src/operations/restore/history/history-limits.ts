@@ -202,17 +202,15 @@ async function requestedRevision(
     case 'needed':
       return keep.from;
     case 'revisions':
-      return revision - whole('The number of revisions to keep', keep.count);
+      return revision - roundUpNonNegative('The number of revisions to keep', keep.count);
     case 'duration':
       return keep.ms === 0
         ? revision
-        : await revisionBefore(whole('The duration of history to keep', keep.ms), options);
+        : await revisionBefore(roundUpNonNegative('The duration of history to keep', keep.ms), options);
   }
 }
 
-/**
- * Returns the revision that the cluster had `ms` milliseconds before the restored revision, or -1 if the backups record no time that early.
- */
+/** Returns the revision that the cluster had `ms` before the restored revision, or -1 if the backups record no time that early. */
 async function revisionBefore(ms: number, options: HistoryOptions): Promise<Revision> {
   const { store, plan, identities, signal } = options;
   const { cluster, timeline, full, deltas, latestObservedMs } = plan;
@@ -232,7 +230,7 @@ async function revisionBefore(ms: number, options: HistoryOptions): Promise<Revi
   }
 }
 
-function whole(name: string, value: number): number {
+function roundUpNonNegative(name: string, value: number): number {
   if (Number.isFinite(value) && value >= 0) return Math.ceil(value);
   throw new EtcdOpsError('USAGE', {
     message: { en: `${name} must not be negative, but is ${value}`, zh: `${name} 不能为负数，当前为 ${value}` },

@@ -30,7 +30,7 @@ export class DeltaSizes {
 
   /** Returns an upper bound for the size. The first and last deltas are counted whole, even if some of their revisions are not restored. */
   async atMost(): Promise<number> {
-    return await this.#sum((link) => this.#whole(link));
+    return await this.#sum((link) => this.#bytesOfWholeDelta(link));
   }
 
   /**
@@ -40,11 +40,13 @@ export class DeltaSizes {
   async exactly(): Promise<number> {
     return await this.#sum(async (link) => {
       const { entry, after, to } = link;
-      if (entry.first > after && entry.last <= to) return await this.#whole(link);
+      if (entry.first > after && entry.last <= to) return await this.#bytesOfWholeDelta(link);
       const reader = await DeltaReader.open(await this.#source(entry));
-      if ((to - after) * 2 < entry.last - entry.first) return await this.#between(reader, after, to);
-      const outside = (await this.#between(reader, 0, after)) + (await this.#between(reader, to, entry.last));
-      return (await this.#whole(link)) - outside;
+      // Read the smaller part: the restored revisions, or the others, whose size is then subtracted.
+      if ((to - after) * 2 < entry.last - entry.first) return await this.#bytesOfRevisions(reader, after, to);
+      const outside =
+        (await this.#bytesOfRevisions(reader, 0, after)) + (await this.#bytesOfRevisions(reader, to, entry.last));
+      return (await this.#bytesOfWholeDelta(link)) - outside;
     });
   }
 
@@ -56,7 +58,7 @@ export class DeltaSizes {
     return sizes.reduce((sum, bytes) => sum + bytes, 0);
   }
 
-  async #whole(link: ChainLink): Promise<number> {
+  async #bytesOfWholeDelta(link: ChainLink): Promise<number> {
     const known = this.#wholeBytes.get(link);
     if (known !== undefined) return known;
     const source = await this.#source(link.entry);
@@ -68,7 +70,7 @@ export class DeltaSizes {
     return bytes;
   }
 
-  async #between(reader: DeltaReader, after: Revision, to: Revision): Promise<number> {
+  async #bytesOfRevisions(reader: DeltaReader, after: Revision, to: Revision): Promise<number> {
     let bytes = 0;
     if (after >= to) return bytes;
     const { signal } = this.#options;

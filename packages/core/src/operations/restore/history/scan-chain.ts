@@ -40,8 +40,7 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
   try {
     compaction = await chooseCompaction(chain, limits, options);
   } finally {
-    // The scan has failed. Check whether the full snapshot is damaged, and if so, report the damage as the cause instead of the scan's
-    // error.
+    // If the full snapshot is damaged, this throws. The damage then replaces any error of the scan, because it is the cause.
     await chain.checkRead();
   }
   // The scan forgets expired leases as it advances. If it has forgotten leases that expired after the chosen compact revision, those leases
@@ -124,8 +123,8 @@ async function scanFull(
       if (found !== undefined) return found;
       const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
       const bytes = bytesOfEntry(leaf, entry);
-      const kept = isTombstoneRow(leaf, entry) ? undefined : firstPosition + entry;
-      chooser.addRow(leaf.buffer, start, start + leaf.valueLength(entry), bytes, kept);
+      const position = isTombstoneRow(leaf, entry) ? undefined : firstPosition + entry;
+      chooser.addRow(leaf.buffer, start, start + leaf.valueLength(entry), bytes, position);
       if (main > after) chooser.countAsRead(bytes);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
