@@ -106,6 +106,7 @@ class OperationTimer {
     let outcome: StoreOutcome = 'ok';
     try {
       for await (const item of items) {
+        // The bytes of a listing are only the lengths of its keys, so they do not count as transferred data.
         if (operation !== 'list') bytes += bytesOf(item);
         this.#meter.received?.(bytesOf(item));
         yield item;

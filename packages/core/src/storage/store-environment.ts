@@ -34,28 +34,28 @@ export const KEY_NAMES = {
 type Reader = (environment: Environment, profile: string | undefined) => Promise<StoreEnvironment>;
 
 const READERS: Record<RemoteProviderName, Reader> = {
-  S3: async (environment, named) => {
+  S3: async (environment, namedProfile) => {
     const { configuredCaFile, configuredKeys, configuredAddress } = await import('./s3/s3-configured.ts');
-    const [id, secret, token] = await configuredKeys(environment, named);
+    const [id, secret, token] = await configuredKeys(environment, namedProfile);
     return {
-      ...(await configuredAddress(environment, named)),
+      ...(await configuredAddress(environment, namedProfile)),
       profile: environment['AWS_PROFILE'],
       caFile: await configuredCaFile(environment),
       path:
-        named === undefined
+        namedProfile === undefined
           ? (environment['AWS_APPLICATION_CREDENTIALS'] ?? environment['AWS_APPLICATION_CREDENTIALS_JSON'])
           : undefined,
       keys: id && secret ? { accessKeyID: id, secretAccessKey: secret } : undefined,
       isTemporary: token !== undefined,
     };
   },
-  OSS: async (environment, named) => {
+  OSS: async (environment, namedProfile) => {
     const { KEY_VARIABLES } = await import('./oss/oss-credentials-env.ts');
     const address = {
       endpoint: environment['OSS_ENDPOINT'],
       region: environment['OSS_REGION'] ?? environment['ALIBABA_CLOUD_REGION_ID'],
     };
-    if (named !== undefined) return { ...address, isTemporary: false };
+    if (namedProfile !== undefined) return { ...address, isTemporary: false };
     const [id, secret, token] =
       KEY_VARIABLES.find(([name]) => name in environment)?.map((name) => environment[name]) ?? [];
     return {
@@ -68,8 +68,8 @@ const READERS: Record<RemoteProviderName, Reader> = {
   },
   ABS: async (environment) => {
     const { VARIABLES } = await import('./azure/azure-settings.ts');
-    const set = Object.entries(VARIABLES).filter(([, variable]) => variable in environment);
-    const keys = Object.fromEntries(set.map(([name, variable]) => [name, environment[variable]!]));
+    const setFields = Object.entries(VARIABLES).filter(([, variable]) => variable in environment);
+    const keys = Object.fromEntries(setFields.map(([name, variable]) => [name, environment[variable]!]));
     return {
       account: keys['storageAccount'],
       endpoint: keys['endpoint'],
@@ -90,9 +90,9 @@ export async function readStoreEnvironment(
   environment: Environment,
   profile?: string,
 ): Promise<StoreEnvironment> {
-  const set = Object.entries(environment).filter(([, value = '']) => value.trim() !== '');
+  const setVariables = Object.entries(environment).filter(([, value = '']) => value.trim() !== '');
   const variable = profile === undefined ? credentialsVariable(provider, environment) : undefined;
-  return { ...(await READERS[provider](Object.fromEntries(set), profile)), variable };
+  return { ...(await READERS[provider](Object.fromEntries(setVariables), profile)), variable };
 }
 
 /**

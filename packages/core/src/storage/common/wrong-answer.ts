@@ -12,7 +12,6 @@ export class WrongAnswer extends Error {
   override readonly name = 'WrongAnswer';
 }
 
-/** An HTTP response as it was received. */
 export interface WireAnswer {
   status: number;
   headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -94,12 +93,12 @@ function isWebPage({ headers, body }: WireAnswer): boolean {
 /** Returns the name of an XML document's root element without its namespace, or undefined if the body is truncated or is not XML. */
 export function rootElement(body: Uint8Array): string | undefined {
   const head = textOf(body, 0, HEAD_BYTES_MAX);
-  const found = /^(?:\xEF\xBB\xBF)?\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^>]*-->\s*)*<([\w.-]+:)?([\w.-]+)([^>]*)>/.exec(head);
-  if (found === null) return undefined;
-  const [, space = '', name = '', attributes = ''] = found;
+  const match = /^(?:\xEF\xBB\xBF)?\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^>]*-->\s*)*<([\w.-]+:)?([\w.-]+)([^>]*)>/.exec(head);
+  if (match === null) return undefined;
+  const [, namespace = '', name = '', attributes = ''] = match;
   if (attributes.endsWith('/')) return name;
   const tail = textOf(body, Math.max(0, body.length - TAIL_BYTES_MAX), body.length);
-  return tail.trimEnd().endsWith(`</${space}${name}>`) ? name : undefined;
+  return tail.trimEnd().endsWith(`</${namespace}${name}>`) ? name : undefined;
 }
 
 function textOf(body: Uint8Array, from: number, to: number): string {

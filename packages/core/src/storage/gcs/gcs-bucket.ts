@@ -144,8 +144,9 @@ export class GcsBucket implements RemoteBucket {
               : downloadOf(answer, { key, etag: headerOf(answer, 'x-goog-generation'), checksum: checksumOf(answer) }),
         },
       );
-    const found = isEmptyRange(range) ? 416 : await download();
-    return typeof found === 'number' ? await this.#withoutContent(key, range, options) : found;
+    // An empty range needs no download, and is handled like the status 416 (Range Not Satisfiable).
+    const readOrStatus = isEmptyRange(range) ? 416 : await download();
+    return typeof readOrStatus === 'number' ? await this.#confirmNoContent(key, range, options) : readOrStatus;
   }
 
   async stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {
@@ -215,7 +216,7 @@ export class GcsBucket implements RemoteBucket {
     };
     const stored = await this.#connection.call(
       { method: 'PUT', path: `/upload${this.#path}/o${uploadId}`, headers, body },
-      { action, signal, statuses: [200, 201, 308, 410], read: storedOf },
+      { action, signal, statuses: [200, 201, 308, 410], read: parseUploadState },
     );
     if (typeof stored === 'number') return stored;
     if (stored !== 'gone') {
@@ -312,10 +313,7 @@ export class GcsBucket implements RemoteBucket {
     return `${this.#path}/o/${encodeURIComponent(key)}`;
   }
 
-  /**
-   * Throws if the bucket is missing. Use it for requests that do not refer to an existing object, where a 404 can only mean a missing
-   * bucket.
-   */
+  /** Throws if the bucket is missing. For a request that does not refer to an existing object, a 404 can only mean a missing bucket. */
   #requireBucket<Result>(action: string, result: Result | 'no bucket'): Result {
     if (result !== 'no bucket') return result;
     throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });
@@ -325,7 +323,11 @@ export class GcsBucket implements RemoteBucket {
    * Handles the status 404 or 416 for a download. These responses are plain text that any server could have sent, so the object's metadata
    * is fetched to confirm them.
    */
-  async #withoutContent(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
+  async #confirmNoContent(
+    key: string,
+    range: RemoteRange,
+    options: RequestOptions & VersionChoice,
+  ): Promise<RemoteRead> {
     const object = await this.stat(key, options);
     if (object === undefined) throw notFound(key, this.description);
     if (isEmptyRange(range) || object.bytes <= ('from' in range ? range.from : 0)) return emptyRead(object, range);
@@ -396,7 +398,7 @@ export class GcsBucket implements RemoteBucket {
 }
 
 /** Returns the bytes stored so far (status 308), the finished object, or `gone` if the upload session has expired. */
-function storedOf(answer: HttpAnswer): number | GcsObject | 'gone' {
+function parseUploadState(answer: HttpAnswer): number | GcsObject | 'gone' {
   if (answer.status === 410) return 'gone';
   if (answer.status !== 308) return resourceOf(answer, 'object');
   const [, last = -1] = /^bytes=0-(\d+)$/.exec(answer.headers.range ?? '') ?? [];

@@ -105,15 +105,13 @@ export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
   });
 }
 
-/**
- * Returns an object's lock, if any. A lock can come from a hold on the object, from the object's retention, or from the bucket's policy.
- */
+/** Returns an object's lock, if any. It can come from a hold on the object, from the object's retention, or from the bucket's policy. */
 export function lockOf(object: GcsObject): ObjectLock | undefined {
   const legalHold = object.temporaryHold === true || object.eventBasedHold === true;
   const ownMs = Date.parse(object.retention?.retainUntilTime ?? '') || 0;
-  const allMs = Date.parse(object.retentionExpirationTime ?? '') || 0;
-  if (ownMs <= 0 && allMs <= 0) return legalHold ? { legalHold } : undefined;
-  if (ownMs < allMs) return { retainUntilMs: allMs, legalHold, ofBucket: true };
+  const latestMs = Date.parse(object.retentionExpirationTime ?? '') || 0;
+  if (ownMs <= 0 && latestMs <= 0) return legalHold ? { legalHold } : undefined;
+  if (ownMs < latestMs) return { retainUntilMs: latestMs, legalHold, ofBucket: true };
   return { retainUntilMs: ownMs, mode: object.retention?.mode === 'Locked' ? 'compliance' : 'governance', legalHold };
 }
 

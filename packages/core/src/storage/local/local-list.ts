@@ -32,9 +32,9 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   names.sort((left, right) => (left < right ? -1 : 1));
   for (let index = 0; index < names.length;) {
     throwIfAborted(signal, 'Listing', prefix);
-    const files = filesFrom(names, index);
-    for (const found of await Promise.all(files.map((name) => limit(() => statObject(directory, prefix, name))))) {
-      if (found !== undefined) yield found;
+    const files = nextFileBatch(names, index);
+    for (const object of await Promise.all(files.map((name) => limit(() => statObject(directory, prefix, name))))) {
+      if (object !== undefined) yield object;
     }
     index += files.length;
     const folder = names[index];
@@ -44,7 +44,7 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   }
 }
 
-function filesFrom(names: readonly string[], start: number): string[] {
+function nextFileBatch(names: readonly string[], start: number): string[] {
   const files: string[] = [];
   for (
     let index = start;

@@ -25,8 +25,8 @@ interface Target {
  */
 export async function requireObjectSpace({ key, folder }: Target, bytes: number, writtenBytes = 0): Promise<number> {
   let space = await readDiskSpace(folder);
-  const lackingBytes = bytes + withReserve(space, folder).reserveBytes - space.freeBytes;
-  if (evictCaches(folder, lackingBytes)) space = await readDiskSpace(folder);
+  const missingBytes = bytes + withReserve(space, folder).reserveBytes - space.freeBytes;
+  if (evictCaches(folder, missingBytes)) space = await readDiskSpace(folder);
   const write = {
     folder,
     bytes,
@@ -42,12 +42,12 @@ export async function requireObjectSpace({ key, folder }: Target, bytes: number,
 
 /** Passes on the chunks of an object, and throws before a chunk that does not fit on the disk. */
 export async function* withinFreeSpace(chunks: AsyncIterable<Uint8Array>, target: Target): AsyncGenerator<Uint8Array> {
-  let uncheckedBytes = 0;
+  let bytesUntilCheck = 0;
   let writtenBytes = 0;
   for await (const chunk of chunks) {
-    uncheckedBytes -= chunk.length;
-    if (uncheckedBytes < 0) {
-      uncheckedBytes = Math.min(await requireObjectSpace(target, chunk.length, writtenBytes), POLL_BYTES);
+    bytesUntilCheck -= chunk.length;
+    if (bytesUntilCheck < 0) {
+      bytesUntilCheck = Math.min(await requireObjectSpace(target, chunk.length, writtenBytes), POLL_BYTES);
     }
     writtenBytes += chunk.length;
     yield chunk;

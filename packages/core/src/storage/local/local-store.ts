@@ -305,9 +305,7 @@ async function sweepDirectory(
   return swept;
 }
 
-/**
- * Returns whether a file has not been modified since a time. The result is false if the file has been renamed or deleted in the meantime.
- */
+/** Returns false for a file that has been renamed or deleted in the meantime. */
 async function isUntouchedSince(path: string, modifiedBeforeMs: number): Promise<boolean> {
   try {
     return (await lstat(path)).mtimeMs < modifiedBeforeMs;

@@ -137,9 +137,9 @@ export class OssBucket implements RemoteBucket {
       { operation: 'UploadPart', action: `Uploading part ${partNumber} of`, key, signal },
       async (sdk) => await sdk.uploadPart(key, uploadId, partNumber, bytes, 0, bytes.length, { headers }),
     );
-    const own = crc64(bytes);
-    this.#checkCrc(key, done.res.headers['x-oss-hash-crc64ecma'], own, { again: true });
-    return { partNumber, etag: done.etag, checksums: { crc64: own, bytes: String(bytes.length) } };
+    const sentCrc = crc64(bytes);
+    this.#checkCrc(key, done.res.headers['x-oss-hash-crc64ecma'], sentCrc, { again: true });
+    return { partNumber, etag: done.etag, checksums: { crc64: sentCrc, bytes: String(bytes.length) } };
   }
 
   /**
@@ -229,10 +229,15 @@ export class OssBucket implements RemoteBucket {
   }
 
   /** @throws EtcdOpsError when OSS stored something other than what was sent. A server that returns no checksum is trusted. */
-  #checkCrc(key: string, stated: string | string[] | undefined, own: string, { again }: { again: boolean }): void {
-    if (typeof stated !== 'string' || stated === own) return;
-    throw new EtcdOpsError(again ? 'STORE_FAILED' : 'OBJECT_DAMAGED', {
-      message: `${this.description} received corrupted data for ${key}: its CRC-64 is ${stated}, not ${own}`,
+  #checkCrc(
+    key: string,
+    storedCrc: string | string[] | undefined,
+    sentCrc: string,
+    { again: isRetriable }: { again: boolean },
+  ): void {
+    if (typeof storedCrc !== 'string' || storedCrc === sentCrc) return;
+    throw new EtcdOpsError(isRetriable ? 'STORE_FAILED' : 'OBJECT_DAMAGED', {
+      message: `${this.description} received corrupted data for ${key}: its CRC-64 is ${storedCrc}, not ${sentCrc}`,
       remedy: {
         en: 'Something between this host and the store is modifying the data. Check for a proxy, and for faulty memory.',
         zh: '数据在本机与存储之间的传输途中被改动：请排查代理和内存故障。',

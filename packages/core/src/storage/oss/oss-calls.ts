@@ -80,14 +80,14 @@ export class OssCalls {
     try {
       signal?.throwIfAborted();
       const value = await this.#transport.during(exchange, async () => await work(sdk, exchange));
-      const wrong = wrongOssAnswer(exchange, operation);
-      if (wrong === undefined) return value;
-      throw wrong;
+      const wrongAnswer = wrongOssAnswer(exchange, operation);
+      if (wrongAnswer === undefined) return value;
+      throw wrongAnswer;
     } catch (thrown) {
       const error = wrongOssAnswer(exchange, operation) ?? thrown;
       const code = error instanceof WrongAnswer ? '' : ossCodeOf(exchange);
-      const answer = expected.find((candidate) => candidate === code);
-      if (answer !== undefined) return answer;
+      const expectedCode = expected.find((candidate) => candidate === code);
+      if (expectedCode !== undefined) return expectedCode;
       const where = { action, key, bucket: this.#bucket, endpoint, credentials };
       throw ossFailure(where, { exchange, error, signal });
     } finally {

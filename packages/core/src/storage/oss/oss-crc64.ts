@@ -8,7 +8,6 @@ import { lazily } from '../../base/lazily.ts';
 const POLYNOMIAL = 0xc96c5795d7870f42n;
 const SLICES = 8;
 
-/** A running checksum. */
 export class Crc64 {
   #low = 0;
   #high = 0;
@@ -22,6 +21,7 @@ export class Crc64 {
     for (const end = bytes.length - 7; at < end; at += 8) {
       const a = low ^ view.getInt32(at, true);
       const b = high ^ view.getInt32(at + 4, true);
+      // Slicing-by-8: each of the eight bytes is looked up in its own table of 256 entries.
       const i0 = 1792 + (a & 0xff);
       const i1 = 1536 + ((a >>> 8) & 0xff);
       const i2 = 1280 + ((a >>> 16) & 0xff);

@@ -75,20 +75,20 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
   };
 }
 
-type Found = { [Field in keyof OssCredentials]?: OssCredentials[Field] | undefined };
+type RawCredentials = { [Field in keyof OssCredentials]?: OssCredentials[Field] | undefined };
 
 /** Trims the values and omits empty ones. */
-export function withoutEmpty(found: Found & { accessKeyId: string; accessKeySecret: string }): OssCredentials {
+export function withoutEmpty(found: RawCredentials & { accessKeyId: string; accessKeySecret: string }): OssCredentials {
   const { accessKeyId, accessKeySecret, securityToken, endpoint, region, defaultRegion, expiresAtMs } = found;
-  const text = (field: string, value: string | undefined): object =>
+  const trimmedField = (field: string, value: string | undefined): object =>
     value === undefined || value.trim() === '' ? {} : { [field]: value.trim() };
   return {
     accessKeyId: accessKeyId.trim(),
     accessKeySecret: accessKeySecret.trim(),
-    ...text('securityToken', securityToken),
-    ...text('endpoint', endpoint),
-    ...text('region', region),
-    ...text('defaultRegion', defaultRegion),
+    ...trimmedField('securityToken', securityToken),
+    ...trimmedField('endpoint', endpoint),
+    ...trimmedField('region', region),
+    ...trimmedField('defaultRegion', defaultRegion),
     ...(expiresAtMs === undefined ? {} : { expiresAtMs }),
   };
 }

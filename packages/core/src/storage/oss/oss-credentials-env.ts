@@ -57,12 +57,12 @@ export function machineEnvironment(env: NodeJS.ProcessEnv = process.env): NodeJS
  * write its requests, including tokens, to standard error.
  */
 export function loadedSilently<T>(load: () => T, env: NodeJS.ProcessEnv = process.env): T {
-  const asked = env['DEBUG'];
+  const debugSetting = env['DEBUG'];
   delete env['DEBUG'];
   try {
     return load();
   } finally {
-    if (asked !== undefined) env['DEBUG'] = asked;
+    if (debugSetting !== undefined) env['DEBUG'] = debugSetting;
   }
 }
 
@@ -86,14 +86,12 @@ function oidcSources(env: Environment): OssCredentialSource[] {
   return [oidcRoleSource({ roleArn, providerArn, tokenFile, sessionName, stsUrl: stsUrl(env) })];
 }
 
-/**
- * Returns the URL of the Security Token Service. Pods may be able to reach it only inside the cloud's network, not at its public address.
- */
+/** Returns the URL of the Security Token Service. Pods may reach it only inside the cloud's network, not at its public address. */
 function stsUrl(env: Environment): string {
   const region = readVariable(env, 'ALIBABA_CLOUD_STS_REGION');
   if (region === undefined) return 'https://sts.aliyuncs.com';
-  const inside = readVariable(env, 'ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED')?.toLowerCase() === 'true';
-  return `https://sts${inside ? '-vpc' : ''}.${region}.aliyuncs.com`;
+  const usesVpc = readVariable(env, 'ALIBABA_CLOUD_VPC_ENDPOINT_ENABLED')?.toLowerCase() === 'true';
+  return `https://sts${usesVpc ? '-vpc' : ''}.${region}.aliyuncs.com`;
 }
 
 function ecsSources(env: Environment): OssCredentialSource[] {

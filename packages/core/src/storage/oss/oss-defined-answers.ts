@@ -40,10 +40,10 @@ export type OssOperation = keyof typeof DEFINED;
 export function wrongOssAnswer({ answer, failure }: OssExchange, operation: OssOperation): WrongAnswer | undefined {
   if (failure !== undefined || answer === undefined) return undefined;
   const { status, headers, body = Buffer.alloc(0) } = answer;
-  const whole = { status, headers, body };
+  const response = { status, headers, body };
   try {
-    if (status < 300) assertDefined(whole, DEFINED[operation]);
-    else if (!isRefusalByStatus(whole)) assertRefusal(whole);
+    if (status < 300) assertDefined(response, DEFINED[operation]);
+    else if (!isRefusalByStatus(response)) assertRefusal(response);
     return undefined;
   } catch (error) {
     if (error instanceof WrongAnswer) return error;

@@ -49,25 +49,25 @@ export function parseOssEndpoint(
   }
   const url = parseUrl(given);
   if (addressing !== 'cname' && url.hostname.startsWith(`${bucket}.`)) url.host = url.host.slice(bucket.length + 1);
-  const isAddress = isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0 || !url.hostname.includes('.');
-  const found = REGION_OF_HOST.exec(url.hostname)?.[1];
+  const isBareHost = isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0 || !url.hostname.includes('.');
+  const regionInHost = REGION_OF_HOST.exec(url.hostname)?.[1];
   return {
     url: url.origin,
-    region: region === undefined ? (found ?? plainRegion) : plainRegion,
-    addressing: addressing ?? (isAddress ? 'path' : 'virtual'),
+    region: region === undefined ? (regionInHost ?? plainRegion) : plainRegion,
+    addressing: addressing ?? (isBareHost ? 'path' : 'virtual'),
   };
 }
 
 function parseUrl(given: string): URL {
   const text = /^[a-z]+:\/\//i.test(given) ? given : `https://${given}`;
   const url = URL.canParse(text) ? new URL(text) : undefined;
-  const plain =
+  const isValid =
     url !== undefined &&
     ['http:', 'https:'].includes(url.protocol) &&
     url.pathname === '/' &&
     `${url.username}${url.password}${url.search}${url.hash}` === '' &&
     /^[A-Za-z0-9._:[\]-]+$/.test(url.host);
-  if (plain) return url;
+  if (isValid) return url;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: 'The OSS endpoint is invalid: it must be a host name, or a URL without a path or credentials',

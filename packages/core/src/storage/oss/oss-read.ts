@@ -18,30 +18,30 @@ type Body = AsyncIterable<Buffer> & { destroy(): void };
  * Downloads an object or a byte range. By default, OSS sends the whole object if a range extends beyond its end, so the request asks for
  * standard range handling. If the server ignores that option, this function drops the extra bytes.
  */
-export async function ossRead(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
-  const { key, range, signal } = wanted;
-  const asked = rangeHeader(range);
-  const headers = asked === undefined ? {} : { Range: asked, 'x-oss-range-behavior': 'standard' };
+export async function ossRead(calls: OssCalls, request: ReadRequest): Promise<RemoteRead> {
+  const { key, range, signal } = request;
+  const rangeText = rangeHeader(range);
+  const headers = rangeText === undefined ? {} : { Range: rangeText, 'x-oss-range-behavior': 'standard' };
   const found = await calls.run(
     { operation: 'GetObject', action: 'Reading', key, signal, expected: ['InvalidRange'] },
-    async (sdk) => await sdk.getStream(key, { headers, subres: ossVersion(wanted) }),
+    async (sdk) => await sdk.getStream(key, { headers, subres: ossVersion(request) }),
   );
-  if (found === 'InvalidRange') return await outOfRange(calls, wanted);
+  if (found === 'InvalidRange') return await outOfRange(calls, request);
   const { status, headers: responseHeaders } = found.res;
-  const answered = status === 206 ? parseContentRange(responseHeaders['content-range']) : undefined;
+  const sentRange = status === 206 ? parseContentRange(responseHeaders['content-range']) : undefined;
   const stated = remoteObject(key, responseHeaders);
-  const bytes = answered?.bytes ?? stated.bytes;
+  const bytes = sentRange?.bytes ?? stated.bytes;
   const { start, end } = clip(range, bytes);
-  const from = answered?.from ?? 0;
-  const whole = status === 200 && asked === undefined;
+  const from = sentRange?.from ?? 0;
+  const isWhole = status === 200 && rangeText === undefined;
   const crc =
-    whole && typeof responseHeaders['x-oss-hash-crc64ecma'] === 'string'
+    isWhole && typeof responseHeaders['x-oss-hash-crc64ecma'] === 'string'
       ? responseHeaders['x-oss-hash-crc64ecma']
       : undefined;
   const body =
     crc === undefined
       ? slice(found.stream, { skip: start - from, take: end - start })
-      : checked(found.stream, { key, bytes, crc });
+      : verifyingCrc(found.stream, { key, bytes, crc });
   return { object: { ...stated, bytes }, start, end, body, discard: () => found.stream.destroy() };
 }
 
@@ -56,16 +56,16 @@ export function remoteObject(key: string, headers: NodeJS.Dict<string | string[]
 }
 
 /** Handles a range that contains no byte of the object, or that ends beyond it. */
-async function outOfRange(calls: OssCalls, wanted: ReadRequest): Promise<RemoteRead> {
-  const object = await wanted.stat();
+async function outOfRange(calls: OssCalls, request: ReadRequest): Promise<RemoteRead> {
+  const object = await request.stat();
   if (object === undefined) {
-    throw new EtcdOpsError('STORE_NOT_FOUND', { message: `The object ${wanted.key} does not exist` });
+    throw new EtcdOpsError('STORE_NOT_FOUND', { message: `The object ${request.key} does not exist` });
   }
-  const { start, end } = clip(wanted.range, object.bytes);
-  if (end > start && 'last' in wanted.range) {
-    return await ossRead(calls, { ...wanted, range: { from: start, to: end } });
+  const { start, end } = clip(request.range, object.bytes);
+  if (end > start && 'last' in request.range) {
+    return await ossRead(calls, { ...request, range: { from: start, to: end } });
   }
-  return { object, start, end: start, body: nothing(), discard: () => {} };
+  return { object, start, end: start, body: emptyBody(), discard: () => {} };
 }
 
 function rangeHeader(range: RemoteRange): string | undefined {
@@ -86,7 +86,7 @@ function parseContentRange(text: string | string[] | undefined): { from: number;
   return from === undefined || bytes === undefined ? undefined : { from: Number(from), bytes: Number(bytes) };
 }
 
-async function* nothing(): AsyncGenerator<Buffer> {}
+async function* emptyBody(): AsyncGenerator<Buffer> {}
 
 async function* slice(body: Body, { skip, take }: { skip: number; take: number }): AsyncGenerator<Buffer> {
   let at = 0;
@@ -99,7 +99,7 @@ async function* slice(body: Body, { skip, take }: { skip: number; take: number }
 }
 
 /** Checks a whole object against the checksum stored by OSS. */
-async function* checked(
+async function* verifyingCrc(
   body: Body,
   { key, bytes, crc }: { key: string; bytes: number; crc: string },
 ): AsyncGenerator<Buffer> {

@@ -39,7 +39,7 @@ export function ecsRoleSource({
   timeoutMs = METADATA_TIMEOUT_MS,
 }: EcsRoleOptions): OssCredentialSource {
   const name = role === undefined ? 'the RAM role of this machine' : `the RAM role ${role} of this machine`;
-  const roles = `${baseUrl}/latest/meta-data/ram/security-credentials/`;
+  const rolesUrl = `${baseUrl}/latest/meta-data/ram/security-credentials/`;
   const ask = async (url: string, init: RequestInit = {}): Promise<Response> =>
     await fetch(url, { ...init, redirect: 'error', signal: responseTimeout(timeoutMs) });
   return {
@@ -54,16 +54,16 @@ export function ecsRoleSource({
       }
       if (token === undefined && hardenedOnly) throw unusable(name, 'the metadata service returned no session token');
       const headers: Record<string, string> = token === undefined ? {} : { 'X-aliyun-ecs-metadata-token': token };
-      const text = async (url: string): Promise<string | undefined> => {
+      const fetchText = async (url: string): Promise<string | undefined> => {
         const answer = await ask(url, { headers });
         return answer.ok ? (await answer.text()).trim() : undefined;
       };
-      const found = role ?? (await text(roles));
-      if (found === undefined || found === '') return undefined;
-      if (!ROLE_NAME.test(found)) throw unusable(name, 'the response is not a role name');
-      const body = await text(`${roles}${found}`);
+      const roleName = role ?? (await fetchText(rolesUrl));
+      if (roleName === undefined || roleName === '') return undefined;
+      if (!ROLE_NAME.test(roleName)) throw unusable(name, 'the response is not a role name');
+      const body = await fetchText(`${rolesUrl}${roleName}`);
       if (body === undefined) throw unusable(name, 'the metadata service has no credentials for it');
-      return temporary(parse(body, metadataSchema, name));
+      return toCredentials(parse(body, metadataSchema, name));
     },
   };
 }
@@ -132,7 +132,7 @@ export function oidcRoleSource({
       if (!answer.ok) {
         throw unusable(name, `${url.host} rejected the request with ${refusalCode(text)} (${answer.status})`);
       }
-      return temporary(parse(text, assumedSchema, name).Credentials);
+      return toCredentials(parse(text, assumedSchema, name).Credentials);
     },
   };
 }
@@ -145,7 +145,7 @@ async function readToken(tokenFile: string, name: string): Promise<string> {
   }
 }
 
-function temporary(found: z.infer<typeof temporaryKeySchema>): OssCredentials {
+function toCredentials(found: z.infer<typeof temporaryKeySchema>): OssCredentials {
   const expiresAtMs = Date.parse(found.Expiration);
   return {
     accessKeyId: found.AccessKeyId,

@@ -94,7 +94,6 @@ export async function loadOssSdk(): Promise<SdkConstructor> {
   return await loadSdk('ali-oss', () => loadedSilently(load));
 }
 
-/** Creates the SDK client for a bucket and key. */
 export function ossSdk(
   Sdk: SdkConstructor,
   { url, region, addressing }: OssEndpoint,

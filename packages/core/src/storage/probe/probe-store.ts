@@ -45,7 +45,7 @@ export async function probeStore(
 ): Promise<{ results: BehaviourResult[]; isClean: boolean }> {
   const results: BehaviourResult[] = [];
   const written: string[] = [];
-  const remove = async (): Promise<boolean> =>
+  const deleteTestObjects = async (): Promise<boolean> =>
     await store.delete(written).then(
       () => true,
       () => false,
@@ -59,13 +59,13 @@ export async function probeStore(
       );
     }
   } catch (error) {
-    await remove();
+    await deleteTestObjects();
     throw error;
   }
-  if (await remove()) return { results, isClean: true };
+  if (await deleteTestObjects()) return { results, isClean: true };
   if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
   // Some test objects could not be deleted. The only expected cause is the test of object locks, which locks an object for a few seconds.
-  // So wait for that lock to expire.
+  // That test runs last, so wait for its lock to expire, and then delete the last key.
   await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
   return {
     results,

@@ -46,9 +46,7 @@ export type BehaviourName =
 export interface Behaviour {
   /** Prerequisites, which come earlier in the list. The case is skipped unless they all passed. */
   needs?: readonly BehaviourName[];
-  /**
-   * Set if backups work without this behaviour. If the test is denied for lack of a permission, the store is then not reported as faulty.
-   */
+  /** Set if backups work without this behaviour. If a permission for the test is missing, the store is then not reported as faulty. */
   isOptional?: boolean;
   /** Returns undefined if the store has the behaviour. A thrown store error also counts as a result (see `tryBehaviour`). */
   run(trial: Trial): Promise<Doubt | undefined>;
@@ -93,6 +91,7 @@ async function readsRanges({ store, keyOf }: Trial): Promise<Doubt | undefined> 
 async function replacesObjects({ store, keyOf }: Trial): Promise<Doubt | undefined> {
   const [key, second] = [keyOf('object'), randomBytes(65)];
   await store.put(key, randomBytes(64));
+  // This read fills any cache, so that a store that serves stale copies fails below.
   await store.get(key);
   await store.put(key, second);
   return (await store.get(key)).equals(second)

@@ -25,9 +25,7 @@ export interface RemoteProvider {
    * without loading zod.
    */
   settings: (zod: Pick<typeof z, 'boolean' | 'enum' | 'string'>) => z.ZodRawShape;
-  /**
-   * The flags for the provider-specific settings, keyed by option name, such as `storeAddressing`. Flags of other providers are ignored.
-   */
+  /** The flags for the provider-specific settings, by option name, such as `storeAddressing`. Flags of other providers are ignored. */
   flags: Readonly<Record<string, ProviderFlag>>;
   /** The path that may follow the host in an endpoint, if any. `shown` is its form in messages: `/<account>`. */
   endpointPath?: { pattern: RegExp; shown: string };

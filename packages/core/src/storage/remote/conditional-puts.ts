@@ -16,23 +16,23 @@ const TRIALS = 3;
 export class ConditionalPuts {
   readonly #bucket: RemoteBucket;
   /** Whether the server honours `ifAbsent`. It is undefined until a test has shown the answer. */
-  #known: 'yes' | 'no' | undefined;
+  #honoursCondition: 'yes' | 'no' | undefined;
   #trial: Promise<unknown> | undefined;
 
   constructor(bucket: RemoteBucket) {
     this.#bucket = bucket;
-    if (!bucket.conditionalPut) this.#known = 'no';
+    if (!bucket.conditionalPut) this.#honoursCondition = 'no';
   }
 
   /** False once the server is known to ignore the condition. */
   get supported(): boolean {
-    return this.#known !== 'no';
+    return this.#honoursCondition !== 'no';
   }
 
   async put(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
-    while (this.#known === undefined && this.#trial !== undefined) await this.#trial;
-    if (this.#known === undefined) {
-      const trial = this.#try(key, body, signal);
+    while (this.#honoursCondition === undefined && this.#trial !== undefined) await this.#trial;
+    if (this.#honoursCondition === undefined) {
+      const trial = this.#putAndTest(key, body, signal);
       this.#trial = trial.catch(() => undefined);
       try {
         return await trial;
@@ -40,20 +40,21 @@ export class ConditionalPuts {
         this.#trial = undefined;
       }
     }
-    if (this.#known === 'no') return await this.#putAfterStat(key, body, signal);
+    if (this.#honoursCondition === 'no') return await this.#putAfterStat(key, body, signal);
     return (await this.#bucket.put(key, body, { signal, ifAbsent: true })) === 'created' ? 'created' : 'exists';
   }
 
-  async #try(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
+  async #putAndTest(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
     if ((await this.#bucket.stat(key, { signal })) !== undefined) return 'exists';
     const first = await this.#bucket.put(key, body, { signal, ifAbsent: true });
-    if (first === 'exists') this.#known = 'yes';
+    if (first === 'exists') this.#honoursCondition = 'yes';
     if (first !== 'unsupported') {
       // The object is already stored, so an error in the test does not fail the put. The next put repeats the test.
-      if (first === 'created') this.#known = await this.#isHonoured(key, body, signal).catch(() => undefined);
+      if (first === 'created')
+        this.#honoursCondition = await this.#isHonoured(key, body, signal).catch(() => undefined);
       return first;
     }
-    this.#known = 'no';
+    this.#honoursCondition = 'no';
     return await this.#putAfterStat(key, body, signal);
   }
 

@@ -30,7 +30,7 @@ export function downloadOf(
 /** Returns a `RemoteRead` for a range that contains no byte of the object. */
 export function emptyRead(object: RemoteObject, range: RemoteRange): RemoteRead {
   const start = 'last' in range ? object.bytes : Math.min(range.from, object.bytes);
-  return { object, start, end: start, body: nothing(), discard: () => {} };
+  return { object, start, end: start, body: emptyBody(), discard: () => {} };
 }
 
 export function isEmptyRange(range: RemoteRange): boolean {
@@ -53,7 +53,7 @@ export function notFound(key: string, store: string): EtcdOpsError {
   return new EtcdOpsError('STORE_NOT_FOUND', { message: `Reading ${key} failed at ${store}: it does not exist` });
 }
 
-async function* nothing(): AsyncGenerator<Uint8Array> {}
+async function* emptyBody(): AsyncGenerator<Uint8Array> {}
 
 /**
  * Verifies the checksum of a download. The last chunk is not passed on until the checksum matches, so that no reader mistakes a corrupted

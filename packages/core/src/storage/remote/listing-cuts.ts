@@ -2,32 +2,32 @@
  * The factor for predicting the range of keys that one page of a listing covers, from a sample of half a page. The factor is slightly below
  * 2, because exceeding the page by even one key would cost another request.
  */
-const RUNS_OF_A_PAGE = 1.875;
+const SAMPLES_PER_PAGE = 1.875;
 
 /**
  * Chooses the keys ("cuts") that split the rest of a bucket listing into ranges, which can be listed in parallel. Our object names contain
- * ascending, zero-padded numbers, so the cuts are extrapolated from `run`, a sample of keys that were just listed. For example, with a
+ * ascending, zero-padded numbers, so the cuts are extrapolated from `sample`, a range of keys that were just listed. For example, with a
  * sample from `d/0100` to `d/0200` and `pages` set to 2, the ranges end at `d/0575`, `d/0950` and so on. A wrong guess costs requests, but
  * loses no keys. `until` is the last wanted key, or undefined for the end of the folder. `pieces` is the maximum number of ranges.
  */
 export function listingCuts(
-  run: { first: string; last: string },
+  sample: { first: string; last: string },
   { until, pieces, pages }: { until: string | undefined; pieces: number; pages: number },
 ): string[] {
-  const number = countingPart(run);
+  const number = countingPart(sample);
   if (number === undefined || pieces < 2) return [];
   const { begin, end } = number;
-  const head = run.last.slice(0, begin);
+  const head = sample.last.slice(0, begin);
   const width = end - begin;
-  const at = Number(run.last.slice(begin, end));
-  const perRun = at - Number(run.first.slice(begin, end));
+  const lastNumber = Number(sample.last.slice(begin, end));
+  const sampleSpan = lastNumber - Number(sample.first.slice(begin, end));
   const bound = until?.startsWith(head) === true ? numberOf(until.slice(begin, end), width) : undefined;
-  const planned = Math.ceil(perRun * RUNS_OF_A_PAGE * pages);
-  const count = bound === undefined ? pieces : Math.min(pieces, Math.floor((bound - at) / planned));
-  const step = bound === undefined ? planned : Math.floor((bound - at) / count);
+  const plannedStep = Math.ceil(sampleSpan * SAMPLES_PER_PAGE * pages);
+  const count = bound === undefined ? pieces : Math.min(pieces, Math.floor((bound - lastNumber) / plannedStep));
+  const step = bound === undefined ? plannedStep : Math.floor((bound - lastNumber) / count);
   const cuts: string[] = [];
   for (
-    let cut = at + step;
+    let cut = lastNumber + step;
     cuts.length < count - 1 && String(cut).length <= width && cut <= Number.MAX_SAFE_INTEGER;
     cut += step
   ) {

@@ -25,6 +25,7 @@ export interface MultipartUpload extends WriteOptions {
  */
 export async function uploadInParts(upload: MultipartUpload): Promise<number> {
   const { bucket, key, signal } = upload;
+  // If the response to the completion is lost, only a changed ETag distinguishes the new object from an older one.
   const before = await bucket.stat(key, { signal });
   const uploadId = await bucket.startUpload(key, { signal });
   try {

@@ -43,9 +43,7 @@ interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   clock: Clock;
 }
 
-/**
- * How long a request is retried by default. After that, a command reports the store as unreachable, and a daemon retries the whole task.
- */
+/** How long a request is retried by default. Then a command reports the store as unreachable, and a daemon retries the whole task. */
 const RETRY_DEADLINE_MS_DEFAULT = 30_000;
 
 /**

@@ -123,7 +123,7 @@ class Listing {
 
   async #list(stretch: Stretch): Promise<void> {
     let next: string | undefined;
-    let last = '';
+    let lastKey = '';
     let page: Page = { objects: [] };
     while (!stretch.done) {
       while (this.#isFull(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
@@ -134,14 +134,14 @@ class Listing {
       page = await this.#bucket.listPage(prefix, { signal: this.#signal, next, after, pageKeysMax: this.#pageKeysMax });
       this.#pagesSeen++;
       for (const { key } of page.objects) {
-        if (key <= last || key < (after ?? '')) throw new OutOfOrder();
-        last = key;
+        if (key <= lastKey || key < (after ?? '')) throw new OutOfOrder();
+        lastKey = key;
       }
       next = page.next;
       const wanted = page.objects.filter(({ key }) => isWithin(stretch, key) && isKey(key));
       if (wanted.length > 0) stretch.pages.push(wanted);
       if (this.#pagesSeen === 1) this.#isOnFirstPage = wanted.length > 0;
-      stretch.done = next === undefined || (stretch.until !== undefined && last > stretch.until);
+      stretch.done = next === undefined || (stretch.until !== undefined && lastKey > stretch.until);
       this.#wake();
     }
   }
@@ -172,16 +172,17 @@ class Listing {
     const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];
     if (middle === undefined || last === undefined || !isKey(last)) return undefined;
     const folder = last.slice(0, last.lastIndexOf('/') + 1);
-    const beyond = folder === prefix ? [] : [{ prefix, after: folder + END_OF_FOLDER, until }];
-    if (this.#isIgnored?.(last) === true) return beyond;
-    const pieces = STRETCHES_MAX - this.#stretches.filter(({ done }) => !done).length + 1 - beyond.length;
+    const afterFolder = folder === prefix ? [] : [{ prefix, after: folder + END_OF_FOLDER, until }];
+    // The rest of the folder of an ignored key is not listed.
+    if (this.#isIgnored?.(last) === true) return afterFolder;
+    const pieces = STRETCHES_MAX - this.#stretches.filter(({ done }) => !done).length + 1 - afterFolder.length;
     if (pieces < 1 || !middle.startsWith(folder)) return undefined;
     // Use longer ranges for a long listing, because each range ends with a page that is partly wasted.
     const pages = Math.max(2, this.#pagesSeen >>> 2);
     const cuts =
       this.#pagesSeen < PAGES_BEFORE_CUTS ? [] : listingCuts({ first: middle, last }, { until, pieces, pages });
-    const within = [last, ...cuts].map((after, index) => ({ prefix: folder, after, until: cuts[index] ?? until }));
-    return cuts.length + beyond.length === 0 ? undefined : [...within, ...beyond];
+    const inFolder = [last, ...cuts].map((after, index) => ({ prefix: folder, after, until: cuts[index] ?? until }));
+    return cuts.length + afterFolder.length === 0 ? undefined : [...inFolder, ...afterFolder];
   }
 }
 

@@ -36,7 +36,7 @@ export async function* readRange(bucket: RemoteBucket, key: string, options: Ran
 
 async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOptions): AsyncGenerator<Buffer> {
   const { signal, versionId, connectionsMax = 1, mayReuseChunks = false } = options;
-  const wanted = await fetchRange(bucket, key, options);
+  const wanted = await resolveRange(bucket, key, options);
   let read = await openRange(bucket, key, wanted, options);
   const { etag } = read.object;
   const { end } = read;
@@ -50,16 +50,16 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
     const from = position;
     let failure: unknown;
     try {
-      let askedMs = idleMs();
+      let waitBeganMs = idleMs();
       for await (const chunk of read.body) {
-        behindMs = Math.max(0, behindMs + idleMs() - askedMs - chunk.length / SLOW.bytesPerMs);
+        behindMs = Math.max(0, behindMs + idleMs() - waitBeganMs - chunk.length / SLOW.bytesPerMs);
         const useful = chunk.subarray(0, end - position);
         if (useful.length === 0) continue;
         position += useful.length;
         yield Buffer.from(useful.buffer, useful.byteOffset, useful.length);
         throwIfAborted(signal, 'Reading', key);
         if (shouldSplit()) break;
-        askedMs = idleMs();
+        waitBeganMs = idleMs();
       }
     } catch (error) {
       // Only errors of the connection arrive here; an exception in the consumer ends the generator instead.
@@ -113,10 +113,10 @@ function idleMs(): number {
 }
 
 /**
- * Requests a byte range. HTTP cannot express a range that is counted from the end but stops before the end. For such a range, the object's
- * size is requested first.
+ * Returns the range to request. HTTP cannot express a range that is counted from the end but stops before the end. For such a range, the
+ * object's size is requested first.
  */
-async function fetchRange(
+async function resolveRange(
   bucket: RemoteBucket,
   key: string,
   { offset = 0, length, signal, versionId }: ReadOptions & VersionChoice,

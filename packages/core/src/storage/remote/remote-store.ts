@@ -40,9 +40,7 @@ export interface RemoteStoreOptions {
   partsInFlightMax: number;
   /** The maximum number of connections for one download. */
   connectionsMax?: number;
-  /**
-   * Set if the upload rate is limited. The limiter can only delay whole requests, so no request may then be larger than one upload part.
-   */
+  /** Set if the upload rate is limited. The limiter can only delay whole requests, so no request may be larger than one upload part. */
   isPaced?: boolean;
 }
 
@@ -91,19 +89,19 @@ export class RemoteStore implements ObjectStore {
     options: WriteOptions & { ifAbsent?: boolean } = {},
   ): Promise<'created' | 'exists'> {
     const { signal, ifAbsent = false } = options;
-    const whole = this.#checkedFullKey('Writing', key, signal);
+    const fullKey = this.#checkedFullKey('Writing', key, signal);
     const outcome = ifAbsent
-      ? await this.#conditionalPuts.put(whole, body, signal)
-      : await this.#bucket.put(whole, body, { signal });
+      ? await this.#conditionalPuts.put(fullKey, body, signal)
+      : await this.#bucket.put(fullKey, body, { signal });
     options.onProgress?.(body.length);
     return outcome === 'exists' ? 'exists' : 'created';
   }
 
   async putFile(key: string, path: string, options: WriteOptions & { move?: boolean } = {}): Promise<void> {
-    const whole = this.#checkedFullKey('Writing', key, options.signal);
+    const fullKey = this.#checkedFullKey('Writing', key, options.signal);
     const { file, bytes } = await openSource(path);
     try {
-      await this.#upload(whole, fileParts(file, path, bytes), bytes, options, { handle: file, bytes });
+      await this.#upload(fullKey, fileParts(file, path, bytes), bytes, options, { handle: file, bytes });
     } finally {
       await file.close();
     }
@@ -111,22 +109,22 @@ export class RemoteStore implements ObjectStore {
   }
 
   async putStream(key: string, source: AsyncIterable<Uint8Array>, options: StreamWriteOptions = {}): Promise<number> {
-    const whole = this.#checkedFullKey('Writing', key, options.signal);
+    const fullKey = this.#checkedFullKey('Writing', key, options.signal);
     return await withStreamParts(source, options, async (parts, bytesMax) => {
-      await this.#upload(whole, parts, bytesMax, options);
+      await this.#upload(fullKey, parts, bytesMax, options);
       return parts.bytes;
     });
   }
 
   async get(key: string, options: ReadOptions & { bytesMax?: number } = {}): Promise<Buffer> {
-    const whole = this.#checkedFullKey('Reading', key, options.signal);
+    const fullKey = this.#checkedFullKey('Reading', key, options.signal);
     const bytesMax = options.bytesMax ?? GET_BYTES_MAX_DEFAULT;
-    return Buffer.concat(await collect(readRange(this.#bucket, whole, { ...options, bytesMax })));
+    return Buffer.concat(await collect(readRange(this.#bucket, fullKey, { ...options, bytesMax })));
   }
 
   async *stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
-    const whole = this.#checkedFullKey('Reading', key, options.signal);
-    yield* readRange(this.#bucket, whole, { ...options, connectionsMax: this.#options.connectionsMax });
+    const fullKey = this.#checkedFullKey('Reading', key, options.signal);
+    yield* readRange(this.#bucket, fullKey, { ...options, connectionsMax: this.#options.connectionsMax });
   }
 
   async stat(key: string): Promise<ObjectInfo | undefined> {
@@ -137,22 +135,22 @@ export class RemoteStore implements ObjectStore {
   async *list(prefix: string, options: ListOptions = {}): AsyncGenerator<ObjectInfo> {
     assertPrefix(prefix);
     throwIfAborted(options.signal, 'Listing', prefix, this);
-    const { prefix: above } = this.#options;
-    const after = options.after === undefined ? undefined : above + options.after;
-    const isIgnored = (key: string): boolean => options.isIgnored?.(key.slice(above.length)) === true;
-    const listing = this.#listings.list(above + prefix, { ...options, after, isIgnored, signal: options.signal });
+    const { prefix: storePrefix } = this.#options;
+    const after = options.after === undefined ? undefined : storePrefix + options.after;
+    const isIgnored = (key: string): boolean => options.isIgnored?.(key.slice(storePrefix.length)) === true;
+    const listing = this.#listings.list(storePrefix + prefix, { ...options, after, isIgnored, signal: options.signal });
     for await (const object of listing) {
-      yield { ...object, key: object.key.slice(above.length) };
+      yield { ...object, key: object.key.slice(storePrefix.length) };
     }
   }
 
   async delete(keys: readonly string[]): Promise<void> {
-    const whole = keys.map((key) => this.#checkedFullKey('Deleting', key));
+    const fullKeys = keys.map((key) => this.#checkedFullKey('Deleting', key));
     const { deleteKeysMax } = this.#bucket.limits;
     const failures: DeleteFailure[] = [];
     // Batches are deleted sequentially, because callers rely on the order of deletions.
-    for (let start = 0; start < whole.length; start += deleteKeysMax) {
-      failures.push(...(await this.#bucket.deleteBatch(whole.slice(start, start + deleteKeysMax), {})));
+    for (let start = 0; start < fullKeys.length; start += deleteKeysMax) {
+      failures.push(...(await this.#bucket.deleteBatch(fullKeys.slice(start, start + deleteKeysMax), {})));
     }
     if (failures.length > 0) throw notDeleted(failures, this.description);
   }
@@ -197,12 +195,12 @@ export class RemoteStore implements ObjectStore {
 
   async #folders(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     assertPrefix(prefix);
-    const whole = this.#options.prefix + prefix;
+    const fullPrefix = this.#options.prefix + prefix;
     const names: string[] = [];
     let next: string | undefined;
     do {
-      const page = await this.#bucket.listFoldersPage!(whole, { ...options, next });
-      names.push(...page.folders.map((folder) => folder.slice(whole.length, -1)));
+      const page = await this.#bucket.listFoldersPage!(fullPrefix, { ...options, next });
+      names.push(...page.folders.map((folder) => folder.slice(fullPrefix.length, -1)));
       next = page.next;
     } while (next !== undefined);
     return names.filter((name) => isKey(name));
@@ -220,6 +218,7 @@ export class RemoteStore implements ObjectStore {
     const bucket = this.#bucket;
     const { partsInFlightMax, isPaced = false } = this.#options;
     const wanted = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
+    // The parts of a resumable upload must be multiples of 256 KiB.
     const partBytes = bucket.appendUpload === undefined ? wanted : Math.ceil(wanted / MEBIBYTE) * MEBIBYTE;
     // Read one byte more than expected, to detect a file that has grown.
     const body = await parts.whole(Buffer.allocUnsafeSlow(Math.min(bytesMax + 1, partBytes)), signal);
@@ -234,7 +233,6 @@ export class RemoteStore implements ObjectStore {
     }
   }
 
-  /** @returns the complete key in the bucket. */
   #checkedFullKey(action: string, key: string, signal?: AbortSignal): string {
     assertKey(key);
     throwIfAborted(signal, action, key, this);

@@ -2,11 +2,8 @@ import { isEtcdOpsError } from '../../base/errors.ts';
 import type { SweepOptions } from '../common/object-store.ts';
 import type { RemoteBucket, UnfinishedUpload } from './remote-bucket.ts';
 
-/**
- * If the store does not report when an upload's parts arrived, the age of the upload is used instead. The upload is considered abandoned
- * once it is this many times as old as `olderThanMs`.
- */
-const AGES_MAX = 7;
+/** An upload that is this many times as old as `olderThanMs` is aborted even if it may still be active. */
+const AGE_FACTOR_MAX = 7;
 
 /**
  * Aborts unfinished uploads below a prefix that received no part for `olderThanMs`. The age of the upload itself normally does not count,
@@ -28,7 +25,8 @@ export async function sweepUploads(
     for (const upload of page.uploads) {
       const ageMs = nowMs - upload.startedAtMs;
       if (ageMs <= olderThanMs) continue;
-      if (ageMs < AGES_MAX * olderThanMs && (await mayBeActive(bucket, upload, nowMs - olderThanMs, signal))) continue;
+      if (ageMs < AGE_FACTOR_MAX * olderThanMs && (await mayBeActive(bucket, upload, nowMs - olderThanMs, signal)))
+        continue;
       await bucket.abortUpload({ key: upload.key, uploadId: upload.uploadId }, { signal });
       swept++;
     }

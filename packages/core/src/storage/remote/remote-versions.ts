@@ -57,23 +57,23 @@ async function* listHistories(
   prefix: string,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<KeyHistory> {
-  let open: KeyHistory | undefined;
+  let pending: KeyHistory | undefined;
   let next: string | undefined;
   do {
     throwIfAborted(signal, 'Listing', prefix, bucket);
     const page = await bucket.listVersionsPage!(prefix, { next, signal });
     if (page.next !== undefined && page.next === next) throw badListingError(bucket, prefix, 'repeats a page');
     for (const { key, ...version } of page.versions.toSorted(byKey)) {
-      if (open !== undefined && open.key !== key) {
-        if (byKey(open, { key }) > 0) throw badListingError(bucket, prefix, 'is not in the order of the keys');
-        yield oldestFirst(open);
-        open = undefined;
+      if (pending !== undefined && pending.key !== key) {
+        if (byKey(pending, { key }) > 0) throw badListingError(bucket, prefix, 'is not in the order of the keys');
+        yield oldestFirst(pending);
+        pending = undefined;
       }
-      (open ??= { key, versions: [] }).versions.push(version);
+      (pending ??= { key, versions: [] }).versions.push(version);
     }
     ({ next } = page);
   } while (next !== undefined);
-  if (open !== undefined) yield oldestFirst(open);
+  if (pending !== undefined) yield oldestFirst(pending);
 }
 
 /** Compares keys by their UTF-8 bytes, which is the order in which buckets list them. */

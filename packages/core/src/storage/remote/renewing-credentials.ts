@@ -25,16 +25,17 @@ export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBu
   if (credentials === undefined) return inner;
   let generation = 0;
   let pauseMs = 0;
-  let dueMs = -Infinity;
+  let nextRenewalMs = -Infinity;
   let renewal = Promise.resolve();
 
   const renew = async (): Promise<void> => {
-    const isNewTrouble = monotonicMs(clock) - dueMs > PAUSE_MS_MAX;
+    const isNewTrouble = monotonicMs(clock) - nextRenewalMs > PAUSE_MS_MAX;
     pauseMs = isNewTrouble ? PAUSE_MS_MIN : nextBackoffMs(pauseMs, PAUSE_MS_MAX);
-    dueMs = Infinity;
+    // No second renewal starts while this one runs.
+    nextRenewalMs = Infinity;
     // If the renewal fails, the caller gets the store's original error.
     if (await answerWithin(credentials.renew(), RENEWAL_MS_MAX).catch(() => false)) generation++;
-    dueMs = monotonicMs(clock) + pauseMs;
+    nextRenewalMs = monotonicMs(clock) + pauseMs;
   };
   const isRefusal = (error: unknown): boolean =>
     !(error instanceof NoCredentialsError) && credentials.refusals.some((code) => isEtcdOpsError(error, code));
@@ -45,7 +46,7 @@ export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBu
       return await send();
     } catch (error) {
       if (!isRefusal(error)) throw error;
-      if (generation === sentWith && monotonicMs(clock) >= dueMs) renewal = renew();
+      if (generation === sentWith && monotonicMs(clock) >= nextRenewalMs) renewal = renew();
       await unlessAborted(renewal, signal);
       if (generation === sentWith || isStream) throw error;
       return await send();

@@ -113,9 +113,7 @@ class Session {
     }
   }
 
-  /**
-   * Sends one chunk of the upload repeatedly until the store has all of it. The store may accept only the beginning of a request's data.
-   */
+  /** Sends one chunk repeatedly until the store has all of it. The store may accept only the beginning of a request's data. */
   async #deliver(piece: Buffer, offset: number, isLast: boolean): Promise<void> {
     const { bucket, key } = this.#upload;
     const isDelivered = (): boolean => this.#isComplete || (!isLast && this.#storedBytes >= offset + piece.length);

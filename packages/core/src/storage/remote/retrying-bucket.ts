@@ -15,7 +15,7 @@ import { NoCredentialsError, StoreBusyError, storeFailure, WrongAnswerError } fr
  * the temporary cases, such as a restarting gateway or a slow metadata service. The limit is low, so that permanent causes are reported
  * quickly.
  */
-const DOUBTFUL_ATTEMPTS_MAX = 3;
+const LIKELY_PERMANENT_ATTEMPTS_MAX = 3;
 /** The minimum time for which requests must fail before an outage is reported. */
 const OUTAGE_MS_MIN = 2_000;
 /**
@@ -47,26 +47,26 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   let hasAnswered = false;
   // Only a successful request shows that the endpoint and the credentials are correct.
   let hasSucceeded = false;
-  let failedMs: number | undefined;
-  const isGivenUp = (error: unknown): boolean => {
+  let firstFailureMs: number | undefined;
+  const missedFirstAnswer = (error: unknown): boolean => {
     if (!isEtcdOpsError(error, 'STORE_UNREACHABLE')) hasAnswered = true;
-    failedMs ??= monotonicMs(clock);
-    return !hasAnswered && monotonicMs(clock) - failedMs > firstAnswerMs;
+    firstFailureMs ??= monotonicMs(clock);
+    return !hasAnswered && monotonicMs(clock) - firstFailureMs > firstAnswerMs;
   };
   const withRetries = async <Result>(
     { name, signal }: { name: RequestName; signal: AbortSignal | undefined },
     attempt: (attemptNumber: number) => Promise<Result>,
   ): Promise<Result> => {
-    let doubtful = 0;
+    let permanentFailures = 0;
     const wait = policy.mayOutlastOutages === true && hasSucceeded && READS.has(name) ? currentOutageWait() : undefined;
     const options: RetryOptions = {
       ...policy,
       ...(wait && OUTAGE_RETRIES),
       signal: signal ?? wait?.signal,
       shouldRetry: (error) =>
-        !isGivenUp(error) &&
+        !missedFirstAnswer(error) &&
         isRetriable(error) &&
-        (wait !== undefined || !isDoubtful(error) || ++doubtful < DOUBTFUL_ATTEMPTS_MAX),
+        (wait !== undefined || !isLikelyPermanent(error) || ++permanentFailures < LIKELY_PERMANENT_ATTEMPTS_MAX),
       askedDelayMs: (error) => (error instanceof StoreBusyError ? error.retryAfterMs : undefined),
       onRetry: ({ error, elapsedMs }) => {
         policy.onRetry?.(name, isEtcdOpsError(error) ? error.code : 'unknown');
@@ -118,7 +118,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   return bucket;
 }
 
-function isDoubtful(error: unknown): boolean {
+function isLikelyPermanent(error: unknown): boolean {
   return error instanceof WrongAnswerError || error instanceof NoCredentialsError;
 }
 

@@ -28,14 +28,14 @@ export class SortedListings {
    * succeeds, because all further listings are sorted here.
    */
   async *list(prefix: string, options: ListKeysOptions): AsyncGenerator<ObjectInfo> {
-    const given = { last: '', count: 0 };
+    const yielded = { last: '', count: 0 };
     const isNeeded = ({ key }: ObjectInfo): boolean => options.isIgnored?.(key) !== true;
     if (this.#trustsOrder) {
       try {
         const listing = listKeys(this.#bucket, prefix, options);
         for await (const object of options.readsAll === true ? await collect(listing) : listing) {
-          given.last = object.key;
-          if (isNeeded(object)) given.count++;
+          yielded.last = object.key;
+          if (isNeeded(object)) yielded.count++;
           yield object;
         }
         return;
@@ -45,11 +45,11 @@ export class SortedListings {
       }
     }
     const sorted = await this.#readAndSort(prefix, options);
-    if (sorted.filter((object) => object.key <= given.last && isNeeded(object)).length > given.count) {
+    if (sorted.filter((object) => object.key <= yielded.last && isNeeded(object)).length > yielded.count) {
       const message = `Listing ${prefix} failed at ${this.#bucket.description}: the list is out of order, because a later page had earlier keys`;
       throw new EtcdOpsError('STORE_FAILED', { message });
     }
-    yield* sorted.filter(({ key }) => key > given.last);
+    yield* sorted.filter(({ key }) => key > yielded.last);
   }
 
   async #readAndSort(prefix: string, { after = '', pageKeysMax, signal }: ListKeysOptions): Promise<ObjectInfo[]> {

@@ -13,9 +13,7 @@ import { readS3Failure } from './s3-errors.ts';
 type Work<Result> = (client: S3Client, bucket: string, options: { abortSignal?: AbortSignal }) => Promise<Result>;
 type Ask = <Result>(what: string, work: Work<Result>) => Promise<Result>;
 
-/**
- * The error codes that mean that a bucket setting is absent. A server that does not support the request is assumed not to have the setting.
- */
+/** The error codes for an absent bucket setting. A server that does not support the request is assumed not to have the setting. */
 const NOT_SET = [
   'NoSuchLifecycleConfiguration',
   'ObjectLockConfigurationNotFoundError',
@@ -29,7 +27,7 @@ const NOT_SET = [
  */
 export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
   const unreadable: string[] = [];
-  async function part<Value>(what: string, work: Work<Value>): Promise<Value | undefined> {
+  async function readSetting<Value>(what: string, work: Work<Value>): Promise<Value | undefined> {
     try {
       return await ask(`Reading the ${what} of the bucket`, work);
     } catch (error) {
@@ -39,9 +37,9 @@ export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
     }
   }
   const [versioning, objectLock, lifecycle] = await Promise.all([
-    part('versioning', readVersioning),
-    part('object lock', readObjectLock),
-    part('lifecycle rules', readLifecycle),
+    readSetting('versioning', readVersioning),
+    readSetting('object lock', readObjectLock),
+    readSetting('lifecycle rules', readLifecycle),
   ]);
   return {
     // The list is sorted, because the responses arrive in any order.

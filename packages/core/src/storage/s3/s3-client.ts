@@ -14,7 +14,7 @@ import { TrustingAgent } from '../common/trusting-agent.ts';
  * The commands that S3 rejects without the object's SSE-C key. CompleteMultipartUpload and ListParts need the key only for an upload with
  * checksums (see their pages in the S3 API reference).
  */
-const COMMANDS = [
+const SSE_C_COMMANDS = [
   'PutObjectCommand',
   'GetObjectCommand',
   'HeadObjectCommand',
@@ -28,7 +28,7 @@ const COMMANDS = [
 function encryptWith(client: S3Client, { algorithm, key }: S3CustomerKey): void {
   client.middlewareStack.add(
     (next, context) => async (args) => {
-      if (!COMMANDS.includes(context.commandName ?? '')) return await next(args);
+      if (!SSE_C_COMMANDS.includes(context.commandName ?? '')) return await next(args);
       const input = { ...args.input, SSECustomerAlgorithm: algorithm, SSECustomerKey: key };
       return await next({ ...args, input });
     },
@@ -71,11 +71,11 @@ export function createS3Client({
   const { endpoint, proxyEnv } = target;
   const tls = settings.insecureSkipVerify ? { rejectUnauthorized: false } : {};
   const ca = settings.ca === undefined ? [] : [settings.ca];
-  const handlerOf = (through: S3Target['proxyEnv']) => ({
+  const handlerOf = (proxy: S3Target['proxyEnv']) => ({
     connectionTimeout: stretched(CONNECT_TIMEOUT_MS),
     socketTimeout: stretched(spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT),
-    httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through },
-    httpsAgent: new TrustingAgent({ keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through, ...tls }, ca),
+    httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: proxy },
+    httpsAgent: new TrustingAgent({ keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: proxy, ...tls }, ca),
   });
   const tokenClient = { requestHandler: handlerOf(tokenProxyOf(settings, target, environment)) };
   const config: S3ClientConfig = {
@@ -133,21 +133,22 @@ function credentialsOf(
   identity: () => Promise<S3Identity>,
   clientConfig: Pick<S3ClientConfig, 'requestHandler'>,
 ): S3ClientConfig & { clientConfig?: object; ignoreCache?: boolean } {
-  const { identity: first } = settings;
+  const { identity: initial } = settings;
   // The SDK passes its whole configuration to its credential chain, which reads `clientConfig`. Without `ignoreCache`, the SDK would read
   // the files in ~/.aws only once per process (shared-ini-file-loader/readFile of @smithy/core).
-  if (first.kind === 'sdk') {
-    return { clientConfig, ignoreCache: true, ...(first.profile === undefined ? {} : { profile: first.profile }) };
+  if (initial.kind === 'sdk') {
+    return { clientConfig, ignoreCache: true, ...(initial.profile === undefined ? {} : { profile: initial.profile }) };
   }
-  if (first.kind === 'role') {
-    const { roleArn, tokenFile: webIdentityTokenFile } = first;
+  if (initial.kind === 'role') {
+    const { roleArn, tokenFile: webIdentityTokenFile } = initial;
     return { credentials: fromTokenFile({ roleArn, webIdentityTokenFile, roleSessionName: 'etcd-ops', clientConfig }) };
   }
   return {
     credentials: async () => {
-      const now = await identity();
-      if (now.kind !== 'keys') throw new Error('The kind of the credentials changed');
-      const { kind: _, ...keys } = now;
+      const current = await identity();
+      if (current.kind !== 'keys') throw new Error('The kind of the credentials changed');
+      const { kind: _, ...keys } = current;
+      // This expiry makes the SDK ask again for each request, so that rotated keys take effect at once.
       return { ...keys, expiration: new Date(Date.now() + SHORT_LIVED_MS - 1000) };
     },
   };
@@ -179,5 +180,5 @@ function observeServer(client: S3Client, onServer: S3ClientOptions['onServer']):
   );
 }
 
-const nothing = (): void => {};
-const SILENT = { trace: nothing, debug: nothing, info: nothing, warn: nothing, error: nothing };
+const noop = (): void => {};
+const SILENT = { trace: noop, debug: noop, info: noop, warn: noop, error: noop };

@@ -83,9 +83,11 @@ export class S3Connection {
         if (readS3Failure(error).clockCorrected) {
           return await request(client, options);
         }
-        const explained = await this.#fetchErrorWithBody(error, client, options);
-        if (!this.#adoptRegion(explained, settings)) {
-          throw this.#failure(action, readS3Failure(explained)).code === 'STORE_CREDENTIALS' ? explained : error;
+        const detailedError = await this.#fetchErrorWithBody(error, client, options);
+        if (!this.#adoptRegion(detailedError, settings)) {
+          throw this.#failure(action, readS3Failure(detailedError)).code === 'STORE_CREDENTIALS'
+            ? detailedError
+            : error;
         }
         ({ client, settings } = await this.#connect(action, signal));
         return await request(client, options);
@@ -213,9 +215,9 @@ export class S3Connection {
         resolved,
         environment: this.#environment,
         identity: async () => {
-          const now = await this.#source.read();
-          this.#rememberSecrets(now);
-          return now.identity;
+          const current = await this.#source.read();
+          this.#rememberSecrets(current);
+          return current.identity;
         },
         onServer: ({ timeMs, product }) => {
           if (timeMs !== undefined) this.clockAheadMs = timeMs - Date.now();

@@ -30,12 +30,12 @@ export async function findS3Target(
   read: (target: S3Target) => Promise<void>,
 ): Promise<S3Target> {
   const failures: { target: S3Target; error: unknown }[] = [];
-  let skipped: S3Target['proxyEnv'] | undefined;
+  let failedProxy: S3Target['proxyEnv'] | undefined;
   // If the endpoint already contains the bucket's name, the server may read the bucket name from another part of the URL. "No such bucket"
   // then does not prove that our bucket is missing.
   const isNameInHost = new Set(targets.map(({ endpoint }) => endpoint)).size > 1;
   for (const [index, target] of targets.entries()) {
-    if (target.proxyEnv === skipped) continue;
+    if (target.proxyEnv === failedProxy) continue;
     try {
       await read(target);
       return target;
@@ -49,7 +49,7 @@ export async function findS3Target(
       if (verdict === 'another style') continue;
       const isLastWay = targets.slice(index).every(({ proxyEnv }) => proxyEnv === target.proxyEnv);
       if (verdict === 'unknown' || isLastWay) throw failures[0]!.error;
-      skipped = target.proxyEnv;
+      failedProxy = target.proxyEnv;
     }
   }
   if (!failures.some(({ error }) => error instanceof WrongAnswer)) throw failures[0]!.error;

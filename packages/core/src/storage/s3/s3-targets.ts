@@ -71,18 +71,18 @@ export function s3Targets(settings: S3Endpoint, { bucket, env }: { bucket: strin
 
 function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Style[] {
   // A bucket name with dots does not work in a host name, because the server's wildcard certificate would not cover that host name.
-  const dotted = bucket.includes('.');
-  if (endpoint === undefined) return [{ endpoint, pathStyle: forcePathStyle ?? dotted }];
+  const hasDots = bucket.includes('.');
+  if (endpoint === undefined) return [{ endpoint, pathStyle: forcePathStyle ?? hasDots }];
   const { hostname } = new URL(endpoint);
   const isCloud = CLOUDS.some((domain) => hostname === domain || hostname.endsWith(`.${domain}`));
-  const without = withoutBucket(endpoint, bucket);
-  if (isCloud && without !== undefined && SERVICE.test(new URL(without).hostname)) {
-    return [{ endpoint: without, pathStyle: forcePathStyle ?? dotted }];
+  const endpointWithoutBucket = withoutBucket(endpoint, bucket);
+  if (isCloud && endpointWithoutBucket !== undefined && SERVICE.test(new URL(endpointWithoutBucket).hostname)) {
+    return [{ endpoint: endpointWithoutBucket, pathStyle: forcePathStyle ?? hasDots }];
   }
   const inPath = { endpoint, pathStyle: true };
   const inHost = { endpoint, pathStyle: false };
-  const asTyped = without === undefined ? [] : [{ endpoint: without, pathStyle: false }];
-  if (forcePathStyle ?? (dotted || isBareHost(hostname))) return [inPath];
+  const asTyped = endpointWithoutBucket === undefined ? [] : [{ endpoint: endpointWithoutBucket, pathStyle: false }];
+  if (forcePathStyle ?? (hasDots || isBareHost(hostname))) return [inPath];
   if (forcePathStyle === false || isCloud) return [inHost, ...asTyped];
   return [...asTyped, inPath, inHost];
 }

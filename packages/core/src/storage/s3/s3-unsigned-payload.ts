@@ -22,7 +22,7 @@ type Send<Result> = (input: object, options?: { unsigned: boolean }) => Promise<
  * integrity" in the Amazon S3 User Guide). `announced` means that the client announces checksums to S3 anyway (`--store-checksums crc32`).
  */
 export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { announced: boolean }): void {
-  const uploads = new ProvenUploads(announced);
+  const uploads = new ChecksummedUploads(announced);
   const unsignedRequests = new WeakSet<object>();
   client.middlewareStack.add(
     (next, context) => async (args) =>
@@ -49,10 +49,10 @@ export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { anno
  * CRC-32. Later bodies are sent unsigned only if the server returned the same CRC-32. If the server stops returning it, or refuses an
  * unsigned body, that body is sent again signed, and so are all later bodies.
  */
-class ProvenUploads {
+class ChecksummedUploads {
   readonly #announced: boolean;
   /** Whether the server returns the CRC-32 of an upload. It is undefined until the first large upload has finished. */
-  #proven: boolean | undefined;
+  #serverEchoesCrc32: boolean | undefined;
   /** The IDs of the multipart uploads that were started with CRC-32 checksums. Each part of such an upload must carry a CRC-32. */
   readonly #withCrc32 = new Set<string>();
 
@@ -70,7 +70,7 @@ class ProvenUploads {
 
   /** Starts a multipart upload that announces CRC-32 checksums. If the server refuses that, it starts the upload without them. */
   async #begin<Result extends { output: unknown }>(input: object, send: Send<Result>): Promise<Result> {
-    if (this.#proven === false && !this.#announced) return await send(input);
+    if (this.#serverEchoesCrc32 === false && !this.#announced) return await send(input);
     try {
       const begun = await send({ ...input, ChecksumAlgorithm: 'CRC32' });
       this.#withCrc32.add((begun.output as Fields).UploadId ?? '');
@@ -78,7 +78,7 @@ class ProvenUploads {
     } catch (error) {
       if (this.#announced || !isFormRefused(error)) throw error;
       const begun = await send(input);
-      this.#proven = false;
+      this.#serverEchoesCrc32 = false;
       return begun;
     }
   }
@@ -89,20 +89,20 @@ class ProvenUploads {
     send: Send<Result>,
   ): Promise<Result> {
     const ChecksumCRC32 = checksumOf(body);
-    const isSame = ({ output }: Result): boolean => (output as Fields).ChecksumCRC32 === ChecksumCRC32;
-    const isTrusted = this.#proven === true && body.length >= UNSIGNED_BYTES_MIN;
-    if (isTrusted) {
+    const echoesCrc32 = ({ output }: Result): boolean => (output as Fields).ChecksumCRC32 === ChecksumCRC32;
+    const mayBeUnsigned = this.#serverEchoesCrc32 === true && body.length >= UNSIGNED_BYTES_MIN;
+    if (mayBeUnsigned) {
       try {
         const result = await send({ ...input, ChecksumCRC32 }, { unsigned: true });
-        if (isSame(result)) return result;
+        if (echoesCrc32(result)) return result;
       } catch (error) {
         if (!isFormRefused(error)) throw error;
       }
     }
     const result = await send({ ...input, ChecksumCRC32 });
     // Parts are uploaded in parallel, so another part may have recorded a result in the meantime. Do not overwrite that result.
-    if (isTrusted) this.#proven = false;
-    else this.#proven ??= isSame(result);
+    if (mayBeUnsigned) this.#serverEchoesCrc32 = false;
+    else this.#serverEchoesCrc32 ??= echoesCrc32(result);
     return result;
   }
 }
