@@ -20,7 +20,7 @@ export class CaptureMeter {
       callback: (_, message) => {
         const headers = decodeHeaders(message.headers);
         this.timelines.add(headers.timeline);
-        if (headers.part === headers.parts) this.#reached(headers.last);
+        if (headers.part === headers.parts) this.#noteCaptured(headers.last);
       },
     });
   }
@@ -43,6 +43,7 @@ export class CaptureMeter {
         ),
       );
     }, CAPTURE_TIMEOUT_MS);
+    // NaN keeps this wait out of the lag samples.
     this.#waiting.push({ revision, writtenAtMs: Number.NaN, resolve });
     await promise.finally(() => timer.clear());
   }
@@ -56,7 +57,7 @@ export class CaptureMeter {
     this.#subscription.unsubscribe();
   }
 
-  #reached(revision: number): void {
+  #noteCaptured(revision: number): void {
     this.capturedRevision = revision;
     const now = performance.now();
     for (let index = this.#waiting.length - 1; index >= 0; index--) {

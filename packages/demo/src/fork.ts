@@ -57,7 +57,7 @@ export async function proveFork(scene: {
     },
     () => writeBeyond(stage, dataDir, captured),
   );
-  const returned = await narrator.step(
+  const replacement = await narrator.step(
     { en: 'Replace the lost cluster with the restored etcd', zh: '用恢复出的 etcd 替换丢失的集群' },
     () => stage.startAtHome(dataDir),
   );
@@ -65,7 +65,7 @@ export async function proveFork(scene: {
   const meter = new CaptureMeter(daemon.bus, DEMO_CLUSTER);
   const timelines = await narrator.step(
     { en: 'Wait for the services to detect the diverged history', zh: '等待各服务发现历史分叉' },
-    () => secondTimeline(stage, meter, captured),
+    () => awaitSecondTimeline(stage, meter, captured),
     (numbers) =>
       numbers.includes(2) ? { en: 'timeline 2 begins', zh: '时间线 2 开始' } : { en: 'NOT DETECTED', zh: '未能发现' },
   );
@@ -85,7 +85,7 @@ export async function proveFork(scene: {
     differences.push(
       ...(await narrator.step(
         { en: 'Restore the newest backup of the replacement cluster', zh: '恢复替换后集群的最新备份' },
-        () => compareHead(stage, operator, returned, head),
+        () => compareHead(stage, operator, replacement, head),
       )),
     );
   }
@@ -117,7 +117,7 @@ async function writeBeyond(stage: Stage, dataDir: string, captured: number): Pro
 }
 
 /** Waits until the watch has resumed. If the services have started a second timeline, also waits for its first full snapshot. */
-async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
+async function awaitSecondTimeline(stage: Stage, meter: CaptureMeter, captured: number): Promise<number[]> {
   const store = new LocalStore(stage.backups);
   const read = async (): Promise<number[]> => {
     const inventory = await readInventory(store, DEMO_CLUSTER);
@@ -125,12 +125,17 @@ async function secondTimeline(stage: Stage, meter: CaptureMeter, captured: numbe
   };
   // If the event stream continues past the last captured revision without starting a new timeline, the services have wrongly joined the two
   // clusters' histories.
-  const isDecided = (whole: number[]) =>
-    whole.includes(2) || (!meter.timelines.has(2) && meter.capturedRevision > captured);
+  const isDecided = (withFulls: number[]) =>
+    withFulls.includes(2) || (!meter.timelines.has(2) && meter.capturedRevision > captured);
   return await readUntil(read, isDecided, { everyMs: POLL_PAUSE_MS, timeoutMs: FORK_TIMEOUT_MS });
 }
 
-async function compareHead(stage: Stage, operator: Operator, returned: RunningEtcd, head: number): Promise<string[]> {
+async function compareHead(
+  stage: Stage,
+  operator: Operator,
+  replacement: RunningEtcd,
+  head: number,
+): Promise<string[]> {
   await operator.storeUpTo(2, head);
   const store = new LocalStore(stage.backups);
   const plan = planRestore(await readInventory(store, DEMO_CLUSTER), { kind: 'latest' });
@@ -143,7 +148,7 @@ async function compareHead(stage: Stage, operator: Operator, returned: RunningEt
     token: DEMO_TOKEN,
     keepHistory: { kind: 'all' },
   });
-  const live = await returned.member.hashKV(head);
+  const live = await replacement.member.hashKV(head);
   using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
   const restored = await hashKV(file, { revision: head, compactRevision: live.compactRevision });
   return restored.hash === live.hash

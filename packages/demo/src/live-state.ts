@@ -59,6 +59,7 @@ async function readLeases(member: EtcdMember, leaseUse: Map<string, number>): Pr
   for (const id of await member.leases()) {
     const { ttlSeconds, grantedTtlSeconds } = await member.leaseTimeToLive(id);
     const hex = BigInt.asUintN(64, id).toString(16);
+    // etcd reports a TTL of -1 for a lease that has expired.
     if (ttlSeconds !== -1) leases.set(hex, { ttlSeconds: grantedTtlSeconds, keys: leaseUse.get(hex) ?? 0 });
   }
   return leases;

@@ -18,10 +18,7 @@ import { EtcdOpsError, pollUntil, readUntil, withTimeout } from '@etcd-ops/core'
 const TASK_TIMEOUT_MS = 45_000;
 const POLLING = { everyMs: 100, timeoutMs: TASK_TIMEOUT_MS };
 
-/**
- * Acts like an operator with the NATS command line. It sends a request, gets a task id, and waits for the task's result on the audit
- * stream.
- */
+/** Acts like an operator with the NATS CLI: it sends a request, gets a task id, and waits for the task's result on the audit stream. */
 export class Operator {
   readonly #bus: Bus;
   readonly #cluster: string;
@@ -33,7 +30,7 @@ export class Operator {
 
   /** Takes a full snapshot, like `nats req etcdops.snapshot '{"kind":"full"}'`. */
   async takeFull(): Promise<TaskResult> {
-    return await this.#follow('full', async () => {
+    return await this.#runTask('full', async () => {
       const ask = () => callApi(this.#bus, 'snapshot', { cluster: this.#cluster }, { answer: snapshotAnswerSchema });
       // Retry while a scheduled full snapshot is running, because that snapshot may have begun before our writes.
       return (await readUntil(ask, ({ outcome }) => outcome === 'accepted', { ...POLLING, timeoutMs: Infinity })).id;
@@ -78,14 +75,14 @@ export class Operator {
     initialCluster: string;
     token: string;
   }): Promise<TaskResult> {
-    return await this.#follow('restore', async () => {
+    return await this.#runTask('restore', async () => {
       return (
         await callApi(this.#bus, 'restore', { cluster: this.#cluster, ...request }, { answer: restoreAnswerSchema })
       ).id;
     });
   }
 
-  async #follow(kind: TaskKind, ask: () => Promise<string>): Promise<TaskResult> {
+  async #runTask(kind: TaskKind, ask: () => Promise<string>): Promise<TaskResult> {
     const results: TaskResult[] = [];
     let wake = (): void => {};
     // Subscribe before the request: a quick task may finish before its id is known here.
@@ -101,13 +98,13 @@ export class Operator {
       for (;;) {
         const result = results.find((candidate) => candidate.taskId === id);
         if (result !== undefined) return assertDone(result);
-        const left = deadline - performance.now();
-        if (left <= 0) {
+        const remainingMs = deadline - performance.now();
+        if (remainingMs <= 0) {
           throw new EtcdOpsError('BUS_FAILED', {
             message: `The ${kind} task ${id} did not finish within ${TASK_TIMEOUT_MS} ms`,
           });
         }
-        await withTimeout(new Promise<void>((resolve) => (wake = resolve)), left);
+        await withTimeout(new Promise<void>((resolve) => (wake = resolve)), remainingMs);
       }
     } finally {
       subscription.unsubscribe();

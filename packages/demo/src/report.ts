@@ -46,7 +46,7 @@ export function renderReport(report: DemoReport): string {
     formatCount(store.rows),
     formatBytes(store.bytes),
   ];
-  const [whole, total] = [verdict(report.equal), formatDuration(report.totalMs)];
+  const [overall, total] = [verdict(report.equal), formatDuration(report.totalMs)];
   const rows: (LocalizedText | string)[][] = [
     ['etcd', report.etcdVersion],
     [
@@ -81,7 +81,7 @@ export function renderReport(report: DemoReport): string {
     ],
     [
       { en: 'overall', zh: '总计' },
-      { en: `${whole}, in ${total}`, zh: `${whole}，用时 ${total}` },
+      { en: `${overall}, in ${total}`, zh: `${overall}，用时 ${total}` },
     ],
   ];
   return renderTable(

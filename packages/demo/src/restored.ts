@@ -52,8 +52,8 @@ export async function restoreAndCompare(scene: {
     },
     async () => {
       await using running = await stage.startElsewhere(dataDir);
-      const asked = await askTheSame(running, live);
-      return { ...asked, refusal: await tryWrite(running) };
+      const compared = await readAndCompare(running, live);
+      return { ...compared, refusal: await tryWrite(running) };
     },
   );
   const { endedLeases } = comparison;
@@ -91,7 +91,7 @@ async function tryWrite({ client }: RunningEtcd): Promise<string | undefined> {
   }
 }
 
-async function askTheSame(
+async function readAndCompare(
   { client, member }: RunningEtcd,
   live: LiveState,
 ): Promise<{ restored: LiveState; comparison: Comparison }> {

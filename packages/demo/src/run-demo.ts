@@ -94,13 +94,13 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
 
   narrator.chapter({ en: 'Backup', zh: '备份' });
   const { daemon, meter, operator } = await capture(stage, narrator, live, load);
-  const testimony = await makeTheMistake(narrator, live, load);
+  const recorded = await makeTheMistake(narrator, live, load);
 
   narrator.chapter({ en: 'Disaster', zh: '事故' });
-  await loseTheCluster(narrator, stage, live, meter, testimony);
+  await loseTheCluster(narrator, stage, live, meter, recorded);
   await narrator.step(
     { en: 'Upload the remaining captured changes as a delta', zh: '将剩余的已捕获变更上传为一个增量备份' },
-    () => operator.storeUpTo(1, testimony.newest.revision),
+    () => operator.storeUpTo(1, recorded.newest.revision),
   );
 
   narrator.chapter({ en: 'Restore', zh: '恢复' });
@@ -111,7 +111,7 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
       operator,
       title: { en: 'the newest state', zh: '最新状态' },
       name: 'newest',
-      live: testimony.newest,
+      live: recorded.newest,
     }),
     await restoreAndCompare({
       stage,
@@ -119,8 +119,8 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
       operator,
       title: { en: 'the moment before the mistake', zh: '误删之前的状态' },
       name: 'before',
-      live: testimony.beforeMistake,
-      revision: testimony.beforeMistake.revision,
+      live: recorded.beforeMistake,
+      revision: recorded.beforeMistake.revision,
     }),
   ];
 
@@ -132,7 +132,7 @@ async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions):
     stage,
     narrator,
     dataDir: results[1]!.dataDir,
-    captured: testimony.newest.revision,
+    captured: recorded.newest.revision,
   });
   const store = await narrator.step(
     { en: 'Read back and verify every stored byte', zh: '读回并校验已保存的每个字节' },
@@ -226,7 +226,7 @@ async function capture(
   }
 }
 
-/** Keeps the load running for the given time. It fails immediately if the load fails. */
+/** Waits for the given time, and then fails if the load has sent no request meanwhile. */
 async function streamFor(ms: number, load: Load): Promise<void> {
   const before = load.totals.requests;
   await new Promise((resolve) => setTimeout(resolve, ms));

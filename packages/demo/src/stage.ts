@@ -27,7 +27,7 @@ export interface RunningEtcd extends AsyncDisposable {
   member: EtcdMember;
 }
 
-function asMissing(cause: unknown): never {
+function rethrowMissingBinary(cause: unknown): never {
   if (cause instanceof MissingBinaryError) throw new EtcdOpsError('BINARY_MISSING', { message: cause.message });
   throw cause;
 }
@@ -138,7 +138,7 @@ export class Stage implements AsyncDisposable {
   async #start(plan: EtcdMemberPlan): Promise<RunningEtcd> {
     const version = this.etcdVersion === undefined ? {} : { version: this.etcdVersion };
     const etcd = this.#resources.use(
-      await startEtcd({ ...version, members: [plan], token: DEMO_TOKEN }).catch(asMissing),
+      await startEtcd({ ...version, members: [plan], token: DEMO_TOKEN }).catch(rethrowMissingBinary),
     );
     const access = { endpoints: etcd.endpoints };
     const cluster = this.#resources.use(await EtcdCluster.connect(access));

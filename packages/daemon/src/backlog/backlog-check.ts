@@ -15,12 +15,12 @@ export class BacklogCheck {
   readonly #bus: Bus;
   readonly #options: DiscardOptions;
   /** The last sequence of the stream when the daemon started. It is undefined once no further comparison is needed. */
-  #sequence: number | undefined;
+  #sequenceAtStart: number | undefined;
 
   private constructor(bus: Bus, options: DiscardOptions, sequence: number | undefined) {
     this.#bus = bus;
     this.#options = options;
-    this.#sequence = sequence;
+    this.#sequenceAtStart = sequence;
   }
 
   /** Notes whether the cluster has a backlog. It must be called before the services start. */
@@ -35,19 +35,21 @@ export class BacklogCheck {
    * @throws EtcdOpsError BUS_..., STORE_..., CANCELLED. Nothing may be written to the repository after an error.
    */
   async isReplaced(signal: AbortSignal, spec = this.#options.cluster): Promise<boolean> {
-    const [bus, cluster, sequence] = [this.#bus, spec.name, this.#sequence];
+    const [bus, cluster, sequence] = [this.#bus, spec.name, this.#sequenceAtStart];
     if (sequence === undefined) return false;
     // The store of the services is not used, because its listing may be cached.
     await using store = await openStore(spec.store);
-    const own = await fleetId(bus);
+    const ownId = await fleetId(bus);
     const writers = await listWriters(store, cluster, { signal });
-    const ownMs = writers.find(({ writer }) => writer === own)?.modifiedAtMs;
-    const hasSuccessor = writers.some(({ writer, modifiedAtMs }) => writer !== own && modifiedAtMs >= (ownMs ?? 0));
-    const wroteLast = ownMs !== undefined && !hasSuccessor;
+    const ownWriteMs = writers.find(({ writer }) => writer === ownId)?.modifiedAtMs;
+    const hasSuccessor = writers.some(
+      ({ writer, modifiedAtMs }) => writer !== ownId && modifiedAtMs >= (ownWriteMs ?? 0),
+    );
+    const wroteLast = ownWriteMs !== undefined && !hasSuccessor;
     if (!wroteLast && (await this.#compare(store, signal))) return true;
     // A network share that is not mounted yet shows no successor either. So the check is repeated until the backlog is uploaded.
     const uploaded = (await positions(bus).get(positionKey(cluster)))?.value.sequence ?? 0;
-    if (hasSuccessor || uploaded >= sequence) this.#sequence = undefined;
+    if (hasSuccessor || uploaded >= sequence) this.#sequenceAtStart = undefined;
     return false;
   }
 
@@ -68,7 +70,7 @@ export class BacklogCheck {
       if (isEtcdOpsError(error, 'FENCE_UNREADABLE')) return { error };
       throw error;
     }
-    this.#sequence = undefined;
+    this.#sequenceAtStart = undefined;
     return undefined;
   }
 

@@ -11,13 +11,11 @@ type Options = Omit<DrainOptions, 'wroteLast'>;
  */
 const PAUSE_MS = { first: 5_000, afterFailure: 30_000, afterVerdict: 900_000 };
 
-/**
- * Decides when to upload the changes that were left in this host's private NATS server after its daemon stopped. These changes are the
- * backlog, and uploading them is called draining.
- */
+/** Decides when to upload (drain) the backlog that was left in this host's private NATS server after its daemon stopped. */
 export class Backlog {
   readonly #options: Options;
   readonly #mark: UnflushedMark;
+  /** The time of the next attempt. It is `Infinity` once the backlog is drained. */
   #dueMs = -Infinity;
   #pauseMs = PAUSE_MS.first;
   #attempt: { stop: AbortController; ended: Promise<void> } | undefined;

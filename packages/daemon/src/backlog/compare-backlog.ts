@@ -58,7 +58,7 @@ export async function compareBacklog(
     const store = closing.use(await openStore(cluster.store));
     return { store, inventory: await readInventory(store, cluster.name, { signal }) };
   });
-  const found = new Set<BacklogMatch>([hasUnreadMessages ? 'unknown' : 'same-rows']);
+  const matches = new Set<BacklogMatch>([hasUnreadMessages ? 'unknown' : 'same-rows']);
   let failure: { error: unknown } | undefined;
   for (const run of runs) {
     const { store, inventory } = await readBackups();
@@ -74,12 +74,11 @@ export async function compareBacklog(
       // A digest says nothing about whether a damaged backup can still be restored.
       return isDamage(error) ? 'unknown' : undefined;
     });
-    found.add(byRows ?? (await compareDigests(stream, run, { store, timeline: timeline!, spec: cluster })));
+    matches.add(byRows ?? (await compareDigests(stream, run, { store, timeline: timeline!, spec: cluster })));
   }
-  return { match: MATCHES.find((match) => found.has(match))!, ...failure };
+  return { match: MATCHES.find((match) => matches.has(match))!, ...failure };
 }
 
-/** Returns whether an error reports damaged data. */
 export function isDamage(error: unknown): boolean {
   return isEtcdOpsError(error) && error.exitCode === EXIT_DAMAGED;
 }

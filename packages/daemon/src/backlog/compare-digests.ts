@@ -65,6 +65,7 @@ export async function compareDigests(
   const range = ranges.find(({ from, to }) => from <= run.first && run.last <= to);
   if (range === undefined) return 'unknown';
   if (matching.includes(run.last)) return 'same-digest';
+  // etcd can stand in only for the newest range of the backups.
   if (range !== ranges.at(-1)) return 'unknown';
   const digest = (await digestInRun(stream, run, run.last))!;
   const outcome = await askEtcd({ ...run, digest }, backups, stream.signal).catch((error: unknown) => {

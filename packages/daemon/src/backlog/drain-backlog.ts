@@ -25,8 +25,8 @@ export interface DrainOptions extends DiscardOptions {
 export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   const { cluster: spec, stateDir, writers, logger, wroteLast, signal } = options;
   const cluster = spec.name;
-  await using own = await openPrivateBus({ stateDir, logger });
-  const { bus } = own;
+  await using privateBus = await openPrivateBus({ stateDir, logger });
+  const { bus } = privateBus;
   await discardOutdatedBacklog(bus, options);
   if (!(await hasWaiting(bus, cluster))) return true;
   const writer = await fleetId(bus);
@@ -73,7 +73,7 @@ export function mayAdd(verdict: BacklogVerdict, { isSameHost, isOtherActive, etc
   return verdict === 'extends' && etcd === 'away' && !isOtherActive;
 }
 
-async function readEvidence(own: string, { cluster, writers, signal }: DrainOptions): Promise<Evidence> {
+async function readEvidence(ownId: string, { cluster, writers, signal }: DrainOptions): Promise<Evidence> {
   const etcd = await compareStoredEnd(await writers.openStore(), cluster, { signal }).then(
     (end) => end?.rows ?? 'unknown',
     (error: unknown) => {
@@ -83,8 +83,8 @@ async function readEvidence(own: string, { cluster, writers, signal }: DrainOpti
   );
   const entries = await writers.list(signal);
   return {
-    isSameHost: entries.some(({ writer, record }) => writer === own && record.host === hostname()),
-    isOtherActive: writers.active(entries.filter(({ writer }) => writer !== own)) !== undefined,
+    isSameHost: entries.some(({ writer, record }) => writer === ownId && record.host === hostname()),
+    isOtherActive: writers.active(entries.filter(({ writer }) => writer !== ownId)) !== undefined,
     etcd,
   };
 }

@@ -59,16 +59,16 @@ export async function judgeBacklog(backlog: Backlog, upTo?: BacklogEnd): Promise
   const ranges = restorableRanges(inventory);
   const base = ranges.find((range) => range.timeline === timeline && range.from <= revision && revision <= range.to);
   if (base !== undefined && base.to >= end.last) return 'covered';
-  const stored = inventory.timelines.find((one) => one.timeline === timeline);
-  if (stored === undefined) return 'unknown';
-  const checked = await checkRecordedDigests(
+  const storedTimeline = inventory.timelines.find((one) => one.timeline === timeline);
+  if (storedTimeline === undefined) return 'unknown';
+  const matchingRevisions = await checkRecordedDigests(
     backlog,
     { timeline, first: revision + 1, last: end.last },
-    { store, timeline: stored },
+    { store, timeline: storedTimeline },
   );
-  if (checked === 'differs') return 'contradicts';
-  const isOverlapped = stored.deltas.some(({ first, last }) => last > revision && first <= end.last);
-  const hasMatchingDelta = stored.deltas.some(({ last }) => checked.includes(last));
+  if (matchingRevisions === 'differs') return 'contradicts';
+  const isOverlapped = storedTimeline.deltas.some(({ first, last }) => last > revision && first <= end.last);
+  const hasMatchingDelta = storedTimeline.deltas.some(({ last }) => matchingRevisions.includes(last));
   if (base === undefined || (isOverlapped && !hasMatchingDelta)) return 'unknown';
   const newest = ranges.at(-1)!;
   return newest.timeline > timeline || newest.to >= end.last ? 'fills' : 'extends';

@@ -45,9 +45,9 @@ export async function readRuns(stream: Stream): Promise<{ runs: Run[]; hasUnread
     // A `start` event has no rows.
     if (rows === undefined) run = undefined;
     if (rows === undefined || timeline < uploaded.timeline) continue;
-    const row = rows.firstRowAbove(timeline === uploaded.timeline ? uploaded.revision : 0);
-    if (row === rows.rowCount) continue;
-    if (run === undefined) runs.push((run = { timeline, first: rows.main(row), last: 0, sequence }));
+    const firstNewRow = rows.firstRowAbove(timeline === uploaded.timeline ? uploaded.revision : 0);
+    if (firstNewRow === rows.rowCount) continue;
+    if (run === undefined) runs.push((run = { timeline, first: rows.main(firstNewRow), last: 0, sequence }));
     run.last = rows.main(rows.rowCount - 1);
   }
   return { runs, hasUnreadMessages };

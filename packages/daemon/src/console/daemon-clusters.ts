@@ -49,7 +49,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #options: DaemonClustersOptions;
   readonly #known = new Map<string, OpenedCluster>();
   readonly #readings = new Map<string, { atMs: number; done: Promise<void> }>();
-  readonly #files: LocalReads;
+  readonly #backupReader: LocalReads;
 
   readonly snapshots: NearbyClusters['snapshots'] = {
     planSnapshot: async (momentRef, choice) =>
@@ -60,18 +60,19 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
       await (await this.#backupReaderOf(momentRef.cluster)).openSnapshot(momentRef, choice),
   };
 
-  /** The clusters whose repository has been added to `#files`, the reader of backups. */
+  /** The clusters whose repository has been added to `#backupReader`. */
   readonly #withSource = new WeakSet<OpenedCluster>();
 
   constructor(options: DaemonClustersOptions) {
     this.#options = options;
-    this.#files = new LocalReads([], options.cache);
+    this.#backupReader = new LocalReads([], options.cache);
   }
 
   /** Refreshes a cluster's spec, and reconnects if the spec has changed. Afterwards, `live` and `flags` use the new spec. */
   async prepare(cluster: string): Promise<void> {
     const last = this.#readings.get(cluster);
     if (last !== undefined && performance.now() - last.atMs < FRESH_MS) return await last.done;
+    // With `Infinity`, concurrent callers share this read for as long as it runs.
     const reading = { atMs: Infinity, done: this.#read(cluster) };
     this.#readings.set(cluster, reading);
     try {
@@ -91,7 +92,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#files[Symbol.asyncDispose]();
+    await this.#backupReader[Symbol.asyncDispose]();
     for (const { opened } of this.#known.values()) await opened.disposeAsync();
   }
 
@@ -115,9 +116,9 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     const opened = new AsyncDisposableStack();
     if (!reaches(spec.name)) return { spec, flags, live: undefined, opened };
     const read = etcdAccess(spec);
-    const { maintenanceAuth: _, ...reach } = read;
+    const { maintenanceAuth: _, ...withoutMaintenanceAuth } = read;
     const auth = mayWrite ? await writerAuth(spec, opened) : undefined;
-    const write = auth === undefined ? read : { ...reach, auth };
+    const write = auth === undefined ? read : { ...withoutMaintenanceAuth, auth };
     const backups: OwnBackups = {
       open: (cluster, scope) => {
         const reachStore = async () => {
@@ -136,9 +137,9 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
 
   async #backupReaderOf(name: string): Promise<LocalReads> {
     const known = this.#known.get(name);
-    if (known === undefined || this.#withSource.has(known)) return this.#files;
+    if (known === undefined || this.#withSource.has(known)) return this.#backupReader;
     const [store, identities] = await Promise.all([openStore(known.spec.store), this.#options.identities()]);
-    this.#files.add(
+    this.#backupReader.add(
       new RepositorySource({
         name,
         store,
@@ -150,7 +151,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
       }),
     );
     this.#withSource.add(known);
-    return this.#files;
+    return this.#backupReader;
   }
 }
 

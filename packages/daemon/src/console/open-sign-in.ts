@@ -29,7 +29,7 @@ export async function openSignIn(
   if (accessFile === undefined) return undefined;
   const config = await readAccessConfig(accessFile);
   const { oidc, usersFile } = config;
-  const ended = bus === undefined ? undefined : opened.use(await openEnded(bus));
+  const ended = bus === undefined ? undefined : opened.use(await openEndedSessions(bus));
   if (usersFile !== undefined) return { config, ended, users: new FileUsers(usersFile) };
   if (oidc !== undefined) return { config, ended };
   const file = new FileUsers(join(dirname(accessFile), USERS_FILE));
@@ -37,7 +37,7 @@ export async function openSignIn(
   return { config, ended, users: isDaemon ? new EitherUsers(file, new BusUsers(bus)) : new BusUsers(bus) };
 }
 
-async function openEnded(bus: Bus): Promise<BusEndedSessions> {
+async function openEndedSessions(bus: Bus): Promise<BusEndedSessions> {
   try {
     return await BusEndedSessions.open(bus);
   } catch {

@@ -29,9 +29,7 @@ export interface ChangeOptions {
   /** Whether an unreachable etcd is an error instead of a warning. */
   check: boolean;
   dryRun: boolean;
-  /**
-   * The revision that the cluster's configuration must still have in the NATS KV bucket. If the revision differs, the change is refused.
-   */
+  /** The revision that the cluster's configuration must still have in the NATS KV bucket. Otherwise the change is refused. */
   revision?: number;
 }
 
@@ -48,7 +46,6 @@ export interface ClusterChange {
   action: 'added' | 'edited' | 'removed' | 'unchanged';
   /** The NATS KV revision of the cluster's new configuration. It is absent if nothing was written. */
   revision?: number;
-  /** Location of the backups. */
   backups: string;
   warnings: LocalizedText[];
 }
@@ -185,13 +182,15 @@ export async function removeCluster(
   name: string,
   options: ChangeOptions & { confirm: (backups: string) => Promise<void> },
 ): Promise<ClusterChange> {
-  const forgotten = await findUnregistered(bus, name);
-  const { spec, revision } = forgotten ? { spec: forgotten, revision: undefined } : await readFleetSpec(bus, name);
+  const unregistered = await findUnregistered(bus, name);
+  const { spec, revision } = unregistered
+    ? { spec: unregistered, revision: undefined }
+    : await readFleetSpec(bus, name);
   if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
   const backups = describeRepository(spec);
   // The secondary stores of an unregistered cluster are unknown, because its spec is copied from another cluster.
-  const kept = [BACKUPS_STAY, explainDeletion(forgotten ? { ...spec, destinations: [] } : spec)];
-  const warnings = [...(forgotten ? [] : fileWarning(spec)), ...kept];
+  const kept = [BACKUPS_STAY, explainDeletion(unregistered ? { ...spec, destinations: [] } : spec)];
+  const warnings = [...(unregistered ? [] : fileWarning(spec)), ...kept];
   const change = { cluster: name, action: 'removed' as const, backups, warnings };
   if (options.dryRun) return change;
   await options.confirm(backups);

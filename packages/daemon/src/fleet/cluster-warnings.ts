@@ -4,10 +4,7 @@ import { oneLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { checkEtcd } from '../run/check-etcd.ts';
 
-/**
- * Warns about other clusters that share an endpoint with this cluster, because an etcd that is registered under two names is backed up
- * twice.
- */
+/** Warns about other clusters that share an endpoint with this one, because an etcd registered under two names is backed up twice. */
 export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[]): LocalizedText[] {
   const own = new Map(spec.endpoints.map((endpoint) => [addressOf(endpoint), endpoint]));
   return others
@@ -31,10 +28,10 @@ export function sharedEndpoints(spec: ClusterSpec, others: readonly ClusterSpec[
  */
 export async function etcdWarnings(spec: ClusterSpec, { check }: { check: boolean }): Promise<LocalizedText[]> {
   try {
-    const waitsFor = await checkEtcd(spec);
-    if (waitsFor === undefined) return [];
-    if (check) throw waitsFor;
-    const { en, zh } = failureLine(waitsFor);
+    const temporaryFault = await checkEtcd(spec);
+    if (temporaryFault === undefined) return [];
+    if (check) throw temporaryFault;
+    const { en, zh } = failureLine(temporaryFault);
     return [
       {
         en: `etcd cannot be backed up from this host yet: ${oneLine(en)}`,

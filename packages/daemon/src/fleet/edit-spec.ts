@@ -7,7 +7,7 @@ import { resolveSpec } from './resolve-spec.ts';
 import { withFleetDefaults } from './fleet-defaults.ts';
 
 export interface SpecEdit {
-  /** Assignments such as `snapshots.schedule=0 * * * *`. The value is parsed as YAML unless the field is a string. */
+  /** Assignments such as `snapshots.schedule=0 * * * *`. The value is parsed as YAML if it is valid YAML. */
   set: readonly string[];
   unset: readonly string[];
 }
@@ -26,11 +26,11 @@ export function editSpec(spec: ClusterSpec, edit: SpecEdit, directory: string): 
     ...edit.set.map((text) => ['--set', text] as const),
     ...edit.unset.map((text) => ['--unset', text] as const),
   ]) {
-    const equals = flag === '--set' ? written.indexOf('=') : written.length;
-    const path = written.slice(0, Math.max(0, equals)).split('.');
-    const problem = pathProblem(path, equals);
+    const pathEnd = flag === '--set' ? written.indexOf('=') : written.length;
+    const path = written.slice(0, Math.max(0, pathEnd)).split('.');
+    const problem = pathProblem(path, pathEnd);
     if (problem === undefined) {
-      assign(edited, path, flag === '--set' ? valueOf(written.slice(equals + 1)) : undefined);
+      assign(edited, path, flag === '--set' ? valueOf(written.slice(pathEnd + 1)) : undefined);
     } else {
       const { said, remedy } = problem;
       problems.push({
@@ -70,9 +70,9 @@ function specOrFaults(read: ReadSpec): ClusterSpec {
 
 function pathProblem(
   path: readonly string[],
-  equals: number,
+  pathEnd: number,
 ): { said: LocalizedText; remedy: LocalizedText } | undefined {
-  if (equals < 1 || path.some((part) => part === '' || part === '__proto__' || part === 'constructor')) {
+  if (pathEnd < 1 || path.some((part) => part === '' || part === '__proto__' || part === 'constructor')) {
     return {
       said: { en: 'this does not have the form path=value', zh: '不是 path=value 的形式' },
       remedy: {

@@ -31,7 +31,7 @@ export async function clusterFileWarnings(spec: ClusterSpec): Promise<LocalizedT
     ...(await tlsWarnings('tls', tls)),
     ...(await secretWarnings('auth.passwordFile', auth?.passwordFile)),
     ...(await secretWarnings('maintenanceAuth.passwordFile', maintenanceAuth?.passwordFile)),
-    ...(encryption === undefined ? [] : await attempt('encryption', () => readRecipients(encryption))),
+    ...(encryption === undefined ? [] : await warningsOf('encryption', () => readRecipients(encryption))),
     ...(await storeWarnings('store', store)),
     ...(
       await Promise.all(destinations.map((one) => storeWarnings(`destinations.${one.name}.store`, one.store)))
@@ -50,7 +50,7 @@ export async function settingsFileWarnings({ nats, identityFiles = [] }: Fleet['
     ...(await secretWarnings('nats.credsFile', credsFile)),
     ...(identityFiles.length === 0
       ? []
-      : await attempt('identityFiles', () => Identities.fromFiles([...identityFiles]))),
+      : await warningsOf('identityFiles', () => Identities.fromFiles([...identityFiles]))),
   ];
 }
 
@@ -58,7 +58,7 @@ async function storeWarnings(where: string, store: ClusterSpec['store']): Promis
   if (store.provider === 'Local') return [];
   return [
     ...(await tlsWarnings(where, { caFile: store.caFile })),
-    ...(await attempt(`${where}.credentials`, () => checkCredentials(store))),
+    ...(await warningsOf(`${where}.credentials`, () => checkCredentials(store))),
   ];
 }
 
@@ -73,10 +73,11 @@ async function tlsWarnings(where: string, { caFile, certFile, keyFile }: TlsFile
   const ca = await pemOf(`${where}.caFile`, caFile, { use: 'certificates', warnings });
   if (ca !== undefined) certificatesOf(`${where}.caFile: ${caFile}`, ca, warnings);
   const cert = await pemOf(`${where}.certFile`, certFile, { use: 'certificates', warnings });
-  const own = cert === undefined ? undefined : certificatesOf(`${where}.certFile: ${certFile}`, cert, warnings)[0];
+  const certificate =
+    cert === undefined ? undefined : certificatesOf(`${where}.certFile: ${certFile}`, cert, warnings)[0];
   const key = await pemOf(`${where}.keyFile`, keyFile, { use: 'key', warnings });
   const privateKey = key === undefined ? undefined : keyOf(`${where}.keyFile: ${keyFile}`, key, warnings);
-  if (own !== undefined && privateKey !== undefined && !own.checkPrivateKey(privateKey)) {
+  if (certificate !== undefined && privateKey !== undefined && !certificate.checkPrivateKey(privateKey)) {
     warnings.push({
       en: `${where}.keyFile: ${keyFile} is not the key of the certificate ${certFile}`,
       zh: `${where}.keyFile：${keyFile} 不是证书 ${certFile} 的私钥`,
@@ -97,7 +98,7 @@ async function pemOf(
   path: string | undefined,
   { use, warnings }: { use: PemUse; warnings: LocalizedText[] },
 ): Promise<string | undefined> {
-  const bytes = await read(where, path, warnings);
+  const bytes = await readOrWarn(where, path, warnings);
   if (bytes === undefined) return undefined;
   try {
     return readPem(bytes, use);
@@ -117,11 +118,11 @@ function certificatesOf(where: string, text: string, warnings: LocalizedText[]):
       warnings.push({ en: `${where} contains a certificate that cannot be read`, zh: `${where} 中有无法读取的证书` });
     }
   }
-  const ended = found.find(({ validTo }) => Date.parse(validTo) < Date.now());
-  if (ended !== undefined) {
+  const expired = found.find(({ validTo }) => Date.parse(validTo) < Date.now());
+  if (expired !== undefined) {
     warnings.push({
-      en: `${where} contains a certificate that expired on ${ended.validTo}`,
-      zh: `${where} 中的证书已于 ${ended.validTo} 过期`,
+      en: `${where} contains a certificate that expired on ${expired.validTo}`,
+      zh: `${where} 中的证书已于 ${expired.validTo} 过期`,
     });
   }
   return found;
@@ -138,7 +139,7 @@ function keyOf(where: string, text: string, warnings: LocalizedText[]): KeyObjec
 
 async function secretWarnings(where: string, path: string | undefined): Promise<LocalizedText[]> {
   const warnings: LocalizedText[] = [];
-  const bytes = await read(where, path, warnings);
+  const bytes = await readOrWarn(where, path, warnings);
   if (bytes === undefined) return warnings;
   try {
     if (decodePassword(bytes).trim() === '') {
@@ -155,7 +156,11 @@ async function secretWarnings(where: string, path: string | undefined): Promise<
 }
 
 /** Reads a file. Returns undefined if no path is given. If the file is unreadable, adds a warning and returns undefined. */
-async function read(where: string, path: string | undefined, warnings: LocalizedText[]): Promise<Buffer | undefined> {
+async function readOrWarn(
+  where: string,
+  path: string | undefined,
+  warnings: LocalizedText[],
+): Promise<Buffer | undefined> {
   if (path === undefined) return undefined;
   try {
     if (!(await stat(path)).isDirectory()) return await readBounded(path, FILE_BYTES_MAX);
@@ -170,7 +175,7 @@ async function read(where: string, path: string | undefined, warnings: Localized
   return undefined;
 }
 
-async function attempt(where: string, work: () => Promise<unknown>): Promise<LocalizedText[]> {
+async function warningsOf(where: string, work: () => Promise<unknown>): Promise<LocalizedText[]> {
   try {
     await work();
     return [];

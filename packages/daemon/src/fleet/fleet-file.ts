@@ -145,12 +145,12 @@ class FleetReader {
 
   read({ mayBeEmpty = false } = {}): Fleet {
     const schema = mayBeEmpty ? emptyFleetFileSchema : fleetFileSchema;
-    const { value, faults } = coerceSettings(schema, withoutExtensions(this.#plain()));
-    for (const { path, message } of faults) this.#add(path, named(path.map(String).join('.'), message), CORRECT);
+    const { value, faults } = coerceSettings(schema, withoutExtensions(this.#plainValue()));
+    for (const { path, message } of faults) this.#add(path, withPath(path.map(String).join('.'), message), CORRECT);
     const parsed = schema.safeParse(value);
     // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.
     if (!parsed.success) this.#addIssues(parsed.error.issues, []);
-    const { clusters: written, defaults, preset, ...settings } = parsed.data ?? clustersAlone(value);
+    const { clusters: written, defaults, preset, ...settings } = parsed.data ?? extractClusters(value);
     const clusters = written.flatMap((cluster, index) =>
       this.#cluster(cluster, { defaults, preset }, ['clusters', index]),
     );
@@ -164,7 +164,7 @@ class FleetReader {
 
   readClusters(): ClusterSpec[] {
     if (this.#has(['clusters'])) return this.read().clusters;
-    const value = this.#plain();
+    const value = this.#plainValue();
     if (isPlain(value)) {
       const clusters = this.#cluster(value, { defaults: {} }, []);
       if (this.#problems.length === 0) return clusters;
@@ -181,7 +181,7 @@ class FleetReader {
     throw wrongFile(this.#origin.name, this.#problems);
   }
 
-  #plain(): unknown {
+  #plainValue(): unknown {
     try {
       return plainValue(this.#document);
     } catch (error) {
@@ -201,7 +201,7 @@ class FleetReader {
     this.#addIssues(read.issues, prefix, { written, defaults });
     for (const { path: at, message } of read.schedules) {
       const path = this.#whereWritten(at, prefix, { written, defaults });
-      this.#add(path, ofCluster(written, named(at.join('.'), message)), CORRECT);
+      this.#add(path, withClusterName(written, withPath(at.join('.'), message)), CORRECT);
     }
     return [];
   }
@@ -250,7 +250,7 @@ class FleetReader {
             zh: `${at === '' ? '文件' : at}：${issueText(issue).zh}`,
           };
       const remedy = missing ? { en: `Add it: ${at}: ...`, zh: `请添加：${at}: ...` } : remedyOf(issue);
-      this.#add(path, ofCluster(merged?.written, problem), remedy);
+      this.#add(path, withClusterName(merged?.written, problem), remedy);
     }
   }
 
@@ -261,7 +261,10 @@ class FleetReader {
   ): void {
     const path = this.#whereWritten(issuePath, prefix, merged);
     const at = issuePath.map(String).join('.');
-    const problem = ofCluster(merged?.written, { en: `there is no setting '${at}'`, zh: `没有 '${at}' 这项设置` });
+    const problem = withClusterName(merged?.written, {
+      en: `there is no setting '${at}'`,
+      zh: `没有 '${at}' 这项设置`,
+    });
     this.#add(path, problem, {
       en: 'Remove the setting, or correct its spelling; docs/operations/fleet.md shows a complete example.',
       zh: '请删除该项或更正拼写；完整示例见 docs/zh/operations/fleet.md。',
@@ -314,15 +317,13 @@ function withoutExtensions(value: unknown = {}): unknown {
 }
 
 /** Extracts the clusters from a file whose other settings are invalid. */
-function clustersAlone(value: unknown): FleetFile {
+function extractClusters(value: unknown): FleetFile {
   const { clusters, defaults } = isPlain(value) ? value : {};
   const readable = Array.isArray(clusters) && clusters.every(isPlain);
   return { version: 1, clusters: readable ? clusters : [], defaults: isPlain(defaults) ? defaults : {} };
 }
 
-/**
- * Returns the remedy for a schema error. Quotes are suggested because YAML converts unquoted text that looks like a number or a boolean.
- */
+/** Suggests quotes where YAML has converted unquoted text that looks like a number or a boolean. */
 function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   if (code === 'invalid_type') {
     if (message.endsWith('expected array, received string')) {
@@ -335,11 +336,11 @@ function remedyOf({ code, message }: z.core.$ZodIssue): LocalizedText {
   return CORRECT;
 }
 
-function named(origin: string, message: LocalizedText): LocalizedText {
+function withPath(origin: string, message: LocalizedText): LocalizedText {
   return { en: `${origin}: ${message.en}`, zh: `${origin}：${message.zh}` };
 }
 
-function ofCluster(written: Record<string, unknown> | undefined, { en, zh }: LocalizedText): LocalizedText {
+function withClusterName(written: Record<string, unknown> | undefined, { en, zh }: LocalizedText): LocalizedText {
   if (written === undefined) return { en, zh };
   const { name } = written;
   return typeof name === 'string'

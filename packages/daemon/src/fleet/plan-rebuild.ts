@@ -50,7 +50,7 @@ export async function planFleetRebuild(
   found: { stored: readonly StoredConfiguration[]; location: ClusterSpec['store'] },
   options: RebuildOptions,
 ): Promise<RebuildStep[]> {
-  if (!options.dryRun) await prepare(bus, options);
+  if (!options.dryRun) await createStreams(bus, options);
   const known = (await hasStream(bus, `KV_${CLUSTERS_BUCKET}`)) ? await readSpecs(bus) : [];
   const others = known.flatMap(({ spec }) => spec ?? []);
   const context = { known: known.map(({ name }) => name), others, location: found.location, options };
@@ -97,11 +97,11 @@ function planStep(
   return { cluster, action: 'add', spec: rebuilt, ...(specAt === undefined ? {} : { specAt }), warnings };
 }
 
-async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {
-  const asked = opsOptions(options);
+async function createStreams(bus: Bus, options: RebuildOptions): Promise<void> {
+  const opsLogin = opsOptions(options);
   const isPrepared = await hasStream(bus, `KV_${CLUSTERS_BUCKET}`);
   const replicas = options.replicas ?? (isPrepared ? await readReplicas(bus) : undefined);
-  if (asked !== undefined) {
+  if (opsLogin !== undefined) {
     const access = natsAccess(requestOptions(options));
     if (access !== undefined) {
       await using ops = await connectBus({
@@ -113,7 +113,7 @@ async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {
     }
   }
   if (isPrepared) return;
-  await ensureTopology(bus, { part: asked === undefined ? 'all' : 'core', replicas });
+  await ensureTopology(bus, { part: opsLogin === undefined ? 'all' : 'core', replicas });
 }
 
 async function hasStream(bus: Bus, stream: string): Promise<boolean> {

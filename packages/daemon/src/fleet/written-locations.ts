@@ -37,13 +37,13 @@ function parseStoreLocation(
   settings: Record<string, unknown>,
   directory: string,
 ): Record<string, unknown> {
-  const { provider: given, prefix, account: givenAccount, endpoint: givenEndpoint } = settings;
-  const known = STORE_PROVIDERS.find((one) => one.toLowerCase() === String(given).trim().toLowerCase());
+  const { provider: givenProvider, prefix, account: givenAccount, endpoint: givenEndpoint } = settings;
+  const knownProvider = STORE_PROVIDERS.find((one) => one.toLowerCase() === String(givenProvider).trim().toLowerCase());
   // Do not report an invalid provider here. The schema validation reports it separately.
-  if (given !== undefined && known === undefined) return { bucket: written };
+  if (givenProvider !== undefined && knownProvider === undefined) return { bucket: written };
   const text = readValue(written, 'word');
-  const { provider, bucket, folder, account, endpoint, mistakenFor } = parseLocation(text, known, directory);
-  const intended = known === undefined ? intendedBucket(text, settings) : undefined;
+  const { provider, bucket, folder, account, endpoint, mistakenFor } = parseLocation(text, knownProvider, directory);
+  const intended = knownProvider === undefined ? intendedBucket(text, settings) : undefined;
   if (intended !== undefined) {
     throw new ValueError({
       en: `${text} names a local folder, but the other store settings apply only to a remote store; write ${intended}.`,
@@ -52,9 +52,9 @@ function parseStoreLocation(
   }
   // Earlier versions did not expand the `~` in a path such as `~/b`, and wrote to a directory that is literally named `~`. Look for backups
   // in that directory, because etcd-ops would no longer find them under the expanded path.
-  const old = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
-  if (old !== undefined) {
-    const { message, remedy } = old;
+  const unexpandedBucket = provider === 'Local' ? oldBucket(written, resolve(directory, bucket), directory) : undefined;
+  if (unexpandedBucket !== undefined) {
+    const { message, remedy } = unexpandedBucket;
     throw new ValueError({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
   }
   if (folder !== undefined && prefix !== undefined) {

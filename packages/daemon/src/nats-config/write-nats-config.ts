@@ -71,6 +71,7 @@ export async function writeNatsConfig(
     try {
       credentials.set(role, await credentialOf(secrets, role, options));
     } catch (error) {
+      // Only a role that a later version added may be skipped, because an older installation has no volume or RBAC rule for it.
       const refusal = ROLES_OF_FIRST_VERSION.has(role.name) ? undefined : secrets.refusalOf(role.name, error);
       if (refusal === undefined) throw error;
       onRefused(role.name, refusal);
@@ -92,7 +93,7 @@ export async function writeNatsConfig(
       storeDir: options.storeDir,
       storeBytesMax: options.maxFileStore,
       accountsFile: 'accounts.conf',
-      ...(tls === undefined ? {} : { tls: { ...named(tls, node.name), verifyClients: options.verifyClients } }),
+      ...(tls === undefined ? {} : { tls: { ...withNodeName(tls, node.name), verifyClients: options.verifyClients } }),
       ...(nodes.length === 1 ? {} : { cluster: { ...clusterOf(node.name, nodes, tls), ...routes } }),
     });
     const file = nodes.length === 1 ? 'nats-server.conf' : `${node.name}.conf`;
@@ -123,7 +124,7 @@ function clusterOf(name: string, nodes: readonly Node[], tls: TlsFiles | undefin
   return {
     listen: `0.0.0.0:${CLUSTER_PORT}`,
     routes: nodes.filter((node) => node.name !== name).map(({ host }) => `${scheme}://${host}:${CLUSTER_PORT}`),
-    ...(tls === undefined ? {} : { tls: named(tls, name) }),
+    ...(tls === undefined ? {} : { tls: withNodeName(tls, name) }),
   };
 }
 
@@ -144,7 +145,7 @@ function tlsOf({ tlsCa, tlsCert, tlsKey, verifyClients }: NatsConfigOptions): Tl
   });
 }
 
-function named({ caFile, certFile, keyFile }: TlsFiles, node: string): TlsFiles {
+function withNodeName({ caFile, certFile, keyFile }: TlsFiles, node: string): TlsFiles {
   const [ca, cert, key] = [caFile, certFile, keyFile].map((path) => path.replaceAll('{name}', node));
   return { caFile: ca!, certFile: cert!, keyFile: key! };
 }

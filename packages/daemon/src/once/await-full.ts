@@ -63,7 +63,7 @@ export async function awaitFull(
   const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
   let accepted = false;
   /** When each task was first seen to have failed because the cluster's history diverged. */
-  const forked = new Map<string, number>();
+  const forkSeenMs = new Map<string, number>();
   for (;;) {
     accepted ||= (await ask()) === 'accepted';
     const pauseMs = Math.min(POLL_MS + (monotonicMs(clock) - startedMs) * POLL_SHARE, POLL_MS_MAX);
@@ -78,14 +78,15 @@ export async function awaitFull(
       // It then begins a new timeline, and requests a full snapshot for it.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this function requests the snapshot itself, at most `FORKS_MAX` times.
-        const failedMs = forked.get(done.taskId) ?? monotonicMs(clock);
+        const failedMs = forkSeenMs.get(done.taskId) ?? monotonicMs(clock);
         const isOverdue = monotonicMs(clock) - failedMs > FORK_GRACE_MS;
-        forked.set(done.taskId, isOverdue ? Infinity : failedMs);
-        if (forked.size > FORKS_MAX) {
+        // `Infinity` keeps the same task from becoming overdue twice.
+        forkSeenMs.set(done.taskId, isOverdue ? Infinity : failedMs);
+        if (forkSeenMs.size > FORKS_MAX) {
           throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: FORKED_REMEDY });
         }
         if (isOverdue) accepted = false;
-      } else if (failure !== undefined && !sparesRequest(failure)) {
+      } else if (failure !== undefined && !isFromRoutineSnapshot(failure)) {
         throw failure;
       }
     }
@@ -107,7 +108,7 @@ export async function awaitFull(
  * may then still succeed. There are two such errors: a missing repository, and a lack of disk space. A lack of disk space qualifies because
  * a snapshot for a recovery is allowed to use more of the disk.
  */
-function sparesRequest({ code, facts }: EtcdOpsError): boolean {
+function isFromRoutineSnapshot({ code, facts }: EtcdOpsError): boolean {
   return code === 'REPOSITORY_GONE' || (isRecovery() && facts['purpose'] === 'routine');
 }
 

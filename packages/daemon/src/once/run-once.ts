@@ -73,14 +73,16 @@ export async function runOnce(options: OnceOptions): Promise<LastDone> {
   if (isStaleAllowed && nats === undefined && (await readConnectionFile(stateDir)) !== undefined) {
     const ownDir = join(stateDir, 'once');
     try {
-      return await runAlone(await startServices({ ...options, stateDir: ownDir }, 'full'), head, 'full', options);
+      return await runInProcess(await startServices({ ...options, stateDir: ownDir }, 'full'), head, 'full', options);
     } finally {
       await rm(ownDir, { recursive: true, force: true });
     }
   }
   const services = head !== undefined && cluster.snapshots.deltaPeriodMs > 0 ? 'capture' : 'full';
-  const found = await startOrFind(options, services);
-  return 'token' in found ? await askDaemon(found, head, options) : await runAlone(found, head, services, options);
+  const daemonOrAddress = await startOrFind(options, services);
+  return 'token' in daemonOrAddress
+    ? await askDaemon(daemonOrAddress, head, options)
+    : await runInProcess(daemonOrAddress, head, services, options);
 }
 
 /**
@@ -92,7 +94,7 @@ export async function runAsGuest(options: OnceOptions): Promise<LastDone> {
   const head = await readHead(options.cluster, options.signal);
   const stateDir = join(options.stateDir, `guest-${process.pid}`);
   try {
-    return await runAlone(await startServices({ ...options, stateDir }, 'guest'), head, 'guest', options);
+    return await runInProcess(await startServices({ ...options, stateDir }, 'guest'), head, 'guest', options);
   } finally {
     await rm(stateDir, { recursive: true, force: true });
   }
@@ -139,7 +141,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
   try {
     await assertSameCluster(bus, cluster, options.signal);
     using _ = followProgress(bus, cluster.name, options.progress);
-    return await fullDone(bus, head, { ...options, onFailedAttempt: tellFailedAttempt }, async () => {
+    return await waitForFull(bus, head, { ...options, onFailedAttempt: tellFailedAttempt }, async () => {
       try {
         return (await askForFull(bus, cluster.name)).outcome;
       } catch (error) {
@@ -154,7 +156,7 @@ async function askDaemon(running: ConnectionFile, head: number | undefined, opti
 }
 
 /** Takes the full snapshot with services that run in this process. */
-async function runAlone(
+async function runInProcess(
   started: Daemon,
   head: number | undefined,
   services: ServiceSet,
@@ -168,15 +170,15 @@ async function runAlone(
     const isFirst = services === 'capture' && (await hasNoFull(cluster));
     // Capture and upload the deltas before taking the full snapshot. Otherwise some revisions would be only in the full snapshot, and etcd
     // might compact them before the next run can capture them as deltas.
-    if (services === 'capture' && !isFirst && (await caughtUp(bus, cluster.name, head!, options))) {
+    if (services === 'capture' && !isFirst && (await waitForCapture(bus, cluster.name, head!, options))) {
       const reason = (await flushEvents(bus, cluster.name))?.reason;
       if (reason !== undefined) {
         logger.warn('delta-before-full-failed', { cluster: cluster.name, reason });
       }
     }
-    const done = await fullDone(bus, head, options, askUnlessFirst(bus, cluster.name, isFirst));
+    const done = await waitForFull(bus, head, options, askUnlessFirst(bus, cluster.name, isFirst));
     const { revision = 0 } = readSummary('full', done.summary);
-    if (services === 'capture') await caughtUp(bus, cluster.name, revision, options);
+    if (services === 'capture') await waitForCapture(bus, cluster.name, revision, options);
     return done;
   };
   const ended = daemon.ended.then(() =>
@@ -242,7 +244,7 @@ async function askFull(bus: Bus, cluster: string): Promise<string> {
   });
 }
 
-function fullDone(
+function waitForFull(
   bus: Bus,
   head: number | undefined,
   options: OnceOptions & { onFailedAttempt?: typeof tellFailedAttempt },
@@ -265,7 +267,7 @@ function fullDone(
  * Waits until all changes up to `revision` are in the event stream, and returns false after a timeout. The next run then captures the
  * missing changes.
  */
-async function caughtUp(bus: Bus, cluster: string, revision: number, options: OnceOptions): Promise<boolean> {
+async function waitForCapture(bus: Bus, cluster: string, revision: number, options: OnceOptions): Promise<boolean> {
   const signal = AbortSignal.any([options.signal, responseTimeout(CATCH_UP_TIMEOUT_MS)]);
   if (await isCaptured(bus, { cluster, revision }, signal)) return true;
   options.logger.warn('once-incomplete', { cluster, revision });
@@ -296,18 +298,18 @@ async function leaveRepository(bus: Bus, { name: cluster, store }: ClusterSpec, 
 async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSignal): Promise<void> {
   const backedUp = (await clusterSpecs(bus).get(clusterKey(given.name)))?.value;
   if (backedUp === undefined) return;
-  const [own, others] = [given, backedUp].map(({ endpoints }) => endpoints.toSorted().join(', '));
-  if (own === others) return;
+  const [givenEndpoints, daemonEndpoints] = [given, backedUp].map(({ endpoints }) => endpoints.toSorted().join(', '));
+  if (givenEndpoints === daemonEndpoints) return;
   const heads = [await fetchHead(given, signal), await fetchHead(backedUp, signal), await fetchHead(given, signal)];
   const [before, theirs, after] = heads;
   if (before === undefined || theirs === undefined || after === undefined) return;
-  const isOne =
+  const isSameCluster =
     before.clusterId === theirs.clusterId && before.revision <= theirs.revision && theirs.revision <= after.revision;
-  if (isOne) return;
+  if (isSameCluster) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `No snapshot was taken, because the daemon on this host backs up a different cluster under the name ${given.name}. The daemon uses the endpoints ${others}, but this command was given ${own}`,
-      zh: `未创建全量备份：本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${others}，而不是 ${own}`,
+      en: `No snapshot was taken, because the daemon on this host backs up a different cluster under the name ${given.name}. The daemon uses the endpoints ${daemonEndpoints}, but this command was given ${givenEndpoints}`,
+      zh: `未创建全量备份：本机运行的守护进程以 ${given.name} 的名称备份的是另一个集群：位于 ${daemonEndpoints}，而不是 ${givenEndpoints}`,
     },
     remedy: {
       en: "To back up the cluster whose endpoints you specified, give it a different name with --cluster-name. To back up the daemon's cluster, omit --endpoints.",

@@ -9,9 +9,7 @@ import { logUnreadableFence } from './unreadable-fence.ts';
 type Options = Pick<DaemonOptions, 'stateDir' | 'logger'> & { pollPeriodMs?: number };
 
 const POLL_MS = 5_000;
-/**
- * How often a daemon that is fenced checks whether it may write again. The interval is long, because each check has to list the repository.
- */
+/** How often a fenced daemon checks whether it may write again. The interval is long, because each check has to list the repository. */
 const REVIEW_PERIOD_MS = 30_000;
 
 /**
@@ -24,7 +22,7 @@ export async function attendFences(
   signal: AbortSignal,
 ): Promise<void> {
   const dueMs = new Map<string, number>();
-  const apart = new Map<string, Daemon>();
+  const displacedDaemons = new Map<string, Daemon>();
   /** The clusters whose fence file could not be read at the previous poll. */
   const unreadable = new Set<string>();
   const attendCluster = async (spec: ClusterSpec, unneeded: Map<string, Daemon>): Promise<void> => {
@@ -33,16 +31,17 @@ export async function attendFences(
     const isDue = monotonicMs() >= (dueMs.get(spec.name) ?? -Infinity);
     if (isDue) dueMs.set(spec.name, monotonicMs() + REVIEW_PERIOD_MS);
     if (isDue) await reviewCluster(spec, files, signal);
-    const timeline = (await files.readFencing())?.disputes;
-    const stateDir = files.fencePath.replace(/\.json$/, `-${timeline}`);
-    if (timeline === undefined || unneeded.delete(stateDir) || !isDue) return;
-    await startApart(spec, timeline, { ...options, stateDir }).then(
-      (daemon) => apart.set(stateDir, daemon),
+    const disputedTimeline = (await files.readFencing())?.disputes;
+    const stateDir = files.fencePath.replace(/\.json$/, `-${disputedTimeline}`);
+    // `delete` returns true if the services for this dispute already run, and keeps them from being stopped.
+    if (disputedTimeline === undefined || unneeded.delete(stateDir) || !isDue) return;
+    await startDisplacedDaemon(spec, disputedTimeline, { ...options, stateDir }).then(
+      (daemon) => displacedDaemons.set(stateDir, daemon),
       (error: unknown) => options.logger.error('repository-in-use', { cluster: spec.name, error }),
     );
   };
   const attend = async (): Promise<void> => {
-    const unneeded = new Map(apart);
+    const unneeded = new Map(displacedDaemons);
     for (const spec of clusters()) {
       const error = await orError(() => attendCluster(spec, unneeded));
       if (error === undefined) unreadable.delete(spec.name);
@@ -54,7 +53,7 @@ export async function attendFences(
       }
     }
     for (const [stateDir, daemon] of unneeded) {
-      apart.delete(stateDir);
+      displacedDaemons.delete(stateDir);
       await daemon
         .stop()
         .then(() => rm(stateDir, { recursive: true }))
@@ -62,14 +61,18 @@ export async function attendFences(
     }
   };
   await repeatEvery(attend, { everyMs: options.pollPeriodMs ?? POLL_MS, signal });
-  await Promise.allSettled([...apart.values()].map((daemon) => daemon.stop()));
+  await Promise.allSettled([...displacedDaemons.values()].map((daemon) => daemon.stop()));
 }
 
 /**
  * Starts the services that back up a cluster to a separate directory, while this daemon is fenced. These services send no notifications,
  * make no copies, and do not defragment or compact etcd.
  */
-async function startApart(spec: ClusterSpec, timeline: number, { stateDir, logger }: Options): Promise<Daemon> {
+async function startDisplacedDaemon(
+  spec: ClusterSpec,
+  timeline: number,
+  { stateDir, logger }: Options,
+): Promise<Daemon> {
   const { destinations: _destinations, defrag: _defrag, compaction: _compaction, ...kept } = spec;
   return await startLastingDaemon({
     clusters: [clusterSpecSchema.parse({ ...kept, store: displacedStore(spec.store, spec.name, timeline) })],

@@ -56,20 +56,18 @@ const MEMBER_POLL_MS = { min: 10_000, each: 500 };
  * the private NATS is down. With an external NATS, this class sends no alerts, because the scheduler service sends them, as in a fleet.
  */
 export class DaemonMonitor implements AsyncDisposable {
-  /**
-   * Cached readers of the writer records and the fence files. The election of the active daemon shares them. Undefined without a `cluster`.
-   */
+  /** Cached readers of the writer records and the fence files, shared with the election. Undefined without a `cluster`. */
   readonly shared: { writers: WriterPoll; fenceFiles: FenceFiles } | undefined;
   readonly #options: DaemonMonitorOptions;
-  readonly #ofHost: HostProblems | undefined;
+  readonly #hostProblems: HostProblems | undefined;
   readonly #disk: DiskObserver;
   readonly #monitor: ProblemMonitor;
   readonly #standby: StandbyObserver | undefined;
   readonly #stop = new AbortController();
-  readonly #leavingStore = new AbortController();
+  readonly #abortStore = new AbortController();
   readonly #running: Promise<void> | undefined;
   readonly #chores: Promise<unknown>;
-  readonly #asked = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
+  readonly #memberPolls = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
   readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
   #daemon: Daemon | undefined;
@@ -84,24 +82,25 @@ export class DaemonMonitor implements AsyncDisposable {
     if (cluster !== undefined) {
       const writers = new WriterPoll(cluster.name, store, systemClock);
       this.shared = { writers, fenceFiles: new FenceFiles(stateDir, cluster) };
-      this.#ofHost = new HostProblems({ cluster, stateDir, ...this.shared, clock: systemClock });
+      this.#hostProblems = new HostProblems({ cluster, stateDir, ...this.shared, clock: systemClock });
       this.#standby = isStandby ? new StandbyObserver(cluster, writers, systemClock) : undefined;
     }
     this.#disk = new DiskObserver(stateDir, cluster);
     const notificationLog = new NotificationLog({
-      shared: isShared ? this.#ofHost?.unlessReporting(repositoryLog(cluster, store)) : undefined,
+      shared: isShared ? this.#hostProblems?.unlessReporting(repositoryLog(cluster, store)) : undefined,
       file: join(stateDir, 'notices.json'),
     });
     const sendsAsStandby = (): boolean =>
       this.#standby?.isActiveSender === true ||
-      this.#ofHost?.isReporting === true ||
+      this.#hostProblems?.isReporting === true ||
       this.#disk.problem !== undefined ||
       notificationLog.hasAlertOfHost;
     this.#monitor = new ProblemMonitor({
       settings,
       observe: async (confirm) => {
         const role = { isStandby: this.#daemon === undefined && isStandby };
-        const observed = await (this.#ofHost?.addTo(() => this.#observe(confirm), role) ?? this.#observe(confirm));
+        const observed = await (this.#hostProblems?.addTo(() => this.#observe(confirm), role) ??
+          this.#observe(confirm));
         return await this.#disk.addTo(this.#markExpected(observed), this.#stop.signal);
       },
       // Identifies the role in which this host sends alerts: the running daemon, or 'standby'. It is undefined while this host sends no
@@ -125,10 +124,7 @@ export class DaemonMonitor implements AsyncDisposable {
     ]);
   }
 
-  /**
-   * Serves the metrics for problems, invariants and the latest backups while no scheduler is running. Normally the scheduler serves these
-   * metrics.
-   */
+  /** Serves the metrics for problems, invariants and the latest backups while the scheduler, which normally does so, is not running. */
   addTo(metrics: Metrics): void {
     // A standby runs no scheduler, but exports the same series.
     createSchedulerMetrics(metrics);
@@ -169,7 +165,7 @@ export class DaemonMonitor implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
-    using _timer = setTimeout(() => this.#leavingStore.abort(), STORE_WAIT_MS);
+    using _timer = setTimeout(() => this.#abortStore.abort(), STORE_WAIT_MS);
     await this.#running;
     await this.#chores;
     if (this.#failure !== undefined && this.#running !== undefined) {
@@ -177,12 +173,12 @@ export class DaemonMonitor implements AsyncDisposable {
       const signal = AbortSignal.timeout(LAST_MESSAGE_MS);
       await this.#monitor.sendLast(await this.#disk.addTo(noDaemonObservation(this.#failure), signal), signal);
     }
-    this.#leavingStore.abort();
+    this.#abortStore.abort();
     await this.#store?.then((store) => store.close?.()).catch(() => undefined);
   }
 
   #openStore(): Promise<ObjectStore> {
-    return (this.#store ??= openStore(this.#options.cluster!.store, { signal: this.#leavingStore.signal }).catch(
+    return (this.#store ??= openStore(this.#options.cluster!.store, { signal: this.#abortStore.signal }).catch(
       (error: unknown) => {
         this.#store = undefined;
         throw error;
@@ -194,21 +190,22 @@ export class DaemonMonitor implements AsyncDisposable {
     const daemon = this.#daemon;
     if (daemon === undefined) return (await this.#standby?.observe()) ?? partialObservation([]);
     const { cluster, stateDir } = this.#options;
-    const ofHost = cluster === undefined ? [] : await readHostFilesFailures(stateDir);
+    const hostFailures = cluster === undefined ? [] : await readHostFilesFailures(stateDir);
     const isDiskFull = this.#disk.problem === 'disk-full';
     const observing = observeServices(daemon.bus, {
       nowMs: Date.now(),
       isAlone: true,
       confirm,
       factsOf: async (line) => {
-        const report = line.cluster === cluster?.name ? { ...line, failures: [...ofHost, ...line.failures] } : line;
+        const report =
+          line.cluster === cluster?.name ? { ...line, failures: [...hostFailures, ...line.failures] } : line;
         const spec = daemon.specOf(line.cluster);
         this.#disk.noteDatabase(line.cluster, databaseBytes(line.capture?.etcd) ?? line.last['full']?.plainBytes);
         // Poll the members directly in two cases: deltas are off, so the watcher does not poll them; or NATS rejects writes, so the
         // watcher's reports cannot arrive.
         const isUnwatched = spec?.snapshots.deltaPeriodMs === 0 || line.watcher === undefined || isDiskFull;
         if (spec !== undefined && isUnwatched) return { report, members: this.#membersOf(spec) };
-        this.#asked.delete(line.cluster);
+        this.#memberPolls.delete(line.cluster);
         return { report };
       },
     });
@@ -218,14 +215,14 @@ export class DaemonMonitor implements AsyncDisposable {
       return { ...observed, findings: [{ problem: { id: 'no-daemon', facts: { state: 'removed' } } }] };
     }
     // NATS does not respond. Check etcd directly, so that an outage of etcd is still reported.
-    const ofEtcd = daemon.specs().flatMap((spec) =>
+    const etcdFindings = daemon.specs().flatMap((spec) =>
       judgeHealth({ members: this.#membersOf(spec) }, { nowMs: Date.now() }).map((problem) => ({
         cluster: spec.name,
         problem,
       })),
     );
     const others = observed ?? partialObservation([]);
-    return { ...others, findings: [...others.findings, ...ofEtcd] };
+    return { ...others, findings: [...others.findings, ...etcdFindings] };
   }
 
   /**
@@ -242,13 +239,15 @@ export class DaemonMonitor implements AsyncDisposable {
 
   /** Returns the last known status of the members, and starts a new poll when one is due. */
   #membersOf(spec: ClusterSpec): Assessment | undefined {
-    const pauseMs = Math.max(MEMBER_POLL_MS.min, this.#asked.size * MEMBER_POLL_MS.each);
-    const asked = this.#asked.get(spec.name) ?? { dueMs: monotonicMs() + this.#asked.size * MEMBER_POLL_MS.each };
-    this.#asked.set(spec.name, asked);
-    if (monotonicMs() >= asked.dueMs) {
-      asked.dueMs = monotonicMs() + pauseMs;
-      void assess(spec, this.#quotas).then((members) => (asked.members = members));
+    const pauseMs = Math.max(MEMBER_POLL_MS.min, this.#memberPolls.size * MEMBER_POLL_MS.each);
+    const poll = this.#memberPolls.get(spec.name) ?? {
+      dueMs: monotonicMs() + this.#memberPolls.size * MEMBER_POLL_MS.each,
+    };
+    this.#memberPolls.set(spec.name, poll);
+    if (monotonicMs() >= poll.dueMs) {
+      poll.dueMs = monotonicMs() + pauseMs;
+      void assess(spec, this.#quotas).then((members) => (poll.members = members));
     }
-    return asked.members;
+    return poll.members;
   }
 }

@@ -36,10 +36,7 @@ interface Entry extends RegisteredDaemon {
 export interface DaemonRecord extends RegisteredDaemon {
   /** The cluster specs with which the daemon started. Another version may have written them, so readers must validate them. */
   clusters: unknown[];
-  /**
-   * Whether the process has exited. The value is false for a process in another container, because that process cannot be checked from
-   * here.
-   */
+  /** Whether the process has exited. It is false for a process in another container, which cannot be checked from here. */
   hasEnded: boolean;
   /** Whether this host's standby has exited, or has not started since the last boot. */
   isDeadStandby: boolean;
@@ -72,16 +69,16 @@ export function registerDaemon(
     standbyOn: daemon.isStandby === true ? hostname() : undefined,
   };
   // Do not replace the record of another daemon that is using this state directory. In that case, this daemon is about to fail anyway.
-  const holder = readEntry(join(stateDir, RECORD));
-  if (holder === undefined || holder.pid === pid || !isRunning(holder)) {
+  const recorded = readEntry(join(stateDir, RECORD));
+  if (recorded === undefined || recorded.pid === pid || !isRunning(recorded)) {
     write(stateDir, RECORD, { ...entry, clusters: daemon.clusters, config: daemon.config });
   }
   const directory = registerDirectory(environment);
   if (directory === undefined) return;
   for (const old of entriesIn(directory)) {
     // Keep an old entry if its process belongs to another host or PID namespace, because that process may still be running.
-    const isOver = old.place === entry.place && !isRunning(old);
-    if (isOver && !isLastOfDirectory(old)) attempt(() => rmSync(join(directory, `${old.pid}.json`)));
+    const hasExited = old.place === entry.place && !isRunning(old);
+    if (hasExited && !isLastOfDirectory(old)) attempt(() => rmSync(join(directory, `${old.pid}.json`)));
   }
   write(directory, `${pid}.json`, entry);
 }

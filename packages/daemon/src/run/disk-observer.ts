@@ -29,7 +29,7 @@ export class DiskObserver {
   readonly #databaseBytes = new Map<string, number>();
   #sizeDueMs = -Infinity;
   #membersDueMs = -Infinity;
-  #ofMembers: JudgedDisks | undefined;
+  #memberDisks: JudgedDisks | undefined;
 
   constructor(stateDir: string, cluster: ClusterSpec | undefined, judgeMembers = askAndJudge) {
     this.#judgeMembers = judgeMembers;
@@ -49,8 +49,11 @@ export class DiskObserver {
     }
     // Poll in the background, so that an unresponsive member does not delay the report of other problems.
     if (cluster !== undefined && disk !== undefined) void this.#pollMembers(cluster, disk, signal);
-    const ofMembers = this.#ofMembers;
-    const problems = [...judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values())), ...(ofMembers?.problems ?? [])];
+    const memberDisks = this.#memberDisks;
+    const problems = [
+      ...judgeDisk(disk, Math.max(0, ...this.#databaseBytes.values())),
+      ...(memberDisks?.problems ?? []),
+    ];
     problems.push(...(await readStateProblems(this.#stateDir)));
     this.problem = problems[0]?.id;
     // On a full disk, omit the problem `no-daemon`, because its advice to check NATS would be misleading.
@@ -62,7 +65,7 @@ export class DiskObserver {
       ...observation,
       findings: [...problems.map((problem) => ({ cluster: cluster?.name, problem })), ...others],
       wouldShow: (alert) => {
-        if (alert.id === 'etcd-disk-low') return ofMembers?.isKnown === true;
+        if (alert.id === 'etcd-disk-low') return memberDisks?.isKnown === true;
         return alert.id in DISK_PROBLEMS ? isKnown : observation.wouldShow(alert);
       },
     };
@@ -74,9 +77,9 @@ export class DiskObserver {
     // If the members' disks cannot be checked, treat their state as unknown. Other checks report the cause, such as an unreadable
     // certificate.
     const judged = await this.#judgeMembers(cluster, disk, signal).catch(() => undefined);
-    this.#ofMembers = judged;
-    const isWell = judged?.isKnown === true && judged.problems.length === 0;
-    this.#membersDueMs = monotonicMs() + MEMBER_POLL_MS[isWell ? 'usual' : 'worried'];
+    this.#memberDisks = judged;
+    const isHealthy = judged?.isKnown === true && judged.problems.length === 0;
+    this.#membersDueMs = monotonicMs() + MEMBER_POLL_MS[isHealthy ? 'usual' : 'worried'];
   }
 }
 

@@ -19,14 +19,15 @@ interface Followed {
 /** Registers the clusters of the fleet file again whenever the file changes. An invalid file is reported, and changes nothing. */
 export function followFile(path: string, followed: Followed): Disposable {
   let applying: Promise<void> = Promise.resolve();
-  const again = (cause: string): void => {
+  const scheduleReload = (cause: string): void => {
     applying = applying.then(() => reload(path, cause, followed));
   };
-  const onSignal = (): void => again('SIGHUP');
+  const onSignal = (): void => scheduleReload('SIGHUP');
   // Poll the file instead of watching it. Editors, ConfigMaps and rsync replace a file in different ways, and a watch on the replaced file
   // would miss the change.
   watchFile(path, { interval: POLL_MS, persistent: false }, (now, before) => {
-    if (now.mtimeMs !== before.mtimeMs || now.ino !== before.ino || now.size !== before.size) again('the file changed');
+    if (now.mtimeMs !== before.mtimeMs || now.ino !== before.ino || now.size !== before.size)
+      scheduleReload('the file changed');
   });
   process.on('SIGHUP', onSignal);
   return {

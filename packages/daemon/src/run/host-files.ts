@@ -137,7 +137,7 @@ export class HostFilesBackup {
       : (versions.get(this.#host) ?? 0) >= this.#sealed.changedAtMs;
   }
 
-  #isSettled(full: NewestFull | undefined): boolean {
+  #mayListRarely(full: NewestFull | undefined): boolean {
     if (full === undefined || this.#context.cluster.store.provider === 'Local') return false;
     return this.#isStoredBeside(full) && Date.now() - full.createdAtMs > RARE_FULLS.ageMs;
   }
@@ -149,7 +149,7 @@ export class HostFilesBackup {
   ): Promise<void> {
     const { cluster, logger } = this.#context;
     let fulls: FullFollower | undefined;
-    let reported = '';
+    let loggedReason = '';
     let pauseMs = pollPeriodMs;
     let full: NewestFull | undefined;
     for (let poll = 0; !this.#stopping.signal.aborted; poll++) {
@@ -159,30 +159,28 @@ export class HostFilesBackup {
           await this.#seal();
         }
         fulls ??= new FullFollower(await this.#openStore(), cluster.name);
-        if (poll % RARE_FULLS.polls === 0 || !this.#isSettled(full)) full = await fulls.newest();
+        if (poll % RARE_FULLS.polls === 0 || !this.#mayListRarely(full)) full = await fulls.newest();
         pauseMs = full === undefined ? Math.min(FIRST_POLLS_MS, pollPeriodMs) : pollPeriodMs;
         if (full !== undefined && !this.#isStoredBeside(full) && (await this.#isOurs(full.key))) {
           const { key, count, bytes } = await this.storeBeside(full.key);
           logger.info('host-files-stored', { cluster: cluster.name, key, count, bytes });
         }
         if (alert.isRaised) await alert.clear();
-        reported = '';
+        loggedReason = '';
       } catch (error) {
         if (this.#stopping.signal.aborted) return;
         await alert.raise(error);
         const reason = describeError(error);
-        if (reason !== reported) {
+        if (reason !== loggedReason) {
           logger.error('host-files-failed', { cluster: cluster.name, error });
         }
-        reported = reason;
+        loggedReason = reason;
       }
       await systemClock.sleep(pauseMs, this.#stopping.signal).catch(() => undefined);
     }
   }
 
-  /**
-   * Checks that a full snapshot is of this host's etcd, because this host may be a clone, or belong to another cluster with the same name.
-   */
+  /** Checks that a full snapshot is of this host's etcd. This host may be a clone, or belong to another cluster with the same name. */
   async #isOurs(fullKey: string): Promise<boolean> {
     const { cluster, fenceFiles } = this.#context;
     if ((await fenceFiles?.readFencing()) !== undefined) return false;

@@ -4,9 +4,7 @@ import { whenAborted, type Service, type ServiceContext } from '@etcd-ops/servic
 import { unlessBusy } from './unless-busy.ts';
 
 const POLL_MS = 50;
-/**
- * How long a shutdown waits for etcd's most recent writes to be captured, for all clusters together. It is short, to keep shutdowns fast.
- */
+/** How long a shutdown waits for etcd's latest writes to be captured, for all clusters together. It is short, to keep shutdowns fast. */
 const CAPTURE_TIMEOUT_MS = 2_000;
 
 /**
@@ -19,8 +17,8 @@ export function createLastWrites(context: ServiceContext): Service {
     health: () => ({ live: true, ready: true, detail: 'waits for the end' }),
     async run(signal) {
       await whenAborted(signal);
-      const inTime = responseTimeout(CAPTURE_TIMEOUT_MS);
-      await Promise.all(context.clusters.all().map((spec) => awaitHead(spec, context, inTime)));
+      const timeout = responseTimeout(CAPTURE_TIMEOUT_MS);
+      await Promise.all(context.clusters.all().map((spec) => awaitHead(spec, context, timeout)));
     },
   };
 }

@@ -90,7 +90,7 @@ class WriteCheck {
   readonly #stateDir: string;
   readonly #takesWrites: () => Promise<boolean>;
   readonly #hasDiskErrors: () => Promise<boolean>;
-  #probes: boolean[] = [];
+  #writeResults: boolean[] = [];
   #hadSpace = true;
 
   constructor(stateDir: string, takesWrites: () => Promise<boolean>) {
@@ -100,10 +100,10 @@ class WriteCheck {
   }
 
   async isStuck(): Promise<boolean> {
-    const isTaken = await this.#takesWrites();
-    this.#probes = [...this.#probes, isTaken].slice(-PROBES.kept);
-    const failed = this.#probes.filter((wasTaken) => !wasTaken).length;
-    this.isFailing = (await this.#hasDiskErrors()) || (!isTaken && failed >= PROBES.failedMax);
+    const isAccepted = await this.#takesWrites();
+    this.#writeResults = [...this.#writeResults, isAccepted].slice(-PROBES.kept);
+    const failed = this.#writeResults.filter((wasAccepted) => !wasAccepted).length;
+    this.isFailing = (await this.#hasDiskErrors()) || (!isAccepted && failed >= PROBES.failedMax);
     const hadSpace = this.#hadSpace;
     // While the disk is still full, a restart would not help.
     this.#hadSpace = await hasSpaceForNats(this.#stateDir);

@@ -66,9 +66,9 @@ export async function onUsableStore<Result>(options: Options, open: () => Promis
   let error = options.keepsFailing;
   if (error === undefined || !(await isDiskSound(stateDir))) {
     try {
-      return await retry(open, { ...STARTS, shouldRetry: isOfNats });
+      return await retry(open, { ...STARTS, shouldRetry: isNatsError });
     } catch (thrown) {
-      if (!isOfNats(thrown) || !(await isDiskSound(stateDir))) throw thrown;
+      if (!isNatsError(thrown) || !(await isDiskSound(stateDir))) throw thrown;
       error = thrown;
     }
   }
@@ -97,7 +97,7 @@ export async function startPrivateBus({ stateDir, once }: { stateDir: string; on
   return { server, bus, [Symbol.asyncDispose]: () => resources.disposeAsync() };
 }
 
-function isOfNats(error: unknown): boolean {
+function isNatsError(error: unknown): boolean {
   return isEtcdOpsError(error) && error.code.startsWith('BUS_');
 }
 

@@ -58,12 +58,12 @@ export async function sealFiles(
   // Date this version of the files by when they changed, not by when they were checked. A point-in-time restore selects a version by this
   // date. Each version gets a later date than the previous version, even if the clock was set back.
   const modifiedMs = Math.floor(Math.max(...files.map(({ mtime }) => mtime * 1_000)));
-  const isDated = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
+  const isMtimePlausible = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
   return {
     body: (await sealHostFiles(files, recipients)).toString('base64'),
     count: files.filter(({ type }) => type !== 'directory').length,
     digest,
-    changedAtMs: Math.max(isDated ? modifiedMs : nowMs, (previous?.changedAtMs ?? 0) + 1),
+    changedAtMs: Math.max(isMtimePlausible ? modifiedMs : nowMs, (previous?.changedAtMs ?? 0) + 1),
     checkedAtMs: nowMs,
   };
 }

@@ -75,10 +75,7 @@ export interface DaemonOptions {
   identityFiles?: readonly string[] | undefined;
   /** A program that prints further private keys for decrypting backups. */
   identityCommand?: string | undefined;
-  /**
-   * `proofEtcd` and the option after it control what a scheduled test restore does with the restored database. Each is passed to the
-   * restorer service as the setting with the same name.
-   */
+  /** `proofEtcd` and `proofCommand` go to the restorer service. They control what a test restore does with the restored database. */
   proofEtcd?: string | undefined;
   proofCommand?: string | undefined;
   /** Receivers of notifications about failures. */
@@ -151,20 +148,20 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   const nats = options.nats ?? server!;
   // If this host is fenced, check now whether it may write again. A one-off backup never repeats this check. A daemon does repeat it, but
   // its first tasks would fail in the meantime.
-  const reviewing = responseTimeout(REVIEW_TIMEOUT_MS);
-  for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewing);
-  const leavingStores = new AbortController();
-  const backlogs = server === undefined ? undefined : await checkBacklogs(bus, options, leavingStores.signal);
+  const reviewTimeout = responseTimeout(REVIEW_TIMEOUT_MS);
+  for (const spec of options.clusters) await reviewCluster(spec, new FenceFiles(stateDir, spec), reviewTimeout);
+  const abortStores = new AbortController();
+  const backlogs = server === undefined ? undefined : await checkBacklogs(bus, options, abortStores.signal);
   // A private NATS contains only this daemon's clusters. An external NATS may also contain the clusters of other daemons.
-  const ours = new Set<string>();
-  let current: string[] = [];
-  let given = options.clusters;
+  const registeredNames = new Set<string>();
+  let currentNames: string[] = [];
+  let currentSpecs = options.clusters;
   const apply = async (clusters: readonly ClusterSpec[], unsized?: readonly string[]): Promise<ClusterChanges> => {
-    given = clusters;
-    current = clusters.map(({ name }) => name);
-    for (const name of current) ours.add(name);
+    currentSpecs = clusters;
+    currentNames = clusters.map(({ name }) => name);
+    for (const name of currentNames) registeredNames.add(name);
     const isOurs = (name: string, spec: ClusterSpec | undefined): boolean =>
-      spec?.managedBy !== 'operator' && (options.nats === undefined || ours.has(name));
+      spec?.managedBy !== 'operator' && (options.nats === undefined || registeredNames.has(name));
     return await applyClusters(bus, clusters, isOurs, unsized);
   };
   await apply(options.clusters, options.unsized);
@@ -179,7 +176,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     metrics,
     stateDir,
     spoolDir,
-    storeSignal: leavingStores.signal,
+    storeSignal: abortStores.signal,
     // Give each service a memory budget of 40 % of the process's limit. The watcher, the uploader and the restorer share this process.
     // Their planned memory use adds up to nearly two such budgets, which still fits within the limit.
     memoryShare: 0.4,
@@ -188,7 +185,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
   starting.use(context);
   // Returns the clusters whose last delta is uploaded at shutdown. With a private NATS, the list includes clusters that were added at run
   // time, because no other process would upload their last delta.
-  const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
+  const clustersToFlush = (): string[] =>
+    options.nats === undefined ? context.clusters.all().map(({ name }) => name) : currentNames;
   const stopping = new AbortController();
   stopping.signal.addEventListener('abort', () => void server?.noteStopping());
   let isOutdated = false;
@@ -197,7 +195,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stopping.abort();
   };
   const isBacklogReplaced = async (cluster: string): Promise<boolean> =>
-    (await backlogs?.get(cluster)?.isReplaced(leavingStores.signal, context.clusters.get(cluster))) === true;
+    (await backlogs?.get(cluster)?.isReplaced(abortStores.signal, context.clusters.get(cluster))) === true;
   const fenceOptions = { signal: stopping.signal, ...(!isSingleBackup && { onOutdated, isBacklogReplaced }) };
   // Check for cloned hosts only if the daemon has a private NATS server. A clone is detected by two processes using the same writer ID. All
   // processes on an external NATS share one ID by design, so they would look like clones.
@@ -207,10 +205,10 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       : withFences({ ...context, uploadPause }, { ...fenceOptions, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({
     bus,
-    clusters: () => (isOutdated ? [] : known()),
+    clusters: () => (isOutdated ? [] : clustersToFlush()),
     logger,
     stateDir: server && stateDir,
-    signal: leavingStores.signal,
+    signal: abortStores.signal,
   });
   const guard = server === undefined || isSingleBackup ? undefined : new StreamGuard(context);
   const guarded = guard === undefined ? fenced : { ...fenced, requireStreamSpace: guard.requireSpace.bind(guard) };
@@ -222,8 +220,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
       createPrivateServerGuard({ server, stateDir, clock: context.clock, onLost, takesWrites: () => takesWrites(bus) }),
     );
   }
-  const probed = uploadPause === undefined ? services : [...services, healthOfPause(uploadPause)];
-  const health = await startHealthServer({ ...options.http, services: probed, metrics, logger });
+  const healthChecked = uploadPause === undefined ? services : [...services, healthOfPause(uploadPause)];
+  const health = await startHealthServer({ ...options.http, services: healthChecked, metrics, logger });
   starting.use(health);
 
   const ended = runServices(services, {
@@ -233,7 +231,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     isLasting: !isSingleBackup,
   }).then(async () => {
     // The stream can be removed only while no service uses it. If the store fails again now, the restarted daemon repeats the comparison.
-    if (isOutdated) for (const check of backlogs?.values() ?? []) await check.discardIfReplaced(leavingStores.signal);
+    if (isOutdated) for (const check of backlogs?.values() ?? []) await check.discardIfReplaced(abortStores.signal);
   });
   // `stop` or the caller awaits this promise later. Until then, a rejection must not count as unhandled.
   ended.catch(() => {});
@@ -244,7 +242,7 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     stopping.abort();
     // Wait for the last uploads, unless uploads are paused.
     if (uploadPause?.() === undefined) await withTimeout(ended, STORE_WAIT_MS).catch(() => {});
-    leavingStores.abort();
+    abortStores.abort();
     await ended.catch(() => {});
     await resources.disposeAsync();
     await guarding;
@@ -256,8 +254,8 @@ async function start(options: DaemonOptions): Promise<Daemon> {
     natsUrl,
     httpPort: health.port,
     specOf: (name) =>
-      options.nats === undefined ? context.clusters.get(name) : given.find((spec) => spec.name === name),
-    specs: () => (options.nats === undefined ? context.clusters.all() : given),
+      options.nats === undefined ? context.clusters.get(name) : currentSpecs.find((spec) => spec.name === name),
+    specs: () => (options.nats === undefined ? context.clusters.all() : currentSpecs),
     apply,
     ended,
     get isWatching() {

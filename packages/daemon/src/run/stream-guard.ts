@@ -64,9 +64,9 @@ interface Backlog {
  * Returns whether etcd is about to run out of space for a WAL file, and dropping the backlog would free enough. The smaller the backlog,
  * the fuller the disk must be, because dropping a small backlog gains etcd little time.
  */
-export function dropSavesEtcd(freeBytes: number, waitingBytes: number): boolean {
+export function dropSavesEtcd(freeBytes: number, backlogBytes: number): boolean {
   return (
-    freeBytes < WAL_FILE_BYTES + Math.min(waitingBytes, MARGIN_BYTES) && freeBytes + waitingBytes >= WAL_FILE_BYTES
+    freeBytes < WAL_FILE_BYTES + Math.min(backlogBytes, MARGIN_BYTES) && freeBytes + backlogBytes >= WAL_FILE_BYTES
   );
 }
 
@@ -78,10 +78,10 @@ export class StreamGuard {
   readonly #refusedBytes = new Map<string, number>();
   #warnedMs = -Infinity;
 
-  constructor(context: ServiceContext, readFreeSpace = freeUpSpace, isOfEtcd = containsEtcd) {
+  constructor(context: ServiceContext, readFreeSpace = freeUpSpace, checkContainsEtcd = containsEtcd) {
     this.#context = context;
     this.#readFreeSpace = readFreeSpace;
-    this.#containsEtcd = isOfEtcd;
+    this.#containsEtcd = checkContainsEtcd;
   }
 
   /** @throws EtcdOpsError DISK_FAILED */
@@ -138,11 +138,11 @@ export class StreamGuard {
       return [];
     };
     const found = await Promise.all(clusters.all().map((spec) => this.#findBacklog(spec, signal).catch(skip)));
-    let waitingBytes = found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
+    let backlogBytes = found.flat().reduce((sum, { bytes }) => sum + bytes, 0);
     for (const { cluster, bytes, sequence } of found.flat()) {
-      if (signal.aborted || !dropSavesEtcd(await readFreeBytes(), waitingBytes)) return;
+      if (signal.aborted || !dropSavesEtcd(await readFreeBytes(), backlogBytes)) return;
       await trimEvents(bus, cluster, sequence);
-      waitingBytes -= bytes;
+      backlogBytes -= bytes;
       logger.error('waiting-changes-dropped', { cluster, bytes });
       await noteDrop(stateDir, { bytes, atMs: clock.now() });
     }

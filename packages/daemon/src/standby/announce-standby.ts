@@ -38,32 +38,33 @@ export async function announceStandby(
 ): Promise<void> {
   const { writerRenewMs } = loadServiceConfig(processEnvironment(), watcherSettings.pick({ writerRenewMs: true }));
   let member: string | undefined;
-  let seen: StandbyRecord['seen'];
-  const hasNewHead = (): boolean => (writers.headAtRisk() ?? seen)?.revision !== seen?.revision;
-  let ofDisk: Lack | undefined;
-  let isMemberAway = false;
+  let seenHead: StandbyRecord['seen'];
+  const hasNewHead = (): boolean => (writers.headAtRisk() ?? seenHead)?.revision !== seenHead?.revision;
+  let diskLack: Lack | undefined;
+  let isMemberDown = false;
   let written: { record: StandbyRecord; atMs: number } | undefined;
   const renew = async (): Promise<boolean> => {
     if ((await fenceFiles.readFencing()) !== undefined) return false;
-    seen = writers.headAtRisk() ?? seen;
-    ofDisk = await findDiskLack(stateDir);
+    seenHead = writers.headAtRisk() ?? seenHead;
+    diskLack = await findDiskLack(stateDir);
     const answer = await findMember(cluster, signal).catch(() => undefined);
-    isMemberAway = answer === undefined;
+    isMemberDown = answer === undefined;
     // A standby can become active while its local etcd member is down. If the member does not respond, use its last known ID.
-    const found = answer ?? member;
-    if (found === 'alone') return true;
+    const memberOrAlone = answer ?? member;
+    if (memberOrAlone === 'alone') return true;
     const store = await writers.openStore();
-    const known = member === undefined ? await enrol(store, cluster, found, signal) : { member: found };
-    member = known?.member;
-    seen ??= known?.seen;
+    const enrolled =
+      member === undefined ? await enrolStandby(store, cluster, memberOrAlone, signal) : { member: memberOrAlone };
+    member = enrolled?.member;
+    seenHead ??= enrolled?.seen;
     if (member === undefined) return false;
     const facts = { host: hostname(), member, ttlMs: RENEWALS.ttl * writerRenewMs, settings: sharedSettings(cluster) };
-    const news = {
-      canCapture: ofDisk !== 'disk' && !isMemberAway,
-      isInReserve: ofDisk !== undefined,
-      ...(seen && { seen }),
+    const status = {
+      canCapture: diskLack !== 'disk' && !isMemberDown,
+      isInReserve: diskLack !== undefined,
+      ...(seenHead && { seen: seenHead }),
     };
-    const record = { version: 1, kind: 'standby', ...facts, ...news } as const;
+    const record = { version: 1, kind: 'standby', ...facts, ...status } as const;
     await renewStandby(store, cluster.name, record, signal);
     written = { record, atMs: monotonicMs() };
     return true;
@@ -71,9 +72,9 @@ export async function announceStandby(
   while (!signal.aborted) {
     // Ignore errors here, because the active daemon reports failures of the store.
     const isDone = await renew().catch(() => false);
-    const timeoutMs = (isDone && !isMemberAway ? RENEWALS.period : 1) * writerRenewMs;
+    const timeoutMs = (isDone && !isMemberDown ? RENEWALS.period : 1) * writerRenewMs;
     const polling = { everyMs: RENEWALS.headCheck * writerRenewMs, pausesFirst: true, timeoutMs, signal };
-    await pollUntil(async () => isDone && (hasNewHead() || ofDisk !== (await findDiskLack(stateDir))), polling).catch(
+    await pollUntil(async () => isDone && (hasNewHead() || diskLack !== (await findDiskLack(stateDir))), polling).catch(
       () => undefined,
     );
   }
@@ -102,7 +103,7 @@ async function findMember(cluster: ClusterSpec, signal: AbortSignal): Promise<st
  * Returns the etcd member to name in this host's standby record. If it returns no member, the record must not be written yet. `seen` is the
  * etcd revision that the record contained before this daemon started.
  */
-async function enrol(
+async function enrolStandby(
   store: ObjectStore,
   cluster: ClusterSpec,
   member: string | undefined,

@@ -20,13 +20,13 @@ export async function findLack(
   { cluster, stateDir, signal }: HandoverHost,
   isWatching: boolean,
 ): Promise<Lack | undefined> {
-  const ofDisk = await findDiskLack(stateDir);
-  if (ofDisk === 'disk') return ofDisk;
+  const diskLack = await findDiskLack(stateDir);
+  if (diskLack === 'disk') return diskLack;
   if (isWatching) return undefined;
   try {
     using member = new EtcdMember(cluster.endpoints[0]!, etcdAccess(cluster));
     await member.linearizableRead({ signal, timeoutMs: TIMEOUT_MS });
-    return ofDisk;
+    return diskLack;
   } catch {
     return 'etcd';
   }

@@ -46,21 +46,21 @@ const STORE_TIMEOUT_MS = 30_000;
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
   for (let hasYielded = false; ;) {
-    const over = new AbortController();
+    const endOfTerm = new AbortController();
     const term: Term = {
       pollPeriodMs: POLL_PERIOD_MS,
       ...options,
       hasYielded,
       clock: systemClock,
-      signal: over.signal,
+      signal: endOfTerm.signal,
     };
     try {
-      const turn = await waitForTurn(term, over);
+      const turn = await waitForTurn(term, endOfTerm);
       const end = turn && (await runDaemon(turn.role, turn.candidate, term));
       if (end === undefined) return;
       hasYielded = end.hasYielded;
     } finally {
-      over.abort();
+      endOfTerm.abort();
     }
   }
 }
@@ -68,10 +68,10 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
 /** Waits as a standby until this host should start its backup services. Returns undefined if a signal arrived first. */
 async function waitForTurn(
   term: Term,
-  over: AbortController,
+  endOfTerm: AbortController,
 ): Promise<{ role: Role; candidate: Candidate } | undefined> {
   using cancel = term.cancelOnSignal();
-  using _listener = addAbortListener(cancel.signal, () => over.abort());
+  using _listener = addAbortListener(cancel.signal, () => endOfTerm.abort());
   const turn = await standByWithHealth(term);
   // The signal may also arrive during the last poll, or while the health server closes.
   return cancel.signal.aborted ? undefined : turn;
@@ -119,6 +119,7 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
       logTakeover(term);
       return role;
     }
+    // After the first vacant poll, the pause is random, so that daemons that start together do not take over at the same time.
     await clock
       .sleep(situation.vacantPolls === 1 ? Math.random() * pollPeriodMs : pollPeriodMs, signal)
       .catch(() => undefined);
@@ -131,43 +132,47 @@ async function standBy(candidate: Candidate, term: Term): Promise<Role> {
  * Runs the backup services, in the role `active` or `capturing` (capturing changes without uploading them). Returns a result only if the
  * daemon stopped in order to become a standby.
  */
-async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise<{ hasYielded: boolean } | undefined> {
+async function runDaemon(
+  initialRole: Role,
+  candidate: Candidate,
+  term: Term,
+): Promise<{ hasYielded: boolean } | undefined> {
   const { cluster, stateDir, writers, logger, pollPeriodMs, signal } = term;
   const [rivals, handover] = [new RivalWatch(term), new Handover(term, findLack)];
-  const inTime = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
+  const storeTimeout = (): AbortSignal => AbortSignal.any([signal, responseTimeout(STORE_TIMEOUT_MS)]);
   // If this daemon never became active, keep its uploads paused during shutdown too. It must not upload the usual final delta.
-  const now = { role: first, isPaused: first !== 'active', hasYielded: false, own: '', saved: '' };
+  const state = { role: initialRole, isPaused: initialRole !== 'active', hasYielded: false, own: '', saved: '' };
   const daemon = await term.start({
     isElected: true,
-    uploadPause: () => (now.isPaused ? candidate.doubt : undefined),
+    uploadPause: () => (state.isPaused ? candidate.doubt : undefined),
   });
   const noteWriterId = async (): Promise<void> => {
-    now.own = await fleetId(daemon.bus);
-    if (now.own !== now.saved) await saveWriterId(stateDir, now.own);
-    now.saved = now.own;
+    state.own = await fleetId(daemon.bus);
+    if (state.own !== state.saved) await saveWriterId(stateDir, state.own);
+    state.saved = state.own;
   };
   const observeAsActive = async (): Promise<Situation> => {
-    const rival = now.own === '' ? undefined : await rivals.find(now.own, inTime());
+    const rival = state.own === '' ? undefined : await rivals.find(state.own, storeTimeout());
     const successor = rival === undefined ? await handover.findSuccessor(daemon) : undefined;
     // Before handing over, check that the store accepts writes. If it does not, no standby could become active.
-    if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, inTime());
+    if (successor !== undefined) await probeWriting(await writers.openStore(), cluster.name, storeTimeout());
     return { rival, successor };
   };
   const poll = async (): Promise<void> => {
-    if (now.role === 'standby') return;
+    if (state.role === 'standby') return;
     // Ignore write errors, because a full disk must not prevent this daemon from handing over.
     await noteWriterId().catch(() => undefined);
-    const situation = now.isPaused ? await candidate.observe() : await observeAsActive();
-    const role = nextRole(now.role, situation);
-    if (role === now.role || signal.aborted) return;
-    now.role = role;
+    const situation = state.isPaused ? await candidate.observe() : await observeAsActive();
+    const role = nextRole(state.role, situation);
+    if (role === state.role || signal.aborted) return;
+    state.role = role;
     if (role === 'active') {
-      now.isPaused = false;
+      state.isPaused = false;
       return logTakeover(term);
     }
     const { rival, successor } = situation;
-    now.hasYielded = !now.isPaused && successor !== undefined;
-    if (now.hasYielded) {
+    state.hasYielded = !state.isPaused && successor !== undefined;
+    if (state.hasYielded) {
       logger.warn('yielding', { cluster: cluster.name, host: successor, lacks: handover.lack });
     } else if (rival !== undefined) {
       logger.warn('stepping-down', { cluster: cluster.name, host: rival });
@@ -176,21 +181,21 @@ async function runDaemon(first: Role, candidate: Candidate, term: Term): Promise
   };
   void noteWriterId().catch(() => undefined);
   // Errors of a poll are ignored: no decision is possible while the store is unreachable, and the services report the outage.
-  const everyMs = (): number => (now.isPaused ? pollPeriodMs / PAUSED_POLL_DIVISOR : pollPeriodMs);
+  const everyMs = (): number => (state.isPaused ? pollPeriodMs / PAUSED_POLL_DIVISOR : pollPeriodMs);
   void repeatEvery(() => poll().catch(() => undefined), { everyMs, signal });
   const isSignalled = await term.run(daemon).catch((thrown: unknown) => {
     const error = firstFailure(thrown);
     // Ignore shutdown errors while handing over to a standby. On a full disk, NATS may hang. The services then do not stop in time, and the
     // watcher cannot release its lease on the repository.
-    if (!now.hasYielded || !isEtcdOpsError(error)) throw error;
+    if (!state.hasYielded || !isEtcdOpsError(error)) throw error;
     return false;
   });
   if (isSignalled) return undefined;
-  if (now.hasYielded) {
-    const record = { cluster: cluster.name, writer: now.own, signal: inTime() };
+  if (state.hasYielded) {
+    const record = { cluster: cluster.name, writer: state.own, signal: storeTimeout() };
     await endWriter(await writers.openStore(), record).catch(() => undefined);
   }
-  return now.role === 'standby' ? now : undefined;
+  return state.role === 'standby' ? state : undefined;
 }
 
 function logTakeover({ cluster, logger }: Term): void {

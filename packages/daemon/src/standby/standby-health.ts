@@ -21,10 +21,7 @@ import type { Invariants } from '@etcd-ops/texts';
 import type { WriterPoll } from '@etcd-ops/writer';
 import { assess } from './standby-observer.ts';
 
-/**
- * How long the result of a health evaluation is cached. `well` applies to a healthy result. Both times are long, because each evaluation
- * has to list the backup store.
- */
+/** How long a health evaluation is cached. `well` applies to a healthy result. Both times are long, because each one lists the store. */
 const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
 const TIMEOUT_MS = 30_000;
 
@@ -72,6 +69,7 @@ export class StandbyHealth {
 export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
   const signal = responseTimeout(TIMEOUT_MS);
   const cache = listingCacheOf(await writers.openStore(), spec.name);
+  // A maximum age of 0 refreshes every part of the cached listing.
   const store = await cache.view({ others: 0 }, signal);
   const [inventory, proofs, entries, members] = await Promise.all([
     readInventory(store, spec.name, { signal }),

@@ -69,9 +69,11 @@ export class StandbyObserver {
     if (sinceMs === undefined) {
       // Skip the quorum check while the store is unreachable. Without the store, this standby cannot see whether the active daemon has
       // already sent an alert about the quorum.
-      const lost = problems.length === 0 ? await this.#checkQuorum() : [];
-      this.#hasNoQuorum = lost.length > 0;
-      return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
+      const quorumProblems = problems.length === 0 ? await this.#checkQuorum() : [];
+      this.#hasNoQuorum = quorumProblems.length > 0;
+      return partialObservation(
+        quorumProblems.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })),
+      );
     }
     const nowMs = monotonicMs(this.#clock);
     problems.push(...judgeHealth({ members: await this.#etcd.assess(this.#spec) }, { nowMs: this.#clock.now() }));

@@ -32,8 +32,8 @@ export async function recallWriterId(host: Host): Promise<string> {
   await makeDirectories(stateDir, 0o700).catch(() => undefined);
   if ((await fenceFiles.readRefusal()) !== undefined) {
     if (existsSync(privateStorePath(stateDir))) {
-      await using own = await openPrivateBus({ stateDir, logger });
-      await discardBacklog(own.bus, host);
+      await using privateBus = await openPrivateBus({ stateDir, logger });
+      await discardBacklog(privateBus.bus, host);
     }
     await removePrivateStore(stateDir);
     await rm(path, { force: true });
@@ -48,8 +48,8 @@ export async function recallWriterId(host: Host): Promise<string> {
   if (state?.wrote?.host === hostname()) return state.writer;
   if (saved === undefined) return '';
   // As a last resort, read the id from the private NATS, because a power failure may have emptied both files that store the id.
-  await using own = await openPrivateBus({ stateDir, logger }).catch(() => undefined);
-  return own === undefined ? '' : await fleetId(own.bus).catch(() => '');
+  await using privateBus = await openPrivateBus({ stateDir, logger }).catch(() => undefined);
+  return privateBus === undefined ? '' : await fleetId(privateBus.bus).catch(() => '');
 }
 
 export async function saveWriterId(stateDir: string, writer: string): Promise<void> {

@@ -17,7 +17,7 @@ import {
 import { DEMO_CLUSTER, type RunningEtcd, type Stage } from '../stage.ts';
 
 export const TIMELINE = 1;
-const NAMED = { cluster: DEMO_CLUSTER, timeline: TIMELINE };
+const KEY_FIELDS = { cluster: DEMO_CLUSTER, timeline: TIMELINE };
 
 /** Gives the demo a day of backups within seconds. It stores real snapshots and changes of an etcd, with made-up timestamps. */
 export class BackdatedBackups {
@@ -47,7 +47,7 @@ export class BackdatedBackups {
     const { revision, compactRevision, lastRevisionDigest, lastRevisionRows } = readStoreInfo(file);
     const bytes = await readFile(this.#path);
     const sha256 = createHash('sha256').update(bytes).digest('hex');
-    const key = fullKey({ ...NAMED, revision, createdAtMs: fullMs, codec: 'none' });
+    const key = fullKey({ ...KEY_FIELDS, revision, createdAtMs: fullMs, codec: 'none' });
     const at = new Date(fullMs).toISOString();
     const clusterId = BigInt(header.cluster_id).toString(16);
     // Write the record that describes the cluster, as the uploader service does before its first full snapshot. If backups existed without
@@ -62,7 +62,7 @@ export class BackdatedBackups {
     await this.#store.put(clusterRecordKey(DEMO_CLUSTER), record, { ifAbsent: true });
     await this.#store.put(key, bytes);
     const manifest = encodeManifest({
-      ...NAMED,
+      ...KEY_FIELDS,
       version: 1,
       kind: 'full',
       revision,
@@ -89,7 +89,7 @@ export class BackdatedBackups {
     const encoder = new DeltaEncoder({ clusterId, timeline: TIMELINE, epoch: '0'.repeat(32), codec: 'none' });
     for (const block of rowsAbove(file, first.revision - 1, { upTo: last.revision })) encoder.addRows(block);
     for (const { revision, timeMs } of this.#times) encoder.addTime(revision, timeMs);
-    const key = deltaKey({ ...NAMED, first: first.revision, last: last.revision, lastObservedMs: last.timeMs });
+    const key = deltaKey({ ...KEY_FIELDS, first: first.revision, last: last.revision, lastObservedMs: last.timeMs });
     await this.#store.put(key, encoder.finish().bytes);
     this.#times = [];
   }

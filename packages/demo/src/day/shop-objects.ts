@@ -11,20 +11,17 @@ function objectOf(
   kind: string,
   [namespace, name]: readonly [string | undefined, string],
   fields: object,
-  more: object = {},
+  metadata: object = {},
 ): string {
   const uid = createHash('sha256')
     .update(`${kind}/${namespace}/${name}`)
     .digest('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
   const apiVersion = kind === 'Deployment' ? 'apps/v1' : 'v1';
-  return JSON.stringify({ apiVersion, kind, metadata: { name, namespace, uid, ...more }, ...fields });
+  return JSON.stringify({ apiVersion, kind, metadata: { name, namespace, uid, ...metadata }, ...fields });
 }
 
-/**
- * Returns the key and value of a Namespace. With `deletedMs`, it has been Terminating since that time.
- * @param deletedMs When its deletion began.
- */
+/** Returns the key and value of a Namespace. With `deletedMs`, it has been Terminating since that time. */
 export function namespaceOf(name: string, deletedMs?: number): Pair {
   const marked =
     deletedMs === undefined ? {} : { deletionTimestamp: new Date(deletedMs).toISOString().replace(/\.\d+/, '') };

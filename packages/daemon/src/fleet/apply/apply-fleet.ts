@@ -74,18 +74,23 @@ export async function applyFleet(
     isPruned,
   };
   const stores = new StoreInspector();
-  let checked: Promise<LocalizedText[]> | undefined;
-  const review = async (plan: FleetPlan, more: LocalizedText[] = []): Promise<void> => {
+  let etcdCheck: Promise<LocalizedText[]> | undefined;
+  const review = async (plan: FleetPlan, extraWarnings: LocalizedText[] = []): Promise<void> => {
     // Validate the encryption recipients here, because a mistyped recipient would make the backups fail on every host.
     for (const { after } of plan.clusters.filter(isWrite)) {
       if (after?.encryption?.recipients !== undefined) await checkRecipients(after.encryption.recipients);
     }
     const added = plan.clusters.flatMap(({ action, after }) => (action === 'add' && after !== undefined ? after : []));
-    const [{ unregistered, warnings }, ofEtcd] = await Promise.all([
+    const [{ unregistered, warnings }, etcdWarnings] = await Promise.all([
       findUnregistered(core, plan, stores),
-      (checked ??= checkNewClusters(added)),
+      (etcdCheck ??= checkNewClusters(added)),
     ]);
-    warnings.push(...ofEtcd, ...natsWarnings(core, plan, replicas), ...ignoredSettings(fleet.settings), ...more);
+    warnings.push(
+      ...etcdWarnings,
+      ...natsWarnings(core, plan, replicas),
+      ...ignoredSettings(fleet.settings),
+      ...extraWarnings,
+    );
     onPlan({ entries: await explainPlan(plan, stores), unregistered, warnings });
     requireNoLoss(plan);
   };

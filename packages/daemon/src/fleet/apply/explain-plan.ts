@@ -22,7 +22,7 @@ export interface PlanEntry {
 /** Lists each change of a plan together with its consequences. */
 export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores']): Promise<PlanEntry[]> {
   const entries = explainStreams(plan);
-  const outside = plan.clusters.filter(({ after }) => after === undefined);
+  const notInFile = plan.clusters.filter(({ after }) => after === undefined);
   const explain = async (step: ClusterStep): Promise<PlanEntry[]> => {
     const { name, action, before, after } = step;
     // Do not list a cluster that `cluster add` or the Kubernetes operator registered. It is normal that the fleet file does not have it.
@@ -33,7 +33,7 @@ export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores'])
     }
     const consequences = [
       ...(await explainCluster(step, stores)),
-      ...(after === undefined ? [] : explainProbableRename(after, outside)),
+      ...(after === undefined ? [] : explainProbableRename(after, notInFile)),
     ];
     return [{ kind: 'cluster', names: [name], action, fields, consequences }];
   };
@@ -79,8 +79,8 @@ async function explainCluster(
 }
 
 /** Warns of a probable rename: a cluster in the file has the endpoints of a registered cluster that is missing from the file. */
-function explainProbableRename(spec: ClusterSpec, outside: readonly ClusterStep[]): LocalizedText[] {
-  return outside.flatMap(({ name, action, before }) => {
+function explainProbableRename(spec: ClusterSpec, notInFile: readonly ClusterStep[]): LocalizedText[] {
+  return notInFile.flatMap(({ name, action, before }) => {
     if (before?.spec === undefined || sharedEndpoints(spec, [before.spec]).length === 0) return [];
     const twice =
       action === 'keep'
@@ -149,14 +149,14 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
 }
 
 function explainReplicas(replicas: number): LocalizedText {
-  const spare = Math.floor((replicas - 1) / 2);
-  return spare === 0
+  const toleratedLosses = Math.floor((replicas - 1) / 2);
+  return toleratedLosses === 0
     ? {
         en: 'After this change, the loss of ONE NATS node can stop the backups.',
         zh: '此后只要一个 NATS 节点故障，备份就可能停止。',
       }
     : {
-        en: `Once the replicas are in sync, backups continue after the loss of ${spare} of the ${replicas} NATS nodes.`,
-        zh: `副本同步完成后，${replicas} 个节点中有 ${spare} 个故障，备份仍可继续。`,
+        en: `Once the replicas are in sync, backups continue after the loss of ${toleratedLosses} of the ${replicas} NATS nodes.`,
+        zh: `副本同步完成后，${replicas} 个节点中有 ${toleratedLosses} 个故障，备份仍可继续。`,
       };
 }

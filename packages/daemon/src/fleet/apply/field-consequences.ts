@@ -261,11 +261,11 @@ async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
       zh: '此前的备份在删除之前仍是未加密的。',
     });
   }
-  const next = await readFingerprints(after);
-  const used = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
+  const newKeys = await readFingerprints(after);
+  const oldKeySets = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
   // A host that restores backups may have just one of the new decryption keys, and etcd-ops cannot tell which. So a backup still needs its
   // old key, unless each of the new keys can decrypt that backup.
-  const keys = keyNames(used.filter((set) => next.length === 0 || !next.every((one) => set.includes(one))));
+  const keys = keyNames(oldKeySets.filter((set) => newKeys.length === 0 || !newKeys.every((one) => set.includes(one))));
   if (keys !== undefined) {
     texts.push({
       en: `Earlier backups still need the old key of ${keys.en}. Keep that key until those backups are deleted, and leave it installed on the restorer services.`,
@@ -342,6 +342,7 @@ async function explainDestinations(change: SpecChange): Promise<LocalizedText[]>
   for (const { store, retention } of after.destinations ?? []) {
     const old = findStoreIn(before, store);
     const location = describeStoreSpec(store);
+    // The destination is new, or was the primary store until now.
     if (old === undefined || old === before) {
       texts.push({
         en: `The backups are copied to ${location}, where the retention policy of that copy destination applies.`,

@@ -26,10 +26,7 @@ export interface StoredBackups {
 
 export type RetainedStore = Pick<ClusterSpec, 'name' | 'store' | 'retention' | 'timezone'>;
 
-/**
- * Reads information about the existing backups, for the plan that `apply` shows. Each result is undefined if this host cannot read the
- * store.
- */
+/** Reads information about existing backups, for the plan of `apply`. Each result is undefined if this host cannot read the store. */
 export class StoreInspector {
   /** The backup stores for which a query has failed. They are skipped for the remaining clusters that use them. */
   readonly #failed = new Set<string>();
@@ -70,8 +67,8 @@ export class StoreInspector {
       };
       const [old, next] = await Promise.all([collect(before), collect(after)]);
       if (next.inventory.timelines.length === 0) return undefined;
-      const anyway = new Set(old.plan.remove.flatMap(({ keys }) => keys));
-      const removed = next.plan.remove.filter(({ keys }) => !keys.some((key) => anyway.has(key)));
+      const removedAnyway = new Set(old.plan.remove.flatMap(({ keys }) => keys));
+      const removed = next.plan.remove.filter(({ keys }) => !keys.some((key) => removedAnyway.has(key)));
       const count = (wanted: 'full' | 'delta'): number => removed.filter(({ kind }) => kind === wanted).length;
       return { fulls: count('full'), deltas: count('delta') };
     });

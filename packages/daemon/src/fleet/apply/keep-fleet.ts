@@ -23,12 +23,12 @@ export interface KeepFleetOptions {
  */
 export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<void> {
   const { setUp, onFailure, clock = systemClock, signal } = options;
-  let seen = { version: '', added: [] as ClusterSpec[] };
+  let lastRead = { version: '', added: [] as ClusterSpec[] };
   let state: 'kept' | 'suspect' | 'empty' = 'kept';
-  const look = async (): Promise<typeof state> => {
+  const readState = async (): Promise<typeof state> => {
     try {
       const version = JSON.stringify(await readSpecSource(bus));
-      if (version !== seen.version) seen = { version, added: await readAdded(bus) };
+      if (version !== lastRead.version) lastRead = { version, added: await readAdded(bus) };
       return 'kept';
     } catch (error) {
       if (!isStreamMissing(error)) throw error;
@@ -40,9 +40,9 @@ export async function keepFleet(bus: Bus, options: KeepFleetOptions): Promise<vo
   const check = async (): Promise<void> => {
     // If the previous setup failed, repeat it without checking whether NATS is still empty. That setup may have created the streams without
     // registering the clusters, so NATS would no longer look empty.
-    if (state !== 'empty') state = await look();
+    if (state !== 'empty') state = await readState();
     if (state !== 'empty') return;
-    await setUp(seen.added);
+    await setUp(lastRead.added);
     state = 'kept';
   };
   await repeatEvery(() => check().catch(onFailure), { everyMs: CHECK_PERIOD_MS, clock, atOnce: true, signal });

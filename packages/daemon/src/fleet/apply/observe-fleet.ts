@@ -48,22 +48,25 @@ export interface ObservedFleet {
  */
 export async function observeFleet({ core, ops }: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
   const fixed = fixedStreams('all', { hasConsole: true });
-  const named = new Set(desired.clusters.map(({ name }) => name));
+  const desiredNames = new Set(desired.clusters.map(({ name }) => name));
   const streams = await observeStreams(core, (name) => fixed.has(name));
   const hasBucket = streams.has(bucketStream(CLUSTERS_BUCKET));
-  const ask = <T>(read: () => Promise<T>): Promise<T> => retryRead(core, 'Reading the clusters', read);
-  const listed = hasBucket ? await ask(() => readSpecs(core)) : [];
+  const withRetries = <T>(read: () => Promise<T>): Promise<T> => retryRead(core, 'Reading the clusters', read);
+  const listed = hasBucket ? await withRetries(() => readSpecs(core)) : [];
   const registered = new Set(listed.map(({ name }) => name));
   const events = await observeStreams(core, (name) => {
     const cluster = clusterOfStream(name);
-    return cluster !== undefined && (desired.replicas !== undefined || named.has(cluster) || !registered.has(cluster));
+    return (
+      cluster !== undefined && (desired.replicas !== undefined || desiredNames.has(cluster) || !registered.has(cluster))
+    );
   });
   const clusters: ListedSpec[] = [];
   for (const one of listed) {
     try {
-      if (one.spec === undefined) await ask(() => clusterSpecs(core).get(clusterKey(one.name)));
+      // An unreadable spec is read again only for its error, which shows whether a newer version wrote it.
+      if (one.spec === undefined) await withRetries(() => clusterSpecs(core).get(clusterKey(one.name)));
     } catch (error) {
-      if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN') && !named.has(one.name)) continue;
+      if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN') && !desiredNames.has(one.name)) continue;
       if (!isEtcdOpsError(error, 'BUS_MESSAGE_INVALID')) throw error;
     }
     clusters.push(one);
@@ -72,8 +75,8 @@ export async function observeFleet({ core, ops }: Accounts, desired: DesiredFlee
   for (const [name, stream] of events) {
     streams.set(name, stream);
     const cluster = clusterOfStream(name)!;
-    if (!hasBucket || named.has(cluster) || registered.has(cluster)) continue;
-    if (await ask(() => clusterSpecs(core).wasDeleted(clusterKey(cluster)))) orphaned.push(name);
+    if (!hasBucket || desiredNames.has(cluster) || registered.has(cluster)) continue;
+    if (await withRetries(() => clusterSpecs(core).wasDeleted(clusterKey(cluster)))) orphaned.push(name);
   }
   return {
     clusters,

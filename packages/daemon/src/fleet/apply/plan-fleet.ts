@@ -68,10 +68,10 @@ export function planFleet(observed: ObservedFleet, desired: DesiredFleet, unrese
     const reduced = planWithDefault(observed, desired, bytesMax);
     if (reduced.neededBytes <= unreservedBytes && reduced.overfull.length === plan.overfull.length) return reduced;
   }
-  const ofClusters = plan.clusters.reduce((sum, { after }) => sum + (after?.eventBytesMax ?? 0), 0);
-  const share = (ofClusters - (plan.neededBytes - unreservedBytes)) / Math.max(1, desired.clusters.length);
+  const clusterBytes = plan.clusters.reduce((sum, { after }) => sum + (after?.eventBytesMax ?? 0), 0);
+  const bytesPerCluster = (clusterBytes - (plan.neededBytes - unreservedBytes)) / Math.max(1, desired.clusters.length);
   // Without any free storage, NATS may be above its limit by an unknown amount.
-  const fittingBytes = unreservedBytes > 0 ? Math.max(0, Math.floor(share / MIB) * MIB) : 0;
+  const fittingBytes = unreservedBytes > 0 ? Math.max(0, Math.floor(bytesPerCluster / MIB) * MIB) : 0;
   return { ...plan, shortage: { unreservedBytes, limitBytes: peakReservation(plan), fittingBytes } };
 }
 
@@ -104,9 +104,9 @@ function planWithDefault(observed: ObservedFleet, desired: DesiredFleet, reduced
   const unsized = new Set(desired.unsized);
   const reduced: string[] = [];
   const specs = desired.clusters.map((spec) => {
-    const current = core.get(eventsStream(spec.name))?.bytesMax ?? 0;
-    if (!unsized.has(spec.name) || current === spec.eventBytesMax) return spec;
-    if (REDUCED_BYTES.includes(current)) return { ...spec, eventBytesMax: current };
+    const currentBytes = core.get(eventsStream(spec.name))?.bytesMax ?? 0;
+    if (!unsized.has(spec.name) || currentBytes === spec.eventBytesMax) return spec;
+    if (REDUCED_BYTES.includes(currentBytes)) return { ...spec, eventBytesMax: currentBytes };
     if (reducedBytes === undefined) return spec;
     reduced.push(spec.name);
     return { ...spec, eventBytesMax: reducedBytes };
@@ -156,17 +156,17 @@ function planClusters(
   specs: readonly ClusterSpec[],
   isPruned: DesiredFleet['isPruned'],
 ): ClusterStep[] {
-  const others = new Map(registered.map((one) => [one.name, one]));
+  const notInFile = new Map(registered.map((one) => [one.name, one]));
   const steps = specs.map((after): ClusterStep => {
     const { name } = after;
-    const before = others.get(name);
-    others.delete(name);
+    const before = notInFile.get(name);
+    notInFile.delete(name);
     if (before === undefined) return { name, action: 'add', after };
     // The stored spec may have fields that a newer etcd-ops version added. They are kept as long as the cluster is unchanged in the file.
     // Any change in the file replaces the whole stored spec.
     return { name, action: isDeepStrictEqual(before.spec, after) ? 'none' : 'change', before, after };
   });
-  for (const [name, before] of others) {
+  for (const [name, before] of notInFile) {
     steps.push({ name, action: isPruned(name, before.spec) ? 'remove' : 'keep', before });
   }
   return steps;

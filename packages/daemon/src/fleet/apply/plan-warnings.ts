@@ -69,21 +69,23 @@ export function natsWarnings(
   const { core, ops } = observed.streams;
   const warnings: LocalizedText[] = [];
   const isNew = !core.has(TASKS_STREAM);
-  const changesCopies = streams.some(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
+  const changesReplicas = streams.some(
+    ({ before, after }) => before !== undefined && before.replicas !== after.replicas,
+  );
   // The jobs bucket belongs to the NATS account OPS. If the connected account does not have that bucket, NATS must have a second account.
   // There is no other way to detect the second account. The detection works just once, because an `apply` without the OPS user then creates
   // the bucket in the connected account.
-  if (!isNew && ops === undefined && (changesCopies || !core.has(bucketStream(JOBS_BUCKET)))) {
+  if (!isNew && ops === undefined && (changesReplicas || !core.has(bucketStream(JOBS_BUCKET)))) {
     warnings.push({
       en: 'If this fleet has a second NATS account, the streams in that account keep their current sizes and replica counts. Add --nats-ops-nkey to update them too.',
       zh: '若这套服务还有第二个账户，其中各流的大小与副本数保持不变。加上 --nats-ops-nkey 可一并处理。',
     });
   }
-  const hasOneCopy =
+  const hasOneReplica =
     requestedReplicas === undefined &&
     (replicas === 1 || [...core.values(), ...(ops?.values() ?? [])].some((one) => one.replicas === 1));
   if (bus.nc.info?.cluster === undefined) return warnings;
-  if (hasOneCopy) {
+  if (hasOneReplica) {
     warnings.push({
       en: 'NATS has several nodes, but some streams have only one replica. With --replicas 3, backups continue after the loss of a node.',
       zh: 'NATS 有多个节点，但有的流只有一个副本。加上 --replicas 3 后，一个节点故障时备份仍可继续。',

@@ -59,25 +59,26 @@ export async function reconcileFleet(
     await hooks.onReserved?.();
     const revisions = new Map<string, number>();
     for (const step of plan.clusters.filter(isWrite)) {
-      const revision = await write(accounts.core, step);
+      const revision = await writeSpec(accounts.core, step);
       if (revision === undefined) break;
       revisions.set(step.name, revision);
       if (!done.has(step.name)) done.set(step.name, step);
     }
-    const left = planFleet(await observeFleet(accounts, desired), desired);
-    const open =
-      left.clusters.find((step) => isWrite(step) && step.before?.revision !== (revisions.get(step.name) ?? 0)) ??
-      left.streams[0];
-    if (open === undefined) {
+    const remaining = planFleet(await observeFleet(accounts, desired), desired);
+    // A spec that still has the revision that this round wrote is done. A removed spec has the revision 0 here.
+    const pendingStep =
+      remaining.clusters.find((step) => isWrite(step) && step.before?.revision !== (revisions.get(step.name) ?? 0)) ??
+      remaining.streams[0];
+    if (pendingStep === undefined) {
       // The sizes and replicas of the streams are correct by now. Update their other settings too, which may be outdated if an earlier
       // etcd-ops version created the stream.
-      for (const { name, after } of left.clusters) {
+      for (const { name, after } of remaining.clusters) {
         if (after !== undefined) await ensureEventStream(accounts.core, name, { bytesMax: after.eventBytesMax });
       }
       await releaseRemovedStreams(accounts.core);
       return changesOf([...done.values()]);
     }
-    if (round === ROUNDS_MAX) throw keepsChanging(open.name);
+    if (round === ROUNDS_MAX) throw keepsChanging(pendingStep.name);
     await delay((0.5 + Math.random()) * CONFLICT_PAUSE_MS * round);
   }
 }
@@ -112,7 +113,7 @@ export function changesOf(steps: readonly ClusterStep[]): ClusterChanges {
  * Writes or removes one cluster's configuration in NATS. Returns its new revision, 0 after a removal, or undefined if another process has
  * changed it in the meantime. That conflict cannot be detected if the stored configuration is invalid, because its revision is not known.
  */
-async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<number | undefined> {
+async function writeSpec(bus: Bus, { name, before, after }: ClusterStep): Promise<number | undefined> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
   if (after === undefined) return (await specs.delete(key, before?.revision)) ? 0 : undefined;
   if (before === undefined) {

@@ -61,7 +61,7 @@ export async function reserveStreams(
 ): Promise<{ unreservedBytes: number } | undefined> {
   if (observed.orphaned.length > 0) await releaseRemovedStreams(accounts.core);
   const done: StreamStep[] = [];
-  for (const step of streams.toSorted((left, right) => rankOf(left) - rankOf(right))) {
+  for (const step of streams.toSorted((freeBytes, right) => rankOf(freeBytes) - rankOf(right))) {
     try {
       await ensureStreamSize(accounts[step.account]!, step.name, step.after);
       done.push(step);
@@ -69,7 +69,9 @@ export async function reserveStreams(
       // Roll back the failed step too, because its request may have taken effect on some nodes.
       await rollBackStep(accounts[step.account]!, step).catch(() => undefined);
       const isFull = isOverCapacity(error) && growthOf(step) > 0;
-      const left = isFull ? await measureUnreservedBytes(accounts.core, growthOf(step), replicas).catch(() => 0) : 0;
+      const freeBytes = isFull
+        ? await measureUnreservedBytes(accounts.core, growthOf(step), replicas).catch(() => 0)
+        : 0;
       try {
         for (const one of done.toReversed()) await rollBackStep(accounts[one.account]!, one);
       } catch {
@@ -82,7 +84,7 @@ export async function reserveStreams(
       return {
         unreservedBytes: Math.max(
           0,
-          done.reduce((sum, one) => sum + growthOf(one), left ?? 0) - orphanedBytes(observed),
+          done.reduce((sum, one) => sum + growthOf(one), freeBytes ?? 0) - orphanedBytes(observed),
         ),
       };
     }
