@@ -7,10 +7,7 @@ export const REQUEST_TIMEOUT_DEFAULT_MS = 10_000;
 
 /** The connection settings of a cluster. They contain a secret only if `auth.password` is set. */
 export interface EtcdAccess {
-  /**
-   * Each endpoint is `host:port`, optionally with `http://` or `https://`. Without a scheme, https is used if TLS files are given, and http
-   * otherwise.
-   */
+  /** Each is `host:port`, optionally with `http://` or `https://`. The default is https if TLS files are given, and http otherwise. */
   endpoints: string[];
   /** The members recorded in the backups. They are the fallback if the cluster cannot be reached through `endpoints`. */
   recorded?: RecordedCluster | undefined;

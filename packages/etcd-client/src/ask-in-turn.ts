@@ -14,7 +14,7 @@ export interface AskInTurnOptions {
  * have failed.
  */
 export async function askInTurn<Asked, Answer>(
-  all: readonly Asked[],
+  candidates: readonly Asked[],
   ask: (one: Asked, signal: AbortSignal) => Promise<Answer>,
   { patienceMs, signal, onFailure }: AskInTurnOptions,
 ): Promise<{ answer: Answer } | undefined> {
@@ -24,30 +24,30 @@ export async function askInTurn<Asked, Answer>(
   const cancel = (): void => asking.abort(signal?.reason);
   if (signal?.aborted === true) cancel();
   signal?.addEventListener('abort', cancel, { once: true });
-  const open = new Map<
+  const pending = new Map<
     number,
     Promise<{ turn: number; given: { answer: Answer } } | { turn: number; error: unknown }>
   >();
   const begin = (turn: number): void => {
-    const outcome = ask(all[turn]!, asking.signal).then(
+    const outcome = ask(candidates[turn]!, asking.signal).then(
       (answer) => ({ turn, given: { answer } }),
       (error: unknown) => ({ turn, error }),
     );
-    open.set(turn, outcome);
+    pending.set(turn, outcome);
   };
   try {
-    for (let turn = 0; turn < all.length || open.size > 0;) {
-      if (turn < all.length) begin(turn++);
-      const next = Promise.race(open.values());
-      const first = await (turn < all.length ? answerWithin(next, patienceMs) : next);
-      if (first === undefined) continue;
-      open.delete(first.turn);
-      if ('given' in first) return first.given;
-      onFailure(first.error);
+    for (let turn = 0; turn < candidates.length || pending.size > 0;) {
+      if (turn < candidates.length) begin(turn++);
+      const next = Promise.race(pending.values());
+      const settled = await (turn < candidates.length ? answerWithin(next, patienceMs) : next);
+      if (settled === undefined) continue;
+      pending.delete(settled.turn);
+      if ('given' in settled) return settled.given;
+      onFailure(settled.error);
     }
     return undefined;
   } finally {
     signal?.removeEventListener('abort', cancel);
-    if (open.size > 0) asking.abort();
+    if (pending.size > 0) asking.abort();
   }
 }

@@ -1,9 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError, ResponseTimer, type ErrorCode } from '@etcd-ops/core';
 import type { CallOptions } from './grpc/connection.ts';
 
-/**
- * Error codes in order of priority. If the endpoints failed with different codes, the code that comes earliest in this list is reported.
- */
+/** Error codes in order of priority. If the endpoints failed with different codes, the earliest in this list is reported. */
 const CODES_BY_PRIORITY: readonly ErrorCode[] = [
   'CANCELLED',
   'ETCD_WRONG_CLUSTER',
@@ -27,24 +25,25 @@ export interface ConnectOptions {
   othersMsMax?: number;
 }
 
-/**
- * Asks all members in parallel. After the first answer, the others have `othersMsMax` to respond, so that a dead host causes no long delay.
- */
+/** Asks all members in parallel. After the first answer, the others have `othersMsMax`, so that a dead host causes no long delay. */
 export async function askAll<Member extends { readonly endpoint: string }, Answer>(
   members: readonly Member[],
   { signal, othersMsMax = OTHERS_MS_MAX, ...options }: CallOptions & ConnectOptions,
   ask: (member: Member, options: CallOptions) => Promise<Answer>,
 ): Promise<PromiseSettledResult<Answer>[]> {
-  const late = new AbortController();
-  const inTime = { ...options, signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]) };
+  const cancelLate = new AbortController();
+  const callOptions = {
+    ...options,
+    signal: signal === undefined ? cancelLate.signal : AbortSignal.any([signal, cancelLate.signal]),
+  };
   let timer: ResponseTimer | undefined;
   const asked = members.map(async (member) => {
     try {
-      const answer = await ask(member, inTime);
-      timer ??= new ResponseTimer(() => late.abort(), othersMsMax);
+      const answer = await ask(member, callOptions);
+      timer ??= new ResponseTimer(() => cancelLate.abort(), othersMsMax);
       return answer;
     } catch (error) {
-      if (!late.signal.aborted || signal?.aborted === true) throw error;
+      if (!cancelLate.signal.aborted || signal?.aborted === true) throw error;
       const message = `${member.endpoint}: no answer within ${othersMsMax / 1_000} s after another member answered`;
       throw new EtcdOpsError('ETCD_UNREACHABLE', { message, cause: error, facts: { endpoint: member.endpoint } });
     }

@@ -8,9 +8,7 @@ import type { CallOptions } from './grpc/connection.ts';
 const AUTH_REVISION = /^etcd_debugging_auth_revision (\S+)$/m;
 
 export interface AuthAnswer extends AuthState {
-  /**
-   * True if reading the auth status caused a raft proposal. If false, the status was instead taken from the member's large metrics page.
-   */
+  /** True if reading the auth status caused a raft proposal. If false, the status was taken from the member's large metrics page. */
   isProposal: boolean;
 }
 

@@ -36,10 +36,10 @@ export async function hasNoMemberBefore35(
   // proxy.
   const page = await getFromEtcd(get, bodyOf).catch(() => '');
   if (minorOf(CLUSTER_VERSION.exec(page)?.[1]) >= 5) return true;
-  const own = minorOf(SERVER_VERSION.exec(page)?.[1] ?? (await member.status(options)).version);
+  const ownMinor = minorOf(SERVER_VERSION.exec(page)?.[1] ?? (await member.status(options)).version);
   // The members of a cluster differ by at most one minor version. If this member runs 3.6 or newer, every member therefore runs at least
   // 3.5. The other members have to be asked only if this member runs exactly 3.5.
-  if (own !== 5) return own > 5;
+  if (ownMinor !== 5) return ownMinor > 5;
   using opened = new DisposableStack();
   const others = endpoints.filter((endpoint) => endpoint !== member.endpoint).map((one) => opened.use(open(one)));
   const answers = await askAll([member, ...others], options, async (one, inTime) => await one.status(inTime));

@@ -26,11 +26,12 @@ export async function compareHistory(
   { revision, digest: recorded }: HistoryPoint,
   { signal, timeoutMs }: { signal: AbortSignal; timeoutMs: number },
 ): Promise<HistoryOutcome> {
+  // Revision 1 is the empty store, which has no events.
   if (recorded === null || revision < 2) return 'unknown';
   const settled = Promise.withResolvers<HistoryOutcome>();
   const digest = new RevisionDigest();
   const key = Buffer.alloc(TOMBSTONE_KEY_BYTES);
-  let isWhole = false;
+  let isRevisionComplete = false;
   const watch = member.watch({
     startRevision: revision,
     signal: AbortSignal.any([signal, responseTimeout(timeoutMs)]),
@@ -39,14 +40,14 @@ export async function compareHistory(
         if (headerRevision < revision) settled.resolve('other');
       },
       row: (main, tombstone, value) => {
-        isWhole ||= main > revision;
-        if (isWhole || main < revision) return;
+        isRevisionComplete ||= main > revision;
+        if (isRevisionComplete || main < revision) return;
         const keyBytes = writeRevisionKey(key, 0, main, digest.rowCount, tombstone);
         digest.update(key.subarray(0, keyBytes), value.view());
       },
       batch: (complete) => {
-        isWhole ||= complete && digest.rowCount > 0;
-        if (isWhole) watch.cancel();
+        isRevisionComplete ||= complete && digest.rowCount > 0;
+        if (isRevisionComplete) watch.cancel();
       },
       progress: () => undefined,
     },
@@ -54,7 +55,7 @@ export async function compareHistory(
   void watch.closed.then(() => {
     // If the watch's first events belong to a later revision, the outcome is unknown. A compaction may have removed all events of the
     // requested revision.
-    if (!isWhole || digest.rowCount === 0) settled.resolve('unknown');
+    if (!isRevisionComplete || digest.rowCount === 0) settled.resolve('unknown');
     else settled.resolve(digestFits(recorded, digest.hex()) ? 'same' : 'other');
   });
   try {

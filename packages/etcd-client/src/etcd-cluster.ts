@@ -19,7 +19,7 @@ import {
 import type { EtcdAlarm, MemberInfo, ResponseHeader } from './wire/responses.ts';
 
 /** Errors for which retrying the same member is pointless, but another member may answer. */
-const OF_ONE_MEMBER: readonly ErrorCode[] = ['ETCD_WRONG_CLUSTER', 'ETCD_TLS'];
+const MEMBER_SPECIFIC_CODES: readonly ErrorCode[] = ['ETCD_WRONG_CLUSTER', 'ETCD_TLS'];
 
 export interface ChoiceOptions extends CallOptions {
   /** The endpoints to choose from; default: all. */
@@ -69,7 +69,7 @@ export class EtcdCluster implements AsyncDisposable {
       const files = openTlsFiles(endpoints, access);
       for (const endpoint of new Set(endpoints)) members.push(new EtcdMember(endpoint, access, files));
       const answers = await askAll(members, { ...options, timeoutMs: connectTimeoutMs }, identifyCluster);
-      const { clusterId, endpoint } = oneCluster(members, answers);
+      const { clusterId, endpoint } = requireOneCluster(members, answers);
       for (const member of members) member.expectCluster(clusterId, endpoint);
       return new EtcdCluster(clusterId, members, access);
     } catch (error) {
@@ -89,16 +89,16 @@ export class EtcdCluster implements AsyncDisposable {
 
   /** Returns the member list of the first reachable member. */
   memberList(options: CallOptions = {}): Promise<MemberInfo[]> {
-    return this.#firstOf(listMembers, options);
+    return this.#firstAnswer(listMembers, options);
   }
 
   /** Returns the status of the first member that answers. */
   anyStatus(options: CallOptions = {}): Promise<MemberStatus> {
-    return this.#firstOf((member, callOptions) => member.status(callOptions), options);
+    return this.#firstAnswer((member, callOptions) => member.status(callOptions), options);
   }
 
   alarms(options: CallOptions = {}): Promise<EtcdAlarm[]> {
-    return this.#firstOf((member, callOptions) => member.alarmList(callOptions), options);
+    return this.#firstAnswer((member, callOptions) => member.alarmList(callOptions), options);
   }
 
   /** Works like `chooseForSnapshot`, but returns only the member. */
@@ -137,8 +137,8 @@ export class EtcdCluster implements AsyncDisposable {
     };
     const onFailure = (error: unknown): void => void failures.push(error);
     const { signal } = callOptions;
-    const proven = await askInTurn(candidates, readBy, { patienceMs: OTHERS_MS_MAX, signal, onFailure });
-    if (proven !== undefined) return proven.answer;
+    const confirmed = await askInTurn(candidates, readBy, { patienceMs: OTHERS_MS_MAX, signal, onFailure });
+    if (confirmed !== undefined) return confirmed.answer;
     const newest = candidates.toSorted((left, right) => right.status.revision - left.status.revision)[0];
     if (allowStale && newest !== undefined) return { ...newest, headRevision: newest.status.revision, stale: true };
     throw noMember('no member can serve a snapshot', failures);
@@ -198,11 +198,11 @@ export class EtcdCluster implements AsyncDisposable {
    */
   async authState(options: CallOptions = {}): Promise<AuthAnswer> {
     const reader = new AuthReader(this.access);
-    return await this.#firstOf(async (member, inTime) => await reader.read(member, inTime), options);
+    return await this.#firstAnswer(async (member, inTime) => await reader.read(member, inTime), options);
   }
 
   async #anyMember(options: CallOptions): Promise<EtcdMember> {
-    return await this.#firstOf(async (member, callOptions) => {
+    return await this.#firstAnswer(async (member, callOptions) => {
       // Test the connection with MemberList, the cheapest call, which needs only a login. Even a refusal shows that the member is
       // reachable.
       await member.memberList(callOptions).catch((error: unknown) => {
@@ -228,11 +228,14 @@ export class EtcdCluster implements AsyncDisposable {
     return { timeoutMs: this.access.connectTimeoutMs ?? CONNECT_TIMEOUT_DEFAULT_MS, ...options };
   }
 
-  async #firstOf<T>(ask: (member: EtcdMember, options: CallOptions) => Promise<T>, options: CallOptions): Promise<T> {
+  async #firstAnswer<T>(
+    ask: (member: EtcdMember, options: CallOptions) => Promise<T>,
+    options: CallOptions,
+  ): Promise<T> {
     const failures: unknown[] = [];
     const onFailure = (error: unknown): void => {
       this.#warnOfForeignCluster(error);
-      if (!isEtcdOpsError(error) || !(error.retriable || OF_ONE_MEMBER.includes(error.code))) throw error;
+      if (!isEtcdOpsError(error) || !(error.retriable || MEMBER_SPECIFIC_CODES.includes(error.code))) throw error;
       failures.push(error);
     };
     const askOne = (member: EtcdMember, signal: AbortSignal): Promise<T> =>
@@ -259,7 +262,7 @@ async function identifyCluster(member: EtcdMember, options: CallOptions): Promis
   }
 }
 
-function oneCluster(
+function requireOneCluster(
   members: readonly EtcdMember[],
   answers: readonly PromiseSettledResult<Pick<ResponseHeader, 'clusterId'>>[],
 ): { clusterId: bigint; endpoint: string } {

@@ -18,9 +18,7 @@ export interface EtcdGet {
   signal?: AbortSignal | undefined;
 }
 
-/**
- * Sends a GET request to a member's HTTP API, which needs no password. `read` receives the response, which is closed when `read` returns.
- */
+/** Sends a GET request to a member's HTTP API, which needs no password. The response is closed when `read` returns. */
 export async function getFromEtcd<Answer>(
   { endpoint, tls, path, body, timeoutMs = TIMEOUT_MS, signal }: EtcdGet,
   read: (answer: IncomingMessage) => Promise<Answer> | Answer,
@@ -41,20 +39,19 @@ export async function getFromEtcd<Answer>(
   };
   const request = secure ? requestHttps : requestHttp;
   return await new Promise((resolve, reject) => {
-    const asked = request(`${secure ? 'https' : 'http'}://${target}${path}`, options, (answer) => {
+    const outgoing = request(`${secure ? 'https' : 'http'}://${target}${path}`, options, (answer) => {
       Promise.resolve(read(answer))
         .then(resolve, reject)
-        .finally(() => asked.destroy());
+        .finally(() => outgoing.destroy());
     });
-    const silence = new ResponseTimer(() => asked.destroy(new Error('no answer')), timeoutMs);
-    asked.once('socket', (socket) => socket.on('data', () => silence.refresh()));
-    asked.once('close', () => silence.clear());
-    asked.on('error', reject);
-    asked.end(body);
+    const idleTimer = new ResponseTimer(() => outgoing.destroy(new Error('no answer')), timeoutMs);
+    outgoing.once('socket', (socket) => socket.on('data', () => idleTimer.refresh()));
+    outgoing.once('close', () => idleTimer.clear());
+    outgoing.on('error', reject);
+    outgoing.end(body);
   });
 }
 
-/** Returns the response body as text. */
 export async function bodyOf(answer: IncomingMessage): Promise<string> {
   let text = '';
   for await (const part of answer.setEncoding('utf8')) {

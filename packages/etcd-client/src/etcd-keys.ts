@@ -59,9 +59,7 @@ const NO_SPACE = /database space exceeded/;
  */
 export type GuardedPutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
 
-/**
- * Reads and writes single keys of a running cluster. Every read is linearizable. After a failed call, the next call uses the next endpoint.
- */
+/** Reads and writes single keys of a running cluster. Every read is linearizable. After a failed call, the next endpoint is used. */
 export class EtcdKeys implements Disposable {
   readonly #connections: readonly EtcdConnection[];
   readonly #options: CallOptions;
@@ -90,7 +88,7 @@ export class EtcdKeys implements Disposable {
     let sizeMax = KEYS_PER_REQUEST;
     for (let start = 0, size = sizeMax; start < keys.length;) {
       const questions = keys.slice(start, start + size).map((key) => ({ key, revision }));
-      const answer = await this.#smaller(() => this.#call('KV', 'Txn', encodeRanges(questions)), size);
+      const answer = await this.#unlessTooLarge(() => this.#call('KV', 'Txn', encodeRanges(questions)), size);
       if (answer === undefined) {
         size = sizeMax = Math.ceil(size / 2);
         continue;
@@ -191,6 +189,7 @@ export class EtcdKeys implements Disposable {
    * it when it is sent as a single request (api/v3rpc/lease.go).
    */
   async renewLease(id: bigint): Promise<number> {
+    // Both requests consist of only the lease id, so they have the same encoding.
     return decodeKeepAlive(await this.#call('Lease', 'LeaseKeepAlive', encodeLeaseRevoke(id))).ttlSeconds;
   }
 
@@ -218,12 +217,12 @@ export class EtcdKeys implements Disposable {
   }
 
   async #range(question: RangeQuestion): Promise<RangeAnswer | undefined> {
-    const answer = await this.#smaller(() => this.#call('KV', 'Range', encodeRange(question)), question.limit!);
+    const answer = await this.#unlessTooLarge(() => this.#call('KV', 'Range', encodeRange(question)), question.limit!);
     return answer === undefined ? undefined : decodeRange(answer);
   }
 
   /** Sends a request. Returns undefined if the response was too large, so that the caller can request a smaller part. */
-  async #smaller(ask: () => Promise<Buffer>, size: number): Promise<Buffer | undefined> {
+  async #unlessTooLarge(ask: () => Promise<Buffer>, size: number): Promise<Buffer | undefined> {
     try {
       return await ask();
     } catch (error) {
@@ -244,9 +243,7 @@ export class EtcdKeys implements Disposable {
   }
 }
 
-/**
- * Converts a NOSPACE error to an error that is not retried, because an operator must free space first. Other errors are returned unchanged.
- */
+/** Converts a NOSPACE error to one that is not retried, because an operator must free space first. Other errors are unchanged. */
 function explainFull(error: unknown): unknown {
   if (!isEtcdOpsError(error) || !NO_SPACE.test(error.message)) return error;
   return new EtcdOpsError('LIMIT_EXCEEDED', {

@@ -107,7 +107,7 @@ export class EtcdMember implements Disposable {
   async linearizableRead(options: CallOptions = {}): Promise<ResponseHeader> {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true });
     const answer = await this.#call('KV', 'Range', request, { ...options, ...REQUIRE_LEADER });
-    return this.#header(answer);
+    return this.#checkedHeader(answer);
   }
 
   /**
@@ -133,7 +133,7 @@ export class EtcdMember implements Disposable {
   /** Returns whether the key exists according to this member's local data, which may be stale. */
   async hasKey(key: Buffer, options: CallOptions = {}): Promise<boolean> {
     const answer = await this.#call('KV', 'Range', encodeRange({ key, countOnly: true, serializable: true }), options);
-    this.#header(answer);
+    this.#checkedHeader(answer);
     return decodeRangeCount(answer) > 0;
   }
 
@@ -141,7 +141,7 @@ export class EtcdMember implements Disposable {
   async countKeys(options: CallOptions = {}): Promise<number> {
     const request = encodeRange({ key: LOWEST_KEY, rangeEnd: LOWEST_KEY, countOnly: true, serializable: true });
     const answer = await this.#call('KV', 'Range', request, options);
-    this.#header(answer);
+    this.#checkedHeader(answer);
     return decodeRangeCount(answer);
   }
 
@@ -153,7 +153,7 @@ export class EtcdMember implements Disposable {
   async readAt(revision: number, options: CallOptions = {}): Promise<'ok' | 'compacted'> {
     const request = encodeRange({ key: LOWEST_KEY, countOnly: true, revision });
     try {
-      this.#header(await this.#call('KV', 'Range', request, { ...options, ...REQUIRE_LEADER }));
+      this.#checkedHeader(await this.#call('KV', 'Range', request, { ...options, ...REQUIRE_LEADER }));
       return 'ok';
     } catch (error) {
       if (isEtcdOpsError(error, 'ETCD_COMPACTED')) return 'compacted';
@@ -184,7 +184,9 @@ export class EtcdMember implements Disposable {
   }
 
   async #hashKV(revision: number, options: CallOptions): Promise<HashKv> {
-    const answer = decodeHashKv(await this.#call('Maintenance', 'HashKV', encodeHashKv(revision), long(options)));
+    const answer = decodeHashKv(
+      await this.#call('Maintenance', 'HashKV', encodeHashKv(revision), withLongTimeout(options)),
+    );
     this.#checkCluster(answer.header);
     const hashedRevision =
       answer.hashRevision > 0 ? answer.hashRevision : revision > 0 ? revision : answer.header.revision;
@@ -208,7 +210,7 @@ export class EtcdMember implements Disposable {
 
   /** Defragments the member, which serves no requests until it has finished. */
   async defragment(options: CallOptions = {}): Promise<void> {
-    await this.#call('Maintenance', 'Defragment', EMPTY_REQUEST, long(options));
+    await this.#call('Maintenance', 'Defragment', EMPTY_REQUEST, withLongTimeout(options));
   }
 
   /** Transfers leadership to another member. This member must be the leader. */
@@ -219,20 +221,20 @@ export class EtcdMember implements Disposable {
   /** Lists the active alarms. The call causes a raft proposal on all members, so do not poll it. */
   async alarmList(options: CallOptions = {}): Promise<EtcdAlarm[]> {
     const answer = await this.#call('Maintenance', 'Alarm', ALARM_LIST_REQUEST, { ...options, ...REQUIRE_LEADER });
-    this.#header(answer);
+    this.#checkedHeader(answer);
     return decodeAlarms(answer);
   }
 
   async memberList(options: CallOptions = {}): Promise<MemberInfo[]> {
     const answer = await this.#call('Cluster', 'MemberList', encodeMemberList({ linearizable: false }), options);
-    this.#header(answer);
+    this.#checkedHeader(answer);
     return decodeMemberList(answer);
   }
 
   /** Makes a gRPC call for which this class has no method, such as those in `member-changes.ts`. Returns the undecoded response. */
   async request(method: RpcMethod, request: Buffer, options: CallOptions = {}): Promise<Buffer> {
     const answer = await this.#connection.unary(method, request, options);
-    this.#header(answer);
+    this.#checkedHeader(answer);
     return answer;
   }
 
@@ -259,7 +261,7 @@ export class EtcdMember implements Disposable {
    */
   async leases(options: CallOptions = {}): Promise<bigint[]> {
     const answer = await this.#call('Lease', 'LeaseLeases', EMPTY_REQUEST, options);
-    this.#header(answer);
+    this.#checkedHeader(answer);
     return decodeLeases(answer);
   }
 
@@ -268,7 +270,7 @@ export class EtcdMember implements Disposable {
     revision: number,
     { physical = false, ...options }: CallOptions & { physical?: boolean } = {},
   ): Promise<void> {
-    await this.#call('KV', 'Compact', encodeCompact(revision, physical), physical ? long(options) : options);
+    await this.#call('KV', 'Compact', encodeCompact(revision, physical), physical ? withLongTimeout(options) : options);
   }
 
   /**
@@ -309,7 +311,7 @@ export class EtcdMember implements Disposable {
     return this.#connection.unary(method, request, options);
   }
 
-  #header(answer: Buffer): ResponseHeader {
+  #checkedHeader(answer: Buffer): ResponseHeader {
     const header = decodeResponseHeader(answer);
     this.#checkCluster(header);
     return header;
@@ -326,6 +328,6 @@ export class EtcdMember implements Disposable {
   }
 }
 
-function long(options: CallOptions): CallOptions {
+function withLongTimeout(options: CallOptions): CallOptions {
   return { timeoutMs: LONG_REQUEST_TIMEOUT_MS, ...options };
 }

@@ -44,13 +44,13 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
 
 /** Pauses after each page for as long as its request took, up to `REST_MS_MAX`, so that etcd's other clients are not slowed down. */
 async function* throttled<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGenerator<Page, void, undefined> {
-  let asked = monotonicMs(clock);
+  let askedMs = monotonicMs(clock);
   for await (const page of pages) {
-    const answered = monotonicMs(clock);
+    const answeredMs = monotonicMs(clock);
     yield page;
-    const restMs = Math.min(answered - asked, REST_MS_MAX) - (monotonicMs(clock) - answered);
+    const restMs = Math.min(answeredMs - askedMs, REST_MS_MAX) - (monotonicMs(clock) - answeredMs);
     if (restMs > 0) await clock.sleep(restMs);
-    asked = monotonicMs(clock);
+    askedMs = monotonicMs(clock);
   }
 }
 

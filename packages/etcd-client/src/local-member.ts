@@ -80,12 +80,12 @@ export async function readEtcdProcesses(proc: string): Promise<EtcdProcess[]> {
 
 /** Reads the settings of an etcd process. If etcd has a configuration file, it ignores its flags and environment variables. */
 async function readSettings(folder: string): Promise<ReadSetting> {
-  const [words, variables] = await Promise.all([readText(`${folder}/cmdline`), readText(`${folder}/environ`)]);
-  const given: ReadSetting = (name) =>
-    new RegExp(`\0--?${name}[=\0]([^\0]+)`).exec(words)?.[1] ??
+  const [commandLine, variables] = await Promise.all([readText(`${folder}/cmdline`), readText(`${folder}/environ`)]);
+  const fromFlagsOrEnvironment: ReadSetting = (name) =>
+    new RegExp(`\0--?${name}[=\0]([^\0]+)`).exec(commandLine)?.[1] ??
     new RegExp(`(?:^|\0)ETCD_${name.toUpperCase().replaceAll('-', '_')}=([^\0]+)`).exec(variables)?.[1];
-  const path = given('config-file');
-  if (path === undefined) return given;
+  const path = fromFlagsOrEnvironment('config-file');
+  if (path === undefined) return fromFlagsOrEnvironment;
   const text = await readText(pathSeenBy(folder, path));
   return (name) => new RegExp(`^[^#\\n]*\\b${name}["']?\\s*:\\s*["']?([^"'#\\n]+)`, 'm').exec(text)?.[1];
 }

@@ -47,8 +47,8 @@ export async function readMemberDisk(
   if (local === undefined) return undefined;
   const mounts = readMounts();
   const processes = await processesNamed([name], local.processes);
-  const open = (await Promise.all(processes.map(readFolders))).find((folders) => folders !== undefined);
-  if (open !== undefined) return await measure(open, mounts);
+  const openFolders = (await Promise.all(processes.map(readFolders))).find((folders) => folders !== undefined);
+  if (openFolders !== undefined) return await measure(openFolders, mounts);
 
   const recorded = (currentDiskRecord().members ?? []).filter(
     (member) => (member.name ?? name) === name && member.clientPorts.includes(local.port),
@@ -58,10 +58,10 @@ export async function readMemberDisk(
   // paths: they may be inside a container, or pass through a symlink in an inaccessible directory. In that case, first try the directories
   // that etcd-ops recorded for this member earlier.
   const isVisible = ofFlags.some(({ dataDir }) => existsSync(dataDir));
-  const named = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
+  const configured = (isVisible ? [...ofFlags, ...recorded] : [...recorded, ...ofFlags]).find((folders) =>
     isInUse(folders, mounts, locks),
   );
-  if (named !== undefined) return await measure(named, mounts);
+  if (configured !== undefined) return await measure(configured, mounts);
 
   const likely = [
     ...processes
@@ -73,14 +73,14 @@ export async function readMemberDisk(
   ];
   // etcd locks its WAL files, so use the file locks on this host to guess which disk holds the WAL. Skip /run, where other programs keep
   // their locks. That file system is so small that it would look like a nearly full disk.
-  const locked = (locks?.likelyWals ?? [])
-    .flatMap((device) => pointsOf(device, mounts).slice(0, 1))
+  const lockedMounts = (locks?.likelyWals ?? [])
+    .flatMap((device) => mountPointsOf(device, mounts).slice(0, 1))
     .filter((point) => !isWithin(point, '/run'));
-  const ofLocked = await readFolderSpaces(locked, mounts);
-  const guesses = [...(await readFolderSpaces(likely, mounts)).slice(0, 1), ...ofLocked];
+  const lockedSpaces = await readFolderSpaces(lockedMounts, mounts);
+  const guesses = [...(await readFolderSpaces(likely, mounts)).slice(0, 1), ...lockedSpaces];
   const [guess] = guesses.toSorted((left, right) => left.freeBytes - right.freeBytes);
-  const closed = locked.find((point) => !ofLocked.some(({ path }) => path === point));
-  return closed === undefined ? { kind: 'not-found', guess } : { kind: 'unmeasurable', path: closed, guess };
+  const unmeasured = lockedMounts.find((point) => !lockedSpaces.some(({ path }) => path === point));
+  return unmeasured === undefined ? { kind: 'not-found', guess } : { kind: 'unmeasurable', path: unmeasured, guess };
 }
 
 function foldersOfFlags(flags: ReadonlyMap<string, string>): EtcdFolders[] {
@@ -108,7 +108,7 @@ async function readFreeBytes(directory: string, mounts: Mount[]): Promise<number
   const device = mountAt(resolveLinks(directory), mounts)?.device;
   const parents = parentsOf(resolveLinks(directory)).filter((path) => mountAt(path, mounts)?.device === device);
   // If the path goes through /proc, do not try its parent directories, because they are unrelated to the real location.
-  const others = isWithin(directory, '/proc') ? [] : [...parents, ...pointsOf(device, mounts)];
+  const others = isWithin(directory, '/proc') ? [] : [...parents, ...mountPointsOf(device, mounts)];
   for (const path of [directory, ...others]) {
     try {
       const { freeBytes } = await readFreeSpace(path);
@@ -125,6 +125,6 @@ function parentsOf(path: string): string[] {
 }
 
 /** Returns the mount points of a file system that are not hidden by another mount. */
-function pointsOf(device: string | undefined, mounts: Mount[]): string[] {
+function mountPointsOf(device: string | undefined, mounts: Mount[]): string[] {
   return mounts.filter((one) => one.device === device && mountAt(one.point, mounts) === one).map(({ point }) => point);
 }

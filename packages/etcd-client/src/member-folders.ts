@@ -39,8 +39,8 @@ export async function findLocalMembers(names: readonly string[]): Promise<Member
 export async function processesNamed(names: readonly string[], all: readonly EtcdProcess[]): Promise<EtcdProcess[]> {
   const named = all.filter(({ name }) => name === undefined || names.includes(name));
   const folders = ['/proc/self', ...named.map(({ folder }) => folder)];
-  const [own, ...networks] = await Promise.all(folders.map((folder) => targetOf(`${folder}/ns/net`)));
-  return networks.includes(own!) ? named.filter((_, index) => networks[index] === own) : named;
+  const [ownNetwork, ...networks] = await Promise.all(folders.map((folder) => targetOf(`${folder}/ns/net`)));
+  return networks.includes(ownNetwork!) ? named.filter((_, index) => networks[index] === ownNetwork) : named;
 }
 
 export async function readFolders({ folder }: EtcdProcess): Promise<EtcdFolders | undefined> {
@@ -69,14 +69,16 @@ function dataDirOf(database: string): string {
  * file system that this process can see is tried too.
  */
 async function findFromHere(link: string, path: string, pid: string): Promise<string | undefined> {
-  const theirs = mountAt(path, readMounts(pid));
-  const inFileSystem = theirs === undefined ? path : join(theirs.root, relative(theirs.point, path));
+  const theirMount = mountAt(path, readMounts(pid));
+  const inFileSystem = theirMount === undefined ? path : join(theirMount.root, relative(theirMount.point, path));
   const translated = readMounts()
-    .filter(({ device, root }) => device === theirs?.device && isWithin(inFileSystem, root))
+    .filter(({ device, root }) => device === theirMount?.device && isWithin(inFileSystem, root))
     .map(({ point, root }) => join(point, relative(root, inFileSystem)));
   const candidates = [path, ...translated];
-  const [open, ...files] = await Promise.all([link, ...candidates].map((one) => stat(one).catch(() => undefined)));
-  return open && candidates.find((_, index) => files[index]?.dev === open.dev && files[index].ino === open.ino);
+  const [openFile, ...files] = await Promise.all([link, ...candidates].map((one) => stat(one).catch(() => undefined)));
+  return (
+    openFile && candidates.find((_, index) => files[index]?.dev === openFile.dev && files[index].ino === openFile.ino)
+  );
 }
 
 function targetOf(link: string): Promise<string> {

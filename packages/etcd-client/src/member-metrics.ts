@@ -2,9 +2,7 @@ import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import { findLocalMetricsUrls } from './local-metrics-urls.ts';
 
-/**
- * Matches the metric with the backend quota. Every etcd version has this metric, whereas the Status response has the quota only since 3.6.
- */
+/** Matches the metric with the backend quota. Every etcd version has it, whereas the Status response has the quota only since 3.6. */
 const QUOTA = /^etcd_server_quota_backend_bytes (\S+)$/m;
 const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
 /**
@@ -46,7 +44,7 @@ export async function countOpenCalls(
   if (!SERVER_ID.test(metrics)) return undefined;
   const counters = new RegExp(`^grpc_server_(started|handled)_total\\{.*grpc_method="${method}".*\\} (\\S+)$`, 'gm');
   return [...metrics.matchAll(counters)].reduce(
-    (open, [, end, count]) => open + (end === 'started' ? 1 : -1) * Number(count),
+    (open, [, counter, count]) => open + (counter === 'started' ? 1 : -1) * Number(count),
     0,
   );
 }

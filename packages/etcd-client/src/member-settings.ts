@@ -78,19 +78,19 @@ export async function readMemberSettings(
   access: { tls?: EtcdTlsAccess | undefined },
   status?: Pick<MemberStatus, 'quotaBytes' | 'memberId'>,
 ): Promise<MemberSettings> {
-  const [quota, words] = await Promise.all([
+  const [quota, args] = await Promise.all([
     readMemberQuota(endpoint, access, status),
     readCommandLine(endpoint, access.tls),
   ]);
-  const settings = tuningFlags(words);
+  const settings = tuningFlags(args);
   if (quota.isQuotaOff === true) settings['quota-backend-bytes'] = '-1';
   if (quota.quotaBytes !== undefined) settings['quota-backend-bytes'] = String(quota.quotaBytes);
   return Object.keys(settings).length === 0 ? quota : { ...quota, settings };
 }
 
 /** Picks the tuning flags from the arguments of etcd. */
-export function tuningFlags(words: readonly string[]): Record<string, string> {
-  return Object.fromEntries([...flagsOf(words)].filter(([name, value]) => TUNING_FLAGS.has(name) && VALUE.test(value)));
+export function tuningFlags(args: readonly string[]): Record<string, string> {
+  return Object.fromEntries([...flagsOf(args)].filter(([name, value]) => TUNING_FLAGS.has(name) && VALUE.test(value)));
 }
 
 /** Reads the flags on a running member's command line. The result is empty if the member does not expose them. Values may be secret. */
@@ -99,15 +99,15 @@ export async function readMemberFlags(endpoint: string, tls: EtcdTlsAccess | und
 }
 
 /** Parses arguments as Go's `flag` package does: with one or two dashes, and with the value after `=` or as the next argument. */
-function flagsOf(words: readonly string[]): Map<string, string> {
+function flagsOf(args: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>();
-  for (const [index, word] of words.entries()) {
-    const [, name, inline] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s.exec(word) ?? [];
+  for (const [index, arg] of args.entries()) {
+    const [, name, inline] = /^--?([a-z][a-z0-9-]*)(?:=(.*))?$/s.exec(arg) ?? [];
     if (name === undefined) continue;
     // With a configuration file, etcd ignores all other flags.
     if (name === 'config-file' && inline !== '') return new Map();
     const isSwitch = SWITCHES.includes(name) || /(?:cert-auth|auto-tls)$/.test(name);
-    const value = inline ?? (isSwitch ? 'true' : words[index + 1]);
+    const value = inline ?? (isSwitch ? 'true' : args[index + 1]);
     if (value !== undefined) flags.set(name, value);
   }
   return flags;
@@ -117,8 +117,8 @@ async function readCommandLine(endpoint: string, tls: EtcdTlsAccess | undefined)
   try {
     const body = await getFromEtcd({ endpoint, tls, path: '/debug/vars' }, bodyOf);
     // Only this line is parsed, because etcd's other expvar values are not always valid JSON.
-    const words: unknown = JSON.parse(/^"cmdline": (\[.*\]),?$/m.exec(body)?.[1] ?? '[]');
-    return Array.isArray(words) ? words.slice(1).map(String) : [];
+    const args: unknown = JSON.parse(/^"cmdline": (\[.*\]),?$/m.exec(body)?.[1] ?? '[]');
+    return Array.isArray(args) ? args.slice(1).map(String) : [];
   } catch {
     return [];
   }

@@ -7,8 +7,8 @@ import { prefixRange } from '@etcd-ops/core';
 export class PageScope {
   /** The exclusive range end for the next request, or undefined for no end. */
   to: Uint8Array | undefined;
-  readonly #whole: Uint8Array | undefined;
-  #last: Uint8Array = new Uint8Array(0);
+  readonly #rangeEnd: Uint8Array | undefined;
+  #lastKey: Uint8Array = new Uint8Array(0);
   /**
    * Each request is limited to a prefix of the last key that was read. This is the length of that prefix in bytes. 0 means that the whole
    * range is requested.
@@ -18,13 +18,13 @@ export class PageScope {
 
   constructor(to: Uint8Array | undefined) {
     this.to = to;
-    this.#whole = to;
+    this.#rangeEnd = to;
   }
 
   narrow(first: Uint8Array, last: Uint8Array): void {
-    this.#last = last;
+    this.#lastKey = last;
     this.#step = 1;
-    this.#set(commonLength(first, last) + 1);
+    this.#setDepth(commonLength(first, last) + 1);
   }
 
   /** Moves on to the keys after the prefix to which the requests were limited. Returns false at the end of the whole range. */
@@ -33,15 +33,15 @@ export class PageScope {
     // Shorten the prefix in growing steps while no keys are found. Long keys share many bytes, so steps of one byte would take many
     // requests.
     if (!wasEmpty) this.#step = 1;
-    this.#set(this.#depth - this.#step);
+    this.#setDepth(this.#depth - this.#step);
     this.#step *= 2;
     return true;
   }
 
-  #set(depth: number): void {
-    const end = depth <= 0 ? undefined : prefixRange(this.#last.subarray(0, depth)).to;
-    const isWhole = end === undefined || (this.#whole !== undefined && Buffer.compare(end, this.#whole) >= 0);
-    this.to = isWhole ? this.#whole : end;
+  #setDepth(depth: number): void {
+    const end = depth <= 0 ? undefined : prefixRange(this.#lastKey.subarray(0, depth)).to;
+    const isWhole = end === undefined || (this.#rangeEnd !== undefined && Buffer.compare(end, this.#rangeEnd) >= 0);
+    this.to = isWhole ? this.#rangeEnd : end;
     this.#depth = isWhole ? 0 : depth;
   }
 }

@@ -15,9 +15,7 @@ export const SNAPSHOT_METHOD: RpcMethod = { service: 'Maintenance', name: 'Snaps
 const BLOCK_BYTES = 1024 * 1024;
 /** The first block is small and delivered at once, so that the caller knows when the snapshot began. */
 const FIRST_BLOCK_BYTES = 32 * 1024;
-/**
- * Maximum number of queued blocks. The queue lets reading continue while the consumer writes. When it is full, flow control pauses etcd.
- */
+/** Maximum number of queued blocks. The queue lets reading continue while the consumer writes. When it is full, etcd is paused. */
 const QUEUE_BLOCKS_MAX = 3;
 const TRAILER_BYTES = 32;
 
@@ -40,7 +38,7 @@ export class SnapshotBlocks {
   readonly #queue: Buffer[] = [];
   readonly #free: Buffer[] = [];
   /** The block that the caller is currently using. Its buffer can be reused once the caller requests the next block. */
-  #given: Buffer | undefined;
+  #blockInUse: Buffer | undefined;
   #block: Buffer = Buffer.allocUnsafeSlow(FIRST_BLOCK_BYTES);
   #filled = 0;
   #paused = false;
@@ -76,6 +74,7 @@ export class SnapshotBlocks {
 
   /** True if the snapshot is complete: etcd has reported that no bytes remain, and its last message was the snapshot's hash. */
   get isWhole(): boolean {
+    // A database file is a multiple of 512 bytes long, so the remainder is the hash. etcd makes the same check.
     const { betweenMessages, remainingBytes, lastBlobBytes, blobBytes } = this.#scanner;
     return (
       betweenMessages && remainingBytes === 0 && lastBlobBytes === TRAILER_BYTES && blobBytes % 512 === TRAILER_BYTES
@@ -87,12 +86,12 @@ export class SnapshotBlocks {
    * @throws EtcdOpsError ETCD_FAILED or LIMIT_EXCEEDED if the data is not a valid snapshot stream.
    */
   async next(): Promise<Buffer | undefined> {
-    if (this.#recycle && this.#given?.length === BLOCK_BYTES) this.#free.push(this.#given);
-    this.#given = undefined;
+    if (this.#recycle && this.#blockInUse?.length === BLOCK_BYTES) this.#free.push(this.#blockInUse);
+    this.#blockInUse = undefined;
     for (;;) {
       const block = this.#queue.shift();
       if (block !== undefined) {
-        this.#given = block;
+        this.#blockInUse = block;
         this.#resume();
         return block;
       }
@@ -126,7 +125,7 @@ export class SnapshotBlocks {
     try {
       this.#scanner.push(chunk);
     } catch (error) {
-      this.#failure = named(error, this.#connection.endpoint);
+      this.#failure = withEndpoint(error, this.#connection.endpoint);
       this.#call.cancel();
       return;
     }
@@ -170,7 +169,7 @@ export class SnapshotBlocks {
   }
 }
 
-function named(error: unknown, endpoint: string): EtcdOpsError {
+function withEndpoint(error: unknown, endpoint: string): EtcdOpsError {
   const code = isEtcdOpsError(error) ? error.code : 'ETCD_FAILED';
   return EtcdOpsError.relayed(code, { message: `Snapshot at ${endpoint}: ${describeError(error)}`, cause: error });
 }

@@ -84,9 +84,7 @@ export async function membersInMajority(
   return [...byHash.values()].find(({ length }) => length >= majority) ?? [];
 }
 
-/**
- * Explains why none of the responding members may serve a snapshot. Returns undefined if the members' roles and alarms do not explain it.
- */
+/** Explains why none of the responding members may serve a snapshot. Returns undefined if their roles and alarms do not explain it. */
 export function whyNoneMayServe(
   reached: readonly SnapshotCandidate[],
   alarms: readonly EtcdAlarm[],

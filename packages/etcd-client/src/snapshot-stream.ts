@@ -30,7 +30,7 @@ export async function* snapshotStream(
   connection: EtcdConnection,
   { signal, silenceTimeoutMs = SNAPSHOT_SILENCE_DEFAULT_MS, recycle = false }: SnapshotOptions,
 ): AsyncGenerator<Buffer, void, void> {
-  for (let login = 0; ; login++) {
+  for (let attempt = 0; ; attempt++) {
     const token = await connection.token(signal, SNAPSHOT_METHOD);
     if (signal?.aborted === true) {
       throw connection.failure(SNAPSHOT_METHOD, { code: status.CANCELLED, details: 'cancelled here' }, signal);
@@ -55,7 +55,7 @@ export async function* snapshotStream(
       });
     }
     if (hasBegun) throw connection.failure(SNAPSHOT_METHOD, outcome!, signal);
-    if (login > 0 || !connection.needsLogin(outcome!, token)) {
+    if (attempt > 0 || !connection.needsLogin(outcome!, token)) {
       throw await connection.explained(SNAPSHOT_METHOD, outcome!, signal);
     }
   }

@@ -5,9 +5,7 @@ import type { CallStatus } from './grpc/etcd-failure.ts';
 
 export const WATCH_METHOD: RpcMethod = { service: 'Watch', name: 'Watch' };
 
-/**
- * Matches the errors of grpc-go for a message above the server's limit (`SendMsg` in stream.go), and above 4 GiB (`encode` in rpc_util.go).
- */
+/** Matches grpc-go's errors for a message above the server's limit (`SendMsg`, stream.go) or above 4 GiB (`encode`, rpc_util.go). */
 const TOO_LARGE_TO_SEND = /trying to send message larger than max|grpc: message too large/;
 
 export type WatchEnd =

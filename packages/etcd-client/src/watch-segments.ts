@@ -37,8 +37,7 @@ export class SegmentedWatch {
   readonly #queue: SegmentQueue;
   readonly #scanner: WatchScanner;
   readonly #clip = { first: 0, last: 0, rows: 0 };
-  /** The metadata of a partly received response. */
-  #begun: WatchPeek | undefined;
+  #partialResponse: WatchPeek | undefined;
   readonly #closing = Promise.withResolvers<WatchEnd>();
   #call: MessageCall | undefined;
   #silenceTimer: ResponseTimer | undefined;
@@ -157,9 +156,9 @@ export class SegmentedWatch {
     try {
       // A large response is read in parts. etcd writes the protobuf fields in the order of their numbers, so the watch ID is always in the
       // first part.
-      const peek = { ...peekWatchResponse(message, this.#begun), fragment: isPart };
-      this.#begun = isPart ? peek : undefined;
-      this.#note(peek);
+      const peek = { ...peekWatchResponse(message, this.#partialResponse), fragment: isPart };
+      this.#partialResponse = isPart ? peek : undefined;
+      this.#handleMetadata(peek);
       if (this.#ended) return;
       // The message is copied, because it may have to wait until the earlier segments are delivered.
       const kept = peek.eventCount > 0 ? copyOf(message) : NOTHING;
@@ -170,8 +169,7 @@ export class SegmentedWatch {
     }
   }
 
-  /** Stores the metadata of a response. */
-  #note(peek: WatchPeek): void {
+  #handleMetadata(peek: WatchPeek): void {
     const { header, created, canceled, watchId, eventCount, compactRevision, cancelReason, fragment } = peek;
     const revision = header?.revision ?? 0;
     if (header !== undefined) this.#onHeader(header);
@@ -237,6 +235,7 @@ export class SegmentedWatch {
 
   #onEnd(outcome: CallStatus): void {
     if (this.#ended) return;
+    // The result is unused: the call drops a rejected token, so that the next watch logs in again.
     this.#connection.needsLogin(outcome);
     this.#end(endOfStream(this.#connection, outcome));
   }

@@ -67,8 +67,7 @@ export class Watch {
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
   #createTimer: ResponseTimer | undefined;
-  /** The metadata of a partly received response. */
-  #begun: WatchResponseFacts | undefined;
+  #partialResponse: WatchResponseFacts | undefined;
   #created = false;
   #loggedInAgain = false;
   #paused = false;
@@ -158,8 +157,8 @@ export class Watch {
   #onMessage(call: MessageCall, message: Buffer, isPart: boolean): void {
     if (this.#ended || call !== this.#call) return;
     try {
-      const facts = this.#scanner.scan(message, this.#begun);
-      this.#begun = isPart ? facts : undefined;
+      const facts = this.#scanner.scan(message, this.#partialResponse);
+      this.#partialResponse = isPart ? facts : undefined;
       if (this.#ended) return;
       if (isPart) this.#deliverPart(facts);
       else this.#deliver(facts);

@@ -124,31 +124,35 @@ export function isUnattended(lease: Lease): boolean {
 }
 
 /**
- * Returns the problems that follow if no daemon or fleet has answered. That is normal on a standby or a workstation while another host holds
+ * Returns the problems that follow if no daemon or fleet has answered. That is normal on a standby or a workstation while another host has
  * the lease.
- * @param acceptsUnused Whether a repository to which no daemon has ever written is in order.
+ * @param acceptsUnused Whether a repository to which no daemon has ever written is acceptable.
  */
 export function judgeAbsence(
   services: AbsentServices,
   leases: readonly Lease[],
   { acceptsUnused = false } = {},
 ): Absence {
-  const known = leases.length > 0 ? leases : [{ state: 'unused' } as const];
-  const own = judgeAsked(services, known);
+  const knownLeases = leases.length > 0 ? leases : [{ state: 'unused' } as const];
+  const askedProblem = judgeAsked(services, knownLeases);
   const isExpectedToAnswer = ['silent', 'fleet-silent', 'refused', 'unreachable', 'exited'].includes(services.state);
-  const isNormal = !isExpectedToAnswer && known.every(({ state }) => state === 'held');
+  const isNormal = !isExpectedToAnswer && knownLeases.every(({ state }) => state === 'held');
   // Without access to the daemon, a repository without a lease may simply be the wrong one.
   const isUnusedFine = acceptsUnused || 'failure' in services || services.state === 'changing';
-  const each = known.map((lease) =>
-    own?.id === 'no-daemon' || (lease.state === 'unused' && isUnusedFine) ? [] : judgeHolder(lease, services),
+  const perCluster = knownLeases.map((lease) =>
+    askedProblem?.id === 'no-daemon' || (lease.state === 'unused' && isUnusedFine) ? [] : judgeHolder(lease, services),
   );
-  const [first] = each[0]!;
-  const isOfAll = first !== undefined && each.every(([problem]) => problem?.id === first.id);
-  if (!isOfAll) return { problems: own === undefined ? [] : [own], ofClusters: each, isNormal };
+  const [first] = perCluster[0]!;
+  const isSharedByAll = first !== undefined && perCluster.every(([problem]) => problem?.id === first.id);
+  if (!isSharedByAll)
+    return { problems: askedProblem === undefined ? [] : [askedProblem], ofClusters: perCluster, isNormal };
   // The host of one cluster's last daemon says nothing about the other clusters.
-  const isSame = each.every(([problem]) => isDeepStrictEqual(problem!.facts, first.facts));
-  const ofAll: HealthProblem = isSame || first.id !== 'no-daemon' ? first : UNATTENDED;
-  const problems = own === undefined || own.id === 'daemon-changing' ? [ofAll] : [ofAll, own];
+  const haveSameFacts = perCluster.every(([problem]) => isDeepStrictEqual(problem!.facts, first.facts));
+  const sharedProblem: HealthProblem = haveSameFacts || first.id !== 'no-daemon' ? first : UNATTENDED;
+  const problems =
+    askedProblem === undefined || askedProblem.id === 'daemon-changing'
+      ? [sharedProblem]
+      : [sharedProblem, askedProblem];
   return { problems, ofClusters: leases.map(() => []), isNormal };
 }
 

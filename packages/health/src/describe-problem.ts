@@ -54,12 +54,12 @@ const SENDS_REQUESTS = new Set([
 
 /** Returns a function that filters the connection flags of a daemon or fleet. It keeps the flags that a suggested command accepts. */
 export function fleetReach(flags: readonly string[]): (command: readonly string[]) => string[] {
-  const isOfOps = (index: number): boolean =>
+  const isOpsFlag = (index: number): boolean =>
     [flags[index - 1], flags[index]].some((word) => word?.startsWith('--nats-ops-'));
   return ([name = '']) =>
     name === 'init' || name === 'service'
       ? []
-      : flags.filter((_, index) => SENDS_REQUESTS.has(name) || !isOfOps(index));
+      : flags.filter((_, index) => SENDS_REQUESTS.has(name) || !isOpsFlag(index));
 }
 
 /** Returns the message, advice and command for a problem. All commands, console pages, conditions and notifications show these texts. */
@@ -70,12 +70,12 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
   const { message, command } = texts;
   const omitsCommand = options.omitsCheck === true && command[0] === 'check';
   const advice = omitsCommand ? texts.advice : adviceWithLead(texts);
-  const name = cluster === undefined ? [] : ['--cluster-name', cluster];
+  const nameFlags = cluster === undefined ? [] : ['--cluster-name', cluster];
   const flagsFor = (words: readonly string[]): string[] =>
     // `inspect` reads only the path that it is given, and accepts no connection flags.
     words[0] === 'inspect'
       ? []
-      : [...(words.includes('--cluster-name') ? [] : name), ...(options.flags?.(words) ?? [])];
+      : [...(words.includes('--cluster-name') ? [] : nameFlags), ...(options.flags?.(words) ?? [])];
   const needsKey = options.lacksKey === true && id !== 'nothing-proven' && NEEDS_KEY.test(command.join(' '));
   return {
     id,

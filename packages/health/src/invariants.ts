@@ -108,9 +108,9 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
  */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
   const backups = readBackups(facts);
-  const own = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
+  const ownTruth = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
   const reported = facts.report === undefined ? 'unknown' : reportedEvidence(id, facts.report, nowMs);
-  return reported === 'no' && isReadingSuperseded(facts) ? own : combine(own, reported);
+  return reported === 'no' && isReadingSuperseded(facts) ? ownTruth : combine(ownTruth, reported);
 }
 
 /** Returns whether the services' last scan of the repository is outdated, because a full snapshot has been stored since. */
@@ -163,7 +163,7 @@ function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
   if (compared.ahead === 0) return 'yes';
   // etcd is ahead of the backups, and the store does not show since when. But the writer record may show that etcd was still at
   // the last backed-up revision. In that case, etcd has moved ahead only after the time in that record.
-  const quietMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
+  const idleSeenMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
   const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);
-  return compared.rows === 'same' && nowMs - Math.max(end.timeMs, quietMs) <= limitMs ? 'yes' : 'unknown';
+  return compared.rows === 'same' && nowMs - Math.max(end.timeMs, idleSeenMs) <= limitMs ? 'yes' : 'unknown';
 }

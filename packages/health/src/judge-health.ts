@@ -44,10 +44,10 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
   const { report } = facts;
   const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
-  const isOfChange = (one: HealthProblem): boolean =>
+  const isDueToStartOrStop = (one: HealthProblem): boolean =>
     one.id === 'not-captured' && (one.facts.failure === undefined || isLostTakeover(one.facts.failure));
   const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]).filter(
-    (one) => !(facts.isChanging === true && isOfChange(one)),
+    (one) => !(facts.isChanging === true && isDueToStartOrStop(one)),
   );
   const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);
@@ -103,22 +103,22 @@ export function liveHead({ facts }: Assessment): LiveHead | undefined {
   return { headRevision: Math.max(...heads), clusterId: facts.clusterId.toString(16) };
 }
 
-function judgeEtcd(known: HealthFacts, reported: HealthProblem[], nowMs: number): HealthProblem[] {
-  const { report, members, alertedOutage } = known;
+function judgeEtcd(facts: HealthFacts, reported: HealthProblem[], nowMs: number): HealthProblem[] {
+  const { report, members, alertedOutage } = facts;
   const watched = currentEtcd(report?.capture, nowMs);
   // Ignore the member status if etcd rejected the certificate or login, because that shows nothing about the cluster's health.
-  const asked = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
-  const endpoints = asked?.facts.endpoints ?? [];
-  if (endpoints.some(({ status }) => status !== undefined) || asked?.facts.elsewhere !== undefined) {
+  const queried = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
+  const endpoints = queried?.facts.endpoints ?? [];
+  if (endpoints.some(({ status }) => status !== undefined) || queried?.facts.elsewhere !== undefined) {
     const { problemsSince = {} } = report?.capture?.etcd ?? {};
     // The watcher's report of a split brain has only the member names of each side. Add each side's revisions and writes here.
-    const states = asked!.facts.sides?.map(outlineOf) ?? [];
-    return judgeMembers({ ...describeEtcd(asked!), problemsSince }).map((problem) =>
+    const states = queried!.facts.sides?.map(outlineOf) ?? [];
+    return judgeMembers({ ...describeEtcd(queried!), problemsSince }).map((problem) =>
       problem.id === 'split' ? { ...problem, facts: { ...problem.facts, states } } : problem,
     );
   }
   const silentSince = report?.capture?.etcd?.silentSince;
-  if (silentSince !== undefined) return [unreachable(known, silentSince)];
+  if (silentSince !== undefined) return [unreachable(facts, silentSince)];
   const problems = watched === undefined ? [] : judgeMembers(watched);
   const lostCapture = reported.find((one) => one.id === 'not-captured' && SILENCE_CODES.includes(failureCode(one)));
   const isSilent =
@@ -129,7 +129,7 @@ function judgeEtcd(known: HealthFacts, reported: HealthProblem[], nowMs: number)
     return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted } }];
   }
   if (problems.some(({ id }) => id === 'no-quorum') || !(isSilent || isLost)) return problems;
-  return [unreachable(known, lostCapture?.since)];
+  return [unreachable(facts, lostCapture?.since)];
 }
 
 /** Builds the problem `etcd-unreachable`. The services' error comes first, because it is the one that stops the backups. */
@@ -161,9 +161,7 @@ function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[
   });
 }
 
-/**
- * Adds the problems of the stored backups. They come from the repository if it was read, and otherwise from the results of the last tasks.
- */
+/** Adds the problems of the stored backups: from the repository if it was read, and otherwise from the results of the last tasks. */
 function withBackups(running: HealthProblem[], facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
   const { report, members, backups } = facts;
   if (backups === undefined) {
@@ -190,10 +188,11 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   }
   // Each deletion alarm leaves a pin in the repository. Decide which of these pins to report as alarms. The services know which of their
   // own alarms are still active. Alarms that another daemon raised are taken from the services' repository scan.
-  const inherited = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
+  const scannedPins = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
   const additional = stored.filter(
     (one) =>
-      (one.id !== 'deletion' || inherited.includes(one.facts.pin)) && !others.some((other) => isSame(one, other)),
+      (one.id !== 'deletion' || scannedPins.includes(one.facts.pin)) &&
+      !others.some((other) => isSameProblem(one, other)),
   );
   // Only the services can compare `cluster.json` with their settings.
   const differing = isReadingSuperseded(facts)
@@ -205,7 +204,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
 }
 
-/** Returns whether the repository shows that a deletion alarm has ended, which the services may have missed while another daemon was active. */
+/** Returns whether the repository shows that a deletion alarm has ended. The services may miss that while another daemon is active. */
 function wasUndoneElsewhere(
   problem: HealthProblem,
   { watchedSince = '' }: ClusterReport,
@@ -216,9 +215,7 @@ function wasUndoneElsewhere(
   return isEarlier && !alarmPins.some(({ pin }) => pin === problem.facts.pin);
 }
 
-/**
- * Returns a problem if the services cannot read a store that the caller has read. While etcd is idle, no upload fails that would show it.
- */
+/** Returns a problem if the services cannot read a store that the caller has read. While etcd is idle, no failed upload shows it. */
 function unreadByServices(report: ClusterReport, known: readonly HealthProblem[], nowMs: number): HealthProblem[] {
   const isOutdated = nowMs > Date.parse(report.repository?.expiresAt ?? '') || hasFullSinceReading(report);
   if (isOutdated || known.some((one) => ruleOf(one).group === 'storing')) return [];
@@ -235,25 +232,25 @@ function breaksInvariant(problem: HealthProblem): boolean {
   return ruleOf(problem).breaks !== undefined;
 }
 
-/**
- * Adds the problems that the restorer service found in the repository, unless a later full snapshot or test restore has made them obsolete.
- */
+/** Adds the problems that the restorer found in the repository, unless a later full snapshot or test restore has made them obsolete. */
 function withReading(
   running: HealthProblem[],
   report: ClusterReport,
   reading: NonNullable<ClusterReport['repository']>,
   nowMs: number,
 ): HealthProblem[] {
-  const isNewerThan = (kind: string): boolean => !(Date.parse(report.last[kind]?.at ?? '') > Date.parse(reading.at));
+  const isReadingNewerThan = (kind: string): boolean =>
+    !(Date.parse(report.last[kind]?.at ?? '') > Date.parse(reading.at));
   const found = problemsOfReading(report);
   const hasBackups = !found.some(({ id }) => id === 'no-backup' || id === 'store-unreadable');
   const isFullMissed = report.last['full']?.ok === true && !running.some(({ id }) => id === 'repository-gone');
   const stored = found.filter(
     (one) => (one.id !== 'no-backup' || isFullMissed) && !(breaksInvariant(one) && hasFullSinceReading(report)),
   );
-  const isCurrent = hasBackups && isNewerThan('full') && isNewerThan('verify');
+  const isCurrent = hasBackups && isReadingNewerThan('full') && isReadingNewerThan('verify');
   const all = [...running, ...stored];
-  const isNew = (one: HealthProblem, others: HealthProblem[]): boolean => !others.some((other) => isSame(one, other));
+  const isNew = (one: HealthProblem, others: HealthProblem[]): boolean =>
+    !others.some((other) => isSameProblem(one, other));
   return [
     ...running,
     ...stored.filter((one) => isNew(one, running)),
@@ -265,7 +262,7 @@ function failureCode({ facts }: HealthProblem): string {
   return ('failure' in facts ? facts.failure?.code : undefined) ?? '';
 }
 
-function isSame(one: HealthProblem, other: HealthProblem): boolean {
+function isSameProblem(one: HealthProblem, other: HealthProblem): boolean {
   if (one.id === 'task-fails' && other.id === 'task-fails') return one.facts.failure.of === other.facts.failure.of;
   if (one.id === 'deletion' && other.id === 'deletion') return one.facts.pin === other.facts.pin;
   return one.id === other.id;

@@ -27,9 +27,7 @@ const CONFIG_FILES = ['/etc/kubernetes/kubelet-config.yaml', '/var/lib/kubelet/c
  * line.
  */
 const EVICTION_FLAG = /^[^#\r\n]*?eviction-hard[= ]((?:,\s*|\\\r?\n|(?!eviction-soft)[^#\r\n])*)/gm;
-/**
- * Matches one threshold. The kubelet ignores spaces around its name and value (`LangleSeparatedMapStringString` in k8s.io/component-base).
- */
+/** Matches one threshold. The kubelet ignores spaces around its parts (`LangleSeparatedMapStringString` in k8s.io/component-base). */
 const THRESHOLD = /\b([a-z]+\.[a-zA-Z]+)\s*(?:\\?<|\\u003c)\s*([\w.%]*)/g;
 
 /** Returns the percentage of a path's disk that must stay free to avoid evictions. It is 0 if no kubelet uses that disk. */
@@ -49,10 +47,10 @@ export async function readEvictionPercent(path: string, totalBytes: number): Pro
 export async function readEvictionHard(): Promise<Thresholds | undefined> {
   const flags = FLAG_FILES.map((path) => readHostFile(path) ?? '').join('\n');
   const lists = [...flags.matchAll(EVICTION_FLAG)].map(([, list]) => list!);
-  const named = lists.flatMap((list) => [...list.matchAll(THRESHOLD)]);
+  const thresholdMatches = lists.flatMap((list) => [...list.matchAll(THRESHOLD)]);
   // An empty flag turns eviction off.
-  if (named.length > 0 || lists.some((list) => /^[\\"']*(?:[\s\]]|$)/.test(list))) {
-    return Object.fromEntries(named.map(([, signal, value]) => [signal!, value!]));
+  if (thresholdMatches.length > 0 || lists.some((list) => /^[\\"']*(?:[\s\]]|$)/.test(list))) {
+    return Object.fromEntries(thresholdMatches.map(([, signal, value]) => [signal!, value!]));
   }
   const text = CONFIG_FILES.map((path) => readHostFile(path)).find((one) => one !== undefined);
   if (text?.includes('evictionHard') !== true) return undefined;

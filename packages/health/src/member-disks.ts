@@ -39,9 +39,9 @@ export function defragBytes(inUseBytes: number, { hasGrowingWal }: { hasGrowingW
 export async function judgeMemberDisks(
   cluster: Pick<Assessment, 'members'> | undefined,
   { tls }: Pick<EtcdAccess, 'tls'>,
-  own: Pick<HostDisk, 'path' | 'reserveBytes'>,
+  stateDisk: Pick<HostDisk, 'path' | 'reserveBytes'>,
 ): Promise<JudgedDisks> {
-  if (own.reserveBytes === 0) return { problems: [], notes: [], isKnown: true };
+  if (stateDisk.reserveBytes === 0) return { problems: [], notes: [], isKnown: true };
   const members = cluster?.members ?? [];
   const [problems, notes]: [HealthProblem[], LocalizedText[]] = [[], []];
   let hasLocal = false;
@@ -52,7 +52,7 @@ export async function judgeMemberDisks(
     hasLocal = true;
     notes.push(...unmeasuredNotes(name, disk));
     for (const { path, freeBytes = Infinity, neededBytes } of needsOf(disk, status.dbInUseBytes)) {
-      if (freeBytes >= neededBytes || isSameFileSystem(path, own.path)) continue;
+      if (freeBytes >= neededBytes || isSameFileSystem(path, stateDisk.path)) continue;
       problems.push({ id: 'etcd-disk-low', facts: { host: hostname(), member: name, path, freeBytes, neededBytes } });
     }
   }

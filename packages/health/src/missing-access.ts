@@ -59,19 +59,19 @@ export function judgeAccess(
 ): MissingAccess | undefined {
   const { endpoints, isBorrowed, hasCredentials, isOtherCluster = false } = attempt;
   const failures = endpoints.flatMap(({ failure }) => failure ?? []);
-  const answers = failures.filter(({ code }) => !SILENCE_CODES.includes(code));
-  const lacking = answers.map((failure) =>
+  const nonSilentFailures = failures.filter(({ code }) => !SILENCE_CODES.includes(code));
+  const credentialErrors = nonSilentFailures.map((failure) =>
     // Without certificates, the default address is tried without TLS.
     isBorrowed && failure.facts['speaks'] === 'tls'
       ? missingCredentials('certificates')
       : findMissingCredentials(failure),
   );
   const isUnusable = failures.length === endpoints.length;
-  if (isUnusable && lacking[0] !== undefined && !lacking.includes(undefined)) {
-    return { error: lacking[0], isExpected: isBorrowed };
+  if (isUnusable && credentialErrors[0] !== undefined && !credentialErrors.includes(undefined)) {
+    return { error: credentialErrors[0], isExpected: isBorrowed };
   }
   if (!isBorrowed || ('host' in lease && lease.host === hostname())) return undefined;
-  const isSilent = isUnusable && answers.length === 0;
+  const isSilent = isUnusable && nonSilentFailures.length === 0;
   const isLoopback = endpoints.every(({ endpoint }) => dialsOwnHost(endpoint));
   if ('host' in lease && isLoopback && (isSilent || isOtherCluster)) {
     return { error: onlyOnHost(lease.host), isExpected: true };

@@ -134,7 +134,7 @@ export class ByteCall {
     });
     stream.on('data', (chunk: Buffer) => {
       if (this.#ended) return;
-      this.#freeBefore(chunk);
+      this.#freePreviousBuffer(chunk);
       this.#options.onData(chunk);
     });
     stream.on('end', () => {
@@ -153,7 +153,7 @@ export class ByteCall {
    * the buffer, and are delivered in order. So when a chunk from a new buffer arrives, the previous buffer is not needed any more. Leaving
    * these buffers to the garbage collector costs a third of the CPU time of a watch, and tens of megabytes.
    */
-  #freeBefore({ buffer }: Buffer): void {
+  #freePreviousBuffer({ buffer }: Buffer): void {
     const before = this.#readInto;
     if (before === buffer) return;
     this.#readInto = buffer;

@@ -31,10 +31,7 @@ export function credentialFor(call: string): CredentialName {
   return MAINTENANCE_CALLS.has(call) ? 'maintenance' : 'capture';
 }
 
-/**
- * Returns whether a call may need the role `root`. If etcd denies the call to the user that reads keys (`capture`), it is worth retrying as
- * the user with that role (`maintenance`).
- */
+/** Returns whether a call that etcd has denied to the `capture` user is worth retrying as the `maintenance` user. */
 export function mayNeedRoot(call: string): boolean {
   return ONCE_ROOT_CALLS.has(call);
 }

@@ -69,16 +69,16 @@ function endingHandshakes(secure: ChannelCredentials): ChannelCredentials {
   const create = secure['_createSecureConnector'].bind(secure);
   secure['_createSecureConnector'] = (...args) => {
     const connector = create(...args);
-    const shaking = new Set<Socket>();
+    const handshaking = new Set<Socket>();
     return {
       waitForReady: () => connector.waitForReady(),
       getCallCredentials: () => connector.getCallCredentials(),
       connect: (socket) => {
-        shaking.add(socket);
-        return connector.connect(socket).finally(() => shaking.delete(socket));
+        handshaking.add(socket);
+        return connector.connect(socket).finally(() => handshaking.delete(socket));
       },
       destroy: () => {
-        for (const socket of shaking) socket.destroy();
+        for (const socket of handshaking) socket.destroy();
         connector.destroy();
       },
     };

@@ -190,9 +190,9 @@ export class EtcdConnection implements Disposable {
   /** Converts a failed call to an error. If the connection failed because of TLS, the error explains the TLS problem. */
   async explained(method: RpcMethod, outcome: CallStatus, signal?: AbortSignal): Promise<EtcdOpsError> {
     const error = this.failure(method, outcome, signal);
-    const isUnknown =
+    const needsDiagnosis =
       error.code === 'ETCD_TLS' || (error.code === 'ETCD_UNREACHABLE' && !NETWORK_TEXT.test(outcome.details));
-    if (!isUnknown || this.#closed) return error;
+    if (!needsDiagnosis || this.#closed) return error;
     return (await this.#channel.diagnose(outcome.details)) ?? error;
   }
 
@@ -213,7 +213,7 @@ export class EtcdConnection implements Disposable {
    */
   #streamToShare(): MessageCall | undefined {
     const { material } = this.#channel;
-    for (const [stream, opened] of this.#streams) if (opened === material) return stream;
+    for (const [stream, openedWith] of this.#streams) if (openedWith === material) return stream;
     return undefined;
   }
 

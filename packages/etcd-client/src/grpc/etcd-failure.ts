@@ -95,9 +95,7 @@ function withoutJargon(details: string): string {
   return details.replace(/^Deadline exceeded after ([\d.]+)s\b.*$/s, 'no answer within $1 s');
 }
 
-/**
- * Explains an authentication or permission error in consistent words. etcd's own message for the same problem varies by call and version.
- */
+/** Explains an authentication or permission error in consistent words, because etcd's own message varies by call and version. */
 function refusal(callSite: CallSite, serverText: string): string | undefined {
   const { user, needs } = callSite;
   if (lacksLogin(callSite, serverText)) {

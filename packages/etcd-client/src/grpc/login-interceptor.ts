@@ -34,9 +34,9 @@ export class ClientLogin implements Disposable {
         const end = (code: status, details: string): void =>
           listener.onReceiveStatus({ code, details, metadata: new Metadata() });
         const begin = async (): Promise<void> => {
-          const found = await this.#token().catch(refusalOf);
-          if (Array.isArray(found)) return end(...found);
-          const { connection, token } = found;
+          const loginOrRefusal = await this.#token().catch(refusalOf);
+          if (Array.isArray(loginOrRefusal)) return end(...loginOrRefusal);
+          const { connection, token } = loginOrRefusal;
           // If the deadline passed during the login, report the timeout here. grpc-js has then already ended the call, and would never
           // report its status.
           if (Number(options.deadline ?? Infinity) <= Date.now()) {

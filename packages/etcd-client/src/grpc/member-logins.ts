@@ -49,21 +49,21 @@ export class MemberLogins {
    */
   async token(call: string): Promise<CallToken> {
     const name = this.#credentialFor(call);
-    let missing: unknown;
+    let passwordError: unknown;
     for (const auth of credentialsOf(this.#access, name)) {
       const login = this.#loginOf(auth);
       const isReused = login.isLoggedIn;
       try {
         const value = await login.token();
-        if (missing === undefined) this.#fallbackUsers.delete(name);
-        else this.#fallbackUsers.set(name, { user: auth.username, because: describeError(missing) });
+        if (passwordError === undefined) this.#fallbackUsers.delete(name);
+        else this.#fallbackUsers.set(name, { user: auth.username, because: describeError(passwordError) });
         return { value, login, isReused };
       } catch (error) {
         if (!isPasswordMissing(error)) throw error;
-        missing ??= error;
+        passwordError ??= error;
       }
     }
-    if (missing !== undefined) throw missing as EtcdOpsError;
+    if (passwordError !== undefined) throw passwordError as EtcdOpsError;
     return NO_TOKEN;
   }
 

@@ -42,17 +42,15 @@ export class MessageCall {
   /** Received bytes that have not been parsed yet. */
   #chunk: Buffer = NOTHING;
   #position = 0;
-  /**
-   * The progress of reading the current message. This field counts the bytes that have been read of gRPC's length prefix. The next field is
-   * the message's length, minus any parts that were already delivered. The third field counts the bytes collected so far.
-   */
+  /** The number of bytes that have been read of the current message's length prefix. */
   #prefixBytes = 0;
+  /** The length of the current message, minus any parts that were already delivered. */
   #length = 0;
-  #gathered = 0;
+  #gatheredBytes = 0;
   /** A large message is delivered in parts. This is the length of the most recently delivered part, which is still in the buffer. */
-  #delivered = 0;
+  #deliveredBytes = 0;
   #buffer: Buffer = NOTHING;
-  #wanted = false;
+  #isNextWanted = false;
   #awaitsAdmission = false;
   #reading = false;
   #paused = false;
@@ -97,7 +95,7 @@ export class MessageCall {
 
   /** Requests the next message, which is never delivered synchronously. */
   readNext(): void {
-    this.#wanted = true;
+    this.#isNextWanted = true;
     if (!this.#paused || this.#reading) return;
     this.#paused = false;
     setImmediate(() => {
@@ -120,11 +118,11 @@ export class MessageCall {
     this.#reading = true;
     try {
       while (!this.#ended && this.#position < this.#chunk.length) {
-        if (!this.#wanted || this.#awaitsAdmission) return this.#pause();
+        if (!this.#isNextWanted || this.#awaitsAdmission) return this.#pause();
         const message = this.#next();
         if (message === undefined) continue;
-        this.#wanted = false;
-        this.#options.onMessage(message, this.#delivered > 0);
+        this.#isNextWanted = false;
+        this.#options.onMessage(message, this.#deliveredBytes > 0);
       }
     } finally {
       this.#reading = false;
@@ -146,24 +144,24 @@ export class MessageCall {
   /** Continues parsing the current chunk, and returns a message or a part once it is complete. */
   #next(): Buffer | undefined {
     if (this.#prefixBytes < PREFIX_BYTES) {
-      if (!this.#prefix(this.#chunk[this.#position++]!) || !this.#isAdmitted()) return undefined;
+      if (!this.#readPrefixByte(this.#chunk[this.#position++]!) || !this.#isAdmitted()) return undefined;
     }
-    if (this.#delivered > 0) this.#dropPart();
+    if (this.#deliveredBytes > 0) this.#dropPart();
     const chunk = this.#chunk;
-    const left = this.#length - this.#gathered;
+    const left = this.#length - this.#gatheredBytes;
     const end = Math.min(this.#position + left, chunk.length);
     const start = this.#position;
     this.#position = end;
     const isWhole = end - start === left;
-    if (isWhole && this.#gathered === 0) {
+    if (isWhole && this.#gatheredBytes === 0) {
       this.#prefixBytes = 0;
       return chunk.subarray(start, end);
     }
-    this.#reserve(this.#gathered + end - start);
-    chunk.copy(this.#buffer, this.#gathered, start, end);
-    this.#gathered += end - start;
-    if (!isWhole) return this.#part();
-    this.#gathered = 0;
+    this.#reserve(this.#gatheredBytes + end - start);
+    chunk.copy(this.#buffer, this.#gatheredBytes, start, end);
+    this.#gatheredBytes += end - start;
+    if (!isWhole) return this.#nextPart();
+    this.#gatheredBytes = 0;
     this.#prefixBytes = 0;
     return this.#buffer.subarray(0, this.#length);
   }
@@ -180,23 +178,23 @@ export class MessageCall {
     return false;
   }
 
-  #part(): Buffer | undefined {
-    if (this.#gathered < (this.#options.partBytes ?? Infinity)) return undefined;
-    this.#delivered = wholeFieldsLength(this.#buffer, this.#gathered);
-    if (this.#delivered > 0) return this.#buffer.subarray(0, this.#delivered);
-    if (this.#gathered > RECEIVE_MESSAGE_BYTES_MAX) this.#refuse();
+  #nextPart(): Buffer | undefined {
+    if (this.#gatheredBytes < (this.#options.partBytes ?? Infinity)) return undefined;
+    this.#deliveredBytes = wholeFieldsLength(this.#buffer, this.#gatheredBytes);
+    if (this.#deliveredBytes > 0) return this.#buffer.subarray(0, this.#deliveredBytes);
+    if (this.#gatheredBytes > RECEIVE_MESSAGE_BYTES_MAX) this.#refuse();
     return undefined;
   }
 
   #dropPart(): void {
-    this.#buffer.copyWithin(0, this.#delivered, this.#gathered);
-    this.#gathered -= this.#delivered;
-    this.#length -= this.#delivered;
-    this.#delivered = 0;
+    this.#buffer.copyWithin(0, this.#deliveredBytes, this.#gatheredBytes);
+    this.#gatheredBytes -= this.#deliveredBytes;
+    this.#length -= this.#deliveredBytes;
+    this.#deliveredBytes = 0;
   }
 
   /** Consumes one byte of the prefix; returns true when it was the last one. */
-  #prefix(byte: number): boolean {
+  #readPrefixByte(byte: number): boolean {
     if (this.#prefixBytes++ === 0) {
       this.#length = 0;
       if (byte !== 0) {
@@ -221,7 +219,7 @@ export class MessageCall {
     if (needed <= this.#buffer.length) return;
     const bytes = Math.min(this.#length, 2 * Math.max(needed, this.#options.partBytes ?? Infinity));
     const larger = Buffer.allocUnsafeSlow(Math.ceil(bytes / BUFFER_BYTES_STEP) * BUFFER_BYTES_STEP);
-    this.#buffer.copy(larger, 0, 0, this.#gathered);
+    this.#buffer.copy(larger, 0, 0, this.#gatheredBytes);
     this.#free();
     this.#buffer = larger;
   }

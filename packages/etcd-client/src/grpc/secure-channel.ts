@@ -44,17 +44,14 @@ export class SecureChannel implements Disposable {
   #material: TlsMaterial | undefined;
   #trying = false;
   #nextTryMs = 0;
-  /**
-   * The fingerprint of the most recent version of the TLS files that failed a test connection. The next field has the fingerprint of the
-   * version whose failure was most recently reported.
-   */
-  #tried = '';
+  /** The fingerprint of the TLS files that were most recently tested. */
+  #triedFingerprint = '';
   #reportedFingerprint = '';
   #diagnosedMs = -Infinity;
   #diagnosis: Promise<EtcdOpsError | undefined> | undefined;
   #closed = false;
   /** Channels that were replaced but not closed yet. */
-  readonly #old = new Map<Channel, NodeJS.Timeout>();
+  readonly #replacedChannels = new Map<Channel, NodeJS.Timeout>();
 
   constructor(options: SecureChannelOptions) {
     this.#options = options;
@@ -65,7 +62,7 @@ export class SecureChannel implements Disposable {
   [Symbol.dispose](): void {
     this.#closed = true;
     this.#channel.close();
-    for (const old of this.#old.keys()) this.#close(old);
+    for (const old of this.#replacedChannels.keys()) this.#close(old);
   }
 
   /** The channel for the next call. */
@@ -128,11 +125,11 @@ export class SecureChannel implements Disposable {
   #checkForNewTlsFiles(): void {
     const { files, onWarning } = this.#options;
     if (files === undefined || this.#closed) return;
-    const bad = files.poll();
-    if (bad !== undefined) onWarning(bad);
+    const fileError = files.poll();
+    if (fileError !== undefined) onWarning(fileError);
     const { newest } = files;
     if (newest.fingerprint === this.#material?.fingerprint || this.#trying) return;
-    if (newest.fingerprint === this.#tried && performance.now() < this.#nextTryMs) return;
+    if (newest.fingerprint === this.#triedFingerprint && performance.now() < this.#nextTryMs) return;
     this.#trying = true;
     void this.#tryMaterial(newest).finally(() => {
       this.#trying = false;
@@ -142,7 +139,7 @@ export class SecureChannel implements Disposable {
   async #tryMaterial(material: TlsMaterial): Promise<void> {
     const { address, tls, onWarning } = this.#options;
     this.#nextTryMs = performance.now() + RETRY_PERIOD_MS;
-    this.#tried = material.fingerprint;
+    this.#triedFingerprint = material.fingerprint;
     try {
       await probeTls(address, { material, verify: tls?.insecureSkipVerify !== true });
     } catch (error) {
@@ -161,12 +158,12 @@ export class SecureChannel implements Disposable {
     const old = this.#channel;
     this.#material = material;
     this.#channel = this.#open(material);
-    this.#old.set(old, setTimeout(() => this.#close(old), CLOSED_AFTER_MS).unref());
+    this.#replacedChannels.set(old, setTimeout(() => this.#close(old), CLOSED_AFTER_MS).unref());
   }
 
   #close(old: Channel): void {
-    clearTimeout(this.#old.get(old));
-    this.#old.delete(old);
+    clearTimeout(this.#replacedChannels.get(old));
+    this.#replacedChannels.delete(old);
     old.close();
   }
 

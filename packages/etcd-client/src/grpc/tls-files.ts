@@ -38,11 +38,9 @@ export class TlsFiles {
   #signature: string;
   #newest: TlsMaterial;
   #nextPollMs: number;
-  /**
-   * The error message of the previous check, or '' if the files were usable. The message gets the prefix `told ` once it has been reported.
-   */
-  #badSeen = '';
-  #last: Poll = { kind: 'same' };
+  /** The error message of the previous check, or '' if the files were usable. It gets the prefix `told ` once it has been reported. */
+  #lastError = '';
+  #lastPoll: Poll = { kind: 'same' };
 
   /** @throws EtcdOpsError ETCD_TLS or CONFIG_INVALID naming the file that cannot be read or used. */
   constructor(tls: EtcdTlsAccess = {}, options: { now?: () => number; periodMs?: number } = {}) {
@@ -67,21 +65,21 @@ export class TlsFiles {
     const nowMs = this.#now();
     if (nowMs < this.#nextPollMs) return undefined;
     this.#nextPollMs = nowMs + this.#periodMs;
-    this.#last = this.#pollNow();
-    if (this.#last.kind !== 'bad') {
-      this.#badSeen = '';
+    this.#lastPoll = this.#pollNow();
+    if (this.#lastPoll.kind !== 'bad') {
+      this.#lastError = '';
       return undefined;
     }
-    const { error } = this.#last;
-    const before = this.#badSeen;
+    const { error } = this.#lastPoll;
+    const before = this.#lastError;
     if (before === `told ${error.message}`) return undefined;
-    this.#badSeen = before === error.message ? `told ${error.message}` : error.message;
+    this.#lastError = before === error.message ? `told ${error.message}` : error.message;
     return before === error.message ? error : undefined;
   }
 
   #pollNow(): Poll {
     const signature = this.#signatureOfFiles();
-    if (signature === this.#signature && this.#last.kind !== 'bad') return { kind: 'same' };
+    if (signature === this.#signature && this.#lastPoll.kind !== 'bad') return { kind: 'same' };
     try {
       const material = load(this.#tls);
       this.#signature = signature;

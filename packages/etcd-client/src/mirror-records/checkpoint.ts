@@ -53,9 +53,7 @@ const checkpointSchema = z.object({
    * show whether a mirror of that version is running.
    */
   givesSigns: z.literal(true).exactOptional(),
-  /**
-   * The mirror process that wrote this checkpoint. A process uses this field to tell its own transactions from those of another process.
-   */
+  /** The mirror process that wrote this checkpoint. A process uses it to tell its own transactions from those of another process. */
   writer: z.string(),
 });
 

@@ -45,12 +45,12 @@ export async function* compareSides(options: CompareOptions): AsyncGenerator<Dif
  */
 export async function* comparePages(options: CompareOptions): AsyncGenerator<Difference[], void, undefined> {
   const { isSameLease = () => true, onKey } = options;
-  const left = new PageCursor(sourcePages(options));
-  const right = new PageCursor(targetPages(options));
-  while ((await Promise.all([left.fill(), right.fill()])).some((hasMore) => hasMore)) {
+  const sourceCursor = new PageCursor(sourcePages(options));
+  const targetCursor = new PageCursor(targetPages(options));
+  while ((await Promise.all([sourceCursor.fill(), targetCursor.fill()])).some((hasMore) => hasMore)) {
     const differences: Difference[] = [];
-    while (left.isKnown && right.isKnown) {
-      const [sourceKey, targetKey] = [left.current, right.current];
+    while (sourceCursor.isKnown && targetCursor.isKnown) {
+      const [sourceKey, targetKey] = [sourceCursor.current, targetCursor.current];
       if (sourceKey === undefined && targetKey === undefined) break;
       onKey?.();
       const order = sourceKey === undefined ? 1 : targetKey === undefined ? -1 : sourceKey.key.compare(targetKey.key);
@@ -58,14 +58,13 @@ export async function* comparePages(options: CompareOptions): AsyncGenerator<Dif
       else if (order < 0) differences.push({ ...sourceKey!, kind: 'missing' });
       else if (!sourceKey!.value.equals(targetKey!.value)) differences.push({ ...sourceKey!, kind: 'value' });
       else if (!isSameLease(sourceKey!.lease, targetKey!.lease)) differences.push({ ...sourceKey!, kind: 'lease' });
-      if (order <= 0) left.advance();
-      if (order >= 0) right.advance();
+      if (order <= 0) sourceCursor.advance();
+      if (order >= 0) targetCursor.advance();
     }
     if (differences.length > 0) yield differences;
   }
 }
 
-/** A position in a sequence of pages. */
 class PageCursor<Item> {
   readonly #pages: AsyncIterator<Item[]>;
   #page: Item[] = [];

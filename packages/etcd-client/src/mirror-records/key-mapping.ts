@@ -1,9 +1,7 @@
 import { EtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
 
-/**
- * The prefix of the keys in which mirrors keep their checkpoints, instructions and lease records. These keys are never copied or compared.
- */
+/** The prefix of the keys in which mirrors keep their checkpoints, instructions and lease records. They are never copied or compared. */
 export const MIRRORS_PREFIX = '/etcd-ops/mirror/';
 const RESERVED = Buffer.from(MIRRORS_PREFIX);
 

@@ -4,10 +4,7 @@ import { mayHaveSkipped, skipsOn } from './skips.ts';
 
 type Position = Pick<Checkpoint, 'revision' | 'source'>;
 
-/**
- * Returns whether the target has reached or passed the revision at which the mirror is to be promoted. A promotion ends the mirror and
- * hands the target over to its clients.
- */
+/** Returns whether the target has reached or passed the revision at which the mirror is to be promoted. */
 export function hasReachedEnd({ promoteAt, promoteTimeline }: StoredRequests, { revision, source }: Position): boolean {
   if (typeof promoteAt !== 'number') return false;
   const timeline = promoteTimeline ?? source.timeline;

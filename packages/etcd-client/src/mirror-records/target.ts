@@ -54,7 +54,7 @@ export class MirrorTarget {
   #requestsRevision = 0;
   #othersRevision = 0;
   /** The keys of transactions whose outcome is unknown. They are kept until the next successful write passes them to `onWritten`. */
-  readonly #unsure: Uint8Array[] = [];
+  readonly #unconfirmedKeys: Uint8Array[] = [];
 
   constructor(keys: EtcdKeys, options: TargetOptions) {
     this.#keys = keys;
@@ -101,11 +101,11 @@ export class MirrorTarget {
   /** Reads the checkpoint and the instructions, and returns the target's revision. */
   async load(): Promise<number> {
     const { name } = this.#options;
-    const [position, wanted] = [checkpointKey(name), requestsKey(name)];
-    const { found, revision, clusterId } = await this.#retry(() => this.#keys.readTogether([position, wanted]));
+    const [ofCheckpoint, ofRequests] = [checkpointKey(name), requestsKey(name)];
+    const { found, revision, clusterId } = await this.#retry(() => this.#keys.readTogether([ofCheckpoint, ofRequests]));
     this.#clusterId = clusterId;
-    const checkpoint = found.find(({ key }) => key.equals(position));
-    const requests = found.find(({ key }) => key.equals(wanted));
+    const checkpoint = found.find(({ key }) => key.equals(ofCheckpoint));
+    const requests = found.find(({ key }) => key.equals(ofRequests));
     this.#checkpoint = checkpoint && decodeCheckpoint(checkpoint.key, checkpoint.value);
     this.#id = this.#checkpoint?.id ?? this.#id;
     this.#checkpointRevision = checkpoint?.modRevision ?? 0;
@@ -125,10 +125,12 @@ export class MirrorTarget {
    */
   async hasChanged(): Promise<boolean> {
     const { name } = this.#options;
-    const [position, wanted] = [checkpointKey(name), requestsKey(name)];
-    const { found } = await this.#retry(() => this.#keys.readTogether([position, wanted]));
-    const at = (key: Buffer): number => found.find((one) => one.key.equals(key))?.modRevision ?? 0;
-    return at(position) !== this.#checkpointRevision || at(wanted) !== this.#requestsRevision;
+    const [ofCheckpoint, ofRequests] = [checkpointKey(name), requestsKey(name)];
+    const { found } = await this.#retry(() => this.#keys.readTogether([ofCheckpoint, ofRequests]));
+    const modRevisionOf = (key: Buffer): number => found.find((one) => one.key.equals(key))?.modRevision ?? 0;
+    return (
+      modRevisionOf(ofCheckpoint) !== this.#checkpointRevision || modRevisionOf(ofRequests) !== this.#requestsRevision
+    );
   }
 
   /**
@@ -142,9 +144,7 @@ export class MirrorTarget {
     return decodeCheckpoint(key, found.value).writer !== this.#writer;
   }
 
-  /**
-   * Returns whether a key read from the source is this target's own checkpoint, which means that source and target are the same cluster.
-   */
+  /** Returns whether a key read from the source is this target's own checkpoint, which means that both are the same cluster. */
   isOwnCheckpoint(key: Uint8Array, value: Uint8Array): boolean {
     if (!checkpointKey(this.#options.name).equals(key)) return false;
     return Buffer.from(value).includes(`"id":"${this.#id}"`);
@@ -192,8 +192,8 @@ export class MirrorTarget {
     const guards = this.#guards();
     return await this.#retry(async (_, attempt) => {
       const { outcome, revision } = await this.#keys.write(guards, writes);
-      if (attempt > 1) this.#unsure.push(...writes.map(({ key }) => key));
-      if (outcome === 'done') this.#options.onWritten?.(revision, this.#unsure.splice(0));
+      if (attempt > 1) this.#unconfirmedKeys.push(...writes.map(({ key }) => key));
+      if (outcome === 'done') this.#options.onWritten?.(revision, this.#unconfirmedKeys.splice(0));
       return { outcome: outcome === 'conflict' ? 'changed' : outcome, revision };
     });
   }
@@ -213,9 +213,7 @@ export class MirrorTarget {
     return 'done';
   }
 
-  /**
-   * Returns the mirror's checkpoint at the time of the last `writeRequests`. From there on, the mirror has followed those requests.
-   */
+  /** Returns the mirror's checkpoint at the time of the last `writeRequests`. From there on, the mirror has followed those requests. */
   async checkpointAtRequest(): Promise<Checkpoint | undefined> {
     const key = checkpointKey(this.#options.name);
     for await (const page of this.#keys.scan(key, { revision: this.#requestsRevision })) {

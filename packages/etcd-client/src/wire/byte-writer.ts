@@ -6,8 +6,8 @@ export class ByteWriter {
 
   /** A varint field. Negative values are int64 and take 10 bytes. */
   integer(field: number, value: number | bigint | boolean): this {
-    const whole = BigInt.asUintN(64, BigInt(value));
-    if (whole !== 0n) this.#parts.push(encodeVarint(BigInt((field << 3) | WIRE_VARINT)), encodeVarint(whole));
+    const unsigned = BigInt.asUintN(64, BigInt(value));
+    if (unsigned !== 0n) this.#parts.push(encodeVarint(BigInt((field << 3) | WIRE_VARINT)), encodeVarint(unsigned));
     return this;
   }
 

@@ -35,9 +35,7 @@ export interface KeyWrite {
  */
 const OPERATION_BYTES_MAX = 6 * FIELD_BYTES_MAX;
 
-/**
- * Encodes a transaction that makes all writes, provided that each key in `guards` is at its given revision. Otherwise it writes nothing.
- */
+/** Encodes a transaction that makes all writes if each key in `guards` is at its given revision. Otherwise it writes nothing. */
 export function encodeGuardedWrites(guards: readonly KeyGuard[], writes: readonly KeyWrite[]): Buffer {
   let capacity = 0;
   for (const { key } of guards) capacity += key.length + OPERATION_BYTES_MAX;

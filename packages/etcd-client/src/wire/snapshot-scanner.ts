@@ -22,7 +22,7 @@ type Step = 'flag' | 'messageLength' | 'tag' | 'varint' | 'fieldLength';
  * only numbers are kept.
  */
 export class SnapshotScanner {
-  /** The field `remaining_bytes` of the newest SnapshotResponse. The next property has the size of that response's `blob`. */
+  /** The field `remaining_bytes` of the newest SnapshotResponse. `lastBlobBytes` is the size of that response's `blob`. */
   remainingBytes = -1;
   lastBlobBytes = 0;
   /** The total bytes of snapshot data (`blob` fields) received so far. */
@@ -35,8 +35,8 @@ export class SnapshotScanner {
   #digits = 0;
   #field = 0;
   #messageLeft = 0;
-  /** Remaining bytes of a field that is skipped. */
-  #passing = 0;
+  /** The remaining bytes of the current field, which are passed on (a blob) or skipped. */
+  #fieldLeft = 0;
   #inBlob = false;
   #blobSeen = false;
 
@@ -54,21 +54,21 @@ export class SnapshotScanner {
   push(chunk: Buffer): void {
     let position = 0;
     while (position < chunk.length) {
-      if (this.#passing > 0) position = this.#pass(chunk, position);
+      if (this.#fieldLeft > 0) position = this.#pass(chunk, position);
       else this.#byte(chunk[position++]!);
     }
   }
 
   #pass(chunk: Buffer, start: number): number {
-    const end = Math.min(start + this.#passing, chunk.length);
+    const end = Math.min(start + this.#fieldLeft, chunk.length);
     const length = end - start;
-    this.#passing -= length;
+    this.#fieldLeft -= length;
     this.#messageLeft -= length;
     if (this.#inBlob) {
       this.blobBytes += length;
       this.#onBlob(chunk, start, end);
     }
-    if (this.#passing === 0) this.#fieldEnd();
+    if (this.#fieldLeft === 0) this.#fieldEnd();
     return end;
   }
 
@@ -179,7 +179,7 @@ export class SnapshotScanner {
       this.lastBlobBytes = length;
     }
     this.#inBlob = isBlob;
-    this.#passing = length;
+    this.#fieldLeft = length;
     if (length === 0) this.#fieldEnd();
   }
 

@@ -121,7 +121,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const end = ranges.at(-1);
   const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const { proven } = proofs;
-  const [chain, found, standbys, clockSkew] = await Promise.all([
+  const [chain, clusterRecord, standbys, clockSkew] = await Promise.all([
     readNewestChain(store, inventory, { identities: (decryption ?? writer)?.identities, signal }),
     findClusterRecord(store, inventory.cluster, signal),
     findStandbys(store, inventory, signal),
@@ -130,14 +130,14 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const facts: BackupFacts = {
     chain,
     lastStored: findLastStored(inventory, proofs, nowMs),
-    record: found === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : found,
-    recipients: writer?.recipients ?? (await readRecordedRecipients(found)),
-    differingHost: recordDiffers(found, writer?.recipients) ? hostname() : undefined,
+    record: clusterRecord === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : clusterRecord,
+    recipients: writer?.recipients ?? (await readRecordedRecipients(clusterRecord)),
+    differingHost: recordDiffers(clusterRecord, writer?.recipients) ? hostname() : undefined,
     end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
     gaps: gaps(inventory, nowMs)
       .filter((gap) => gap.timeline === timeline?.timeline || isRecorded(gap, inventory))
-      .map(({ timeline: own, after, before }) => {
-        if (own !== timeline?.timeline) return { timeline: own, after, before };
+      .map(({ timeline: gapTimeline, after, before }) => {
+        if (gapTimeline !== timeline?.timeline) return { timeline: gapTimeline, after, before };
         const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
         return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
       }),
@@ -149,19 +149,19 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     lost: lostStates(inventory),
     dispute: findDispute(inventory),
     deadStandbys: standbys.dead,
-    differingStandbys: findDifferingStandbys(standbys, found),
+    differingStandbys: findDifferingStandbys(standbys, clusterRecord),
     clockSkew,
     future,
     refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
     alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),
   };
   if (newest === undefined) return facts;
-  const open = facts.alarmPins.filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS);
-  if (naming !== undefined && open.length > 0) {
+  const openAlarms = facts.alarmPins.filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS);
+  if (naming !== undefined && openAlarms.length > 0) {
     // The module is loaded on demand, because its Kubernetes tables would slow down every run of `status`.
     const { nameAlarms } = await import('./name-alarms.ts');
-    const named = await nameAlarms(open, { store, inventory, identities: await naming.identities() });
-    facts.alarmPins = [...facts.alarmPins.filter((one) => !open.includes(one)), ...named];
+    const named = await nameAlarms(openAlarms, { store, inventory, identities: await naming.identities() });
+    facts.alarmPins = [...facts.alarmPins.filter((one) => !openAlarms.includes(one)), ...named];
   }
   const { key, revision, bytes, manifest } = newest.full;
   facts.newestFull = { key, revision, bytes, timeMs: newest.timeMs, clusterId: manifest.clusterId };
@@ -205,8 +205,8 @@ export function withStoredEnd(
 ): BackupFacts {
   const { chain, later } = facts;
   if (stored === undefined || chain === undefined || later !== undefined) return facts;
-  const isShort = (stored.timeline - chain.timeline || stored.revision - chain.revision) > 0;
-  return isShort
+  const endsEarlier = (stored.timeline - chain.timeline || stored.revision - chain.revision) > 0;
+  return endsEarlier
     ? { ...facts, later: `revision ${stored.revision} of timeline ${stored.timeline} is missing from the store` }
     : facts;
 }

@@ -3,7 +3,7 @@ import { parseObjectKey, restorableRanges, without, type Inventory, type Restora
 
 /** Determines what can still be restored without the objects that `verify` or another job has found damaged. */
 export function assessDamage(inventory: Inventory, keys: readonly string[]): FoundDamage | undefined {
-  const rest = without(inventory, new Set(keys));
+  const undamaged = without(inventory, new Set(keys));
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const objects = inventory.timelines.flatMap((timeline) => [
     ...timeline.deltas.map((delta) => ({ ...delta, revision: delta.last, timeMs: 0 })),
@@ -15,15 +15,15 @@ export function assessDamage(inventory: Inventory, keys: readonly string[]): Fou
   const index = ordered.findLastIndex((object) => keys.includes(object.key));
   const key = ordered[index]?.key ?? keys[0];
   if (key === undefined) return undefined;
-  const [before, left] = [restorableRanges(inventory), restorableRanges(rest)];
-  const lost = before.flatMap((range) => missingParts(range, left));
-  const [end, leftEnd, parsed] = [before.at(-1), left.at(-1), parseObjectKey(key)];
-  const isCurrent = leftEnd?.timeline === end?.timeline && leftEnd?.to === end?.to;
+  const [before, remaining] = [restorableRanges(inventory), restorableRanges(undamaged)];
+  const lost = before.flatMap((range) => missingParts(range, remaining));
+  const [end, remainingEnd, parsed] = [before.at(-1), remaining.at(-1), parseObjectKey(key)];
+  const isCurrent = remainingEnd?.timeline === end?.timeline && remainingEnd?.to === end?.to;
   return {
     count: keys.length,
     key,
     fullAt: parsed?.kind === 'full' ? new Date(parsed.createdAtMs).toISOString() : undefined,
-    newest: leftEnd && { revision: leftEnd.to, isCurrent },
+    newest: remainingEnd && { revision: remainingEnd.to, isCurrent },
     lost: lost.length === 0 ? undefined : { ...lost.at(-1)!, ranges: lost.length },
     hasLaterFull: index >= 0 && ordered.slice(index + 1).some((later) => fulls.some((full) => full.key === later.key)),
   };

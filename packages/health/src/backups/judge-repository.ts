@@ -15,9 +15,7 @@ import type { BackupFacts } from './backup-facts.ts';
 import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from '../health-limits.ts';
 import type { HealthProblem } from '../problems/problem.ts';
 
-/**
- * The largest clock error that S3 accepts. If this host's clock is slow, another host's test restore can be dated this far in the future.
- */
+/** The largest clock error that S3 accepts. If this host's clock is slow, another host's test restore can be dated this far ahead. */
 const SKEW_MS_MAX = 900_000;
 
 /** The state of the cluster at the endpoints, if it was queried and has responded. */
@@ -142,9 +140,7 @@ export function credibleAgeMs(timeMs: number, nowMs: number): number | undefined
   return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
 }
 
-/**
- * If a timestamp is older than the limit, returns the `since` field for the resulting health problem. An unknown age exceeds every limit.
- */
+/** If a timestamp is older than the limit, returns the `since` field for the resulting problem. An unknown age exceeds every limit. */
 function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
   const ageMs = credibleAgeMs(timeMs, nowMs);
   if (ageMs === undefined) return {};
@@ -160,14 +156,14 @@ function judgeAges({ newestFull, end }: BackupFacts, context: RepositoryContext)
   const { maxAgeMs, maxDeltaAgeMs } = limits;
   const problems: HealthProblem[] = [];
   if (maxAgeMs !== undefined) {
-    const old = olderThan(newestFull!.timeMs, maxAgeMs, nowMs);
-    if (old !== undefined) problems.push({ id: 'full-old', ...old, facts: { limitMs: maxAgeMs } });
+    const overdue = olderThan(newestFull!.timeMs, maxAgeMs, nowMs);
+    if (overdue !== undefined) problems.push({ id: 'full-old', ...overdue, facts: { limitMs: maxAgeMs } });
   }
   // An idle cluster produces no deltas, so the age limit does not apply while the backups have etcd's newest revision.
   if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
-    const idleMs = live === undefined && writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
-    const old = olderThan(Math.max(end.timeMs, Math.min(idleMs, nowMs)), maxDeltaAgeMs, nowMs);
-    if (old !== undefined) problems.push({ id: 'not-stored', ...old, facts: { limitMs: maxDeltaAgeMs } });
+    const idleSeenMs = live === undefined && writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
+    const overdue = olderThan(Math.max(end.timeMs, Math.min(idleSeenMs, nowMs)), maxDeltaAgeMs, nowMs);
+    if (overdue !== undefined) problems.push({ id: 'not-stored', ...overdue, facts: { limitMs: maxDeltaAgeMs } });
   }
   return problems;
 }
@@ -221,14 +217,16 @@ export function judgeProofs(
   // Check whether test restores have failed for too long because they have no private key that decrypts the backups.
   const isRefused =
     sealed !== undefined && sealed.refusedMs > sealed.decryptedMs && nowMs - sealed.decryptedMs > UNPROVEN_MS;
-  const keyless: HealthProblem[] = isRefused
+  const noKeyProblems: HealthProblem[] = isRefused
     ? [{ id: 'nothing-proven', since: new Date(proven?.timeMs ?? sealed.sinceMs).toISOString(), facts: {} }]
     : [];
-  if ((proven === undefined || isRefused) && limits?.maxProofAgeMs === undefined) return keyless;
+  if ((proven === undefined || isRefused) && limits?.maxProofAgeMs === undefined) return noKeyProblems;
   const limitMs = limits?.maxProofAgeMs ?? UNPROVEN_MS;
   const provenMs = proven?.timeMs ?? 0;
-  const old = olderThan(provenMs - nowMs < SKEW_MS_MAX ? Math.min(provenMs, nowMs) : provenMs, limitMs, nowMs);
-  return old === undefined ? keyless : [{ id: 'not-proven', ...old, facts: { limitMs } }, ...keyless];
+  const overdue = olderThan(provenMs - nowMs < SKEW_MS_MAX ? Math.min(provenMs, nowMs) : provenMs, limitMs, nowMs);
+  return overdue === undefined
+    ? noKeyProblems
+    : [{ id: 'not-proven', ...overdue, facts: { limitMs } }, ...noKeyProblems];
 }
 
 function judgeAlarmPins({ alarmPins }: BackupFacts, nowMs: number): HealthProblem[] {

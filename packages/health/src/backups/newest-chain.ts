@@ -43,9 +43,9 @@ export async function readNewestChain(
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) return undefined;
   const plan = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
   const { full, deltas, timeline, revision } = plan;
-  const read = await Promise.all(deltas.slice(-DELTAS_MAX).map((delta) => readEnd(store, delta, reading.signal)));
-  const ends = read.flatMap(({ end }) => end ?? []);
-  const damaged = read.flatMap(({ damage }) => damage ?? []);
+  const endReads = await Promise.all(deltas.slice(-DELTAS_MAX).map((delta) => readEnd(store, delta, reading.signal)));
+  const ends = endReads.flatMap(({ end }) => end ?? []);
+  const damaged = endReads.flatMap(({ damage }) => damage ?? []);
   const unusable = unusableObjects(inventory);
   let isSound = damaged.length === 0 && ![full, ...deltas].some(({ key }) => unusable.has(key));
   try {
@@ -54,7 +54,7 @@ export async function readNewestChain(
     if (!isEtcdOpsError(error, 'PROOF_FAILED')) throw error;
     isSound = false;
   }
-  const digest = (deltas.length === 0 ? full.manifest : read.at(-1)!.end)?.lastRevisionDigest ?? null;
+  const digest = (deltas.length === 0 ? full.manifest : endReads.at(-1)!.end)?.lastRevisionDigest ?? null;
   const recipients = [full.manifest.encryption, ...ends].flatMap((one) =>
     one?.recipients.length ? [one.recipients] : [],
   );

@@ -43,6 +43,7 @@ export async function readRemoteFacts(
 function isEtcdBack({ beganAt, command }: LoggedAlert, writers: readonly WriterEntry[]): boolean {
   const last = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).at(-1)!;
   const hasAnswered = Date.parse(last.record.seenAt) > Date.parse(beganAt) + OUTAGE_MS_MIN;
+  // An alert that advises `--resume` is about an unfinished recovery, and is never dismissed here.
   return !command.includes('--resume') && hasAnswered && etcdSilentMs(last) < ANSWER_AGE_MS_MAX;
 }
 

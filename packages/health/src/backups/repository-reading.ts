@@ -19,7 +19,6 @@ import { reviewKey, type Prover } from './review-key.ts';
 /** The result of one scan of a cluster's backups, which the restorer service publishes in that cluster's health report. */
 export type RepositoryReading = NonNullable<ClusterReport['repository']>;
 
-/** The data that a repository scan has read. */
 export interface RepositoryContents {
   inventory: Inventory;
   backups: BackupFacts;
@@ -46,7 +45,7 @@ export async function readRepositoryProblems(
 ): Promise<{ reading: RepositoryReading; contents: RepositoryContents | undefined }> {
   const { cluster, durable, recipients, prover, nowMs, signal } = options;
   let contents: RepositoryContents | undefined;
-  const found: Omit<RepositoryReading, 'problems'> = { at: new Date(nowMs).toISOString() };
+  const reading: Omit<RepositoryReading, 'problems'> = { at: new Date(nowMs).toISOString() };
   let problems: HealthProblem[];
   try {
     const store = await openStore();
@@ -59,21 +58,21 @@ export async function readRepositoryProblems(
     const backups = withStoredEnd(await readBackupFacts(store, { inventory, proofs, writer, nowMs, signal }), durable);
     const range = restorableRanges(inventory).at(-1);
     if (range?.toTimeMs !== undefined) {
-      found.restorable = { timeline: range.timeline, revision: range.to, at: new Date(range.toTimeMs).toISOString() };
+      reading.restorable = { timeline: range.timeline, revision: range.to, at: new Date(range.toTimeMs).toISOString() };
     }
     const { lacksKey, sealed } = await reviewKey(store, backups.sealed, options);
-    if (lacksKey) found.lacksKey = true;
-    if (backups.hasUnreadableProof === true) found.hasUnreadableProof = true;
-    if (backups.lastStored !== undefined) found.lastStored = backups.lastStored;
+    if (lacksKey) reading.lacksKey = true;
+    if (backups.hasUnreadableProof === true) reading.hasUnreadableProof = true;
+    if (backups.lastStored !== undefined) reading.lastStored = backups.lastStored;
     const { proven } = proofs;
     // Count a test restore only if it tested the cluster's newest timeline. After a restore, the same revision number means different data
     // in the old and the new timeline.
     if (proven !== undefined && proven.record.timeline === inventory.timelines.at(-1)?.timeline) {
-      found.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
+      reading.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
     }
     problems = judgeRepository({ ...backups, sealed }, { nowMs: Date.now() });
-    found.invariants = repositoryEvidence(backups);
-    if (backups.chain?.recipients.length === 0) found.isPlainText = true;
+    reading.invariants = repositoryEvidence(backups);
+    if (backups.chain?.recipients.length === 0) reading.isPlainText = true;
     contents = { inventory, backups };
   } catch (thrown) {
     const error = firstFailure(thrown);
@@ -83,10 +82,10 @@ export async function readRepositoryProblems(
     if (!isEtcdOpsError(cause) || cause.code === 'CANCELLED') throw error;
     problems = [{ id: 'store-unreadable', facts: { failure: failureOf(cause) } }];
   }
-  const short = JSON.stringify(problems, (_, value: unknown) =>
+  const truncated = JSON.stringify(problems, (_, value: unknown) =>
     typeof value === 'string' ? value.slice(0, MESSAGE_LENGTH_MAX) : value,
   );
-  return { reading: { ...found, problems: JSON.parse(short) as RepositoryReading['problems'] }, contents };
+  return { reading: { ...reading, problems: JSON.parse(truncated) as RepositoryReading['problems'] }, contents };
 }
 
 /**

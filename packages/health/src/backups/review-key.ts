@@ -25,11 +25,13 @@ export async function reviewKey(
 ): Promise<{ lacksKey: boolean; sealed: BackupFacts['sealed'] }> {
   if (sealed === undefined) return { lacksKey: false, sealed };
   const identities = await prover.identities();
+  // A missing key becomes a problem only `UNPROVEN_MS` after the last decryption (`judgeProofs`). Until then, the key is not tried.
   if (nowMs - sealed.decryptedMs <= UNPROVEN_MS) return { lacksKey: identities === undefined, sealed };
   const hasKey = identities !== undefined && (await canOpenNewest(store, cluster, identities, { signal })).opens;
   const isRefused = sealed.refusedMs > sealed.decryptedMs;
-  const isOutdated = hasKey ? isRefused : !isRefused && nowMs - sealed.sinceMs > KEYLESS_MS;
-  if (!isOutdated || prover.requestProof === undefined) return { lacksKey: !hasKey, sealed };
+  const areResultsOutdated = hasKey ? isRefused : !isRefused && nowMs - sealed.sinceMs > KEYLESS_MS;
+  if (!areResultsOutdated || prover.requestProof === undefined) return { lacksKey: !hasKey, sealed };
   await prover.requestProof(hasKey);
+  // Anticipate the result of the requested test restore: it clears the failure (0) with the key, and records a new one without it.
   return { lacksKey: !hasKey, sealed: { ...sealed, refusedMs: hasKey ? 0 : nowMs } };
 }

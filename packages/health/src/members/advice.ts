@@ -34,7 +34,7 @@ export function adviceFor(cluster: Assessed): Advice[] {
 }
 
 /** Formats the members' names as a list for a sentence, in each language. `words` has the names or ids to pass to a command. */
-function named(members: readonly AssessedMember[]): LocalizedText & { words: string[] } {
+function nameMembers(members: readonly AssessedMember[]): LocalizedText & { words: string[] } {
   const words = members.map(({ word }) => word);
   return { en: words.join(', '), zh: words.join('、'), words };
 }
@@ -78,7 +78,7 @@ function accessAdvice({ facts: { endpoints }, members }: Assessed): Advice | und
   if (failure === undefined) return undefined;
   return {
     problem: 'access',
-    members: named(members.filter((member) => isAccessFailure(member.failure))).words,
+    members: nameMembers(members.filter((member) => isAccessFailure(member.failure))).words,
     message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝：${failureLine(failure).zh}。` },
     manual: manual('fix-access', { en: failure.remedy, zh: '请检查 CA、证书、私钥、用户和密码。' }),
   };
@@ -95,19 +95,19 @@ function quorumAdvice(cluster: Assessed): Advice {
   const { en, zh } = quorum.reason;
   const voters = members.filter(({ isLearner }) => !isLearner);
   const silent = voters.filter(({ status }) => status === undefined);
-  const who = named(silent.length === 0 ? voters : silent);
+  const names = nameMembers(silent.length === 0 ? voters : silent);
   if (quorum.value === 'unknown') {
     const message = { en: `It is unknown whether etcd has a quorum: ${en}.`, zh: `无法确定法定人数：${zh}。` };
     if (voters.length === 0) return { problem: 'quorum-unknown', members: [], message, manual: GIVE_ENDPOINTS };
     const check = manual('check-hosts', {
-      en: `Check on the hosts of ${who.en} whether etcd is stopped, hung, or only unreachable from this host.`,
-      zh: `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是仅仅无法从本机访问。`,
+      en: `Check on the hosts of ${names.en} whether etcd is stopped, hung, or only unreachable from this host.`,
+      zh: `请在 ${names.zh} 的主机上确认 etcd 是已停止、已卡住，还是仅仅无法从本机访问。`,
     });
-    return { problem: 'quorum-unknown', members: who.words, message, manual: check, command: REBUILD };
+    return { problem: 'quorum-unknown', members: names.words, message, manual: check, command: REBUILD };
   }
   const message = { en: `There is no quorum: ${en}.`, zh: `不足法定人数：${zh}。` };
-  const step = silent.length === 0 ? fixNetwork(who) : startMembers(who);
-  return { problem: 'no-quorum', members: who.words, message, manual: step, command: REBUILD };
+  const step = silent.length === 0 ? fixNetwork(names) : startMembers(names);
+  return { problem: 'no-quorum', members: names.words, message, manual: step, command: REBUILD };
 }
 
 function startMembers({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
@@ -269,12 +269,12 @@ export function diagnoseAddress({ member, peerUrl, actualPeerUrls }: AddressFact
 }
 
 function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
-  const about = (
+  const adviseOn = (
     problem: Problem,
     some: readonly AssessedMember[],
-    describe: (who: ReturnType<typeof named>) => Omit<Advice, 'problem' | 'members'>,
+    describe: (names: ReturnType<typeof nameMembers>) => Omit<Advice, 'problem' | 'members'>,
   ): Advice | undefined =>
-    some.length === 0 ? undefined : { problem, members: named(some).words, ...describe(named(some)) };
+    some.length === 0 ? undefined : { problem, members: nameMembers(some).words, ...describe(nameMembers(some)) };
   const inState = (state: AssessedMember['state']): AssessedMember[] =>
     members.filter((one) => one.state === state && one.otherClusterId === undefined);
   const isJoining = ({ isLearner, state, sound }: AssessedMember): boolean =>
@@ -283,7 +283,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
   const learners = (problem: Problem, some: readonly AssessedMember[]): (Advice | undefined)[] =>
     some
       .filter(({ isLearner }) => isLearner)
-      .map((one) => about(problem, [one], () => diagnoseLearner(one, { votes })));
+      .map((one) => adviseOn(problem, [one], () => diagnoseLearner(one, { votes })));
   return [
     ...members.map((one) => {
       const {
@@ -292,7 +292,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
         actualPeerUrls,
       } = one;
       return (
-        actualPeerUrls && about('member-address', [one], () => diagnoseAddress({ member, peerUrl, actualPeerUrls }))
+        actualPeerUrls && adviseOn('member-address', [one], () => diagnoseAddress({ member, peerUrl, actualPeerUrls }))
       );
     }),
     ...learners('learner', members.filter(isJoining)),
@@ -301,7 +301,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
     ...inState('unstarted')
       .filter(({ isLearner }) => !isLearner)
       .map((member) =>
-        about('member-unstarted', [member], ({ en, zh, words }) => ({
+        adviseOn('member-unstarted', [member], ({ en, zh, words }) => ({
           message: {
             en: `${en} was added at ${member.peerUrls.join(', ')}, and has not been started.`,
             zh: `${zh} 已添加（${member.peerUrls.join('、')}），但尚未启动。`,
@@ -312,31 +312,31 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
           }),
         })),
       ),
-    about('member-lost', lost, (who) => ({
-      message: { en: `The cluster has lost contact with ${who.en}.`, zh: `集群已与 ${who.zh} 失去联系。` },
+    adviseOn('member-lost', lost, (names) => ({
+      message: { en: `The cluster has lost contact with ${names.en}.`, zh: `集群已与 ${names.zh} 失去联系。` },
       manual: lost.every(({ peer }) => peer === 'refuses')
-        ? startMembers(who)
+        ? startMembers(names)
         : manual('check-hosts', {
-            en: `Check on the host of ${who.en} whether etcd is stopped, hung, or disconnected from the network.`,
-            zh: `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
+            en: `Check on the host of ${names.en} whether etcd is stopped, hung, or disconnected from the network.`,
+            zh: `请在 ${names.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
           }),
-      command: runCommand(['recover', 'member', ...who.words], {
+      command: runCommand(['recover', 'member', ...names.words], {
         en: `If its data is lost, replace the member ${WITH_SSH.en}`,
         zh: `若其数据已丢失，请更换该成员${WITH_SSH.zh}`,
       }),
     })),
-    about('member-cut-off', inState('cut-off'), (who) => ({
-      message: { en: `The leader cannot reach ${who.en}.`, zh: `leader 无法联系到 ${who.zh}。` },
-      manual: fixNetwork(who),
+    adviseOn('member-cut-off', inState('cut-off'), (names) => ({
+      message: { en: `The leader cannot reach ${names.en}.`, zh: `leader 无法联系到 ${names.zh}。` },
+      manual: fixNetwork(names),
     })),
-    about('member-behind', inState('behind'), ({ en, zh }) => ({
+    adviseOn('member-behind', inState('behind'), ({ en, zh }) => ({
       message: { en: `Lagging behind the leader: ${en}.`, zh: `${zh} 的数据尚未跟上。` },
       manual: manual('wait', {
         en: 'Wait for the member to catch up. If the lag persists, check the disk and the load on that host.',
         zh: '请稍候；若持续如此，请检查其磁盘和负载。',
       }),
     })),
-    about(
+    adviseOn(
       'member-unreachable',
       inState('unreachable').filter(({ isLearner, failure }) => !isLearner && !isAccessFailure(failure)),
       ({ en, zh, words }) => ({
@@ -364,8 +364,8 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   const diverged = members.filter(({ sound }) => sound.value === 'no');
   const { en, zh } = equal.reason;
   if (diverged.length > 0) {
-    const { words } = named(diverged);
-    const ahead = named(diverged.filter((one) => majority.some((other) => isAhead(one, other))));
+    const { words } = nameMembers(diverged);
+    const ahead = nameMembers(diverged.filter((one) => majority.some((other) => isAhead(one, other))));
     const keep =
       ahead.words.length === 0
         ? { en: '', zh: '' }
@@ -380,9 +380,9 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
     // The repair takes a backup, so it needs a connection to a member of the majority. If the damaged member is the leader, the repair also
     // needs a connection to the damaged member, to transfer the leadership.
     const leads = ({ id }: AssessedMember): boolean => members.some(({ status }) => status?.leaderId === id);
-    const isHidden = ({ status }: AssessedMember): boolean => status === undefined;
-    if (majority.every(isHidden) || diverged.filter(leads).some(isHidden)) {
-      const needed = named([...majority, ...diverged].filter(isHidden)).words;
+    const isUnreached = ({ status }: AssessedMember): boolean => status === undefined;
+    if (majority.every(isUnreached) || diverged.filter(leads).some(isUnreached)) {
+      const needed = nameMembers([...majority, ...diverged].filter(isUnreached)).words;
       return [{ problem: 'member-differs', members: needed, message, manual: GIVE_ENDPOINTS }];
     }
     const command = runCommand(['recover', 'member', ...words], {
@@ -397,7 +397,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       en: `Start the members that are down, so that a majority can show which data is correct. If that is not possible, stop all members, and rebuild the cluster from the backups with ${say.command('recover', 'quorum')}.`,
       zh: `请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 ${say.command('recover', 'quorum')} 从备份重建集群。`,
     }));
-    return [{ problem: 'members-differ', members: named(members).words, message, manual: choose }];
+    return [{ problem: 'members-differ', members: nameMembers(members).words, message, manual: choose }];
   }
   const alarm = alarms.find(({ kind }) => kind === 'CORRUPT');
   const voters = members.filter(({ isLearner }) => !isLearner);
@@ -411,7 +411,7 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   };
   // The repair disarms the CORRUPT alarm only after comparing the data of every voter, so all voters must be reachable.
   if (equal.value !== 'yes' && voters.some(({ state }) => state === 'unreachable')) {
-    return [{ problem: 'corrupt-alarm', members: named(voters).words, message, manual: GIVE_ENDPOINTS }];
+    return [{ problem: 'corrupt-alarm', members: nameMembers(voters).words, message, manual: GIVE_ENDPOINTS }];
   }
   const command =
     voters.length === 1

@@ -27,7 +27,6 @@ export async function askAddresses(
   return new Map(await Promise.all([...new Set(urls)].map(ask)));
 }
 
-/** Returns the URLs that accept connections. */
 export async function findListeningAddresses(urls: readonly string[], options?: AskAddressOptions): Promise<string[]> {
   return [...(await askAddresses(urls, options))].flatMap(([url, answer]) => (answer === 'listens' ? [url] : []));
 }
@@ -43,13 +42,13 @@ async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAd
     let settleTimer: NodeJS.Timeout | undefined;
     const end = (answer: PeerAnswer): void => {
       clearTimeout(settleTimer);
-      silence.clear();
+      connectTimer.clear();
       socket.destroy();
       resolve(answer);
     };
-    const silence = new ResponseTimer(() => end('silent'), CONNECT_TIMEOUT_MS);
+    const connectTimer = new ResponseTimer(() => end('silent'), CONNECT_TIMEOUT_MS);
     socket.once('connect', () => {
-      silence.clear();
+      connectTimer.clear();
       if (stayOpenMs === 0) return end('listens');
       settleTimer = setTimeout(() => end('listens'), stayOpenMs);
       socket.once('end', () => end('refuses')).resume();

@@ -38,12 +38,12 @@ type UndatedFact = Omit<Fact, 'atMs'>;
  * `facts.sides` is set only in a split brain, and holds the separate clusters.
  */
 export function assessCluster(facts: ClusterFacts): Assessment {
-  const dated = (judged: UndatedFact): Fact => ({ ...judged, atMs: facts.atMs });
-  const isFree = (name: string): boolean => !facts.members.some((member) => member.name === name);
+  const withTime = (judged: UndatedFact): Fact => ({ ...judged, atMs: facts.atMs });
+  const isNameUnused = (name: string): boolean => !facts.members.some((member) => member.name === name);
   const wordOf = memberWords(
     facts.members.map(({ id, name, replaces }) => ({
       id,
-      name: replaces && isFree(replaces.name) ? replaces.name : name,
+      name: replaces && isNameUnused(replaces.name) ? replaces.name : name,
     })),
   );
   const quorum = judgeQuorum(facts);
@@ -69,7 +69,7 @@ export function assessCluster(facts: ClusterFacts): Assessment {
       ...member,
       word: wordOf(id),
       state: stateOf(isFirewalled ? { ...member, peer: 'silent' } : member, quorum.value === 'yes', lag),
-      sound: dated(judgeData(member, comparison, facts)),
+      sound: withTime(judgeData(member, comparison, facts)),
       alarms: [...new Set(alarms)],
       ...(lag === undefined ? {} : { lag }),
       // A negative quota means that there is no limit.
@@ -82,13 +82,13 @@ export function assessCluster(facts: ClusterFacts): Assessment {
     votes: countVotes(members, quorum.value),
     majority: members.filter(({ id }) => comparison.majority.some((member) => member.id === id)),
     alarms: facts.alarms.map(({ kind, memberId }) => (memberId === 0n ? { kind } : { kind, member: wordOf(memberId) })),
-    listed: dated(judgeList(facts)),
-    quorum: dated(quorum),
-    leader: dated(judgeLeader(facts, quorum)),
-    equal: dated(judgeEqual(members, comparison, facts)),
-    room: dated(judgeQuota(members, facts)),
-    writable: dated(judgeWrites(facts, quorum)),
-    ...(sides && splitVerdict(dated({ value: 'no', reason: describeSplit(sides) }))),
+    listed: withTime(judgeList(facts)),
+    quorum: withTime(quorum),
+    leader: withTime(judgeLeader(facts, quorum)),
+    equal: withTime(judgeEqual(members, comparison, facts)),
+    room: withTime(judgeQuota(members, facts)),
+    writable: withTime(judgeWrites(facts, quorum)),
+    ...(sides && splitVerdict(withTime({ value: 'no', reason: describeSplit(sides) }))),
   };
   return { ...assessed, advice: adviceFor(assessed) };
 }
@@ -123,10 +123,10 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
     member.status === undefined ? !isStopped(member) : member.status.leaderId !== 0n,
   );
   if (voters.length > 0 && undecided.length * 2 <= voters.length) {
-    const out = voters.length - undecided.length;
+    const outOfQuorum = voters.length - undecided.length;
     return no({
-      en: `${out} of ${voters.length} voting members are stopped or have no leader`,
-      zh: `${voters.length} 个投票成员中有 ${out} 个已停止或没有 leader`,
+      en: `${outOfQuorum} of ${voters.length} voting members are stopped or have no leader`,
+      zh: `${voters.length} 个投票成员中有 ${outOfQuorum} 个已停止或没有 leader`,
     });
   }
   if (refused !== undefined) return unknown({ en: refused.message, zh: `访问被拒绝（${refused.message}）` });

@@ -14,13 +14,13 @@ export function describeEtcd(cluster: Assessment): EtcdFacts {
   const { facts, members, alarms, quorum, equal, room } = cluster;
   const { removed = [] } = facts;
   const isGiven = (endpoint: string | undefined): boolean => facts.endpoints.some((one) => one.endpoint === endpoint);
-  const asked = members.filter(
+  const reported = members.filter(
     ({ endpoint, state, isHanging, isLearner, sound }) =>
       state !== 'unreachable' || isHanging === true || isLearner || sound.value === 'no' || isGiven(endpoint),
   );
   return {
     at: new Date(facts.atMs).toISOString(),
-    members: asked.map(
+    members: reported.map(
       ({
         word,
         peerUrls: [peerUrl],

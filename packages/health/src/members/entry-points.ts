@@ -52,8 +52,8 @@ export async function findEntryPoints(
       recorded,
     };
   }
-  const foreign = given.filter((link) => link.facts.status !== undefined && !isOurs(link));
-  const impostors = await Promise.all(foreign.map(async (link) => await identify(link, call)));
+  const foreignLinks = given.filter((link) => link.facts.status !== undefined && !isOurs(link));
+  const impostors = await Promise.all(foreignLinks.map(async (link) => await identify(link, call)));
   const local = [
     ...recorded.localEndpoints,
     ...recorded.members.flatMap((one) => ownClientUrls(one, recorded.members)),
@@ -61,20 +61,22 @@ export async function findEntryPoints(
   // Accept a loopback endpoint if its port is that of a member in the backups. Only the port can be compared, because the backups do not
   // record the endpoint of a standby daemon.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
-  const isOfStandby = (url: string): boolean => dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
+  const isLocalMemberPort = (url: string): boolean =>
+    dialsOwnHost(url) && local.some((one) => portOf(one) === portOf(url));
   const isRecordApplicable =
-    (foreign.length === 0 && access.endpoints.some(isOfStandby)) ||
+    (foreignLinks.length === 0 && access.endpoints.some(isLocalMemberPort)) ||
     given.some(isOurs) ||
     impostors.some((one) => recorded.members.some((member) => sharesPeerUrl(member, one))) ||
-    access.endpoints.some((url) => isAmong(url, foreign.length > 0 ? local : [...local, ...recorded.endpoints]));
+    access.endpoints.some((url) => isAmong(url, foreignLinks.length > 0 ? local : [...local, ...recorded.endpoints]));
   if (!isRecordApplicable) return { links: given };
-  const others = (await Promise.all(recordedUrls(recorded.members, access).map(ask))).filter(isOurs);
-  if (others.length === 0 && given.every(({ facts }) => facts.status === undefined)) {
-    others.push(...(await askReturned()));
+  const fallbackLinks = (await Promise.all(recordedUrls(recorded.members, access).map(ask))).filter(isOurs);
+  if (fallbackLinks.length === 0 && given.every(({ facts }) => facts.status === undefined)) {
+    fallbackLinks.push(...(await askReturned()));
   }
   // The cluster may have been restored while one old member was down. If that member comes back alone, prefer the restored cluster.
-  const isAlive = others.some(hasServed) || others.length * 2 > recordedVoters(recorded).length;
-  if (foreign.length > 0 ? !isAlive : others.length === 0) return { links: given, recorded };
+  const isRecordedClusterAlive =
+    fallbackLinks.some(hasServed) || fallbackLinks.length * 2 > recordedVoters(recorded).length;
+  if (foreignLinks.length > 0 ? !isRecordedClusterAlive : fallbackLinks.length === 0) return { links: given, recorded };
   const kept = given
     // Drop a loopback address that does not respond, unless it is one of this host's endpoints. Such an address was recorded by a daemon on
     // another host.
@@ -82,7 +84,7 @@ export async function findEntryPoints(
       ({ facts }) => facts.status !== undefined || !dialsOwnHost(facts.endpoint) || isAmong(facts.endpoint, local),
     )
     .map((link) => rejectOtherCluster(link, recorded.clusterId));
-  return { links: [...kept, ...others], recorded, impostors };
+  return { links: [...kept, ...fallbackLinks], recorded, impostors };
 }
 
 /** Returns the client URLs of recorded members that are safe to contact and are not already among the endpoints. */

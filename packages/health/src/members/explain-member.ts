@@ -46,8 +46,10 @@ export async function findActualPeerUrls(member: MemberFacts, access: EtcdAccess
       .filter((url) => URL.canParse(url));
   const { members = [], former = [] } = access.recorded ?? {};
   const configured = urlsOf('initial-advertise-peer-urls');
-  const earlier = [...former, ...members].findLast((one) => one.name === member.name && !sharesPeerUrl(one, member));
-  const peerUrls = configured ?? earlier?.peerUrls ?? [];
+  const recordedEntry = [...former, ...members].findLast(
+    (one) => one.name === member.name && !sharesPeerUrl(one, member),
+  );
+  const peerUrls = configured ?? recordedEntry?.peerUrls ?? [];
   if (peerUrls.length === 0 || sharesPeerUrl(member, { peerUrls })) return undefined;
   const isLocal = member.peerUrls.every(dialsOwnHost);
   if (isLocal && configured?.some(dialsOwnHost) === false) return peerUrls;

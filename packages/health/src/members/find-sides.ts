@@ -75,17 +75,17 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
     if (group === undefined) groups.push([link]);
     else group.push(link);
   }
-  const firsts = groups.map(([first]) => first!);
-  const [main] = firsts;
+  const representatives = groups.map(([first]) => first!);
+  const [main] = representatives;
   if (main === undefined) return { sides: [], removed: [] };
   // A member may have been queried at several addresses, of which only one is in the member list.
-  const standsIn = (one: ListingLink, other: ListingLink): boolean =>
+  const runsAtAddressOf = (one: ListingLink, other: ListingLink): boolean =>
     groups.some((group) => group[0] === one && group.some((link) => hasAddressesIn(link, other.list)));
   const isRival = (one: ListingLink, other: ListingLink): boolean =>
     hasSameClusterId(one, other)
       ? one !== other && hasServedRead(one) && hasServedRead(other)
-      : standsIn(one, other) || standsIn(other, one);
-  const split = groups.filter(([first]) => firsts.some((other) => isRival(first!, other)));
+      : runsAtAddressOf(one, other) || runsAtAddressOf(other, one);
+  const split = groups.filter(([first]) => representatives.some((other) => isRival(first!, other)));
   if (split.length > 0) {
     const sides = split.map((group) => ({ side: sideOf(group, split), client: group[0]!.client }));
     return {

@@ -114,8 +114,8 @@ async function requestHash(
   }
   // Request HashKV at the peer URL in two cases: for a learner, which refuses HashKV from clients, and if the client URL is unreachable.
   const [peerUrl] = urlsFromHere(peerUrls, access.endpoints);
-  const runs = status !== undefined || (peer === 'listens' && member.isConnected !== false);
-  if (!runs || revision === undefined || peerUrl === undefined) return undefined;
+  const isRunning = status !== undefined || (peer === 'listens' && member.isConnected !== false);
+  if (!isRunning || revision === undefined || peerUrl === undefined) return undefined;
   const ask = async (at: number): Promise<HashKv> => ({
     ...(await hashOfPeer({ peerUrl, clusterId, revision: at, tls: access.tls, signal })),
     memberId: id,

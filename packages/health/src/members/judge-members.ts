@@ -44,8 +44,8 @@ function names(members: readonly Member[]): string[] {
  * is recognised by the placeholder that it added to the member list: a learner that never starts (`replacement`).
  */
 function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
-  const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
-  return [...new Set(awaited && [...(awaited.foreign === true ? [awaited.name] : []), ...removed])];
+  const placeholder = members.find(({ learner, replacement }) => learner === true && replacement === true);
+  return [...new Set(placeholder && [...(placeholder.foreign === true ? [placeholder.name] : []), ...removed])];
 }
 
 function judgeVotes(etcd: EtcdFacts): HealthProblem[] {

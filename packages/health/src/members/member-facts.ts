@@ -55,9 +55,7 @@ export interface Side {
 
 /** What one side of a split brain has written since the sides diverged. */
 export interface SideWrites {
-  /**
-   * The newest revision that the separate clusters of a split brain have in common. Unless `isExact` is set, this is only an upper bound.
-   */
+  /** The newest revision that the sides of a split brain have in common. Unless `isExact` is set, this is only an upper bound. */
   since: number;
   isExact: boolean;
   revisions: number;
@@ -108,9 +106,7 @@ export function revisionsDiffer(one: MemberFacts, other: MemberFacts): boolean {
   return one !== other && (isAhead(one, other) || isAhead(other, one));
 }
 
-/**
- * Returns whether the first member is ahead of the second: its first read returned a higher revision than the second member's later read.
- */
+/** Returns whether the first read of the first member returned a higher revision than the later read of the second member. */
 export function isAhead({ readRevision }: MemberFacts, { laterRevision }: MemberFacts): boolean {
   return laterRevision !== undefined && readRevision !== undefined && laterRevision < readRevision;
 }

@@ -93,9 +93,7 @@ export interface ObserveOptions {
 const TIMEOUT_MS_MAX = 5_000;
 /** An election takes one to two seconds with etcd's defaults. */
 const ELECTION_MS = 3_000;
-/**
- * The largest database that `auto` hashes. A member serves no writes while it hashes, which takes a few tenths of a second at this size.
- */
+/** The largest database that `auto` hashes. A member serves no writes while it hashes, for a few tenths of a second at this size. */
 const HASHED_BYTES_MAX = 100_000_000;
 /** If this many new connections to an address reach the same member, the address is assumed not to be a load balancer. */
 const DIALS_TO_DETECT_BALANCER = 4;
@@ -214,13 +212,13 @@ export class MemberReader implements Disposable {
     const links = await this.#locate(listed, ordered, { ask, call });
     // Also query the members that were saved with the backups but are missing from the member list. The list may be wrong: if the member
     // that founded a cluster restarts without its data, it keeps the old cluster id, but lists only itself.
-    const known = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
+    const knownCluster = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
     const unlisted = await Promise.all(
-      recordedUrls(known ? unlistedMajority(known, listed) : [], this.#access).map(ask),
+      recordedUrls(knownCluster ? unlistedMajority(knownCluster, listed) : [], this.#access).map(ask),
     );
     const related = unlisted.filter(({ facts }) => facts.status?.clusterId === this.#clusterId);
-    const returned = known === undefined || listed.length === 0 ? [] : await askReturned();
-    const outdated = known === undefined ? [] : superseded(returned, ordered[0], known);
+    const returned = knownCluster === undefined || listed.length === 0 ? [] : await askReturned();
+    const outdated = knownCluster === undefined ? [] : superseded(returned, ordered[0], knownCluster);
     // Clusters with different ids count as a split brain only if one responds at an address in the other's member list.
     if (returned.length > outdated.length) {
       related.push(...returned, ...(await Promise.all(recordedUrls(listed, this.#access).map(ask))));
@@ -231,17 +229,25 @@ export class MemberReader implements Disposable {
       call,
     );
     if (sides.length > 0) return { atMs, endpoints, ...(await readSplitFacts(sides, split !== 'sides', call)) };
-    const elsewhere = known === undefined ? [] : await findMajorityElsewhere(known, listed, this.#access);
+    const elsewhere = knownCluster === undefined ? [] : await findMajorityElsewhere(knownCluster, listed, this.#access);
     if (elsewhere.length > 0) failure ??= partitionedError(urls, elsewhere);
-    const found = await this.#observe(listed, { entryPoints, links }, call);
+    const observed = await this.#observeMembers(listed, { entryPoints, links }, call);
     const clusterId = this.#clusterId ?? 0n;
-    const leftOut = known === undefined ? [] : await findLeftOut(known, { members: found, clusterId }, this.#access);
+    const leftOut =
+      knownCluster === undefined ? [] : await findLeftOut(knownCluster, { members: observed, clusterId }, this.#access);
     removed.push(...outdated, ...leftOut.filter((one) => !outdated.some(({ id }) => id === one.id)));
-    const isSmall = found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
-    const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isMajorityEnough && found.length === 1);
+    const isSmall = observed.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
+    const isHashed =
+      (hash === 'always' || (hash === 'auto' && isSmall)) && !(isMajorityEnough && observed.length === 1);
     const members = isHashed
-      ? await hashMembers(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
-      : found;
+      ? await hashMembers(observed, {
+          clients: this.#clients,
+          access: this.#access,
+          clusterId,
+          signal,
+          isMajorityEnough,
+        })
+      : observed;
     const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);
     // Prefer the alarms of members that served a linearizable read. A member that is cut off from the leader still reports alarms that have
     // since been disarmed.
@@ -260,21 +266,19 @@ export class MemberReader implements Disposable {
     };
   }
 
-  /**
-   * Returns the member list. The list changes only through a raft entry, so when polling, it is cached until a member applies a new entry.
-   */
+  /** Returns the member list. It changes only through a raft entry, so when polling, it is cached until a member applies a new entry. */
   async #list(ordered: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
     const state = ordered
       .map(({ facts: { status } }) => [status?.memberId, status?.raftTerm, status?.raftAppliedIndex])
       .join();
-    const isKept = this.#options.isPolling === true && ordered[0]?.facts.status !== undefined;
-    if (isKept && this.#listed?.state === state) return this.#listed.list;
+    const mayUseCache = this.#options.isPolling === true && ordered[0]?.facts.status !== undefined;
+    if (mayUseCache && this.#listed?.state === state) return this.#listed.list;
     const list = await readMemberList(ordered, call);
     this.#listed = isEtcdOpsError(list) ? undefined : { state, list };
     return list;
   }
 
-  async #observe(
+  async #observeMembers(
     list: readonly MemberInfo[],
     { entryPoints, links }: { entryPoints: EntryPoints; links: ReadonlyMap<bigint, Link> },
     call: CallOptions,
@@ -287,17 +291,17 @@ export class MemberReader implements Disposable {
       return { ...info, ...facts, ...(this.#shared.has(facts?.endpoint ?? '') ? { isShared: true } : {}) };
     });
     const served = members.filter(({ readRevision }) => readRevision !== undefined);
-    const isExplained =
+    const mayDiagnose =
       this.#options.isGivenOnly !== true || entryPoints.links.some(({ facts }) => facts.failure !== undefined);
-    let asked: Promise<bigint[] | undefined> | undefined;
-    const connected = (): Promise<bigint[] | undefined> => (asked ??= this.#readConnectedPeers(served));
+    let connectedPeers: Promise<bigint[] | undefined> | undefined;
+    const connected = (): Promise<bigint[] | undefined> => (connectedPeers ??= this.#readConnectedPeers(served));
     const haveSameRevision =
       this.#options.isPolling === true && new Set(served.map(({ readRevision }) => readRevision)).size === 1;
     return await Promise.all(
       members.map(async (member): Promise<MemberFacts> => {
         if (member.status === undefined) {
           if (this.#options.quotas !== false) this.#options.quotas?.forget(member.id);
-          if (!isExplained) return member;
+          if (!mayDiagnose) return member;
           return {
             ...member,
             ...(await this.#explain(member, served.length, connected)),
@@ -332,19 +336,19 @@ export class MemberReader implements Disposable {
   ): Promise<Map<bigint, Link>> {
     const isOf = ({ facts }: Link, id: bigint): boolean => facts.status?.memberId === id && facts.isMixed !== true;
     const isCovered = list.every(({ id }) => given.some((link) => isOf(link, id)));
-    const isFollowed = !isCovered && this.#options.isGivenOnly !== true;
+    const mayDialAdvertised = !isCovered && this.#options.isGivenOnly !== true;
     const links = new Map<bigint, Link>();
     await Promise.all(
       list.map(async (info) => {
         const own = ownClientUrls(info, list);
         const tried = given.filter(({ client }) => isAmong(client.endpoint, own));
         // When polling, do not connect to a member's advertised address if the member already responds at a loopback endpoint.
-        const enough = this.#options.isPolling === true ? given : tried;
-        if (isFollowed && !enough.some((link) => isOf(link, info.id))) {
-          const open = usableUrls(own, this.#access).filter(
+        const sufficientLinks = this.#options.isPolling === true ? given : tried;
+        if (mayDialAdvertised && !sufficientLinks.some((link) => isOf(link, info.id))) {
+          const untriedUrls = usableUrls(own, this.#access).filter(
             (url) => !tried.some(({ client }) => isAmong(client.endpoint, [url])),
           );
-          tried.push(...(await Promise.all(open.map(ask))));
+          tried.push(...(await Promise.all(untriedUrls.map(ask))));
         }
         const link =
           [...tried, ...given].find((one) => isOf(one, info.id)) ??
@@ -352,7 +356,7 @@ export class MemberReader implements Disposable {
         if (link !== undefined) links.set(info.id, link);
       }),
     );
-    if (!isFollowed || this.#options.isPolling === true) return links;
+    if (!mayDialAdvertised || this.#options.isPolling === true) return links;
     const owned = list.flatMap((info) => ownClientUrls(info, list));
     for (const link of given) {
       if (link.facts.status === undefined || link.facts.isMixed === true) continue;
@@ -367,12 +371,12 @@ export class MemberReader implements Disposable {
     const isMissing = (id: bigint | undefined): boolean =>
       list.some((info) => info.id === id && info.name !== '' && links.get(id)?.facts.status === undefined);
     if (list.filter(({ clientUrls }) => isAmong(endpoint, clientUrls)).length > 1) this.#shared.add(endpoint);
-    const earlier = [...this.#clients].filter(([id, client]) => client.endpoint === endpoint && isMissing(id));
+    const reusable = [...this.#clients].filter(([id, client]) => client.endpoint === endpoint && isMissing(id));
     // Limit the total time, because each connection that the balancer sends to a frozen member costs a whole timeout.
     const deadline = performance.now() + stretched(2 * this.#timeoutMs);
     for (let dials = 0; list.some(({ id }) => isMissing(id)) && performance.now() < deadline; dials++) {
       if (dials >= (this.#shared.has(endpoint) ? DIALS_PER_MEMBER * list.length : DIALS_TO_DETECT_BALANCER)) return;
-      const client = earlier.pop()?.[1] ?? this.#open(endpoint);
+      const client = reusable.pop()?.[1] ?? this.#open(endpoint);
       const status = await orError(async () => await client.status(call));
       const id = isEtcdOpsError(status) ? undefined : status.memberId;
       if (id !== undefined && id !== first.facts.status!.memberId) this.#shared.add(endpoint);

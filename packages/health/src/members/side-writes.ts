@@ -3,9 +3,7 @@ import { isEtcdOpsError, keyText, orError, responseTimeout, scanKeyValue } from 
 import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 import type { SideWrites } from './member-facts.ts';
 
-/**
- * How many past revisions are compared in a split brain. They are counted back from the lowest current revision of the separate clusters.
- */
+/** How many past revisions are compared in a split brain, counted back from the lowest current revision of the sides. */
 const COMPARED_REVISIONS_MAX = 10_000;
 const READ_BYTES_MAX = 64 * 1024 * 1024;
 const KEYS_NAMED_MAX = 5;
@@ -77,26 +75,26 @@ async function readRevisions(
   if (to <= after) return [];
   const read: { hash: Hash; keys: string[] }[] = [];
   const stop = new AbortController();
-  let [complete, bytesRead] = [0, 0];
+  let [completeCount, bytesRead] = [0, 0];
   const sink: WatchSink = {
     created: () => undefined,
     progress: () => undefined,
     row: (revision, _isTombstone, { bytes, start, end }) => {
       if (revision > to) return;
       const row = bytes.subarray(start, end);
-      const own = (read[revision - after - 1] ??= { hash: createHash('sha256'), keys: [] });
-      own.hash.update(row);
-      if (own.keys.length <= KEYS_NAMED_MAX) own.keys.push(keyText(Buffer.from(scanKeyValue(row).key)));
+      const entry = (read[revision - after - 1] ??= { hash: createHash('sha256'), keys: [] });
+      entry.hash.update(row);
+      if (entry.keys.length <= KEYS_NAMED_MAX) entry.keys.push(keyText(Buffer.from(scanKeyValue(row).key)));
       bytesRead += row.length;
     },
     batch: (isComplete) => {
-      if (isComplete) complete = read.length;
-      if (after + complete >= to || bytesRead > READ_BYTES_MAX) stop.abort();
+      if (isComplete) completeCount = read.length;
+      if (after + completeCount >= to || bytesRead > READ_BYTES_MAX) stop.abort();
     },
   };
   const limits = [stop.signal, responseTimeout(timeoutMs), ...(signal === undefined ? [] : [signal])];
   await client.watch({ startRevision: after + 1, sink, signal: AbortSignal.any(limits) }).closed;
-  return Array.from(read.slice(0, complete), (one) => ({
+  return Array.from(read.slice(0, completeCount), (one) => ({
     digest: one?.hash.digest('hex') ?? '',
     keys: one?.keys ?? [],
   }));

@@ -57,19 +57,22 @@ export function describeSide({ members, revision, hasQuorum, writes }: SideOutli
     : { en: `${name} has no quorum, is at revision ${head}`, zh: `${name} 不足法定人数，revision 为 ${head}` };
   if (writes === undefined) return { en: `${state.en.replace(', is', ' and is')}.`, zh: `${state.zh}。` };
   const [since, count] = [formatCount(writes.since), formatCount(writes.revisions)];
-  const parted = writes.isExact
+  const sinceText = writes.isExact
     ? { en: `since the last shared revision ${since}`, zh: `自最后一个共同的 revision ${since} 以来` }
     : {
         en: `since revision ${since}, the earliest revision that was compared`,
         zh: `自 revision ${since} 以来（更早的未比较）`,
       };
   if (writes.revisions === 0) {
-    return { en: `${state.en}, and has written nothing ${parted.en}.`, zh: `${state.zh}，${parted.zh}没有写入。` };
+    return {
+      en: `${state.en}, and has written nothing ${sinceText.en}.`,
+      zh: `${state.zh}，${sinceText.zh}没有写入。`,
+    };
   }
   const keys = [...writes.keys, ...(writes.hasMoreKeys ? ['...'] : [])].join(', ');
   return {
-    en: `${state.en}, and has written ${count} ${writes.revisions === 1 ? 'revision' : 'revisions'} ${parted.en} (${keys}).`,
-    zh: `${state.zh}，${parted.zh}写入了 ${count} 个 revision（${keys}）。`,
+    en: `${state.en}, and has written ${count} ${writes.revisions === 1 ? 'revision' : 'revisions'} ${sinceText.en} (${keys}).`,
+    zh: `${state.zh}，${sinceText.zh}写入了 ${count} 个 revision（${keys}）。`,
   };
 }
 
@@ -86,9 +89,7 @@ function choiceOf(kept: Side, sides: readonly Side[]): NonNullable<WayOut['choic
   };
 }
 
-/**
- * Returns the command that rejoins members to a cluster. If a member is not in the cluster's member list, the command includes its URLs.
- */
+/** Returns the command that rejoins members to a cluster. If a member is not in the member list, the command includes its URLs. */
 export function rejoinWords(members: readonly MemberInfo[], listed: readonly MemberInfo[]): string[] {
   const entryOf = ({ peerUrls }: MemberInfo): MemberInfo | undefined =>
     listed.find((one) => one.peerUrls.some((url) => isAmong(url, peerUrls)));

@@ -42,7 +42,6 @@ export interface AdvisedErrorDetails {
   cause?: unknown;
 }
 
-/** An error whose remedy is a `WayOut`. */
 export class AdvisedError extends EtcdOpsError {
   readonly details: AdvisedErrorDetails;
 

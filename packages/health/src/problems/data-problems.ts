@@ -193,7 +193,7 @@ function adviseAfterLoss({
         en: 'The daemon will pin the earlier state (protect it from deletion) when it uploads the next incremental backup.',
         zh: '守护进程上传下一个增量备份时会固定该状态。',
       };
-  const end = (say: Surface): LocalizedText =>
+  const describeClearing = (say: Surface): LocalizedText =>
     pin === undefined
       ? unpinned
       : {
@@ -204,15 +204,15 @@ function adviseAfterLoss({
   // before the loss, which cannot be undone.
   if (isOpen) {
     const advice: Remedy = (say) => ({
-      en: `${restorable.en} ${end(say).en} Otherwise, restore the earlier state:`,
-      zh: `${restorable.zh}${end(say).zh}否则请恢复该状态：`,
+      en: `${restorable.en} ${describeClearing(say).en} Otherwise, restore the earlier state:`,
+      zh: `${restorable.zh}${describeClearing(say).zh}否则请恢复该状态：`,
     });
     return { advice, command: ['restore', ...flags.split(' ')] };
   }
   return {
     advice: (say) => ({
-      en: `${restorable.en} ${end(say).en} See what can be restored:`,
-      zh: `${restorable.zh}${end(say).zh}查看可恢复的内容：`,
+      en: `${restorable.en} ${describeClearing(say).en} See what can be restored:`,
+      zh: `${restorable.zh}${describeClearing(say).zh}查看可恢复的内容：`,
     }),
     command: ['list'],
   };

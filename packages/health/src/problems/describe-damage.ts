@@ -5,7 +5,7 @@ import type { ProblemTexts } from './problem-kind.ts';
 /** Says what is damaged, what can still be restored, and what to run. */
 export function describeDamage(damage: FoundDamage): ProblemTexts {
   const { count, key, hasLaterFull } = damage;
-  const [what, left] = [nameDamaged(damage), describeRestorable(damage)];
+  const [what, restorable] = [nameDamaged(damage), describeRestorable(damage)];
   const object =
     count === 1
       ? { en: `The damaged file is ${key}.`, zh: `损坏的文件是 ${key}。` }
@@ -17,7 +17,7 @@ export function describeDamage(damage: FoundDamage): ProblemTexts {
       }
     : { en: 'Take a new full snapshot while etcd is still running:', zh: '请趁 etcd 仍在运行时做一次新的全量备份：' };
   return {
-    message: { en: `${what.en}; ${left.en}.`, zh: `${what.zh}；${left.zh}。` },
+    message: { en: `${what.en}; ${restorable.en}.`, zh: `${what.zh}；${restorable.zh}。` },
     advice: { en: `${object.en} ${next.en}`, zh: `${object.zh}${next.zh}` },
     command: [hasLaterFull ? 'verify' : 'backup'],
   };

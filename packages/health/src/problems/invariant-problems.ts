@@ -81,7 +81,7 @@ type WeakenedFacts = {
   isEdit?: boolean;
 };
 
-function describeBoth(retentions: WeakenedFacts['retentions']): LocalizedText {
+function describeOldAndNew(retentions: WeakenedFacts['retentions']): LocalizedText {
   if (retentions === undefined) return { en: '', zh: '' };
   const from = summarizePolicy(retentions.from);
   const to = summarizePolicy(retentions.to);
@@ -102,7 +102,7 @@ function describePendingRetention(
         en: `The host ${host} is configured with a shorter retention${where.en}.`,
         zh: `主机 ${host} ${where.zh}使用了更短的保留策略。`,
       };
-  const values = describeBoth(retentions);
+  const values = describeOldAndNew(retentions);
   return {
     message: {
       en: `${cause.en}${values.en} The previous retention applies until ${until}, after which older backups are deleted.`,
@@ -208,7 +208,7 @@ export const INVARIANT_PROBLEMS = {
         en: 'protects the backups less than before',
         zh: '对备份的保护比以前弱',
       };
-      const both = describeBoth(facts.retentions);
+      const both = describeOldAndNew(facts.retentions);
       const message = { en: `The host ${host} ${en}.${both.en}`, zh: `主机 ${host} ${zh}。${both.zh}` };
       if (what === 'retention' || what === 'destinations') {
         const advice = {

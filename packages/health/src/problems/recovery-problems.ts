@@ -32,7 +32,7 @@ const STOPPED: Readonly<Record<RecoveryFacts['stopped'], LocalizedText>> = {
 export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
   const { action, targetFlags, hostFlags, step, stopped } = facts;
   const undo = (say: Surface): string => say.command('recover', 'undo', ...hostFlags);
-  const back = (say: Surface): LocalizedText =>
+  const undoHint = (say: Surface): LocalizedText =>
     action === 'undo'
       ? { en: '', zh: '' }
       : { en: `${undo(say)} rolls back to the old data. `, zh: `${undo(say)} 可回到旧数据。` };
@@ -42,8 +42,8 @@ export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
       zh: `recover ${action} 尚未完成步骤 ${step}，${STOPPED[stopped].zh}。`,
     },
     advice: (say) => ({
-      en: `If that command is still running, wait for it. ${back(say).en}To continue after an interruption:`,
-      zh: `若该命令仍在运行，请等待。${back(say).zh}若要在中断后继续：`,
+      en: `If that command is still running, wait for it. ${undoHint(say).en}To continue after an interruption:`,
+      zh: `若该命令仍在运行，请等待。${undoHint(say).zh}若要在中断后继续：`,
     }),
     command: ['recover', action, ...targetFlags, ...hostFlags, '--resume'],
   };

@@ -8,7 +8,7 @@ const STILL_PAGE = 'monitoring.md#backups-stand-still';
 const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
 
 /** The consequence of each service being down. */
-const WORK_OF: Readonly<Record<string, LocalizedText>> = {
+const CONSEQUENCES: Readonly<Record<string, LocalizedText>> = {
   scheduler: { en: 'no scheduled task is started', zh: '不执行任何计划任务' },
   watcher: { en: 'no change is captured', zh: '不捕获任何变更' },
   uploader: { en: 'no full snapshots or deltas are uploaded', zh: '不上传全量备份与增量备份' },
@@ -364,7 +364,7 @@ export const SERVICE_PROBLEMS = {
     severity: 'critical',
     page: STILL_PAGE,
     describe: ({ service, isOfDaemon }) => {
-      const { en, zh } = WORK_OF[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
+      const { en, zh } = CONSEQUENCES[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
       return {
         message: { en: `No ${service} service is running, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
         ...(isOfDaemon
