@@ -19,7 +19,7 @@ const loaded = new Map<string, { exports: unknown }>();
 const compiled = new Map<string, CompiledChunk>();
 const cache = cacheFile();
 const pack = cache === undefined ? undefined : openCurrentPack(cache);
-let hasNew = false;
+let hasUncachedChunk = false;
 
 type Wrapper = (
   exports: unknown,
@@ -47,13 +47,13 @@ function load(name: string): unknown {
 
 function run(name: string, module: { exports: unknown }): void {
   const filename = `${HOME}${name.slice(1)}`;
-  const kept = pack?.read(name);
-  const source = kept?.source ?? sourceOf(name);
+  const cached = pack?.read(name);
+  const source = cached?.source ?? sourceOf(name);
   const importModuleDynamically = constants.USE_MAIN_CONTEXT_DEFAULT_LOADER;
-  const script = new Script(source, { filename, cachedData: kept?.code, importModuleDynamically });
-  const isNew = kept === undefined || script.cachedDataRejected === true;
-  hasNew ||= isNew;
-  if (cache !== undefined && (isNew || pack?.isPartial === true)) compiled.set(name, { source, script });
+  const script = new Script(source, { filename, cachedData: cached?.code, importModuleDynamically });
+  const isUncached = cached === undefined || script.cachedDataRejected === true;
+  hasUncachedChunk ||= isUncached;
+  if (cache !== undefined && (isUncached || pack?.isPartial === true)) compiled.set(name, { source, script });
   (script.runInThisContext() as Wrapper)(module.exports, load, module, filename, HOME);
 }
 
@@ -85,7 +85,7 @@ function cacheFile(): string | undefined {
 
 process.once('exit', (exitCode) => {
   const hasFailed = exitCode !== 0;
-  if (cache === undefined || compiled.size === 0 || (hasFailed && !hasNew)) return;
+  if (cache === undefined || compiled.size === 0 || (hasFailed && !hasUncachedChunk)) return;
   (load('./code-cache.js') as { keepCode: typeof keepCode }).keepCode(cache, compiled, { pack, isPartial: hasFailed });
 });
 void (load('./start.js') as { start: typeof start }).start(process, process.env);

@@ -26,7 +26,7 @@ export function keepCode(
   compiled: ReadonlyMap<string, CompiledChunk>,
   { pack, isPartial }: { pack: CodePack | undefined; isPartial: boolean },
 ): void {
-  const part = `${path}.${process.pid}`;
+  const tempPath = `${path}.${process.pid}`;
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     const index: PackIndex = { isPartial, bytes: 0, chunks: {} };
@@ -36,30 +36,31 @@ export function keepCode(
       const chunk =
         fresh === undefined ? pack?.read(name) : { code: fresh.script.createCachedData(), source: fresh.source };
       if (chunk === undefined) continue;
-      const both = Buffer.concat([chunk.code, Buffer.from(chunk.source, 'latin1')]);
+      const codeAndSource = Buffer.concat([chunk.code, Buffer.from(chunk.source, 'latin1')]);
       index.chunks[name] = [index.bytes, chunk.code.length, chunk.source.length];
-      index.bytes += both.length;
-      parts.push(both);
+      index.bytes += codeAndSource.length;
+      parts.push(codeAndSource);
     }
+    // The four spaces are overwritten with the length of the index.
     const head = Buffer.from(`    ${JSON.stringify(index)}`, 'latin1');
     head.writeUInt32LE(head.length - 4);
     try {
       // V8 accepts any code with the right length and header, even if a crash has corrupted it. The data must therefore be synced to disk
       // before the file is renamed.
-      writeFileSync(part, Buffer.concat([head, ...parts]), { mode: 0o600, flush: true });
-      renameSync(part, path);
+      writeFileSync(tempPath, Buffer.concat([head, ...parts]), { mode: 0o600, flush: true });
+      renameSync(tempPath, path);
     } finally {
-      rmSync(part, { force: true });
+      rmSync(tempPath, { force: true });
     }
     const bundles = dirname(dirname(path));
-    removeOld(bundles);
+    removeOldBundles(bundles);
     if (!existsSync(join(dirname(bundles), UNLIMITED))) removeLeastUsed(bundles, path);
   } catch {
     // The disk is read-only or full, so the next run compiles the code again.
   }
 }
 
-function removeOld(bundles: string): void {
+function removeOldBundles(bundles: string): void {
   const byAge = readdirSync(bundles)
     .map((name) => ({ path: join(bundles, name), atMs: statSync(join(bundles, name)).mtimeMs }))
     .toSorted((left, right) => right.atMs - left.atMs);

@@ -27,9 +27,7 @@ export interface CodePack {
 
 const INDEX_BYTES_MAX = 1024 * 1024;
 
-/**
- * Opens a code cache, or returns undefined if it is missing or truncated. The file stays open, so another process can safely replace it.
- */
+/** Opens a code pack, or returns undefined if it is missing or truncated. The file stays open, so another process can safely replace it. */
 export function openCodePack(path: string): CodePack | undefined {
   let file: number | undefined;
   try {

@@ -76,9 +76,9 @@ export async function searchDeletions(
   const { history, byTarget } = found;
   if (unsettled?.missing !== undefined) throw deletedAfterBackups(unsettled.missing, history.newest);
   if (byTarget.size > 0) return found;
-  const none = noDeletion(wordsOf(request), history.lineage);
+  const noDeletionError = noDeletion(wordsOf(request), history.lineage);
   const others = await registriesBeside(request, context, found.selected);
-  throw namingOtherRegistries(await withSuggestion(none, found, context.signal), others);
+  throw namingOtherRegistries(await withSuggestion(noDeletionError, found, context.signal), others);
 }
 
 interface Search {
@@ -110,17 +110,19 @@ async function searchOnce(
     labels: { sources: [wholeHistory], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const scope = { ...scopeOf(selected), encryption };
-  const isContinued =
+  const continuesTimeline =
     cluster !== undefined &&
     head !== undefined &&
     inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline === timeline &&
     clusterIdsOf(repository, timeline).includes(head.clusterId);
-  const isAhead = isContinued && head.revision > history.newest;
-  const later = isAhead ? await cluster.history(history.newest, head.revision, scope.range) : undefined;
-  const isLeaseLive = isContinued ? async (lease: bigint) => (await cluster.keys.grantedTtl(lease)) > 0 : undefined;
+  const isAheadOfBackups = continuesTimeline && head.revision > history.newest;
+  const later = isAheadOfBackups ? await cluster.history(history.newest, head.revision, scope.range) : undefined;
+  const isLeaseLive = continuesTimeline
+    ? async (lease: bigint) => (await cluster.keys.grantedTtl(lease)) > 0
+    : undefined;
   const byTarget = await findDeletions(history, scope, { later, isLeaseLive });
   const found = { repository, history, selected, scope, byTarget };
-  if (!isAhead) return { found };
+  if (!isAheadOfBackups) return { found };
   if (later === undefined) {
     const missing = await firstMissing(found, { backups, cluster });
     return { found, unsettled: missing && { missing } };
@@ -139,7 +141,7 @@ async function searchOnce(
  */
 export async function resolveSearchSelection(
   request: UndeleteRequest,
-  find: () => Promise<string[]>,
+  findPrefixes: () => Promise<string[]>,
   context: SelectContext,
 ): Promise<Selected> {
   const words = wordsOf(request);
@@ -153,9 +155,9 @@ export async function resolveSearchSelection(
       },
     });
   }
-  let found: string[] = [];
-  const registryPrefixes = await settleRegistries(words, async () => (found = await find()));
-  const others = namesObjects(request) ? found.filter((prefix) => !registryPrefixes.includes(prefix)) : [];
+  let foundPrefixes: string[] = [];
+  const registryPrefixes = await settleRegistries(words, async () => (foundPrefixes = await findPrefixes()));
+  const others = namesObjects(request) ? foundPrefixes.filter((prefix) => !registryPrefixes.includes(prefix)) : [];
   const objects = namesObjects(request)
     ? await selectObjectWords({ ...request, registryPrefix: registryPrefixes }, context)
     : undefined;
@@ -181,12 +183,12 @@ async function withSuggestion(
       repositorySource(() => Promise.resolve(repository), { signal }),
     );
     return error;
-  } catch (found) {
-    if (!(found instanceof SelectionError)) throw found;
+  } catch (nameError) {
+    if (!(nameError instanceof SelectionError)) throw nameError;
     const { code, message, facts } = error;
     const remedy: Remedy = (say) => ({
-      en: `${found.message}. ${found.textsOn(say).remedy} ${error.textsOn(say).remedy}`,
-      zh: `${found.said.message.zh}。${found.said.remedy.zh}${failureTexts(error, say).remedy.zh}`,
+      en: `${nameError.message}. ${nameError.textsOn(say).remedy} ${error.textsOn(say).remedy}`,
+      zh: `${nameError.said.message.zh}。${nameError.said.remedy.zh}${failureTexts(error, say).remedy.zh}`,
     });
     return EtcdOpsError.relayed(code, { message, facts, remedy });
   }

@@ -29,10 +29,7 @@ export class TargetCluster implements Disposable {
     return { clusterId: clusterId.toString(16), revision };
   }
 
-  /**
-   * Returns a view of the live keys at a revision, with the same interface as a backed-up state.
-   * @param timeline The number of the history in the backups that the live cluster is continuing.
-   */
+  /** Returns a view of the live keys at a revision, with the same interface as a backed-up state. The cluster continues `timeline`. */
   async moment(revision: number, timeline: number): Promise<Moment> {
     this.#client ??= await openEtcd3(this.#access);
     const source = this.#access.endpoints.join(', ');
@@ -47,6 +44,7 @@ export class TargetCluster implements Disposable {
    */
   async history(after: number, to: number, range: KeyRange): Promise<HistorySegment | undefined> {
     try {
+      // This read only checks that the revision `after` is not compacted, and that the user may read it.
       await this.keys.read([range.from?.length ? range.from : Buffer.of(0)], after);
     } catch (error) {
       if (isEtcdOpsError(error, 'ETCD_COMPACTED') || isEtcdOpsError(error, 'ETCD_AUTH')) return undefined;
@@ -81,7 +79,7 @@ export class TargetCluster implements Disposable {
     const matches = keyMatcher(range);
     const rows: HistoryRow[] = [];
     const stop = new AbortController();
-    let [reached, bufferedBytes, isWhole] = [after, 0, false];
+    let [reached, bufferedBytes, isFullyRead] = [after, 0, false];
     const sink: WatchSink = {
       created: () => undefined,
       progress: () => undefined,
@@ -95,14 +93,14 @@ export class TargetCluster implements Disposable {
         bufferedBytes += end - start;
       },
       batch: (isComplete) => {
-        isWhole ||= isComplete && reached >= to;
-        if (isWhole || bufferedBytes > LATER_BYTES_MAX) stop.abort();
+        isFullyRead ||= isComplete && reached >= to;
+        if (isFullyRead || bufferedBytes > LATER_BYTES_MAX) stop.abort();
       },
     };
     const timer = new ResponseTimer(() => stop.abort(), LATER_MS_MAX);
     const signal = AbortSignal.any([stop.signal, ...(this.#signal === undefined ? [] : [this.#signal])]);
     await this.keys.watch({ startRevision: after + 1, sink, signal }).closed;
     timer.clear();
-    return isWhole ? rows : undefined;
+    return isFullyRead ? rows : undefined;
   }
 }

@@ -10,7 +10,6 @@ export interface UndeleteBackups {
   readonly isFile?: boolean;
   /** Asks the daemon or fleet, if one is known, to flush its backlog. */
   flush?(): Promise<unknown>;
-  /** Opens a read-only view of the keys at a point in time, which is given by a revision or a time, for example. */
   open(point: ReadPoint): Promise<Moment>;
   /**
    * Returns the repository. For a search, it includes the newest backups. A file or another tool's backups must first be converted to a

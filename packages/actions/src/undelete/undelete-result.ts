@@ -35,9 +35,7 @@ export type UndeleteProgress =
   /** The cluster has changes that are not backed up yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
-  /**
-   * Reports the finalizers that keep terminating namespaces from disappearing. It is sent when they are first found, and when they change.
-   */
+  /** The finalizers that keep terminating namespaces from disappearing. This is sent when they are first found, and when they change. */
   | ({ phase: 'held-namespaces' } & Pick<UndeleteResult, 'heldNamespaces' | 'registryPrefixes'>)
   /** The undelete waits for terminating pods that still use the PersistentVolumeClaims to be restored. */
   | { phase: 'await-claims'; keys: number }

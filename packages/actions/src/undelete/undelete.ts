@@ -108,14 +108,14 @@ async function planInProcess(request: UndeleteRequest, context: LocalContext): P
  * in that namespace may have finished before it was deleted, and only the newer backups show that.
  */
 async function compareAgain(
-  earlier: UndeleteResult,
+  previousResult: UndeleteResult,
   request: UndeleteRequest,
   saved: SavedKeys,
   context: LocalContext,
 ): Promise<Loaded> {
   const plan = await compare(request, saved, context);
-  if ((plan.result.terminating?.length ?? 0) >= (earlier.terminating?.length ?? 0)) return plan;
-  if (predatesNamespace(earlier)) return await planInProcess(request, context);
+  if ((plan.result.terminating?.length ?? 0) >= (previousResult.terminating?.length ?? 0)) return plan;
+  if (predatesNamespace(previousResult)) return await planInProcess(request, context);
   return await compare(request, await readLaterFacts(saved, request, context), context);
 }
 
@@ -125,6 +125,7 @@ async function readKeys(request: UndeleteRequest, context: LocalContext): Promis
   const api = target.kind === 'api-server' ? target.api : undefined;
   const isCopy = (request.toPrefix ?? request.toNamespace) !== undefined;
   const saved = 'keys' in backups ? backups : await chooseKeys(request, { ...context, backups, cluster, api, isCopy });
+  // Keys that another process has read are not yet counted against the memory limit.
   if (saved === backups) for (const { key, value } of saved.keys) memory?.take(key.length + value.length);
   if (!allowsEmpty) assertHasKeys(saved);
   return await readLaterFacts(saved, request, context);

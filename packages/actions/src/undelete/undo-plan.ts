@@ -49,9 +49,7 @@ export interface UndoContext<Result> extends BackupsWait {
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
 
-  /**
-   * A wrapper around the write step, with which a service records the write in its audit trail. It is called after all checks have passed.
-   */
+  /** Wraps the write step, so that a service can record the write in its audit trail. It is called after all checks have passed. */
   audit?: ((planned: Result, write: () => Promise<Result>) => Promise<Result>) | undefined;
 }
 

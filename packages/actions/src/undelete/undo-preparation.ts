@@ -140,8 +140,9 @@ export class UndoPreparation<
     return true;
   }
 
-  #announce(progress: UndeleteProgress, news: readonly string[] = [progress.phase]): void {
-    if (addsAny(this.#announced, news)) this.#context.onProgress?.(progress);
+  /** Reports progress only if one of the `topics` has not been reported before. */
+  #announce(progress: UndeleteProgress, topics: readonly string[] = [progress.phase]): void {
+    if (addsAny(this.#announced, topics)) this.#context.onProgress?.(progress);
   }
 }
 

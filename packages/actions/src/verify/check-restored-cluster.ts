@@ -48,17 +48,21 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
     return { state: 'wrong', why };
   }
   if (equal.value === 'no') return { state: 'wrong', why: `The members hold different data: ${equal.reason.en}.` };
-  const lagging = members.filter(
+  const unhealthy = members.filter(
     ({ state }) => state !== 'healthy' && !(state === 'unreachable' && expected.acceptsUnreached),
   );
-  if (lagging.length > 0) {
-    return { state: 'waits', why: `${lagging.map(({ word, state }) => `${word} is ${state}`).join(', ')}.` };
+  if (unhealthy.length > 0) {
+    return { state: 'waits', why: `${unhealthy.map(({ word, state }) => `${word} is ${state}`).join(', ')}.` };
   }
   if (members.length !== expected.members) {
     return { state: 'waits', why: `The cluster has ${members.length} members instead of ${expected.members}.` };
   }
-  const writer = access.maintenanceAuth ?? access.auth;
-  const written = await writeKey({ ...access, ...(writer === undefined ? {} : { auth: writer }) }, () => 0, signal);
+  const writeAuth = access.maintenanceAuth ?? access.auth;
+  const written = await writeKey(
+    { ...access, ...(writeAuth === undefined ? {} : { auth: writeAuth }) },
+    () => 0,
+    signal,
+  );
   if ('step' in written) return { state: 'waits', why: `${written.problem}.` };
   const compared =
     equal.value === 'yes' ? 'its members hold the same data' : `its members were not compared: ${equal.reason.en}`;

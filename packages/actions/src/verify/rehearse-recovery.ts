@@ -109,10 +109,7 @@ function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcom
   return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;
 }
 
-/**
- * Waits for the first linearizable read. Returns undefined if etcd serves the restored revision, and otherwise a description of the
- * failure.
- */
+/** Waits for the first linearizable read. Returns a description of the failure, or undefined if etcd serves the restored revision. */
 export async function awaitRead(
   etcd: GuardedProcess,
   access: EtcdAccess,

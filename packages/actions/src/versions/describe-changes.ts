@@ -24,17 +24,17 @@ export function describeChanges({ changes, whole, newest }: ForeignChanges): Des
     { count: deleted, en: 'deleted', zh: '删除' },
     { count: changes.length - deleted, en: 'replaced', zh: '替换' },
   ].filter(({ count }) => count > 0);
-  const done = {
+  const countsText = {
     en: counts.map(({ count, en }) => `${en} ${formatNumberOf(count, 'object')}`).join(' and '),
     zh: counts.map(({ count, zh }) => `${zh}了 ${formatCount(count)} 个对象`).join('，'),
   };
-  const when = first.atMs === undefined ? UNDATED : lastWhole(whole);
-  const later = newest === undefined ? { en: '', zh: '' } : laterState(newest);
+  const when = first.atMs === undefined ? UNDATED : describeLastIntact(whole);
+  const later = newest === undefined ? { en: '', zh: '' } : describeLaterState(newest);
   const asOf = timeOf(newest ?? whole);
   return {
     what: {
-      en: `someone other than etcd-ops ${done.en}, beginning with ${first.key}. ${when.en}${later.en}`,
-      zh: `etcd-ops 之外的程序${done.zh}，最早的是 ${first.key}。${when.zh}${later.zh}`,
+      en: `someone other than etcd-ops ${countsText.en}, beginning with ${first.key}. ${when.en}${later.en}`,
+      zh: `etcd-ops 之外的程序${countsText.zh}，最早的是 ${first.key}。${when.zh}${later.zh}`,
     },
     remedy: {
       en: `Read the old versions with --store-as-of ${asOf}, or copy them to another store by adding that flag to \`etcd-ops copy\`. If this was not an accident, revoke the store's credentials first: docs/operations/locked-buckets.md.`,
@@ -46,7 +46,7 @@ export function describeChanges({ changes, whole, newest }: ForeignChanges): Des
 
 const UNDATED = { en: 'The store does not record when this happened', zh: '存储未记录删除的时间' };
 
-function lastWhole(state: PastState): LocalizedText {
+function describeLastIntact(state: PastState): LocalizedText {
   const time = timeOf(state);
   if (state.head === undefined) {
     return {
@@ -61,7 +61,7 @@ function lastWhole(state: PastState): LocalizedText {
   };
 }
 
-function laterState(state: PastState): LocalizedText {
+function describeLaterState(state: PastState): LocalizedText {
   const [time, revision] = [timeOf(state), formatCount(state.head!.revision)];
   return {
     en: `. Backups continued, and at ${time} they reached revision ${revision}`,

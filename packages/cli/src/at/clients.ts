@@ -91,10 +91,7 @@ export const REMOVED_NAMES = 'KUBERNETES_MASTER|KUBERNETES_SERVICE_|HELM_KUBE|HE
 export const NAMES_CLUSTER =
   '--(kubeconfig|kube-apiserver|server|endpoints|discovery-srv)[= ]|(KUBECONFIG|ETCDCTL_ENDPOINTS)=';
 
-/**
- * Detects an exported bash function that wraps a client or selects a cluster. bash exports functions as `BASH_FUNC_*` environment
- * variables.
- */
+/** Detects a bash function that wraps a client or selects a cluster. bash exports functions as `BASH_FUNC_*` environment variables. */
 function isClientFunction(variable: string, body = ''): boolean {
   const name = /^BASH_FUNC_(.+)%%$/.exec(variable)?.[1];
   return name !== undefined && (CLIENTS.has(name) || new RegExp(NAMES_CLUSTER).test(body));

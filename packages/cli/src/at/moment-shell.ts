@@ -39,7 +39,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   const { directory, label, environment } = options;
   const wanted = named ?? environment['SHELL'] ?? '';
   const shell = isShell([wanted]) ? wanted : '/bin/sh';
-  const own = Object.entries(environment).filter(([name]) => OWN_VARIABLES.test(name));
+  const ownVariables = Object.entries(environment).filter(([name]) => OWN_VARIABLES.test(name));
   const prefix = shellWord(`(${label}) `);
   const bin = shellWord(join(directory, 'bin'));
   const clients = [...CLIENTS.keys()].join(' ');
@@ -47,7 +47,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
     const lines = [
       'function __etcd_ops_guard --on-event fish_prompt',
       `for name in (${LIST_REMOVED}); set -e -g $name; end`,
-      ...own.map(([name, value = '']) => `set -gx ${name} ${shellWord(value)}`),
+      ...ownVariables.map(([name, value = '']) => `set -gx ${name} ${shellWord(value)}`),
       `functions -e ${clients}`,
       `for name in (functions -n); if string match -qr -- '${NAMES_CLUSTER}' (functions $name); functions -e $name; end; end`,
       `test "$PATH[1]" = ${bin}; or set -gx PATH ${bin} $PATH`,
@@ -65,7 +65,7 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   const reset = [
     '__etcd_ops_guard() {',
     each(`$(${LIST_REMOVED})`, 'unset'),
-    ...own.map(([name, value = '']) => `export ${name}=${shellWord(value)}`),
+    ...ownVariables.map(([name, value = '']) => `export ${name}=${shellWord(value)}`),
     each(`${clients} $(${LIST_ALIASES})`, 'unalias'),
     each(`${clients} $(${LIST_FUNCTIONS})`, 'unset -f'),
     `case $PATH in ${bin}:*) ;; *) PATH=${bin}:$PATH ;; esac`,
@@ -86,8 +86,8 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
   }
   if (basename(shell) === 'zsh') {
     const home = environment['ZDOTDIR'] === undefined ? '$HOME' : shellWord(environment['ZDOTDIR']);
-    const keep = `__etcd_ops_home=$ZDOTDIR ZDOTDIR=${shellWord(directory)}`;
-    await write('.zshenv', [`ZDOTDIR=${home}`, source('"$ZDOTDIR/.zshenv"'), ...reset, keep]);
+    const restoreZdotdir = `__etcd_ops_home=$ZDOTDIR ZDOTDIR=${shellWord(directory)}`;
+    await write('.zshenv', [`ZDOTDIR=${home}`, source('"$ZDOTDIR/.zshenv"'), ...reset, restoreZdotdir]);
     const hook = 'precmd_functions+=(__etcd_ops_guard)';
     await write('.zshrc', ['ZDOTDIR=$__etcd_ops_home', source('"$ZDOTDIR/.zshrc"'), ...reset, hook]);
     return { words: [shell], environment: { ...environment, ZDOTDIR: directory } };

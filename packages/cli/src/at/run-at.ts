@@ -41,6 +41,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
     context,
   );
 
+  // This is the key prefix of the Kubernetes objects, or else a message that explains why there is none.
   const registry = await findKubernetes(moment, options.registryPrefix);
   if (typeof registry !== 'string' && api === 'kubernetes') throw new UsageError([registry]);
   const objects = typeof registry === 'string' ? new StoredObjects(moment, registry, encryption) : undefined;
@@ -64,7 +65,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   );
   const kubeconfig = join(directory, 'kubeconfig');
   await writeFile(kubeconfig, kubeconfigOf(server, { name, caFile: tls.caFile }), { mode: 0o600 });
-  warnOfPast(moment, name, isShell(program));
+  warnOfPastState(moment, name, isShell(program));
 
   // Most shells and scripts never call etcdctl, so the restore is delayed until etcdctl first connects.
   let booting: Promise<AsyncDisposable & { port: number }> | undefined;
@@ -110,7 +111,7 @@ function momentLabel({ facts }: ReadableMoment, timeMs: number | undefined): str
   return `${(facts.cluster ?? 'file').replaceAll(/[^\w.-]/g, '-')}@${when}`;
 }
 
-function warnOfPast({ facts: { revision } }: ReadableMoment, name: string, isInShell: boolean): void {
+function warnOfPastState({ facts: { revision } }: ReadableMoment, name: string, isInShell: boolean): void {
   say({
     en: `You are viewing a past state, not the running cluster: ${name}, revision ${revision}.${isInShell ? ' Type exit to leave.' : ''}`,
     zh: `你正在查看过去的状态，而不是运行中的集群：${name}，revision ${revision}。${isInShell ? '输入 exit 退出。' : ''}`,

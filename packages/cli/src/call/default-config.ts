@@ -22,8 +22,8 @@ import { readVariables } from '../settings/read-variables.ts';
 import { defaultConfigPaths, isReadable, isServiceConfig } from '../settings/service-folders.ts';
 import { offerNetworkVariables } from '../store/store-env.ts';
 
-const USERS = /^(?:etcd|maintenance|write)(?:Username|Password)/;
-const CERTIFICATES = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;
+const CREDENTIAL_KEYS = /^(?:etcd|maintenance|write)(?:Username|Password)/;
+const CERTIFICATE_KEYS = /^(?:cacert|cert|key|etcdCacert|etcdCert|etcdKey)$/;
 
 /**
  * Returns the configuration file that `init` wrote, unless the user specified another cluster or another file. The file is also used if the
@@ -51,16 +51,16 @@ export async function chooseDefaultFile(
   // in printing a note that the default configuration file is not used.
   const lacksName = uses.repository === 'named' && !settings.has('clusterName') && !settings.has('bucket');
   if (lacksName && !isOtherBackups) return {};
-  const correction = isOtherBackups
+  const suggestedFlags = isOtherBackups
     ? await suggestSavedFlags(call, daemon, uses.etcd !== undefined && uses.etcd !== 'if-named' && !isOtherEtcd)
     : suggestClusterName(call, daemon, { uses, isOtherEtcd });
-  if (correction === undefined) {
+  if (suggestedFlags === undefined) {
     if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
     const values = saved.values.filter((value) => !isWithheld(value, otherEndpoints) && !isOverruled(value, call));
     return { saved: { ...saved, values } };
   }
 
-  const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, correction);
+  const note = (await import('./dropped-settings.ts')).droppedNote(path, daemon, suggestedFlags);
   // If the user asked for machine-readable output, the note about the configuration file is printed only when the command fails.
   if (isForPrograms(options) || (uses.logs === true && host.isTerminal !== true)) return { failureNote: note };
   host.tell(note);
@@ -82,9 +82,7 @@ function findOtherEndpoints({ options, environment }: Call, daemon: CallOptions)
   return endpoints === undefined || ownsEndpoints({ etcd: daemon }, endpoints) ? undefined : endpoints;
 }
 
-/**
- * Returns flags to suggest when a command works on backups that the default file does not describe. The flags repeat the file's settings.
- */
+/** Returns flags that repeat the default file's settings, for a command that works on backups that the file does not describe. */
 async function suggestSavedFlags(call: Call, daemon: CallOptions, needsEtcd: boolean): Promise<string[]> {
   const { missingFlags } = await import('./dropped-settings.ts');
   const usable = Object.entries(call.command.flags).filter(([key]) => !isOverruled({ key, name: flagName(key) }, call));
@@ -116,8 +114,8 @@ function suggestClusterName(
  */
 function isWithheld({ key }: FileValue, otherEndpoints: readonly string[] | undefined): boolean {
   if (otherEndpoints === undefined) return false;
-  if (key === 'endpoints' || USERS.test(key)) return true;
-  return CERTIFICATES.test(key) && otherEndpoints.some((endpoint) => endpoint.startsWith('http:'));
+  if (key === 'endpoints' || CREDENTIAL_KEYS.test(key)) return true;
+  return CERTIFICATE_KEYS.test(key) && otherEndpoints.some((endpoint) => endpoint.startsWith('http:'));
 }
 
 /**

@@ -66,14 +66,16 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     });
   }
   const spec = storeSpec(options);
-  const isRehearsed = options.recovery;
-  const ofRecovery = isRehearsed ? await (await import('./check-recovery.ts')).checkRecovery(options, signal) : [];
+  const checksRecovery = options.recovery;
+  const recoveryFindings = checksRecovery
+    ? await (await import('./check-recovery.ts')).checkRecovery(options, signal)
+    : [];
   // A workstation may have no endpoints of etcd, because it reaches etcd only over SSH to the hosts.
-  const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
+  const etcd = options.etcd && (!checksRecovery || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
   await using store = await openGivenStore(spec, options);
   // With --store-as-of, the bucket is read-only, and changes to the bucket after that time are expected.
-  const isPresent = options.storeAsOf === undefined;
+  const readsCurrentState = options.storeAsOf === undefined;
   const stateDir = options.stateDir ?? stateDirectory(options);
   const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
   return await checkCluster({
@@ -87,10 +89,10 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     storeSpec: spec,
     offsite: offsiteStore(options),
     identities,
-    moreFindings: ofRecovery,
-    probe: options.probe && isPresent,
+    moreFindings: recoveryFindings,
+    probe: options.probe && readsCurrentState,
     fullProbe: options.fullProbe,
-    changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
+    changes: options.versions && readsCurrentState ? { sinceMs: options.changesSince } : undefined,
     deletions: options.deletions,
     limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
     askReport: (pins) => askReport({ ...options, stateDir, ownStateDir }, pins),
@@ -157,8 +159,8 @@ export function renderCheck(cluster: string, result: CheckResult, language: Lang
     const found = isOnlyHint(finding) ? withHint(why[language], renderOn(remedy!, TERMINAL)[language]) : why[language];
     return [level.toUpperCase(), what[language], found];
   });
-  const ofInvariants = invariantRows(result.invariants, language, { off: result.unconfigured });
-  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', summary], ofInvariants)}`;
+  const summaryRows = invariantRows(result.invariants, language, { off: result.unconfigured });
+  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', summary], summaryRows)}`;
   if (problems.length === 0) return table;
   const described = describeAll(cluster, result, language, { omitsCheck: true });
   return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;

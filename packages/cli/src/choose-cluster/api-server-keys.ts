@@ -20,26 +20,26 @@ export async function readFoundKeys(call: Call, { environment, tell }: Host): Pr
   if ((options['encryptionConfig'] ?? options['nats']) !== undefined) return undefined;
   const { findEncryptionConfig } = await import('@etcd-ops/actions/hosts');
   const search = { root: environment['ETCD_OPS_SYSTEM_ROOT'], recorded: currentDiskRecord().encryptionConfig };
-  const found = await findEncryptionConfig(search).catch(() => undefined);
-  const daemon = found && readDaemonOptions(saved);
-  if (found === undefined || daemon === undefined) return undefined;
+  const keyFile = await findEncryptionConfig(search).catch(() => undefined);
+  const daemon = keyFile && readDaemonOptions(saved);
+  if (keyFile === undefined || daemon === undefined) return undefined;
   // Check that the backups belong to the etcd of Kubernetes, because a control-plane host may also back up the etcd of an application.
-  const isOfHost = found.endpoints.some((endpoint) => ownsEndpoints({ etcd: daemon }, [endpoint]));
+  const isOfHost = keyFile.endpoints.some((endpoint) => ownsEndpoints({ etcd: daemon }, [endpoint]));
   if (!isOfHost && daemon['controlPlaneFiles'] !== true) return undefined;
 
-  const { path } = found;
-  const keys = mayMeanOtherCluster(call, daemon) ? otherCluster(path) : await readKeys(path);
+  const { path } = keyFile;
+  const keysOrReason = mayMeanOtherCluster(call, daemon) ? otherCluster(path) : await readKeys(path);
   const note = (text: LocalizedText): void => (isForPrograms(options) ? undefined : tell(text));
-  if ('en' in keys) {
+  if ('en' in keysOrReason) {
     note({
-      en: `The API server's encryption keys are not used. ${keys.en}`,
-      zh: `未使用 API server 的密钥。${keys.zh}`,
+      en: `The API server's encryption keys are not used. ${keysOrReason.en}`,
+      zh: `未使用 API server 的密钥。${keysOrReason.zh}`,
     });
     return undefined;
   }
-  if (!keys.hasKeys) return undefined;
+  if (!keysOrReason.hasKeys) return undefined;
   note({ en: `Using the API server's encryption keys from ${path}`, zh: `API server 的密钥取自 ${path}` });
-  return keys;
+  return keysOrReason;
 }
 
 /** Returns the daemon's options, or undefined if they are invalid. In that case the command continues without the API server's keys. */

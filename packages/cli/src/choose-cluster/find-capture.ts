@@ -31,8 +31,8 @@ export async function findCapture(
   // what the command reads, so no daemon is needed.
   if ((options['destination'] ?? options['storeAsOf']) !== undefined) return undefined;
   const source = settings.get('nats')?.source;
-  const isNamed = source === 'flag' || (source !== undefined && !settings.has('bucket'));
-  const nats = cluster?.nats ?? cluster?.fleet ?? (isNamed ? given : undefined);
+  const usesGivenNats = source === 'flag' || (source !== undefined && !settings.has('bucket'));
+  const nats = cluster?.nats ?? cluster?.fleet ?? (usesGivenNats ? given : undefined);
   if (nats !== undefined) return { nats };
   return cluster?.stateDir === undefined ? await findLocalDaemon(options, host) : { stateDir: cluster.stateDir };
 }

@@ -29,10 +29,7 @@ export interface Found {
   name?: string | undefined;
   /** Corrected store options, if --bucket named the cluster's own folder instead of its parent. */
   store?: Options | undefined;
-  /**
-   * The state directory of the daemon that backs up all matching clusters, if there is one. It is used by commands that show several
-   * clusters.
-   */
+  /** The state directory of the daemon that backs up all matching clusters, if there is one. Commands that show several clusters use it. */
   stateDir?: string | undefined;
   /** The flags that connect to the daemon of `stateDir`, if that daemon uses an external NATS server. */
   nats?: Options | undefined;
@@ -57,27 +54,28 @@ export async function findCluster(search: ClusterSearch, host: Host): Promise<Fo
   const isInLocalFolder = isLocal && containsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
   const isStoreSet = isSet('bucket') || isSet('storageProvider');
   const readsStore = uses.repository !== undefined || (isStoreSet && needsEndpoints(search));
-  const instead = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
-  if (instead !== undefined) return { cluster: instead };
+  const preferred = isInLocalFolder && !isStoreSet ? await preferKnownOverDefault(search, host) : undefined;
+  if (preferred !== undefined) return { cluster: preferred };
   // Some commands take a safety backup before they change etcd. These commands choose the backup repository by the etcd endpoints, so that
   // the safety backup is never written to the repository of a different etcd.
   const isChosenByEtcd = uses.backsUpFirst === true && options['endpoints'] !== undefined;
   const needsName = readsStore && name === undefined && !isInLocalFolder && !isChosenByEtcd;
   const stored = needsName ? await storedClusters(options, host) : [];
   // If there are backups under the default cluster name, that name is used.
-  const isDefault = isInLocalFolder || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
-  const only = stored.length === 1 && !isDefault ? stored[0] : undefined;
-  const located = { ...search, options: { ...options, ...only?.store } };
-  const wanted = name ?? (isDefault ? DEFAULT_CLUSTER : isStoreSet ? only?.name : undefined);
+  const usesDefaultName =
+    isInLocalFolder || stored.some((one) => one.name === DEFAULT_CLUSTER && one.store === undefined);
+  const onlyStored = stored.length === 1 && !usesDefaultName ? stored[0] : undefined;
+  const located = { ...search, options: { ...options, ...onlyStored?.store } };
+  const wanted = name ?? (usesDefaultName ? DEFAULT_CLUSTER : isStoreSet ? onlyStored?.name : undefined);
   // If the default directory contains backups, it is treated as if --bucket had named it.
   const found = await chooseAmongKnown(
     located,
     { wanted, hasStore: isInLocalFolder || isStoreSet, hasStored: stored.length > 0 },
     host,
   );
-  if (Object.keys(found).length > 0) return { ...found, store: only?.store };
-  if (stored.length > 1 && !isDefault && uses.fleet !== 'all-clusters') host.tell(severalStored(stored, options));
-  return only ?? {};
+  if (Object.keys(found).length > 0) return { ...found, store: onlyStored?.store };
+  if (stored.length > 1 && !usesDefaultName && uses.fleet !== 'all-clusters') host.tell(severalStored(stored, options));
+  return onlyStored ?? {};
 }
 
 /** Whether the command must reach etcd and has no endpoints yet. A command whose `uses.etcd` is `if-named` can run without etcd. */
@@ -154,9 +152,9 @@ async function chooseAmongKnown(
   const candidates = await choose(inStore);
   const [first] = candidates;
   if (first === undefined) {
-    const isLastResort =
+    const triesStoppedDaemons =
       !hasStore && !hasStored && isComplete && (uses.repository === 'finds' || (needsEtcd && name !== undefined));
-    const stopped = isLastResort ? await choose(await listStopped(host)) : [];
+    const stopped = triesStoppedDaemons ? await choose(await listStopped(host)) : [];
     if (stopped.length === 1) return { cluster: stopped[0] };
     if (stopped.length > 1) host.tell(inOneLine(several(stopped)));
     if (name !== undefined && !hasStore && inStore.length > 0) {
@@ -172,9 +170,9 @@ async function chooseAmongKnown(
   if (uses.fleet === 'all-clusters' && uses.etcd !== 'alone' && isOneDaemon) return { stateDir: first.stateDir };
   const isOneNats = first.nats !== undefined && candidates.every(({ nats }) => isDeepStrictEqual(nats, first.nats));
   if (uses.fleet === 'all-clusters' && uses.takesNats === true && isOneNats) return { nats: first.nats };
-  const choice = several(candidates);
-  if (needsStore || needsName || (needsEtcd && uses.writes === 'etcd')) throw new UsageError([choice]);
-  if (needsEtcd) host.tell(inOneLine(choice));
+  const ambiguity = several(candidates);
+  if (needsStore || needsName || (needsEtcd && uses.writes === 'etcd')) throw new UsageError([ambiguity]);
+  if (needsEtcd) host.tell(inOneLine(ambiguity));
   return {};
 }
 
@@ -234,9 +232,9 @@ async function knownFor(
 ): Promise<KnownClusters> {
   // A value in ETCD_OPS_STATE_DIR does not prove that there is a local daemon. The container image always sets this variable, even in the
   // containers of a fleet.
-  const isOverruled =
+  const ignoresStateDir =
     options['stateDir'] === host.environment['ETCD_OPS_STATE_DIR'] && fleetOfEnvironment(host) !== undefined;
-  const stateDir = isOverruled ? undefined : (options['stateDir'] as string | undefined);
+  const stateDir = ignoresStateDir ? undefined : (options['stateDir'] as string | undefined);
   if (!scope.withFleet || (!isSet('nats') && stateDir === undefined)) {
     // The configuration file specifies the daemon's state directory. With that directory, the daemon is found even if it is not in this
     // user's list of daemons.

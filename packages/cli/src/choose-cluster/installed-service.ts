@@ -35,7 +35,12 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
   const isLocal = options['storageProvider'] === 'Local';
   if (isLocal && !containsRepository(String(options['bucket']), name)) return [];
   const stateDir = (options['stateDir'] as string | undefined) ?? stateDirectory(options as RepositoryOptions, state);
-  const { clusterName: _, storeSse: mode, storeSseKmsKeyId: kmsKeyId, ...location } = picked(options, repositoryFlags);
+  const {
+    clusterName: _,
+    storeSse: mode,
+    storeSseKmsKeyId: kmsKeyId,
+    ...location
+  } = pickFlagOptions(options, repositoryFlags);
   const configuredSse = kmsKeyId === undefined ? { mode } : { mode, kmsKeyId };
   const store = mode === undefined ? location : { ...location, configuredSse };
   return [
@@ -43,7 +48,7 @@ export async function clusterOfSnapshotService({ settings, state }: ServiceFolde
       name,
       source: { en: file, zh: file },
       store,
-      etcd: { endpoints: ENDPOINTS_DEFAULT, ...picked(options, etcdFlags) },
+      etcd: { endpoints: ENDPOINTS_DEFAULT, ...pickFlagOptions(options, etcdFlags) },
       stateDir: options['nats'] === undefined ? stateDir : undefined,
       identityFile: options['identityFile'] as string[] | undefined,
       variables: storeVariables(environment),
@@ -59,11 +64,11 @@ export async function clustersOfUpService({ settings, state }: ServiceFolders): 
   const file = join(settings, 'clusters.yaml');
   const environment = readVariables(join(settings, 'up.env'));
   const fleet = await readFleetFile(file);
-  const isPrivate =
+  const hasPrivateNats =
     (fleet.settings.nats ?? environment['ETCD_OPS_NATS'] ?? environment['ETCD_OPS_NATS_URL']) === undefined;
   const about = {
     source: { en: file, zh: file },
-    stateDir: isPrivate ? (environment['ETCD_OPS_STATE_DIR'] ?? join(state, 'up')) : undefined,
+    stateDir: hasPrivateNats ? (environment['ETCD_OPS_STATE_DIR'] ?? join(state, 'up')) : undefined,
     identityFile: environment['ETCD_OPS_IDENTITY_FILE']?.split(',') ?? fleet.settings.identityFiles,
     variables: storeVariables(environment),
   };
@@ -84,6 +89,6 @@ function withAbsolutePaths(options: Options, directory: string): Options {
   return { ...options, ...Object.fromEntries(paths.map(({ key }) => [key, absolute(options[key])])) };
 }
 
-function picked(options: Options, flags: object): Options {
+function pickFlagOptions(options: Options, flags: object): Options {
   return Object.fromEntries(Object.entries(options).filter(([key]) => key in flags));
 }

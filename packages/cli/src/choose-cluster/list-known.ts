@@ -59,7 +59,6 @@ export async function listKnown(
   return { clusters: fleet.clusters, isComplete: local.isComplete && fleet.isComplete };
 }
 
-/** Returns the clusters of this user's daemons that have stopped. */
 export async function listStopped(host: Host): Promise<KnownCluster[]> {
   return (await readAll(stoppedDaemons(host.environment).map(sourceOf), host)).clusters;
 }
@@ -113,15 +112,15 @@ async function readAll(sources: readonly Source[], { tell, service }: Host): Pro
         if (!found.has(repository)) found.set(repository, cluster);
       }
     } catch (error) {
-      const isOfSystem = error instanceof Error && 'syscall' in error;
-      if (!isOfSystem && !isEtcdOpsError(error) && !(error instanceof UsageError)) throw error;
+      const isSystemError = error instanceof Error && 'syscall' in error;
+      if (!isSystemError && !isEtcdOpsError(error) && !(error instanceof UsageError)) throw error;
       isComplete = false;
-      const [cause, sudo] = [describeError(error), isOfSystem && 'code' in error && error.code === 'EACCES'];
+      const [cause, isDenied] = [describeError(error), isSystemError && 'code' in error && error.code === 'EACCES'];
       // `init` runs its test commands as the service's user, who is not meant to read the settings of the units.
-      if (sudo && ownsFolder(service.state)) continue;
+      if (isDenied && ownsFolder(service.state)) continue;
       tell({
-        en: `The clusters of ${name} cannot be listed${sudo ? ' without sudo' : `: ${cause}`}`,
-        zh: sudo ? `需要 sudo 才能得知 ${name} 的集群` : `无法得知 ${name} 的集群：${cause}`,
+        en: `The clusters of ${name} cannot be listed${isDenied ? ' without sudo' : `: ${cause}`}`,
+        zh: isDenied ? `需要 sudo 才能得知 ${name} 的集群` : `无法得知 ${name} 的集群：${cause}`,
       });
     }
   }

@@ -88,33 +88,39 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
     uses.repository === undefined && !settings.has('clusterName') && etcdctlEndpoints(host.environment) !== undefined;
   let found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(search, host);
   let options = withFound(command, search, found);
-  let variables: LocalizedText | undefined;
-  const tellUsed = (line: string): void => void (variables = { en: line, zh: line });
+  let variablesNote: LocalizedText | undefined;
+  const tellUsed = (line: string): void => void (variablesNote = { en: line, zh: line });
   if (uses.etcd !== undefined) {
     options = await withVariables({ ...search, options }, found.cluster, { ...host, tellUsed });
   }
   // The etcd user in the saved backup settings is never used to write keys. Writing is allowed with a user that the operator chose through
   // --user or etcdctl's environment variables.
-  const isPerson =
+  const isUserChosenByOperator =
     options['etcdUsername'] !== undefined && (settings.get('etcdUsername')?.origin ?? '--user') === '--user';
   if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, search);
   options = await withRecordedEtcd({ ...search, options }, host);
   await using opened = new AsyncDisposableStack();
   if (uses.etcd !== undefined) {
-    ({ options } = opened.use(await withPasswordFile(options, { isWriter: isPerson && uses.writesAsUser === true })));
+    ({ options } = opened.use(
+      await withPasswordFile(options, { isWriter: isUserChosenByOperator && uses.writesAsUser === true }),
+    ));
   }
   options = await withWorkingEndpoints({ ...search, options }, found.cluster, host);
-  const isOnlyEtcd =
+  const knowsOnlyEndpoints =
     options['endpoints'] !== undefined && (found.cluster ?? found.name ?? options['nats']) === undefined;
-  if ((uses.backsUpFirst === true || uses.asksRecordedMembers === true) && isOnlyEtcd) {
+  if ((uses.backsUpFirst === true || uses.asksRecordedMembers === true) && knowsOnlyEndpoints) {
     found = await findByEtcd({ ...search, options }, host);
     options = withFound(command, { ...search, options }, found);
   }
 
-  const hasGained = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== call.options[key]);
+  const hasFilledInTarget = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== call.options[key]);
   const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
   const target = isTargetShown ? await nameTarget(options, uses) : undefined;
-  for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
+  for (const line of preamble(
+    { variables: variablesNote, found: hasFilledInTarget ? found : {}, target },
+    { options, uses },
+  ))
+    host.tell(line);
   if (uses.flushes === true) {
     options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, call, host) };
   }
@@ -126,10 +132,7 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/**
- * Warns about flags that have no effect according to the command's definition. Returns an object that can report more ineffective flags
- * later.
- */
+/** Warns about flags that have no effect according to the command's definition. The returned object can report more such flags later. */
 async function reportIdleFlags(call: Call, uses: Uses, host: TargetHost): Promise<IdleFlagReporter> {
   const { command, options, words, settings } = call;
   const reporter = new IdleFlagReporter(settings, await openIdleNotes(options, uses, host));
@@ -186,8 +189,8 @@ async function withRecordedEtcd(search: ClusterSearch, host: Host): Promise<Opti
 
 /** Refuses --store-as-of with a daemon or fleet, because their services can read only the current state of the store. */
 function refuseAsOfWithFleet({ fleet }: Uses, options: Options): void {
-  const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
-  if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
+  const asksServices = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
+  if (options['storeAsOf'] === undefined || fleet === undefined || !asksServices) return;
   const message = {
     en: '--store-as-of needs direct access to the bucket, because a daemon or fleet can read only the current state of the bucket',
     zh: '--store-as-of 需要直接访问 bucket：守护进程与多集群服务只能读取其当前状态',

@@ -24,16 +24,16 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const store = await openGivenStore(storeSpec(options));
-  const found = await readInventory(store, options.clusterName, { signal });
+  const initialInventory = await readInventory(store, options.clusterName, { signal });
   // An earlier run may have uploaded its full snapshot, and then failed to copy the host files (such as certificates) next to it. Copy
   // those missing host files first.
-  const all = (await completeHostFiles(store, found))
+  const inventory = (await completeHostFiles(store, initialInventory))
     ? await readInventory(store, options.clusterName, { signal })
-    : found;
+    : initialInventory;
   await requireCurrentHostKeys(options);
   const packing = await packingOf(options);
   const identities = await identitiesOf(options);
-  const context = { store, inventory: all, identities, nowMs: Date.now(), signal };
+  const context = { store, inventory, identities, nowMs: Date.now(), signal };
   const planned = await planCompaction(options, context);
   const result = await withProgress(options.progress, (onProgress) =>
     paced(() =>

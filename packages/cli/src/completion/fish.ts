@@ -16,7 +16,6 @@ const FIRST_WORD_FUNCTION = `function __etcd_ops_first_word
   test -z "$argv[1]"
 end`;
 
-/** Returns the completion script for fish. */
 export function fishCompletion(commands: readonly Command[]): string {
   return [
     '# fish completion of etcd-ops; save it as ~/.config/fish/completions/etcd-ops.fish',
@@ -31,23 +30,23 @@ export function fishCompletion(commands: readonly Command[]): string {
 }
 
 function commandLines(command: Command): string[] {
-  const seen = `-n '__etcd_ops_first_word ${command.name}'`;
+  const condition = `-n '__etcd_ops_first_word ${command.name}'`;
   const { choices, completes } = command.argument ?? {};
   return [
     `complete -c etcd-ops -n __etcd_ops_first_word -a ${command.name} -d ${quote(command.summary.en)}`,
-    ...(choices === undefined ? [] : [`complete -c etcd-ops ${seen} -a ${quote(choices.join(' '))}`]),
-    ...(completes === undefined ? [] : [`complete -c etcd-ops ${seen} -F`]),
-    ...completedFlags(flagsOf(command)).flatMap((named) => flagLines(named, seen)),
+    ...(choices === undefined ? [] : [`complete -c etcd-ops ${condition} -a ${quote(choices.join(' '))}`]),
+    ...(completes === undefined ? [] : [`complete -c etcd-ops ${condition} -F`]),
+    ...completedFlags(flagsOf(command)).flatMap((named) => flagLines(named, condition)),
   ];
 }
 
-function flagLines({ name, flag }: NamedFlag, seen: string): string[] {
+function flagLines({ name, flag }: NamedFlag, condition: string): string[] {
   const short = flag.short === undefined ? '' : ` -s ${flag.short}`;
   const description = `-d ${quote(flag.en)}`;
   if (flag.kind === 'boolean') {
     return [
-      `complete -c etcd-ops ${seen}${short} -l ${name} ${description}`,
-      `complete -c etcd-ops ${seen} -l no-${name} -d ${quote(`not: ${flag.en}`)}`,
+      `complete -c etcd-ops ${condition}${short} -l ${name} ${description}`,
+      `complete -c etcd-ops ${condition} -l no-${name} -d ${quote(`not: ${flag.en}`)}`,
     ];
   }
   const values =
@@ -58,7 +57,7 @@ function flagLines({ name, flag }: NamedFlag, seen: string): string[] {
         : flag.completes === 'file'
           ? ' -r -F'
           : " -x -a '(__fish_complete_directories)'";
-  return [`complete -c etcd-ops ${seen}${short} -l ${name}${values} ${description}`];
+  return [`complete -c etcd-ops ${condition}${short} -l ${name}${values} ${description}`];
 }
 
 function quote(text: string): string {

@@ -3,7 +3,6 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
 import { completedFlags } from './completed-flags.ts';
 
-/** Returns the completion script for zsh. */
 export function zshCompletion(commands: readonly Command[]): string {
   return `#compdef etcd-ops
 # zsh completion of etcd-ops; save it as _etcd-ops in a folder of $fpath, or: source <(etcd-ops completion zsh)

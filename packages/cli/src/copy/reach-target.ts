@@ -23,41 +23,41 @@ import { hasStoreKeys } from '../store/store-env.ts';
  */
 export async function reachTarget(
   to: RepositoryOptions,
-  first: RepositoryOptions & SavedOptions,
+  primary: RepositoryOptions & SavedOptions,
   source: StoreSpec,
 ): Promise<StoreSpec> {
-  const inherited = withSavedConnection(to, first);
-  const saved = inherited && storeSpec(inherited, 'to-');
+  const toWithSaved = withSavedConnection(to, primary);
+  const saved = toWithSaved && storeSpec(toWithSaved, 'to-');
   if (saved !== undefined && (storeLocationKey(saved) !== storeLocationKey(source) || to.storeEndpoint !== undefined)) {
     const failure = await probe(saved, to.clusterName);
     if (failure === undefined) return saved;
-    if (failure.code !== 'STORE_NO_BUCKET' && failure.code !== 'STORE_DENIED') throw ofTarget(failure);
-    if (failure.code === 'STORE_NO_BUCKET' && to.storeEndpoint !== undefined) throw ofTarget(failure);
+    if (failure.code !== 'STORE_NO_BUCKET' && failure.code !== 'STORE_DENIED') throw withTargetFlags(failure);
+    if (failure.code === 'STORE_NO_BUCKET' && to.storeEndpoint !== undefined) throw withTargetFlags(failure);
     const { en, zh } = failureLine(failure);
     say({
       en: `The target store cannot be accessed with the connection settings that \`init\` saved, so the storage provider's defaults are tried instead. The error was: ${en}`,
       zh: `已保存的设置无法访问目标，因此改用提供商的默认设置：${zh}`,
     });
   }
-  const own = storeSpec(to, 'to-');
-  const failure = own.provider === 'Local' ? undefined : await probe(own, to.clusterName);
-  if (failure !== undefined) throw ofTarget(failure);
-  return own;
+  const specFromFlags = storeSpec(to, 'to-');
+  const failure = specFromFlags.provider === 'Local' ? undefined : await probe(specFromFlags, to.clusterName);
+  if (failure !== undefined) throw withTargetFlags(failure);
+  return specFromFlags;
 }
 
 /**
- * Adds the connection settings that `init` saved to the target's options. Returns undefined if the target already has a server or
- * credentials.
+ * Adds the connection settings that `init` saved to the target's options. Returns undefined if the target is on another server, or has its
+ * own credentials.
  */
 export function withSavedConnection(
   to: RepositoryOptions,
-  first: RepositoryOptions & SavedOptions,
+  primary: RepositoryOptions & SavedOptions,
 ): RepositoryOptions | undefined {
   const saved: Partial<RepositoryOptions> = Object.fromEntries(
-    Object.entries(first).filter(([key]) => CONNECTION_KEY.test(key) && first.savedByInit?.includes(key)),
+    Object.entries(primary).filter(([key]) => CONNECTION_KEY.test(key) && primary.savedByInit?.includes(key)),
   );
   const isSameServer = (['storeEndpoint', 'storeAccount', 'storeRegion'] as const).every(
-    (key) => (to[key] ?? first[key])?.replace(/\/$/, '') === saved[key]?.replace(/\/$/, ''),
+    (key) => (to[key] ?? primary[key])?.replace(/\/$/, '') === saved[key]?.replace(/\/$/, ''),
   );
   // Use credentials from environment variables only if the target store can be located without the settings that `init` saved.
   const usesVariables = (to.storeEndpoint !== undefined || saved.storeEndpoint === undefined) && hasStoreKeys();
@@ -67,8 +67,8 @@ export function withSavedConnection(
     return undefined;
   }
   // The source may be the local directory that held the backups before they moved to the saved bucket.
-  const isFromFolder = first.storageProvider === 'Local' && first.savedByInit?.includes('bucket') === false;
-  const isSameProvider = to.storageProvider === first.storageProvider || isFromFolder;
+  const isFromFolder = primary.storageProvider === 'Local' && primary.savedByInit?.includes('bucket') === false;
+  const isSameProvider = to.storageProvider === primary.storageProvider || isFromFolder;
   const given = Object.entries(to).filter(([, value]) => value !== 'auto' && value !== false);
   return isSameProvider ? { ...to, ...saved, ...Object.fromEntries(given) } : undefined;
 }
@@ -81,7 +81,7 @@ async function probe(spec: StoreSpec, cluster: string): Promise<EtcdOpsError | u
   });
 }
 
-function ofTarget(error: EtcdOpsError): EtcdOpsError {
+function withTargetFlags(error: EtcdOpsError): EtcdOpsError {
   const { code, message, facts, cause, retriable } = error;
   const remedy = (surface: Surface): LocalizedText => {
     const given = failureTexts(error, surface).remedy;

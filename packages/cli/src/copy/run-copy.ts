@@ -50,6 +50,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       message: { en: '--parallel must be between 1 and 64', zh: '--parallel 应为 1 到 64' },
     });
   }
+  // Without --to-bucket, the command updates the off-site copy, provided that it reads the current state of the primary store.
   const offsite =
     (options.toBucket ?? options.destination ?? options.storeAsOf) === undefined ? options.offsite : undefined;
   const specs =
@@ -81,8 +82,8 @@ export async function runCopy(options: CopyOptions): Promise<void> {
   line.clear();
   const locations = { from: source.description, to: target.description };
   const hasBackups = !dryRun && report.copied.objects + report.present.objects > 0;
-  const wayBack = hasBackups && { restoreCommand: restoreCommand(specs.target, options, processEnvironment()) };
-  emit(report, { ...locations, ...wayBack, durationMs: Math.round(performance.now() - startedMs) }, options);
+  const restoreHint = hasBackups && { restoreCommand: restoreCommand(specs.target, options, processEnvironment()) };
+  emit(report, { ...locations, ...restoreHint, durationMs: Math.round(performance.now() - startedMs) }, options);
 }
 
 async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreSpec; target: StoreSpec }> {
@@ -100,10 +101,10 @@ async function resolveStoreSpecs(options: CopyOptions): Promise<{ source: StoreS
   const { minChunkSize, maxParallelChunkUploads, ...withSse } = options;
   const { storeSse, storeSseKmsKeyId, ...withoutSse } = withSse;
   const hasOwnSse = options.toStoreSse !== undefined;
-  const read = hasOwnSse ? withSse : withoutSse;
+  const sourceOptions = hasOwnSse ? withSse : withoutSse;
   const uploads = { minChunkSize, maxParallelChunkUploads, ...(!hasOwnSse && { storeSse, storeSseKmsKeyId }) };
   const to = { ...(uploads as Partial<UploadOptions>), ...repositoryOf(options, { clusterName, bucket: toBucket }) };
-  const source = await chosenStoreSpec(read);
+  const source = await chosenStoreSpec(sourceOptions);
   const specs = { source, target: await reachTarget(to, options, source) };
   // With --store-as-of, a versioned bucket may be copied onto itself. Such a copy brings back the objects that were deleted since that
   // time.

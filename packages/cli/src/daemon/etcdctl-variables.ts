@@ -48,19 +48,19 @@ export async function withEtcdctlVariables<Options extends ConnectionOptions & C
   options: Options,
   { environment = processEnvironment(), tell = printNotice, tellUsed = tell, withUser = true }: EtcdctlContext = {},
 ): Promise<Options> {
-  const found = variablesFor(options, environment, withUser);
-  if (Object.keys(found).length === 0) return options;
+  const fromVariables = variablesFor(options, environment, withUser);
+  if (Object.keys(fromVariables).length === 0) return options;
   // If the environment variables name only etcd's default endpoint, they are not checked against the backup store. The check is skipped
   // because a daemon must be able to start while its store is unreachable.
-  if (isDefault(found)) return { ...options, ...found };
+  if (namesOnlyDefaultEndpoint(fromVariables)) return { ...options, ...fromVariables };
   // With --destination, --store-as-of applies only to that secondary store, because the primary store may not have versioning enabled.
   await using store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});
-  const { used, reason } = await selectCompatibleValues(store, options, found);
-  const taken = namesOf(Object.keys(used));
-  const left = namesOf(Object.keys(found).filter((key) => !(key in used)));
-  if (taken !== '') tellUsed(usedSentence(taken, environment));
-  const unused = { en: `Not used: ${left}; ${reason.en}`, zh: `未使用 ${left}：${reason.zh}` };
-  if (left !== '') tell(unused[languageOf(environment)]);
+  const { used, reason } = await selectCompatibleValues(store, options, fromVariables);
+  const usedNames = namesOf(Object.keys(used));
+  const unusedNames = namesOf(Object.keys(fromVariables).filter((key) => !(key in used)));
+  if (usedNames !== '') tellUsed(usedSentence(usedNames, environment));
+  const unused = { en: `Not used: ${unusedNames}; ${reason.en}`, zh: `未使用 ${unusedNames}：${reason.zh}` };
+  if (unusedNames !== '') tell(unused[languageOf(environment)]);
   return { ...options, ...used };
 }
 
@@ -73,13 +73,12 @@ export function withEtcdctlReach<Options extends ConnectionOptions>(
   options: Options,
   { environment = processEnvironment(), tell = printNotice, tellUsed = tell }: EtcdctlContext = {},
 ): Options {
-  const found = variablesFor(options, environment, true);
-  const taken = namesOf(Object.keys(found));
-  if (taken !== '') tellUsed(usedSentence(taken, environment));
-  return { ...options, ...found };
+  const fromVariables = variablesFor(options, environment, true);
+  const usedNames = namesOf(Object.keys(fromVariables));
+  if (usedNames !== '') tellUsed(usedSentence(usedNames, environment));
+  return { ...options, ...fromVariables };
 }
 
-/** Returns the options that etcdctl's environment variables add. */
 export function etcdctlOptions(
   options: ConnectionOptions,
   environment: NonNullable<EtcdctlContext['environment']>,
@@ -98,28 +97,29 @@ function variablesFor(
   environment: NonNullable<EtcdctlContext['environment']>,
   withUser: boolean,
 ): VariableValues {
-  const found: VariableValues = {};
+  const fromVariables: VariableValues = {};
   for (const [key, { name, form, parse }] of Object.entries(VARIABLES)) {
     const text = readValue(environment[name] ?? '', form);
     const isUser = key === 'etcdUsername' || key === 'etcdPassword';
     if (text === '' || options[key as ConnectionKey] !== undefined || (isUser && !withUser)) continue;
     try {
-      found[key as ConnectionKey] = parse(text);
+      fromVariables[key as ConnectionKey] = parse(text);
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       throw new UsageError([invalidValueProblem(name, [text], error)]);
     }
   }
   // A password file takes precedence, and a password without a user has no use.
-  const user = options.etcdUsername ?? (found.etcdUsername as string | undefined);
-  if (options.etcdPasswordFile !== undefined || user === undefined) delete found.etcdPassword;
-  const password = options.etcdPasswordFile ?? options.etcdPassword ?? found.etcdPassword;
+  const user = options.etcdUsername ?? (fromVariables.etcdUsername as string | undefined);
+  if (options.etcdPasswordFile !== undefined || user === undefined) delete fromVariables.etcdPassword;
+  const password = options.etcdPasswordFile ?? options.etcdPassword ?? fromVariables.etcdPassword;
   // Ignore a user without a password unless there is a terminal. etcdctl would prompt for the password, but a daemon cannot.
-  if (user?.includes(':') === false && password === undefined && !process.stdin.isTTY) delete found.etcdUsername;
-  return found;
+  if (user?.includes(':') === false && password === undefined && !process.stdin.isTTY)
+    delete fromVariables.etcdUsername;
+  return fromVariables;
 }
 
-function isDefault({ endpoints, ...others }: VariableValues): boolean {
+function namesOnlyDefaultEndpoint({ endpoints, ...others }: VariableValues): boolean {
   const known = ENDPOINTS_DEFAULT.map(addressOf);
   const named = (endpoints as string[] | undefined) ?? [];
   return Object.keys(others).length === 0 && named.every((endpoint) => known.includes(addressOf(endpoint)));
@@ -132,29 +132,33 @@ function isDefault({ endpoints, ...others }: VariableValues): boolean {
 async function selectCompatibleValues(
   store: ObjectStore,
   options: ConnectionOptions & RepositoryOptions,
-  found: VariableValues,
+  fromVariables: VariableValues,
 ): Promise<{ used: VariableValues; reason: LocalizedText }> {
   const { clusterName } = options;
   const stored = await readStoredSpec(store, clusterName);
-  if (stored === undefined && !(await repositoryExists(store, clusterName))) return { used: found, reason: NO_REASON };
+  if (stored === undefined && !(await repositoryExists(store, clusterName)))
+    return { used: fromVariables, reason: NO_REASON };
   const recorded = stored?.spec;
   const known = new Set((recorded?.endpoints ?? ENDPOINTS_DEFAULT).map(addressOf));
-  const wanted = options.endpoints ?? (found.endpoints as string[] | undefined) ?? ENDPOINTS_DEFAULT;
+  const wanted = options.endpoints ?? (fromVariables.endpoints as string[] | undefined) ?? ENDPOINTS_DEFAULT;
   const isOfMember = async (): Promise<boolean> =>
     sharesAddress(wanted, (await readRecordedEtcd(store, clusterName))?.endpoints ?? []);
   if (options.endpoints === undefined && !sharesAddress(wanted, [...known]) && !(await isOfMember())) {
-    const of = [...known].join(', ');
+    const recordedAddresses = [...known].join(', ');
     // If etcdctl's environment variables are ignored, the default endpoint is used. If the default endpoint does not belong to the
     // backed-up cluster either, the user must specify --endpoints.
-    if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint)))) throw otherCluster(clusterName, of);
+    if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint))))
+      throw otherCluster(clusterName, recordedAddresses);
     const reason = {
-      en: `the repository ${clusterName} contains backups of the cluster at ${of}. To back up another cluster, use --endpoints`,
-      zh: `仓库 ${clusterName} 存放的是 ${of} 的备份；如需更换集群，请使用 --endpoints`,
+      en: `the repository ${clusterName} contains backups of the cluster at ${recordedAddresses}. To back up another cluster, use --endpoints`,
+      zh: `仓库 ${clusterName} 存放的是 ${recordedAddresses} 的备份；如需更换集群，请使用 --endpoints`,
     };
     return { used: {}, reason };
   }
-  if (recorded === undefined || recorded.tls !== undefined) return { used: found, reason: NO_REASON };
-  const used = Object.fromEntries(Object.entries(found).filter(([key]) => !TLS_KEYS.includes(key as ConnectionKey)));
+  if (recorded === undefined || recorded.tls !== undefined) return { used: fromVariables, reason: NO_REASON };
+  const used = Object.fromEntries(
+    Object.entries(fromVariables).filter(([key]) => !TLS_KEYS.includes(key as ConnectionKey)),
+  );
   const reason = {
     en: `${clusterName} has been backed up without TLS certificates so far. To connect to etcd with certificates, add --cacert, --cert and --key`,
     zh: `${clusterName} 此前未使用证书备份；如需使用，请给出 --cacert、--cert 与 --key`,
@@ -162,12 +166,12 @@ async function selectCompatibleValues(
   return { used, reason };
 }
 
-function otherCluster(cluster: string, of: string): UsageError {
+function otherCluster(cluster: string, recordedAddresses: string): UsageError {
   return new UsageError([
     {
       message: {
-        en: `ETCDCTL_ENDPOINTS names another cluster, but the repository ${cluster} contains backups of the cluster at ${of}`,
-        zh: `ETCDCTL_ENDPOINTS 指向的集群与仓库 ${cluster} 中备份所属的集群（${of}）不同`,
+        en: `ETCDCTL_ENDPOINTS names another cluster, but the repository ${cluster} contains backups of the cluster at ${recordedAddresses}`,
+        zh: `ETCDCTL_ENDPOINTS 指向的集群与仓库 ${cluster} 中备份所属的集群（${recordedAddresses}）不同`,
       },
       remedy: {
         en: 'Select the cluster with --endpoints. To back up another cluster, give it its own --cluster-name.',

@@ -64,14 +64,14 @@ export async function notificationsFromOptions(
       }),
     );
   }
-  const refuse = (failure: unknown): void => {
+  const throwUnlessTolerated = (failure: unknown): void => {
     if (onAmbiguous === undefined || !(failure instanceof AmbiguousUrlError)) {
       throw failure;
     }
     onAmbiguous(failure);
   };
-  await (data.webhook && readWebhook(data.webhook).catch(refuse));
-  await (data.heartbeat && readAddress(data.heartbeat).catch(refuse));
+  await (data.webhook && readWebhook(data.webhook).catch(throwUnlessTolerated));
+  await (data.heartbeat && readAddress(data.heartbeat).catch(throwUnlessTolerated));
   return data;
 }
 

@@ -114,9 +114,9 @@ export async function runSnapshot(options: SnapshotOptions, withCompanion = ALON
     reach: daemonReach(cluster, identities !== undefined),
   });
   limitStop(logger);
-  const start = (ofRole = {}): Promise<Daemon> =>
+  const start = (roleOptions = {}): Promise<Daemon> =>
     monitor.startDaemon({
-      ...ofRole,
+      ...roleOptions,
       stateDir,
       clusters: [cluster],
       restoreRoots: options.restoreRoot ?? [],

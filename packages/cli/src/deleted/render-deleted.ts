@@ -11,10 +11,7 @@ import {
 } from '@etcd-ops/texts';
 import { reachFlags } from '../output/reach-flags.ts';
 
-/**
- * The maximum number of deletions that are listed for one accident. An accident can be large, for example if a script deletes many
- * namespaces in a loop.
- */
+/** The maximum number of deletions listed for one accident, which can be large, for example if a script deletes namespaces in a loop. */
 const PARTS_MAX = 8;
 
 const EN = {

@@ -51,7 +51,6 @@ function restoredRows(ensured: Ensured): FactRow[] {
   ];
 }
 
-/** Returns the revision at which etcd will start. */
 function startRevision({ revision, startRevision: start }: DataDirFacts): string | LocalizedText {
   const least = formatCount(revision);
   return start === undefined

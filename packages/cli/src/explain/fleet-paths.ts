@@ -8,10 +8,7 @@ import { etcdAccessFlags } from '../options/etcd-options.ts';
 import { isPathFlag } from '../options/spec-fields.ts';
 import type { FailedCall } from './failed-call.ts';
 
-/**
- * Groups of related options whose values in a fleet's configuration are file paths. If one file of a group is missing on a host, the other
- * files usually are too.
- */
+/** Groups of options that are file paths in a fleet's configuration. If one file of a group is missing, the others usually are too. */
 const PATH_GROUPS = [
   ['bucket', 'storeCredentialsFile', 'storeCredentialsDir', 'storeCacert'],
   Object.entries(etcdAccessFlags).flatMap(([key, flag]) => (isPathFlag(flag) ? [key] : [])),
@@ -28,8 +25,8 @@ export async function explainByFleet(error: EtcdOpsError, call: FailedCall, host
   // If the fleet's restorer service ran this command, the file is missing on the host of that service. Copying the file to this machine
   // would not help.
   if (usesOfCall(call).fleet === 'runs-command') return error;
-  const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
-  if (!named.some(isMissing)) return error;
+  const pathsInError = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
+  if (!pathsInError.some(isMissing)) return error;
   try {
     const nats = options['nats'] === undefined ? fleetOfEnvironment(host) : options;
     const clusters = nats === undefined ? [] : await askFleet({ options: nats });

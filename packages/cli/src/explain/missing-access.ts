@@ -10,12 +10,13 @@ import type { FailedCall } from './failed-call.ts';
 /** Replaces an error of etcd if its cause is that this machine has no certificates, no password or no route to etcd. */
 export async function explainByAccess(error: EtcdOpsError, call: FailedCall, host: StoreHost): Promise<EtcdOpsError> {
   if (!isOfOwnConnection(error, call)) return error;
-  const lacking = findMissingCredentials(error);
+  const credentialsError = findMissingCredentials(error);
   const { target } = call;
-  if (lacking !== undefined) return target.areEndpointsBorrowed === true ? lacking : withRemedyOf(lacking, error);
+  if (credentialsError !== undefined)
+    return target.areEndpointsBorrowed === true ? credentialsError : withRemedyOf(credentialsError, error);
   // A command that has got as far as changing the cluster gives its own remedy, which must be kept.
-  const isOfConnecting = error.remedy === generalRemedy(error.code) || usesOfCall(call).etcd === 'alone';
-  if (target.areEndpointsBorrowed !== true || !isOfConnecting) return error;
+  const mayReplaceRemedy = error.remedy === generalRemedy(error.code) || usesOfCall(call).etcd === 'alone';
+  if (target.areEndpointsBorrowed !== true || !mayReplaceRemedy) return error;
   const cluster = target.clusterName ?? DEFAULT_CLUSTER;
   const daemon = await fromStore(target, host, async (store) => {
     const writers = await readWriters(store, cluster, await listWriters(store, cluster));
@@ -28,9 +29,9 @@ export async function explainByAccess(error: EtcdOpsError, call: FailedCall, hos
   return judgeAccess(attempt, daemon ?? { lease: { state: 'unknown' }, hasReportedOutage: false })?.error ?? error;
 }
 
-/** Keeps the error's message, because a user who has named the endpoints needs to know what they asked for. */
-function withRemedyOf(lacking: EtcdOpsError, { code, message, facts, cause }: EtcdOpsError): EtcdOpsError {
-  const { message: what, remedy: advice } = failureTexts(lacking);
+/** Keeps the original message, because the user named the endpoints. The text of `credentialsError` becomes the remedy. */
+function withRemedyOf(credentialsError: EtcdOpsError, { code, message, facts, cause }: EtcdOpsError): EtcdOpsError {
+  const { message: what, remedy: advice } = failureTexts(credentialsError);
   const remedy = { en: `${what.en}. ${advice.en}`, zh: `${what.zh}。${advice.zh}` };
   return EtcdOpsError.relayed(code, { message, remedy, facts, cause });
 }

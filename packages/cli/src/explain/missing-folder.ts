@@ -14,11 +14,11 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
   if (bucket === undefined || clusterName === undefined) return error;
   // The cluster has a repository, and the message already describes its problem.
   if (error.facts['timeline'] !== undefined || Number(error.facts['incomplete'] ?? 0) > 0) return error;
-  const found = repositoriesIn(resolve(bucket));
-  if (typeof found === 'string') {
+  const namesOrReason = repositoriesIn(resolve(bucket));
+  if (typeof namesOrReason === 'string') {
     return new EtcdOpsError('NO_BACKUP', {
       message: error.message,
-      cause: new Error(found),
+      cause: new Error(namesOrReason),
       facts: { ...error.facts, folder: bucket },
       remedy: {
         en: 'Set --bucket to the folder that `etcd-ops snapshot` writes to.',
@@ -26,7 +26,7 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
       },
     });
   }
-  if (found.includes(clusterName) && !isKeyPart(clusterName)) {
+  if (namesOrReason.includes(clusterName) && !isKeyPart(clusterName)) {
     const [from, to] = [clusterName, clusterName.replaceAll(/[^\w.=-]+/g, '-')].map((name) => join(bucket, name));
     return new EtcdOpsError('NO_BACKUP', {
       message: error.message,
@@ -41,16 +41,16 @@ export function explainByFolder(error: EtcdOpsError, target: CallOptions): EtcdO
     });
   }
   // The cluster's repository exists, so the name is correct.
-  if (found.includes(clusterName)) return error;
-  const nearest = nearestName(clusterName, found);
+  if (namesOrReason.includes(clusterName)) return error;
+  const nearest = nearestName(clusterName, namesOrReason);
   const names =
-    found.length > NAMES_SHOWN_MAX
-      ? `${found.slice(0, NAMES_SHOWN_MAX).join(', ')} and ${found.length - NAMES_SHOWN_MAX} more`
-      : found.join(', ');
+    namesOrReason.length > NAMES_SHOWN_MAX
+      ? `${namesOrReason.slice(0, NAMES_SHOWN_MAX).join(', ')} and ${namesOrReason.length - NAMES_SHOWN_MAX} more`
+      : namesOrReason.join(', ');
   return new EtcdOpsError('NO_BACKUP', {
     message: error.message,
     cause: new Error(
-      found.length === 0
+      namesOrReason.length === 0
         ? `There is no repository in ${resolve(bucket)}.`
         : `${resolve(bucket)} contains the repositories of ${names}.`,
     ),

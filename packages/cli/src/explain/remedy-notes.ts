@@ -12,10 +12,7 @@ const OF_LOST_BACKUPS =
 /** The codes of the errors that the saved settings might have prevented. */
 const OF_MISSING_SETTINGS = /^(?:STORE_|NO_BACKUP|IDENTITY_MISSING|CONFIG_INVALID|ETCD_(?:TLS|UNREACHABLE))/;
 
-/**
- * Appends up to two notes to an error's remedy, where they may help. One says that an off-site copy exists. The other says that the default
- * configuration file was not used.
- */
+/** Appends two notes to an error's remedy where they may help: that an off-site copy exists, and that the default file was not used. */
 export function addRemedyNotes(error: EtcdOpsError, call: FailedCall): EtcdOpsError {
   const onUnusedFile = OF_MISSING_SETTINGS.test(error.code) ? call.failureNote : undefined;
   return withNote(withNote(error, suggestOffsiteCopy(error, call)), onUnusedFile);

@@ -9,9 +9,7 @@ import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { needlessWord, valueFor, verbOfOtherTool } from '../options/near-misses.ts';
 import { pinFlags } from '../options/pin-options.ts';
 
-/**
- * `etcd-ops backup`: finds the cluster in the same way as `status`, and runs `snapshot --once`. On request, it also pins the new snapshot.
- */
+/** `etcd-ops backup`: finds the cluster in the same way as `status`, and runs `snapshot --once`. On request, it pins the new snapshot. */
 export const backupCommand = defineCommand({
   name: 'backup',
   aliasOf: 'snapshot',

@@ -40,16 +40,18 @@ export interface ClusterToChange<Options> extends AsyncDisposable {
 export async function clusterToChange<Options extends ClusterOptions>(
   given: Options,
 ): Promise<ClusterToChange<Options>> {
-  const managed = given.nats === undefined ? undefined : await readManagedSpec(given);
-  const located = managed === undefined ? given : { ...given, ...optionsOfStore(managed.store) };
+  const fleetSpec = given.nats === undefined ? undefined : await readManagedSpec(given);
+  const located = fleetSpec === undefined ? given : { ...given, ...optionsOfStore(fleetSpec.store) };
   const options = await withEtcdctlVariables(located);
   await using opened = new AsyncDisposableStack();
   const password = opened.use(await passwordFileOf(options));
-  const location = managed?.store ?? storeSpec(options);
-  const own = etcdSpecOf({ ...options, ...password.options });
-  const { endpoints, tls, auth, maintenanceAuth } = own;
+  const location = fleetSpec?.store ?? storeSpec(options);
+  const etcdFromFlags = etcdSpecOf({ ...options, ...password.options });
+  const { endpoints, tls, auth, maintenanceAuth } = etcdFromFlags;
   const stored =
-    managed === undefined ? await readRecordedSpec(location, options, own) : withoutReplacedUsers(managed, own);
+    fleetSpec === undefined
+      ? await readRecordedSpec(location, options, etcdFromFlags)
+      : withoutReplacedUsers(fleetSpec, etcdFromFlags);
   const usesGivenEndpoints = options.endpoints !== undefined || stored === undefined;
   const cluster = clusterSpecSchema.parse({
     ...(stored === undefined
@@ -70,9 +72,9 @@ export async function clusterToChange<Options extends ClusterOptions>(
   });
   const forBackup: ClusterToChange<Options>['forBackup'] = async (urgency) => {
     const encryption =
-      managed === undefined
+      fleetSpec === undefined
         ? await withStore(location, options, (store) => chooseEncryption(store, stored, { ...options, ...urgency }))
-        : await encryptionOfFleet(managed, options);
+        : await encryptionOfFleet(fleetSpec, options);
     return { ...cluster, ...(encryption && { encryption }) };
   };
   const kept = opened.move();
@@ -97,9 +99,11 @@ async function encryptionOfFleet(
   options: EncryptionOptions,
 ): Promise<ClusterSpec['encryption']> {
   const { recipients = [], recipientsFile } = encryption ?? {};
-  const own = recipientsFile === undefined || !isMissing(recipientsFile) ? undefined : await identitiesOf(options);
+  const identities =
+    recipientsFile === undefined || !isMissing(recipientsFile) ? undefined : await identitiesOf(options);
   return (
-    recipientsSpecOf(options) ?? (own === undefined ? encryption : { recipients: [...recipients, ...own.confirmed] })
+    recipientsSpecOf(options) ??
+    (identities === undefined ? encryption : { recipients: [...recipients, ...identities.confirmed] })
   );
 }
 
@@ -129,25 +133,25 @@ async function withStore<Result>(
 async function readRecordedSpec(
   location: ClusterSpec['store'],
   options: ClusterOptions,
-  own: ReturnType<typeof etcdSpecOf>,
+  etcdFromFlags: ReturnType<typeof etcdSpecOf>,
 ): Promise<ClusterSpec | undefined> {
   const stored = await withStore(location, options, (store) => readStoredSpec(store, options.clusterName));
   if (stored?.spec === undefined) return undefined;
   const { auth, maintenanceAuth, ...spec } = withoutMissingFiles(stored.spec);
-  const isVerified = own.tls?.caFile !== undefined && own.tls.insecureSkipVerify !== true;
-  const hasOwnTls = own.tls !== undefined || spec.tls === undefined;
-  const isUsersServer =
-    hasOwnTls &&
+  const hasGivenCa = etcdFromFlags.tls?.caFile !== undefined && etcdFromFlags.tls.insecureSkipVerify !== true;
+  const usesNoStoredTls = etcdFromFlags.tls !== undefined || spec.tls === undefined;
+  const isServerChosenByUser =
+    usesNoStoredTls &&
     (options.endpoints !== undefined ||
-      (isVerified && spec.endpoints.every((one) => parseEndpoint(one, own.tls).secure)));
-  const isOnThisHost = hasOwnTls && spec.endpoints.map(addressOf).every(isLoopback);
-  if ((own.auth ?? own.maintenanceAuth) !== undefined && !isUsersServer && !isOnThisHost) {
+      (hasGivenCa && spec.endpoints.every((one) => parseEndpoint(one, etcdFromFlags.tls).secure)));
+  const isOnThisHost = usesNoStoredTls && spec.endpoints.map(addressOf).every(isLoopback);
+  if ((etcdFromFlags.auth ?? etcdFromFlags.maintenanceAuth) !== undefined && !isServerChosenByUser && !isOnThisHost) {
     const flags = shellLine([
       ...(options.endpoints === undefined ? ['--endpoints', spec.endpoints.join()] : []),
       ...Object.entries(
-        hasOwnTls ? {} : { cacert: spec.tls?.caFile, cert: spec.tls?.certFile, key: spec.tls?.keyFile },
+        usesNoStoredTls ? {} : { cacert: spec.tls?.caFile, cert: spec.tls?.certFile, key: spec.tls?.keyFile },
       ).flatMap(([flag, path]) => (path === undefined ? [] : [`--${flag}`, path])),
-      ...(!hasOwnTls && spec.tls?.insecureSkipVerify === true ? ['--insecure-skip-tls-verify'] : []),
+      ...(!usesNoStoredTls && spec.tls?.insecureSkipVerify === true ? ['--insecure-skip-tls-verify'] : []),
     ]);
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -158,7 +162,7 @@ async function readRecordedSpec(
     });
   }
   const isUsable = (login: NonNullable<ClusterSpec['auth']>): boolean =>
-    isUsersServer && !isMissing(login.passwordFile);
+    isServerChosenByUser && !isMissing(login.passwordFile);
   return {
     ...spec,
     ...(auth && isUsable(auth) && { auth }),

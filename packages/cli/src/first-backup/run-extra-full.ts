@@ -21,7 +21,7 @@ import type { OptionsOf } from '../options/define-command.ts';
 
 type ExtraFullOptions = OptionsOf<typeof backupSettingFlags> & Partial<SnapshotOptions> & PinWords;
 
-interface Taking {
+interface BackupRun {
   pin: ReturnType<typeof wantedPin> | undefined;
   progress: ProgressLine;
   signal: AbortSignal;
@@ -58,29 +58,29 @@ export async function runExtraFull(given: ExtraFullOptions): Promise<void> {
     noteIdleFlags(given, { sections: ['schedule', 'retention', 'compression', 'alarm'], because });
   }
   const progress = new ProgressLine(process.stderr, options.progress ?? 'auto');
-  const taking: Taking = { pin, progress, signal: cancel.signal, result: {} };
+  const run: BackupRun = { pin, progress, signal: cancel.signal, result: {} };
   try {
-    if (options.nats !== undefined && !likeDaemon) return await askFleet(cluster, options, taking);
+    if (options.nats !== undefined && !likeDaemon) return await askFleet(cluster, options, run);
     const recorded = await target.forBackup();
     const { encryption, store } = recorded;
     const spec = hasOwnSettings
       ? { ...clusterFromOptions(options), store, ...(encryption && { encryption }) }
       : recorded;
-    await takeHere(spec, options, taking);
+    await takeHere(spec, options, run);
   } finally {
-    const { summary } = taking.result;
-    if (summary !== undefined) emitFull(cluster, { ...taking.result, summary }, { output, progress });
+    const { summary } = run.result;
+    if (summary !== undefined) emitFull(cluster, { ...run.result, summary }, { output, progress });
   }
 }
 
 async function takeHere(
   cluster: ClusterSpec,
   options: ExtraFullOptions,
-  { pin, result, ...waiting }: Taking,
+  { pin, result, ...progressAndSignal }: BackupRun,
 ): Promise<void> {
   const store = await openGivenStore(cluster.store);
   await refuseReplica(store, cluster.name);
-  const pinning = pin && { ...pin, cluster: cluster.name, signal: waiting.signal };
+  const pinning = pin && { ...pin, cluster: cluster.name, signal: progressAndSignal.signal };
   if (pinning !== undefined) await requireFreeName(store, pinning);
   const isBackupCommand = options.likeDaemon !== true;
   if (isBackupCommand) await requireOwnEtcd(store, options);
@@ -89,7 +89,7 @@ async function takeHere(
   const identities = await identitiesOf(options);
   const context = { cluster, identities, logger, fenceFiles: new FenceFiles(stateDir, cluster) };
   using hostFiles = isBackupCommand ? await HostFilesBackup.open(options, context) : undefined;
-  result.summary = (await takeFullHere({ ...waiting, cluster, stateDir, nats: undefined, logger })).summary;
+  result.summary = (await takeFullHere({ ...progressAndSignal, cluster, stateDir, nats: undefined, logger })).summary;
   const key = String(readSummary('full', result.summary).key);
   if (pinning !== undefined) {
     const { id, name, until } = (await createPin(store, { ...pinning, identities, target: { kind: 'snapshot', key } }))
@@ -102,14 +102,14 @@ async function takeHere(
 async function askFleet(
   cluster: ClusterSpec,
   options: ExtraFullOptions,
-  { pin, result, ...waiting }: Taking,
+  { pin, result, ...progressAndSignal }: BackupRun,
 ): Promise<void> {
   await using bus = await connectRequests(options);
-  result.summary = await takeFull(bus, cluster, waiting);
+  result.summary = await takeFull(bus, cluster, progressAndSignal);
   if (pin === undefined) return;
   const { name, reason, untilMs } = pin;
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
-  const { id } = await pinFull(bus, result.summary, { cluster: cluster.name, name, reason, until }, waiting);
+  const { id } = await pinFull(bus, result.summary, { cluster: cluster.name, name, reason, until }, progressAndSignal);
   result.pin = { id, name, until };
 }
 

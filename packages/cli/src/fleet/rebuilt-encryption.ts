@@ -6,7 +6,7 @@ import { ignoredRecipients, recipientsInUse } from '../store/confirm-recipients.
 /**
  * Restricts the encryption recipients of a cluster that `fleet rebuild` registers. `named` holds those that the user specified. The cluster
  * gets the keys that are both in `named` and in its saved configuration. If no key is in both, the cluster gets all of `named`. If the user
- * specified no keys, the saved recipients are compared with the recipients of the newest full snapshot, but not restricted.
+ * specified no keys, the cluster keeps the saved recipients to which the newest full snapshot is encrypted.
  */
 export async function withCheckedRecipients(
   store: ObjectStore,

@@ -4,7 +4,6 @@ import { stringify } from 'yaml';
 import { formatDuration, ownText, renderTable } from '@etcd-ops/texts';
 import type { ListedSpec, StoredSpec } from '@etcd-ops/daemon';
 
-/** Renders the table of `etcd-ops cluster list`. */
 export function renderClusters(clusters: readonly ListedSpec[]): string {
   if (clusters.length === 0) return ownText({ en: 'No cluster is managed.', zh: '尚未管理任何集群。' });
   const rows = clusters.map(({ name, revision, spec, problem }) =>

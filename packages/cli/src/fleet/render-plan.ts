@@ -31,9 +31,7 @@ function subjectOf({ kind, names: [name, ...others] }: PlanEntry): LocalizedText
   return { en: `${others.length + 1} streams`, zh: `${others.length + 1} 个流` };
 }
 
-/**
- * Formats a value as it is written in the configuration file, such as `10MiB`. Nothing is rounded, so different values never look equal.
- */
+/** Formats a value as in the configuration file, such as `10MiB`. Nothing is rounded, so different values never look equal. */
 function formatValue(path: readonly string[], value: unknown): string {
   if (value === undefined) return ownText({ en: '(not set)', zh: '（未设置）' });
   if (Array.isArray(value)) return `[${value.map((one) => formatValue(path, one)).join(', ')}]`;

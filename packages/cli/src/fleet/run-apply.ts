@@ -94,16 +94,16 @@ async function applyWhenEmpty(options: ApplyOptions, read: () => Promise<Fleet>)
     if (reason.en !== lastReason) say(reason);
     lastReason = reason.en;
   };
-  const first = await read();
-  await using bus = await retry(() => connectForApply(options, first), {
+  const initialFleet = await read();
+  await using bus = await retry(() => connectForApply(options, initialFleet), {
     signal,
     onRetry: ({ error }) => onFailure(error),
   });
   const setUp = async (added: readonly ClusterSpec[]): Promise<void> => {
     const fleet = await read();
-    const further = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
+    const notInFile = added.filter(({ name }) => !fleet.clusters.some((one) => one.name === name));
     // `wait: 0` turns off retries inside this call. `keepFleet` already retries after a failure, and can be stopped between attempts.
-    await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...further] });
+    await applyFile({ ...options, wait: 0 }, { ...fleet, clusters: [...fleet.clusters, ...notInFile] });
     say({
       en: 'NATS had no data for this fleet, so the file was applied to register its clusters.',
       zh: 'NATS 中没有此多集群部署的数据，现已应用该文件。',
@@ -129,8 +129,8 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
   const entries = new Map<string, PlanEntry>();
   let unregistered: string[] = [];
   const onPlan = (plan: ExplainedPlan): void => {
-    const further = plan.entries.filter((entry) => !entries.has(JSON.stringify(entry)));
-    if (further.length > 0 && options.output === 'table') {
+    const newEntries = plan.entries.filter((entry) => !entries.has(JSON.stringify(entry)));
+    if (newEntries.length > 0 && options.output === 'table') {
       if (entries.size > 0) {
         emitText(
           ownText({
@@ -139,9 +139,9 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
           }),
         );
       }
-      emitText(renderPlan(further, process.stdout.columns || undefined));
+      emitText(renderPlan(newEntries, process.stdout.columns || undefined));
     }
-    for (const entry of further) entries.set(JSON.stringify(entry), entry);
+    for (const entry of newEntries) entries.set(JSON.stringify(entry), entry);
     [...plan.warnings, ...plan.unregistered.map((one) => describeUnregistered(one, options, fleet))].forEach(warn);
     unregistered = plan.unregistered.flatMap(({ clusters }) => clusters);
   };
@@ -177,7 +177,7 @@ async function applyFile(options: ApplyOptions, fleet: Fleet): Promise<void> {
       zh: `所有服务必须在 ${folders.join('、')} 中看到相同的文件。有多台机器时，请使用共享挂载或 bucket。`,
     });
   }
-  const summary = describe(changes, fleet, [...entries.values()]);
+  const summary = summarizeChanges(changes, fleet, [...entries.values()]);
   emitText(
     options.plan
       ? ownText({ en: `Plan only, not applied: ${summary}`, zh: `仅为计划，尚未执行：${summary}` })
@@ -210,7 +210,7 @@ function describeUnregistered(
   };
 }
 
-function describe(
+function summarizeChanges(
   { added, changed, removed }: ClusterChanges,
   { clusters }: Fleet,
   entries: readonly PlanEntry[],

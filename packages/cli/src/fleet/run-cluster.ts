@@ -76,8 +76,8 @@ async function readWantedSpecs(options: ClusterCommandOptions): Promise<ClusterS
 
 async function resolveClusterSpec(options: ClusterCommandOptions): Promise<ClusterSpec> {
   const named = { ...options, clusterName: requireClusterName(options, 'add') };
-  const reached = await withEtcdctlVariables(named, { withUser: false });
-  return clusterFromOptions({ ...reached, ...safeUser(options) });
+  const withConnection = await withEtcdctlVariables(named, { withUser: false });
+  return clusterFromOptions({ ...withConnection, ...safeUser(options) });
 }
 
 /** Removes the password from `name:password`, so that it cannot appear in a message. */

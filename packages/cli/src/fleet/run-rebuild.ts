@@ -35,6 +35,7 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
   } finally {
     await store.close?.();
   }
+  // This is also true if the store has no repository at all.
   if (stored.every(({ denial }) => denial !== undefined)) {
     throw (
       stored[0]?.denial ??

@@ -39,9 +39,9 @@ const NEXT_PAGES = [
 /** Renders the page of `etcd-ops --help`. `commands` include those of `FIRST_PAGE`. */
 export function renderFirstPage(commands: readonly Command[], version: string, options: HelpOptions): string {
   const { language, width } = options;
-  const groups = FIRST_PAGE.map((job) => ({
-    heading: job[language],
-    rows: job.commands.map((name) => ({
+  const groups = FIRST_PAGE.map((group) => ({
+    heading: group[language],
+    rows: group.commands.map((name) => ({
       left: name,
       right: commands.find((command) => command.name === name)!.summary[language],
     })),

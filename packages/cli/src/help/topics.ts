@@ -141,7 +141,6 @@ export function topicOfFlag(name: string): TopicName | undefined {
   return TOPIC_NAMES.find((topic) => Object.keys(TOPICS[topic].flags ?? {}).some((key) => flagName(key) === name));
 }
 
-/** Renders the page of `etcd-ops help TOPIC`. */
 export function renderTopic(name: TopicName, options: HelpOptions): string {
   const { language, width } = options;
   const { text, forms = [], flags = {} } = TOPICS[name];

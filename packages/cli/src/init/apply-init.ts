@@ -23,7 +23,7 @@ import { writeFiles } from './write-files.ts';
 import { warnOfExposedState } from './choose-state-dir.ts';
 import { probeOffsite } from './claim-offsite.ts';
 
-const PROOF = ['verify', '--prove', '--newest', '--against-cluster', '--progress', 'none'];
+const TEST_RESTORE_ARGS = ['verify', '--prove', '--newest', '--against-cluster', '--progress', 'none'];
 const BACKUP_TRIES = { count: 4, pauseMsMax: 15_000 };
 
 /** One step of `init`. Its `en` and `zh` texts are the progress message, and `isDue` says whether this machine needs it. */
@@ -36,7 +36,7 @@ interface Step extends LocalizedText {
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
 const hasKey = ({ draft, isLockedOut }: InitPlan): boolean =>
   isLockedOut !== true && draft.has('identityFile', 'identityCommand');
-const canProve = (plan: InitPlan): boolean =>
+const canTestRestore = (plan: InitPlan): boolean =>
   hasKey(plan) || !plan.draft.has('encryptionRecipients', 'encryptionRecipientsFile');
 
 /** The steps run in this order. Each step is idempotent, so running `init` again continues after a failure. */
@@ -132,8 +132,8 @@ const STEPS: Record<InitStep, Step> = {
   proof: {
     en: 'Restoring the backup, and comparing it with etcd',
     zh: '正在恢复备份并与 etcd 比较',
-    isDue: (plan) => isHost(plan) && canProve(plan),
-    run: (plan, context) => runOwnCommand([...PROOF, '--record'], plan, context),
+    isDue: (plan) => isHost(plan) && canTestRestore(plan),
+    run: (plan, context) => runOwnCommand([...TEST_RESTORE_ARGS, '--record'], plan, context),
   },
   offsite: {
     en: 'Copying the backups off site, and verifying the copy',
@@ -141,7 +141,7 @@ const STEPS: Record<InitStep, Step> = {
     isDue: (plan) => isHost(plan) && plan.offsite !== undefined,
     run: async (plan, context) => {
       await runOwnCommand(['copy', '--progress', 'none'], plan, context);
-      const check = canProve(plan) ? PROOF : ['verify', '--quick', '--newest'];
+      const check = canTestRestore(plan) ? TEST_RESTORE_ARGS : ['verify', '--quick', '--newest'];
       await runOwnCommand([...check, '--destination', plan.offsite!.name], plan, context);
     },
   },
@@ -159,7 +159,7 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
   // Leave the proxy and CA environment variables unchanged. They were already set to the daemon's values while `init` made its plan. The
   // service will use copies of the CA files, but those copies do not exist yet.
   const isReplaced = (name: string): boolean => isConnectionVariable(name) && !isNetworkVariable(name);
-  using _variables = replaceVariables(daemonEnvironment(plan, context), isReplaced);
+  using _daemonVariables = replaceVariables(daemonEnvironment(plan, context), isReplaced);
   // Reopen the store. The client that was opened during planning still uses the credentials from the user's shell.
   await plan.store.close?.();
   plan.store = await openGivenStore(plan.storeSpec);

@@ -30,7 +30,7 @@ const PROGRESS_MS = 10_000;
 /** The timeout for the service to become ready. It is long because the first start may have to download nats-server. */
 const START_MS_MAX = 180_000;
 /** An error counts as persistent after this time. Even "access denied" may be temporary, because new permissions take seconds to apply. */
-const LASTING_MS = { retriable: 60_000, final: 30_000 };
+const PERSISTENT_AFTER_MS = { retriable: 60_000, final: 30_000 };
 
 const PHASES = {
   starting: { en: 'the service is starting', zh: '服务正在启动' },
@@ -56,7 +56,7 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
   const address = { nats: natsAccess(options), stateDir, cluster: plan.name };
   const requireRunning = startService();
   const [startedAtMs, beganMs] = [Date.now(), monotonicMs()];
-  const lasting = new LastingFailure();
+  const persistence = new LastingFailure();
   let [shownMs, wasReady] = [beganMs, false];
   let failure: SeenFailure | undefined;
   const giveUp = (what: LocalizedText): EtcdOpsError => (failure ? cannotBackUp(failure) : serviceFailure(what));
@@ -65,13 +65,15 @@ export async function startAndAwaitBackup(plan: InitPlan, { given, signal }: Ini
     requireRunning();
     const services = await readHealth(url);
     const isReady = services?.every(({ live, ready, isStarting }) => live && ready && !isStarting) === true;
-    const isStored = isReady && (await orError(() => hasCurrentBackup(plan, signal)));
-    if (isStored === true) return true;
+    const hasBackupOrError = isReady && (await orError(() => hasCurrentBackup(plan, signal)));
+    if (hasBackupOrError === true) return true;
     wasReady ||= isReady;
-    const current = isEtcdOpsError(isStored) ? failureOf(isStored) : services?.find((one) => one.failure)?.failure;
+    const current = isEtcdOpsError(hasBackupOrError)
+      ? failureOf(hasBackupOrError)
+      : services?.find((one) => one.failure)?.failure;
     failure = current ? { ...current, atMs: Date.now() } : services && (await askForFailure(address, startedAtMs));
     // If the health request timed out, the service may still be failing. So the failure seen in earlier polls is not forgotten.
-    if (services !== undefined && lasting.note(failure)) throw cannotBackUp(failure!);
+    if (services !== undefined && persistence.note(failure)) throw cannotBackUp(failure!);
 
     const waitedMs = monotonicMs() - beganMs;
     if (!wasReady && waitedMs > START_MS_MAX) throw giveUp({ en: 'has not become ready', zh: '未能就绪' });
@@ -97,16 +99,16 @@ export class LastingFailure {
   note(failure: SeenFailure | undefined): boolean {
     this.#firstMs = failure && (this.#firstMs ?? failure.atMs);
     // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- The service records its failures with the time of day.
-    return failure !== undefined && failure.atMs - this.#firstMs! >= lastingMs(failure.code);
+    return failure !== undefined && failure.atMs - this.#firstMs! >= persistentAfterMs(failure.code);
   }
 }
 
-function lastingMs(code: string): number {
+function persistentAfterMs(code: string): number {
   // Allow more time for this error. A daemon that suspects that it runs on a clone of another host does not back up at once. It first waits
   // long enough for the original host to boot.
-  if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + LASTING_MS.final;
+  if (code === 'REPOSITORY_IN_USE') return ORIGINAL_BOOT_MS + PERSISTENT_AFTER_MS.final;
   const isFinal = Object.hasOwn(ERROR_CODES, code) && !ERROR_CODES[code as ErrorCode].retriable;
-  return LASTING_MS[isFinal ? 'final' : 'retriable'];
+  return PERSISTENT_AFTER_MS[isFinal ? 'final' : 'retriable'];
 }
 
 async function readHealth(url: string): Promise<ServiceHealth[] | undefined> {

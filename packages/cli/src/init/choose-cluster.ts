@@ -47,13 +47,13 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const { given, draft, ask, warnings } = context;
   // Infer the role from the existing configuration file. `init` writes the setting `standby` on every host, but never on a workstation.
   const role = given.role ?? (draft.earlier.has('standby') || given.installService ? 'host' : undefined);
-  const named = draft.get('clusterName');
-  const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
+  const givenName = draft.get('clusterName');
+  const hasBackups = reached.clusters.some(({ cluster }) => givenName === undefined || cluster === givenName);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);
-  const isDetected = !draft.has('endpoints');
-  const found =
+  const detectsEndpoints = !draft.has('endpoints');
+  const detected =
     role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context, role === undefined && hasBackups);
-  const runtime = found?.way ?? 'none';
+  const runtime = detected?.way ?? 'none';
   const mayBeNew = reached.clusters.length === 0 || (draft.has('endpoints') && !hasBackups);
   if (role === undefined && runtime === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);
 
@@ -70,7 +70,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const etcd = await tryEtcd(context);
   if (etcd instanceof EtcdOpsError) {
     if (role === 'host' || !hasBackups || !ETCD_DOWN_CODES.has(etcd.code)) {
-      throw withNote(etcd, isDetected && found !== undefined ? describeDetected(found) : undefined);
+      throw withNote(etcd, detectsEndpoints && detected !== undefined ? describeDetected(detected) : undefined);
     }
     const { en, zh } = failureLine(etcd);
     warnings.push({
@@ -80,7 +80,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
     return await chooseStoredCluster(context, reached);
   }
   const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(runtime);
-  const name = named ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
+  const name = givenName ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
   // Check that the backups belong to this etcd. A restore may have changed the cluster id, so --overwrite skips the check.
   if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
@@ -89,15 +89,16 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const chosen = {
     name,
     etcd,
-    container: found?.container,
+    container: detected?.container,
     isKubernetes: isKubernetes || etcd.hasKubernetesKeys === true,
   };
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
   await refuseRehearsal(context, reached.store, { name, clusterId: etcd.clusterId });
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
   // If an earlier `init` on this host created the cluster's record in the bucket, continue that setup.
-  const isOwn = String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
-  if (isOwn && draft.earlier.has('standby')) return chosen;
+  const hasSameRecipients =
+    String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
+  if (hasSameRecipients && draft.earlier.has('standby')) return chosen;
   return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
 }
 
@@ -158,6 +159,7 @@ async function checkBackupsMatch(
   if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
     return true;
   }
+  // Single-member clusters can share a cluster id, so an active daemon on another host is assumed to back up another etcd.
   if (hasOtherLiveWriter && members.length === 1) {
     return false;
   }

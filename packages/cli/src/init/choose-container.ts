@@ -69,13 +69,13 @@ async function askWhich(
     return containers.find(({ address }) => address === 'published') ?? containers[0];
   }
   const labels = containers.map(labelOf);
-  const outside = `${ownText({ en: 'this host', zh: '本机' })} (${client?.endpoints[0] ?? etcd?.name})`;
+  const hostLabel = `${ownText({ en: 'this host', zh: '本机' })} (${client?.endpoints[0] ?? etcd?.name})`;
   const answer = await ask.choice(
     {
       en: 'Several etcd servers run on this machine. Which one do you want to back up?',
       zh: '本机运行着多个 etcd。要备份哪一个？',
     },
-    runsOnHostToo ? [outside, ...labels] : labels,
+    runsOnHostToo ? [hostLabel, ...labels] : labels,
   );
   // Without a terminal there is no answer. In that case, the etcd that runs directly on the host is preferred.
   if (answer !== undefined || runsOnHostToo) {

@@ -53,19 +53,19 @@ export async function chooseHostFiles(
 ): Promise<string[]> {
   const { given, draft, ask, environment, warnings } = context;
   const { controlPlaneFiles: configured, withFiles = [], filesExclude = [] } = await draft.options();
-  const chosen = given.controlPlaneFiles ?? (draft.has('controlPlaneFiles') ? configured : undefined);
+  const isRequested = given.controlPlaneFiles ?? (draft.has('controlPlaneFiles') ? configured : undefined);
   // Do not ask a user who already backs up files with --with-files.
-  if (chosen === undefined && (isKubernetes !== true || withFiles.length > 0)) {
+  if (isRequested === undefined && (isKubernetes !== true || withFiles.length > 0)) {
     return [];
   }
   const skipFiles = (remedy: LocalizedText): string[] => {
-    if (chosen === true) {
+    if (isRequested === true) {
       throw new EtcdOpsError('USAGE', { message: NOT_BACKED_UP, remedy });
     }
     warnings.push({ en: `${NOT_BACKED_UP.en}. ${remedy.en}`, zh: `${NOT_BACKED_UP.zh}。${remedy.zh}` });
     return [];
   };
-  if (chosen === false) {
+  if (isRequested === false) {
     draft.set('controlPlaneFiles', 'false');
     draft.values.delete('sealedFiles');
     return skipFiles(REMEDIES.off);
@@ -81,13 +81,13 @@ export async function chooseHostFiles(
   }
   // The setting `standby` in the existing file shows that `init` has set up this host before.
   const isDefault = !draft.earlier.has('standby') && (stored === undefined || recorded !== undefined);
-  const wanted = chosen ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault));
-  if (!(wanted ?? isDefault)) {
+  const answer = isRequested ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault));
+  if (!(answer ?? isDefault)) {
     return skipFiles(REMEDIES.off);
   }
   // If the user did not request these files, an unreadable file must not fail the setup of the backups.
   const paths = found.paths.filter((path) => !isExcludedHostFile(path, filesExclude));
-  const failure = wanted === undefined ? await orError(() => readHostFiles(paths, filesExclude)) : undefined;
+  const failure = answer === undefined ? await orError(() => readHostFiles(paths, filesExclude)) : undefined;
   if (isEtcdOpsError(failure)) {
     const { en, zh } = failureLine(failure);
     return skipFiles({ en: `${REMEDIES.off.en} Fix this first: ${en}`, zh: `${REMEDIES.off.zh}请先解决：${zh}` });
@@ -117,16 +117,20 @@ async function chooseRecipients(
   { given, draft }: InitContext,
   recorded: readonly string[] = [],
 ): Promise<readonly string[]> {
-  const earlier = draft.earlier.get('filesRecipients') ?? [];
-  const separate = earlier.filter((one) => draft.earlier.get('encryptionRecipients')?.includes(one) !== true);
-  if (given.filesRecipients !== undefined || separate.length > 0) {
-    return given.filesRecipients === undefined ? separate : (await checkRecipients(given.filesRecipients)).texts;
+  const savedRecipients = draft.earlier.get('filesRecipients') ?? [];
+  const filesOnlyRecipients = savedRecipients.filter(
+    (one) => draft.earlier.get('encryptionRecipients')?.includes(one) !== true,
+  );
+  if (given.filesRecipients !== undefined || filesOnlyRecipients.length > 0) {
+    return given.filesRecipients === undefined
+      ? filesOnlyRecipients
+      : (await checkRecipients(given.filesRecipients)).texts;
   }
-  const all = draft.values.get('encryptionRecipients') ?? [];
+  const backupRecipients = draft.values.get('encryptionRecipients') ?? [];
   const decryptable = (await identitiesOf(await draft.options()))?.recipients;
   // The recovery keys are the recipients whose private key this host does not hold. A host that holds no private key cannot tell that way,
   // so it uses the list of recovery keys in the bucket.
-  return all.filter((one) =>
-    decryptable === undefined ? [...recorded, ...earlier].includes(one) : !decryptable.includes(one),
+  return backupRecipients.filter((one) =>
+    decryptable === undefined ? [...recorded, ...savedRecipients].includes(one) : !decryptable.includes(one),
   );
 }

@@ -65,21 +65,21 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
   }
 
   adoptExistingKey(draft);
-  const own = await identitiesOf(await draft.options());
-  const current = own?.only((await readOwnRecipients(draft)) ?? own.confirmed).recipients ?? [];
-  const made = current.length > 0 ? undefined : await Identities.generate({ beside: userRecipients });
-  const ofDaemons = made?.recipients ?? current;
+  const hostKeys = await identitiesOf(await draft.options());
+  const current = hostKeys?.only((await readOwnRecipients(draft)) ?? hostKeys.confirmed).recipients ?? [];
+  const newKey = current.length > 0 ? undefined : await Identities.generate({ beside: userRecipients });
+  const daemonRecipients = newKey?.recipients ?? current;
   const encryptTo = async (others: readonly string[], recoveryKey: Identities | undefined): Promise<void> => {
-    const confirmed = (await checkRecipients([...ofDaemons, ...others])).texts;
+    const confirmed = (await checkRecipients([...daemonRecipients, ...others])).texts;
     draft.set('encryptionRecipients', confirmed);
-    await updateKeyFile(draft, { cluster, added: [made], confirmed, recoveryKey });
+    await updateKeyFile(draft, { cluster, added: [newKey], confirmed, recoveryKey });
   };
   if (userRecipients.length > 0) {
     await encryptTo(userRecipients, userKey);
     return undefined;
   }
   const isWritten = existsSync(path);
-  const recovery = await (isWritten ? Identities.fromFiles([path]) : Identities.generate({ beside: ofDaemons }));
+  const recovery = await (isWritten ? Identities.fromFiles([path]) : Identities.generate({ beside: daemonRecipients }));
   await encryptTo(recovery.confirmed, recovery);
   return isWritten ? { path } : { path, text: recovery.keyFileText() };
 }
@@ -99,7 +99,7 @@ export async function obtainKey(
   const { encryptionRecipients, fingerprint } = given;
   const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, cluster)));
   const recorded = encryption?.recipients ?? [];
-  const local = await readOwnRecipients(draft);
+  const savedRecipients = await readOwnRecipients(draft);
   // Returns an error if the keys cannot decrypt the backups. If there is no backup yet, the keys are compared with the recipients that are
   // recorded in the bucket.
   const checkKey = async (identities: Identities | undefined, accepted?: readonly string[]) => {
@@ -113,53 +113,55 @@ export async function obtainKey(
     }
     return undefined;
   }
-  if (etcd !== undefined && (local ?? encryptionRecipients) === undefined) {
+  if (etcd !== undefined && (savedRecipients ?? encryptionRecipients) === undefined) {
     if (encryption?.recipientsFile !== undefined) throw unknownRecipients(encryption.recipientsFile);
     if (stored?.spec === undefined && given.encrypt) throw unrecordedRecipients(cluster);
   }
 
   adoptExistingKey(draft);
-  const own = await identitiesOf(await draft.options());
+  const hostKeys = await identitiesOf(await draft.options());
   // Another host may have been unable to verify this host's public key, and so did not encrypt the newest backup to it. Accept that backup
   // anyway if it is encrypted to the recovery key that this host uses.
-  const ownError =
-    own &&
+  const hostKeysError =
+    hostKeys &&
     (await checkKey(
-      own,
-      local?.filter((one) => !own.recipients.includes(one)),
+      hostKeys,
+      savedRecipients?.filter((one) => !hostKeys.recipients.includes(one)),
     ));
-  const isOwnEnough = own !== undefined && ownError === undefined && given.identityFile === undefined;
-  const userKey = isOwnEnough ? undefined : await obtainFromUser(context, checkKey);
-  if (userKey === undefined && ownError !== undefined) throw ownError;
-  const key = userKey ?? (local === undefined ? own : own?.confirming(local));
+  const areHostKeysEnough = hostKeys !== undefined && hostKeysError === undefined && given.identityFile === undefined;
+  const userKey = areHostKeysEnough ? undefined : await obtainFromUser(context, checkKey);
+  if (userKey === undefined && hostKeysError !== undefined) throw hostKeysError;
+  const key = userKey ?? (savedRecipients === undefined ? hostKeys : hostKeys?.confirming(savedRecipients));
   // If `init` failed on the first host, the user may never have seen the recovery key.
   if (key === undefined && lacksBackup) throw unfinishedSetUp(cluster);
   if (key === undefined) warnOfMissingKey(context);
 
-  const ofCommand = given.identityCommand && (await identitiesOf({ identityCommand: given.identityCommand }));
-  const named = [...(encryptionRecipients ?? []), ...(ofCommand ? ofCommand.only(recorded).recipients : [])];
+  const commandKeys = given.identityCommand && (await identitiesOf({ identityCommand: given.identityCommand }));
+  const named = [...(encryptionRecipients ?? []), ...(commandKeys ? commandKeys.only(recorded).recipients : [])];
   const evidence = { cluster, recorded, key, named, fingerprint };
   const { recipients: confirmed, secrets } = await confirmRecipients(store, evidence);
   const added = userKey === undefined ? [] : [secrets?.keys];
+  // The user's key is saved only if it is not a confirmed recipient, or if no daemon key can decrypt the backups.
   if (userKey?.recipients.some((one) => confirmed.includes(one)) === false) added.push(userKey);
   else if (userKey !== undefined) {
     const isConfirmed = secrets?.keys.recipients.some((one) => confirmed.includes(one)) === true;
     const derived = await deriveDaemonKey(userKey.only(confirmed), cluster);
-    const opens = async (keys: Identities | undefined) => keys !== undefined && (await checkKey(keys)) === undefined;
-    if (!(await opens(secrets?.keys)) && !(await opens(own)) && !(await opens(derived))) {
+    const canDecrypt = async (keys: Identities | undefined) =>
+      keys !== undefined && (await checkKey(keys)) === undefined;
+    if (!(await canDecrypt(secrets?.keys)) && !(await canDecrypt(hostKeys)) && !(await canDecrypt(derived))) {
       added.push(userKey);
       warnings.push(KEY_IS_KEPT);
     } else if (
       !isConfirmed &&
       !confirmed.includes(derived.recipients[0]!) &&
-      (local === undefined || given.overwrite)
+      (savedRecipients === undefined || given.overwrite)
     ) {
       confirmed.unshift(...derived.recipients);
     }
     added.push(derived.only(confirmed));
   }
   if (etcd !== undefined) {
-    const ofKeys = [own, ...added].flatMap((keys) => keys?.recipients ?? []);
+    const ofKeys = [hostKeys, ...added].flatMap((keys) => keys?.recipients ?? []);
     await chooseRecipients(context, store, {
       ...evidence,
       confirmed,
@@ -181,8 +183,8 @@ export async function warnIfLockedOut(
   store: ObjectStore,
   cluster: string,
 ): Promise<boolean> {
-  const own = await identitiesOf(await draft.options());
-  if (own === undefined || (await findDecryptionError(store, cluster, own)) === undefined) return false;
+  const hostKeys = await identitiesOf(await draft.options());
+  if (hostKeys === undefined || (await findDecryptionError(store, cluster, hostKeys)) === undefined) return false;
   warnings.push({
     en: "Another host does not encrypt backups with this host's key, so this host cannot run test restores. On every host, run init with --overwrite, and pass the recovery key with --identity-file. Begin with the host that you set up first.",
     zh: '另一台主机没有为本机的密钥加密，因此本机无法进行恢复测试。请先在第一台主机、再在其他主机上运行 init，带上 --overwrite，并用 --identity-file 给出恢复密钥。',

@@ -50,8 +50,8 @@ export async function chooseOffsite(
   requireOffsiteBucket(await draft.options());
   const isShared = shared?.['offsiteBucket'] === draft.get('offsiteBucket');
   const hasOwnKeys = isShared && shared?.['offsiteHasKeys'] !== undefined;
-  const isComplete = await chooseConnection(context, { isShared, hasOwnKeys, isHost: etcd !== undefined });
-  if (!isComplete && hasOwnKeys) {
+  const hasCredentials = await chooseConnection(context, { isShared, hasOwnKeys, isHost: etcd !== undefined });
+  if (!hasCredentials && hasOwnKeys) {
     const bucket = draft.get('offsiteBucket')!;
     const message = {
       en: `The off-site store ${bucket} needs its own credentials`,
@@ -98,28 +98,29 @@ async function chooseConnection(
   const options = await draft.options();
   const location = options.offsiteBucket === undefined ? undefined : offsiteLocation(options.offsiteBucket);
   if (location === undefined || location.provider === 'Local') return true;
-  const ofShell = await readStoreEnvironment(location.provider, environment);
+  const fromShell = await readStoreEnvironment(location.provider, environment);
   // If the primary and the off-site store have the same provider, that provider's environment variables belong to the primary store.
-  const found = location.provider === options.storageProvider ? undefined : ofShell;
-  const renewal = found ?? (hadSameKeys(draft) ? { ...ofShell, endpoint: undefined, region: undefined } : undefined);
+  const offsiteOnly = location.provider === options.storageProvider ? undefined : fromShell;
+  const renewal =
+    offsiteOnly ?? (hadSameKeys(draft) ? { ...fromShell, endpoint: undefined, region: undefined } : undefined);
   if (renewal !== undefined && draft.earlier.has('offsiteBucket')) await renewCredentials(context, 'offsite', renewal);
   if (String(draft.earlier.get('offsiteBucket')) === options.offsiteBucket && draft.earlier.has('standby')) return true;
   if (sharesConnection(options, location)) return false;
   if (!isShared && !draft.has('offsiteEndpoint')) {
-    draft.setDefault('offsiteEndpoint', found?.endpoint);
-    draft.setDefault('offsiteRegion', found?.region);
+    draft.setDefault('offsiteEndpoint', offsiteOnly?.endpoint);
+    draft.setDefault('offsiteRegion', offsiteOnly?.region);
   }
-  draft.setDefault('offsiteCacert', ofShell.caFile && resolve(ofShell.caFile));
+  draft.setDefault('offsiteCacert', fromShell.caFile && resolve(fromShell.caFile));
   if (draft.has('offsiteCredentialsFile')) return true;
-  if (found?.path !== undefined && statSync(found.path, { throwIfNoEntry: false })?.isFile() === true) {
-    takeCredentials(draft, 'offsite', found);
+  if (offsiteOnly?.path !== undefined && statSync(offsiteOnly.path, { throwIfNoEntry: false })?.isFile() === true) {
+    takeCredentials(draft, 'offsite', offsiteOnly);
     return true;
   }
   if (isHost && !isShared) await askForServer(context, location.provider, 'offsite');
   // A script cannot be prompted for credentials. In this shell, the SDK would use the primary store's environment variables for the
   // off-site store too. The daemon does not get those variables, so their values are saved as the off-site store's credentials.
   const usesSameKeys = isHost && context.ask === NON_INTERACTIVE && (hasOwnKeys || !isShared);
-  const source = usesSameKeys ? ofShell : found;
+  const source = usesSameKeys ? fromShell : offsiteOnly;
   if (source?.keys !== undefined && !source.isTemporary) {
     takeCredentials(draft, 'offsite', { ...source, path: undefined });
   } else await askForKeys(context, KEY_NAMES[location.provider], 'offsite');

@@ -48,24 +48,29 @@ export async function chooseStateDir(
   }
   if (draft.has('stateDir')) return undefined;
   const options = await draft.options();
-  const ofUser = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'etcd-ops');
+  const userStateRoot = join(environment['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'etcd-ops');
   if (storeSpec.provider !== 'Local') {
     // With a remote store, the default state directory depends on the working directory. Only the systemd service has a fixed working
     // directory, so the state directory is saved explicitly if there is no service.
-    if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, ofUser));
+    if (service === undefined && etcd !== undefined) draft.set('stateDir', stateDirectory(options, userStateRoot));
     return undefined;
   }
   const folder = `folder-${createHash('sha256').update(storeSpec.bucket).digest('hex').slice(0, 12)}`;
-  draft.set('stateDir', join(service === undefined ? ofUser : SERVICE_FOLDERS.state, folder, encodeClusterName(name)));
+  draft.set(
+    'stateDir',
+    join(service === undefined ? userStateRoot : SERVICE_FOLDERS.state, folder, encodeClusterName(name)),
+  );
 
-  const earlier = stateDirectory(options);
+  const formerStateDir = stateDirectory(options);
   const daemons = [...registeredDaemons(environment), ...stoppedDaemons(environment)];
   const wasHost = draft.earlier.has('standby') || service?.settings.has('bucket') === true;
-  if (!existsSync(earlier) || !(wasHost || daemons.some(({ stateDir }) => stateDir === earlier))) return undefined;
+  if (!existsSync(formerStateDir) || !(wasHost || daemons.some(({ stateDir }) => stateDir === formerStateDir)))
+    return undefined;
   // A symbolic link on a shared file system could point to any directory of this host, so a linked directory is not moved.
   const isLinked =
-    relative(realpathSync(storeSpec.bucket), realpathSync(earlier)) !== relative(storeSpec.bucket, earlier);
-  return isLinked || (await isUsedByOtherHost(earlier, plan)) ? undefined : earlier;
+    relative(realpathSync(storeSpec.bucket), realpathSync(formerStateDir)) !==
+    relative(storeSpec.bucket, formerStateDir);
+  return isLinked || (await isUsedByOtherHost(formerStateDir, plan)) ? undefined : formerStateDir;
 }
 
 async function isUsedByOtherHost(stateDir: string, { store, storeSpec, name }: StatePlan): Promise<boolean> {

@@ -10,7 +10,7 @@ import { findOtherSettings } from './requested-changes.ts';
 import { textOf } from './shell-credentials.ts';
 
 /** The settings that have no flag, and so cannot be saved in the configuration file. */
-const SWITCHES = [
+const FLAGLESS_VARIABLES = [
   'ETCD_OPS_DISK_RESERVE_BYTES',
   ...REMOTE_PROVIDER_NAMES.map((name) => providerOf(name).metadataVariable),
 ];
@@ -32,15 +32,15 @@ export function chooseVariables(context: InitContext): void {
   for (const [name, value] of differing) {
     if (unrelated.length === 0 && (isNew(name) || given.overwrite)) draft.variables.set(name, value);
   }
-  const left = differing.map(([name]) => name).filter((name) => !draft.variables.has(name));
-  if (left.length === 0) return;
+  const unsaved = differing.map(([name]) => name).filter((name) => !draft.variables.has(name));
+  if (unsaved.length === 0) return;
   const reason =
     unrelated.length > 0
       ? needsOwnCall(unrelated)
       : { en: 'to use them, run init again with --overwrite', zh: '如需改用它们，请带上 --overwrite 再次运行 init' };
   draft.notTaken.push({
-    en: `These environment variables of this shell differ from the service's, and are NOT saved in ${VARIABLES_FILE}: ${left.join(', ')}; ${reason.en}.`,
-    zh: `当前 shell 的以下环境变量与服务的不同，且未被保存到 ${VARIABLES_FILE}：${left.join('、')}；${reason.zh}。`,
+    en: `These environment variables of this shell differ from the service's, and are NOT saved in ${VARIABLES_FILE}: ${unsaved.join(', ')}; ${reason.en}.`,
+    zh: `当前 shell 的以下环境变量与服务的不同，且未被保存到 ${VARIABLES_FILE}：${unsaved.join('、')}；${reason.zh}。`,
   });
 }
 
@@ -74,7 +74,7 @@ function findOtherChanges(context: InitContext): string[] {
 function readShellVariables(environment: InitContext['environment']): Map<string, string> {
   const hasProxy = ['HTTP_PROXY', 'HTTPS_PROXY'].some((name) => valueOf(name, environment) !== undefined);
   const found = new Map<string, string>();
-  for (const name of [...(hasProxy ? PROXY_VARIABLES : []), ...CA_VARIABLES, ...SWITCHES]) {
+  for (const name of [...(hasProxy ? PROXY_VARIABLES : []), ...CA_VARIABLES, ...FLAGLESS_VARIABLES]) {
     const value = valueOf(name, environment);
     if (value === undefined) continue;
     if (!CA_VARIABLES.includes(name)) found.set(name, value);

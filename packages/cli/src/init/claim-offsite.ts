@@ -23,10 +23,7 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { ReachedStore } from './reach-store.ts';
 import { missingAnswer } from './questions.ts';
 
-/**
- * The age at which a copy receipt counts as abandoned. A running daemon renews the receipt every five minutes, so this age means two missed
- * renewals.
- */
+/** The age at which a copy receipt counts as abandoned. It means two missed renewals, because a daemon renews it every five minutes. */
 const ABANDONED_MS = 11 * 60_000;
 
 interface OffsitePlan extends ChosenCluster, ReachedStore {
@@ -46,31 +43,36 @@ export async function planTakeover(
   const { given, draft, signal } = context;
   const receipts = new Map<string, CopyReceipt>();
   const ownHost = draft.earlier.has('offsiteBucket') && draft.earlier.has('standby') ? hostname() : undefined;
-  const [former = cluster] = draft.earlier.get('clusterName') ?? [];
-  if (former !== cluster && given.bucket === undefined && (await readReplicaReceipt(source, former, signal))) {
+  const [formerName = cluster] = draft.earlier.get('clusterName') ?? [];
+  if (formerName !== cluster && given.bucket === undefined && (await readReplicaReceipt(source, formerName, signal))) {
     const message = {
-      en: `The store in the saved settings is the off-site copy of ${former}, so the new cluster needs a different store`,
-      zh: `已保存的存储是 ${former} 的异地副本，因此新集群需要另一个存储`,
+      en: `The store in the saved settings is the off-site copy of ${formerName}, so the new cluster needs a different store`,
+      zh: `已保存的存储是 ${formerName} 的异地副本，因此新集群需要另一个存储`,
     };
     throw missingAnswer(message, '--bucket');
   }
-  const asCopy = await readReplicaReceipt(source, cluster, signal);
-  if (asCopy !== undefined) {
-    requireAbandoned(context, source, { cluster, receipt: asCopy, isOwn: asCopy.host === ownHost });
-    receipts.set(receiptKey(cluster), { ...asCopy, sequence: asCopy.sequence + 1, host: hostname(), isPromoted: true });
+  const replicaReceipt = await readReplicaReceipt(source, cluster, signal);
+  if (replicaReceipt !== undefined) {
+    requireAbandoned(context, source, { cluster, receipt: replicaReceipt, isOwn: replicaReceipt.host === ownHost });
+    receipts.set(receiptKey(cluster), {
+      ...replicaReceipt,
+      sequence: replicaReceipt.sequence + 1,
+      host: hostname(),
+      isPromoted: true,
+    });
   }
   if (offsite === undefined) return receipts;
   // Ignore a store endpoint in the shell's environment variables, because it may belong to the primary store and not to the off-site store.
   using _variables = replaceVariables(plannedEnvironment(context), isEndpointVariable);
   await using target = await openGivenStore(offsite.store);
   if (!(await hasBackup(target, cluster, signal))) return receipts;
-  const found = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
+  const copyReceipts = await readReceipts({ source, target, cluster, signal, destination: offsite.name });
   if (await hasBackup(source, cluster, signal)) {
     // A dry run of the copy fails if the target contains the backups of a different cluster.
     const identities = async () => await identitiesOf(await draft.options());
     await copyRepository({ source, target, cluster, signal, identities, dryRun: true });
-  } else if (!isMove || followsOther(found, ownHost)) throw hasOtherBackups(target, cluster);
-  if (!followsOther(found, ownHost)) {
+  } else if (!isMove || followsOther(copyReceipts, ownHost)) throw hasOtherBackups(target, cluster);
+  if (!followsOther(copyReceipts, ownHost)) {
     // A matching copy receipt does not prove that this is production's primary store. A duplicate of that store holds an identical receipt
     // until production makes its next off-site copy.
     const isMoved = stored?.spec === undefined ? isMove : !isSameLocation(stored.spec.store, storeSpec);
@@ -80,8 +82,8 @@ export async function planTakeover(
     }
     return receipts;
   }
-  requireAbandoned(context, target, { cluster, receipt: found.received!, isOwn: false });
-  return receipts.set(receiptKey(cluster, offsite.name), { ...found.received!, pins: [] });
+  requireAbandoned(context, target, { cluster, receipt: copyReceipts.received!, isOwn: false });
+  return receipts.set(receiptKey(cluster, offsite.name), { ...copyReceipts.received!, pins: [] });
 }
 
 /** Tests write access to a remote off-site store. A local directory is created later, for the user of the service. */
@@ -100,11 +102,15 @@ function requireAbandoned(
   { description: location }: ObjectStore,
   { cluster, receipt: { host, startedAt }, isOwn }: { cluster: string; receipt: CopyReceipt; isOwn: boolean },
 ): void {
-  const freeMs = isOwn ? 0 : Date.parse(startedAt) + ABANDONED_MS;
-  if (given.overwrite && given.offsiteBucket !== undefined && Date.now() >= freeMs) return;
-  const [last, free, key] = [formatTime(startedAt), formatTime(new Date(freeMs).toISOString()), receiptKey(cluster)];
+  const abandonedAtMs = isOwn ? 0 : Date.parse(startedAt) + ABANDONED_MS;
+  if (given.overwrite && given.offsiteBucket !== undefined && Date.now() >= abandonedAtMs) return;
+  const [last, free, key] = [
+    formatTime(startedAt),
+    formatTime(new Date(abandonedAtMs).toISOString()),
+    receiptKey(cluster),
+  ];
   const wait =
-    Date.now() >= freeMs
+    Date.now() >= abandonedAtMs
       ? { en: '', zh: '' }
       : {
           en: ` To replace ${host}, wait until ${free}, or first delete ${key} from the off-site copy.`,

@@ -20,25 +20,22 @@ export async function findBackups(spec: StoreSpec, cluster: string): Promise<boo
   });
 }
 
-/**
- * Checks whether replacing the `saved` credentials with the `offered` ones would lose access to the store. Returns a description of the
- * loss, or undefined.
- */
+/** Describes the access to the store that would be lost if the `offered` credentials replaced the `saved` ones, or returns undefined. */
 export async function findLostAccess(
   saved: StoreSpec,
   offered: StoreSpec,
   trial: Trial,
 ): Promise<LocalizedText | undefined> {
   const { cluster } = trial;
-  const found = await findBackups(offered, cluster);
-  if (isEtcdOpsError(found)) {
+  const hasBackupsOrError = await findBackups(offered, cluster);
+  if (isEtcdOpsError(hasBackupsOrError)) {
     return {
-      en: `they cannot read ${offered.bucket} (${found.code})`,
-      zh: `它们无法读取 ${offered.bucket}（${found.code}）`,
+      en: `they cannot read ${offered.bucket} (${hasBackupsOrError.code})`,
+      zh: `它们无法读取 ${offered.bucket}（${hasBackupsOrError.code}）`,
     };
   }
   // Credentials can specify a different server or account, which may have an unrelated bucket of the same name.
-  if (!found && (await findBackups(saved, cluster)) === true) {
+  if (!hasBackupsOrError && (await findBackups(saved, cluster)) === true) {
     return { en: `they give no access to the backups of ${cluster}`, zh: `用它们找不到 ${cluster} 的备份` };
   }
   if (!trial.mayWrite || (await canWrite(offered, trial)) || !(await canWrite(saved, trial))) return undefined;

@@ -85,15 +85,15 @@ export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdO
     const password = await ask.secret({ en: `What is the password of ${user}?`, zh: `${user} 的密码是什么？` });
     if (password !== undefined) draft.setSecret('etcdPasswordFile', password);
   }
-  const found = await orError(() => readEtcd(context));
-  if (!isEtcdOpsError(found, 'ETCD_AUTH') || draft.has('etcdUsername')) return found;
+  const etcdOrError = await orError(() => readEtcd(context));
+  if (!isEtcdOpsError(etcdOrError, 'ETCD_AUTH') || draft.has('etcdUsername')) return etcdOrError;
   draft.setDefault(
     'etcdUsername',
     await ask.text({ en: 'Which etcd user has the root role?', zh: 'etcd 的哪个用户拥有 root 角色？' }),
   );
   return draft.has('etcdUsername')
     ? await tryEtcd(context)
-    : new EtcdOpsError('ETCD_AUTH', { message: failureTexts(found).message, remedy: NAME_USER });
+    : new EtcdOpsError('ETCD_AUTH', { message: failureTexts(etcdOrError).message, remedy: NAME_USER });
 }
 
 async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {

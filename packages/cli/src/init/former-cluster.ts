@@ -5,7 +5,7 @@ import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { OFFSITE_KEYS } from '../options/offsite-options.ts';
 
-const OF_CLUSTER = [
+const CLUSTER_SETTINGS = [
   'heartbeatUrlFile',
   'notifyUrlFile',
   'notifySecretFile',
@@ -14,7 +14,7 @@ const OF_CLUSTER = [
   'stateDir',
   ...OFFSITE_KEYS,
 ];
-const KEYS = ['encryptionRecipients', 'encryptionRecipientsFile', 'identityFile', 'identityCommand'];
+const ENCRYPTION_SETTINGS = ['encryptionRecipients', 'encryptionRecipientsFile', 'identityFile', 'identityCommand'];
 
 /**
  * Removes the previous cluster's settings when a host gets a different cluster name, for example on a clone of a production host. Settings
@@ -30,9 +30,9 @@ export function leaveFormerCluster(
   const flags: Record<string, unknown> = { ...given };
   const isGiven = (key: string): boolean =>
     // The flags for encryption keys are not copied into the draft, because `createKeys` reads them directly.
-    (OF_CLUSTER.includes(key) || key === 'identityCommand') &&
+    (CLUSTER_SETTINGS.includes(key) || key === 'identityCommand') &&
     (flags[key] ?? flags[key.replace(/File$/, '')]) !== undefined;
-  const dropped = [...OF_CLUSTER, ...(stored === undefined ? KEYS : [])].filter(
+  const dropped = [...CLUSTER_SETTINGS, ...(stored === undefined ? ENCRYPTION_SETTINGS : [])].filter(
     (key) => draft.values.has(key) && !isGiven(key),
   );
   for (const key of dropped) draft.values.delete(key);
@@ -46,17 +46,17 @@ export function leaveFormerCluster(
   if (stored !== undefined || !existsSync(keyFile)) return;
   // `init` shares the whole key file with the other hosts of the new cluster. The previous cluster's keys must not be shared with them, so
   // those keys are moved to a separate file.
-  const aside = `${keyFile}-of-${encodeClusterName(former)}`;
+  const formerKeyFile = `${keyFile}-of-${encodeClusterName(former)}`;
   draft.secrets.set(
-    aside,
-    [aside, keyFile]
+    formerKeyFile,
+    [formerKeyFile, keyFile]
       .filter(existsSync)
       .map((path) => readFileSync(path, 'utf8'))
       .join('\n'),
   );
   draft.hasNewKeyFile = true;
   warnings.push({
-    en: `The private key of ${former} stays in ${aside}. Delete that file if this host must not read the backups of ${former}.`,
-    zh: `${former} 的私钥保留在 ${aside}。若本机不应读取那些备份，请删除该文件。`,
+    en: `The private key of ${former} stays in ${formerKeyFile}. Delete that file if this host must not read the backups of ${former}.`,
+    zh: `${former} 的私钥保留在 ${formerKeyFile}。若本机不应读取那些备份，请删除该文件。`,
   });
 }

@@ -14,9 +14,7 @@ const SHARED_FLAGS: Flags = Object.fromEntries(
 );
 const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 });
 
-/**
- * Converts a cluster's recorded configuration into as few settings as possible, so that a new host gets the same retention and schedules.
- */
+/** Converts a cluster's recorded spec into as few settings as possible, so that a new host gets the same retention and schedules. */
 export function inheritedSettings(recorded: ClusterSpec): SettingTexts {
   const wanted = settingsOf(recorded);
   // The preset `recommended` is used only if the recorded spec has a point-in-time window. The preset sets such a window, and no flag can

@@ -37,13 +37,16 @@ export async function planService(
   installed: PackagedService | undefined,
 ): Promise<PackagedService | undefined> {
   const unit = join(UNIT_FOLDER, UNIT);
-  const isRenewed = given.installService && existsSync(unit) && readFileSync(unit, 'utf8').startsWith(HEADING);
-  if (installed !== undefined && !isRenewed) return installed;
-  const unitSource = findUnits(draft.path);
-  if (typeof unitSource !== 'string') {
+  const reinstalls = given.installService && existsSync(unit) && readFileSync(unit, 'utf8').startsWith(HEADING);
+  if (installed !== undefined && !reinstalls) return installed;
+  const sourceOrReason = findUnits(draft.path);
+  if (typeof sourceOrReason !== 'string') {
     if (!given.installService) return undefined;
     throw new EtcdOpsError('HOST_FAILED', {
-      message: { en: `The service cannot be installed: ${unitSource.en}`, zh: `无法安装服务：${unitSource.zh}` },
+      message: {
+        en: `The service cannot be installed: ${sourceOrReason.en}`,
+        zh: `无法安装服务：${sourceOrReason.zh}`,
+      },
       remedy: {
         en: 'See docs/operations/service.md#without-the-package for the requirements. Nothing was changed.',
         zh: '所需条件见 docs/zh/operations/service.md#without-the-package。未改动任何内容。',
@@ -56,7 +59,7 @@ export async function planService(
   };
   const isOffered = given.startService && !given.plan && !draft.earlier.has('standby');
   if (!given.installService && !(isOffered && (await ask.yesOrNo(question, true)) === true)) return undefined;
-  return { ...NOBODY, variables: {}, settings: new Map(), ...installed, unitSource };
+  return { ...NOBODY, variables: {}, settings: new Map(), ...installed, unitSource: sourceOrReason };
 }
 
 /** Returns the directory of the unit files that came with the installed program, or the reason why systemd could not run that program. */

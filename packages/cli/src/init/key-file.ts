@@ -30,8 +30,8 @@ export async function updateKeyFile(
   const files = draft.values.get('identityFile') ?? [];
   const keyLines = added.flatMap((key) => key?.keyFileText().split('\n') ?? []).filter(Boolean);
   if (keyLines.length === 0 && !files.includes(path)) return;
-  const earlier = existsSync(path) && !draft.hasNewKeyFile ? decodeLines(readFileSync(path)).split('\n') : [];
-  const lines = [...earlier, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
+  const existingLines = existsSync(path) && !draft.hasNewKeyFile ? decodeLines(readFileSync(path)).split('\n') : [];
+  const lines = [...existingLines, ...keyLines].filter((line) => line !== '' && !line.startsWith(CONFIRMED_COMMENT));
   const ownIdentities = await Identities.from({ texts: [{ name: path, text: [...new Set(lines)].join('\n') }] });
   const endorser = recoveryKey?.only(confirmed.filter((one) => !ownIdentities.recipients.includes(one)));
   const comments = [

@@ -57,9 +57,7 @@ export function findPackagedService(): PackagedService | undefined {
   return { uid, gid, variables, settings };
 }
 
-/**
- * Returns the environment variables that systemd gives the service, including those from drop-ins, with the precedence of systemd.exec(5).
- */
+/** Returns the environment variables that systemd gives the service, including drop-ins, with the precedence of systemd.exec(5). */
 export function readUnitEnvironment(): Record<string, string> {
   // Both queries return nothing for a unit that is not installed yet.
   const ask = (...words: string[]): string => spawnSync('systemctl', words, { encoding: 'utf8' }).stdout ?? '';
@@ -83,15 +81,15 @@ export async function configureService(
   { path: config, variables }: SettingsDraft,
   { folder, copy }: Record<'folder' | 'copy', string | undefined>,
 ): Promise<void> {
-  const moved = new Set(flagsOf(DAEMON_COMMAND).flatMap(variablesOf));
-  const earlier = existsSync(VARIABLES_FILE)
+  const settingVariables = new Set(flagsOf(DAEMON_COMMAND).flatMap(variablesOf));
+  const existingText = existsSync(VARIABLES_FILE)
     ? readFileSync(VARIABLES_FILE, 'utf8').replace(configPointer(config), '')
     : '';
-  const rest = earlier.replaceAll(/^[ \t]*(\w+)[ \t]*=/gm, (line, name: string) =>
-    moved.has(name) || variables.has(name.toUpperCase()) ? `#${line}` : line,
+  const commentedOut = existingText.replaceAll(/^[ \t]*(\w+)[ \t]*=/gm, (line, name: string) =>
+    settingVariables.has(name) || variables.has(name.toUpperCase()) ? `#${line}` : line,
   );
   const added = [...variables].map(([name, value]) => `${name}=${environmentValue(value)}\n`).join('');
-  const text = rest.replace(/(?<=[^\n])$/, '\n') + added + configPointer(config);
+  const text = commentedOut.replace(/(?<=[^\n])$/, '\n') + added + configPointer(config);
   // Only root may read the new file, because a proxy URL can contain a password.
   await writeFileAtomic(VARIABLES_FILE, Buffer.from(text));
   for (const path of [SERVICE_FOLDERS.state, folder, copy].filter((one) => one !== undefined)) {

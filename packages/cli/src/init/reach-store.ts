@@ -22,9 +22,7 @@ export interface ReachedStore {
   store: ObjectStore;
   storeSpec: StoreSpec;
   clusters: StoredConfiguration[];
-  /**
-   * The "access denied" error, if the bucket has folders but access to all of them is denied. It is then unknown whether there are backups.
-   */
+  /** The "access denied" error, if access to all of the bucket's folders is denied. It is then unknown whether there are backups. */
   denial?: EtcdOpsError | undefined;
 }
 
@@ -59,26 +57,26 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
     return await listClusters(context);
   }
 
-  const found = await readStoreEnvironment(provider, context.environment, storeProfile);
+  const fromShell = await readStoreEnvironment(provider, context.environment, storeProfile);
   const hasFiles = draft.has('storeCredentialsDir', 'storeCredentialsFile');
-  if (!hasFiles && (await mayAddCredentials(context, found))) keepCredentials(context, found);
+  if (!hasFiles && (await mayAddCredentials(context, fromShell))) keepCredentials(context, fromShell);
   if (provider === 'S3' && hasFiles) {
     await keepSelectedProfile(context);
   }
-  draft.setDefault('storeAccount', found.account);
-  draft.setDefault('storeCacert', found.caFile && resolve(found.caFile));
+  draft.setDefault('storeAccount', fromShell.account);
+  draft.setDefault('storeCacert', fromShell.caFile && resolve(fromShell.caFile));
   if (!draft.has('storeEndpoint')) {
-    draft.setDefault('storeEndpoint', found.endpoint);
-    draft.setDefault('storeRegion', found.region);
+    draft.setDefault('storeEndpoint', fromShell.endpoint);
+    draft.setDefault('storeRegion', fromShell.region);
   }
   if (draft.earlier.has('bucket') && !draft.credentialSources.has('store')) {
     await renewCredentials(context, 'store', await readStoreEnvironment(provider, context.environment));
   }
   // A file of credentials may contain the endpoint or the region.
-  if (!hasFiles && found.path === undefined) await askForServer(context, provider, 'store');
+  if (!hasFiles && fromShell.path === undefined) await askForServer(context, provider, 'store');
   if (
     !draft.has('storeCredentialsDir', 'storeCredentialsFile', 'storeProfile') &&
-    !found.isTemporary &&
+    !fromShell.isTemporary &&
     draft.earlier.size === 0
   ) {
     await askForKeys(context, KEY_NAMES[provider], 'store');
@@ -118,14 +116,14 @@ export async function adoptSse({ draft }: InitContext, reached: ReachedStore, re
   reached.store = await openGivenStore(reached.storeSpec);
 }
 
-function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironment): void {
-  if (found.path === undefined && found.isTemporary) {
+function keepCredentials({ draft, warnings }: InitContext, fromShell: StoreEnvironment): void {
+  if (fromShell.path === undefined && fromShell.isTemporary) {
     warnings.push({
       en: "The store's credentials are temporary, so they are not saved. To save permanent credentials, pass --store-credentials-file.",
       zh: '存储的凭证会过期，因此不予保存。如需长期凭证，请给出 --store-credentials-file。',
     });
-  } else if ((found.path ?? found.keys) !== undefined) takeCredentials(draft, 'store', found);
-  else draft.setDefault('storeProfile', found.profile);
+  } else if ((fromShell.path ?? fromShell.keys) !== undefined) takeCredentials(draft, 'store', fromShell);
+  else draft.setDefault('storeProfile', fromShell.profile);
 }
 
 /**

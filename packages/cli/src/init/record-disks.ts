@@ -18,14 +18,14 @@ interface Account {
  */
 export async function recordDisks(
   configPath: string,
-  names: readonly string[],
+  memberNames: readonly string[],
   service: Account | undefined,
 ): Promise<LocalizedText[]> {
-  const keys = await findEncryptionConfig({ root: hostPath('/').slice(0, -1) }).catch(() => undefined);
+  const keyFile = await findEncryptionConfig({ root: hostPath('/').slice(0, -1) }).catch(() => undefined);
   const record: DiskRecord = {
-    members: await findLocalMembers(names),
+    members: await findLocalMembers(memberNames),
     evictionHard: await readEvictionHard(),
-    encryptionConfig: keys?.path,
+    encryptionConfig: keyFile?.path,
   };
   const [path, text] = [diskRecordPath(configPath), `${JSON.stringify(record, undefined, 2)}\n`];
   if (Object.values(record).every((field) => field === undefined)) await rm(path, { force: true });

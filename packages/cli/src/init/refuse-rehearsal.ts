@@ -24,10 +24,8 @@ const POLL_MS = 2_000;
  * A daemon regularly renews its record in the repository. On a busy host the renewal may be late. The daemon is considered lost only after
  * the usual interval multiplied by this factor.
  */
-const LATE_RENEWAL = 1.5;
-/**
- * How long a replacement daemon needs to appear in the repository: a minute to start, plus the time that it waits before its first write.
- */
+const LATE_RENEWAL_FACTOR = 1.5;
+/** How long a replacement daemon needs to appear in the repository: a minute to start, plus its wait before the first write. */
 const SUCCESSOR_MS = 60_000 + ORIGINAL_BOOT_MS;
 
 /**
@@ -46,8 +44,8 @@ export async function refuseRehearsal(
     const spec = clusterFromOptions({ ...(await draft.options()), clusterName: name });
     const isElsewhere = isPossibleOriginal(record) && spec.endpoints.every(dialsOwnHost) && !isOnThisMachine(record);
     if (isElsewhere || record.clusterId !== clusterId.toString(16)) return true;
-    const end = await compareStoredEnd(store, spec, { signal }).catch(() => undefined);
-    return end?.rows === 'other' && record.timeline === end.timeline;
+    const storedEnd = await compareStoredEnd(store, spec, { signal }).catch(() => undefined);
+    return storedEnd?.rows === 'other' && record.timeline === storedEnd.timeline;
   };
   const newestMs = Math.max(...writers.map(({ modifiedAtMs }) => modifiedAtMs));
   const running = writers.filter((one) => one.record.state === 'writes' && isLiveWriter(one, clock.now()));
@@ -90,7 +88,7 @@ function longestSilenceMs(
   { isRunning, isNewest }: Record<'isRunning' | 'isNewest', boolean>,
 ): number {
   const dueMs = renewalDueMs({ record, modifiedAtMs: 0 });
-  const lateMs = isRunning ? dueMs * LATE_RENEWAL : 0;
+  const lateMs = isRunning ? dueMs * LATE_RENEWAL_FACTOR : 0;
   // In two cases, there is no need to wait for a replacement daemon to appear. If another daemon has written a newer record, the
   // replacement has already happened. If the record belongs to this host's stopped daemon, `init` itself is replacing that daemon.
   if (!isNewest || (!isRunning && record.host === hostname())) return lateMs;

@@ -145,7 +145,6 @@ const LOCATION_SETTINGS = [
   'clusterName',
 ] as const;
 
-/** Renders what `etcd-ops init` is going to set up. */
 export function renderPlan(
   { name, draft, etcd, container, service, earlierStateDir, storeSpec }: InitPlan,
   result: InitResult,

@@ -2,7 +2,7 @@
  * When `init` runs again, the shell may have credentials that differ from the saved ones. The shell's credentials may be a rotated access
  * key, or just the user's personal credentials. They therefore replace the saved credentials only if the user confirms, and only if they
  * give the same read and write access to the store. --overwrite alone is not always a confirmation, because the user may have passed it to
- * change some other setting (`findOtherSettings`). Without confirmation, `init` continues with the saved credentials, and prints the reason.
+ * change another setting (`findOtherSettings`). Without confirmation, `init` continues with the saved credentials, and prints the reason.
  */
 import { resolve } from 'node:path';
 import { isEtcdOpsError, type StoreEnvironment, type StoreSpec } from '@etcd-ops/core';
@@ -18,23 +18,27 @@ import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 import { credentialsPath, hasOtherCredentials, ownFileOf, sourceOf, takeCredentials } from './shell-credentials.ts';
 
 /** Compares a store's saved connection settings with those in the shell, and renews the credentials if allowed. A flag overrides both. */
-export async function renewCredentials(context: InitContext, of: StorePrefix, found: StoreEnvironment): Promise<void> {
+export async function renewCredentials(
+  context: InitContext,
+  of: StorePrefix,
+  fromShell: StoreEnvironment,
+): Promise<void> {
   const { draft, given } = context;
-  const isOtherServer = noteOtherSettings(context, of, found);
+  const isOtherServer = noteOtherSettings(context, of, fromShell);
   const named =
     given[`${of}CredentialsFile`] ?? (of === 'store' ? (given.storeCredentialsDir ?? given.storeProfile) : undefined);
   const profile = of === 'store' ? draft.get('storeProfile') : undefined;
   const saved = credentialsPath(draft, of) ?? (profile && `profile ${profile}`);
-  if (named !== undefined || saved === undefined || !hasOtherCredentials(draft, of, found)) return;
+  if (named !== undefined || saved === undefined || !hasOtherCredentials(draft, of, fromShell)) return;
   // The user did not choose the default AWS profile explicitly, so it is considered only if the saved credentials may have come from it.
-  if (found.variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
+  if (fromShell.variable === undefined && saved !== draft.secretPath(`${of}CredentialsFile`)) return;
   const reason = isOtherServer
     ? { en: 'they are meant for another server', zh: '它们属于另一台服务器' }
-    : (whyUnfit(context, of, found) ?? (await tryCredentials(context, of, found)));
-  if (reason === undefined) return takeCredentials(draft, of, found);
+    : (whyUnfit(context, of, fromShell) ?? (await tryCredentials(context, of, fromShell)));
+  if (reason === undefined) return takeCredentials(draft, of, fromShell);
   draft.notTaken.push({
-    en: `The credentials in ${saved} stay in use. The credentials from ${sourceOf(found)} differ, and are NOT saved: ${reason.en}.`,
-    zh: `仍使用 ${saved} 中的凭证。${sourceOf(found)} 的凭证与之不同，且未被保存：${reason.zh}。`,
+    en: `The credentials in ${saved} stay in use. The credentials from ${sourceOf(fromShell)} differ, and are NOT saved: ${reason.en}.`,
+    zh: `仍使用 ${saved} 中的凭证。${sourceOf(fromShell)} 的凭证与之不同，且未被保存：${reason.zh}。`,
   });
 }
 
@@ -42,24 +46,24 @@ export async function renewCredentials(context: InitContext, of: StorePrefix, fo
  * Returns whether the shell's credentials may be saved for a store that has none. If a host was set up without credentials, its daemon uses
  * a cloud IAM role, and saved credentials would override that role.
  */
-export async function mayAddCredentials(context: InitContext, found: StoreEnvironment): Promise<boolean> {
+export async function mayAddCredentials(context: InitContext, fromShell: StoreEnvironment): Promise<boolean> {
   const { draft, environment, serviceVariables = {} } = context;
-  const { variable, path, keys, profile, isTemporary } = found;
+  const { variable, path, keys, profile, isTemporary } = fromShell;
   const isOfService = variable !== undefined && serviceVariables[variable] === environment[variable];
-  const hasLasting = path !== undefined || (!isTemporary && (keys ?? profile) !== undefined);
+  const hasPermanentCredentials = path !== undefined || (!isTemporary && (keys ?? profile) !== undefined);
   const isHost = draft.earlier.has('standby');
   const isSetUp = isHost || draft.earlier.has('bucket');
-  if (!isSetUp || draft.has('storeProfile') || isOfService || !hasLasting) return true;
+  if (!isSetUp || draft.has('storeProfile') || isOfService || !hasPermanentCredentials) return true;
   const unrelated = isHost ? findOtherSettings(context, 'store') : findSettingsWithoutStore('store');
   const question = {
-    en: `This host has no saved credentials. Use the credentials from ${sourceOf(found)} from now on?`,
-    zh: `本机没有已保存的凭证。是否从现在起使用 ${sourceOf(found)} 的凭证？`,
+    en: `This host has no saved credentials. Use the credentials from ${sourceOf(fromShell)} from now on?`,
+    zh: `本机没有已保存的凭证。是否从现在起使用 ${sourceOf(fromShell)} 的凭证？`,
   };
   if (unrelated.length === 0 || (await isConfirmed(context, question))) return true;
   const reason = needsOwnCall(unrelated);
   draft.notTaken.push({
-    en: `The credentials from ${sourceOf(found)} are NOT saved: ${reason.en}.`,
-    zh: `${sourceOf(found)} 的凭证未被保存：${reason.zh}。`,
+    en: `The credentials from ${sourceOf(fromShell)} are NOT saved: ${reason.en}.`,
+    zh: `${sourceOf(fromShell)} 的凭证未被保存：${reason.zh}。`,
   });
   return false;
 }
@@ -68,13 +72,13 @@ export async function mayAddCredentials(context: InitContext, found: StoreEnviro
  * Compares the saved server settings with the shell's environment variables, and adds a note for each difference. The note is needed
  * because environment variables never replace saved values. Returns whether the shell specifies a different server.
  */
-function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, found: StoreEnvironment): boolean {
+function noteOtherSettings({ draft, given }: InitContext, of: StorePrefix, fromShell: StoreEnvironment): boolean {
   const isCaCopied = draft.get('storeCacert') === draft.secretPath('storeCacert');
   const offered = [
-    [`${of}Endpoint`, found.endpoint],
-    [`${of}Region`, found.region],
-    ['storeAccount', of === 'store' ? found.account : undefined],
-    ['storeCacert', of === 'store' && !isCaCopied ? found.caFile && resolve(found.caFile) : undefined],
+    [`${of}Endpoint`, fromShell.endpoint],
+    [`${of}Region`, fromShell.region],
+    ['storeAccount', of === 'store' ? fromShell.account : undefined],
+    ['storeCacert', of === 'store' && !isCaCopied ? fromShell.caFile && resolve(fromShell.caFile) : undefined],
   ] as const;
   const differing = offered.filter(
     ([key, value]) =>
@@ -110,39 +114,37 @@ function whyUnfit(
   if (path !== undefined) return undefined;
   if (isTemporary) return { en: 'they are temporary', zh: '它们会过期' };
   if (variable === undefined || keys === undefined) {
-    return needs(`${of === 'store' ? shellLine(['--store-profile', profile]) : fileFlag} --overwrite`);
+    return rerunWith(`${of === 'store' ? shellLine(['--store-profile', profile]) : fileFlag} --overwrite`);
   }
-  const own = ownFileOf(draft, of, keys);
-  if (own === undefined) return undefined;
+  const protectedFile = ownFileOf(draft, of, keys);
+  if (protectedFile === undefined) return undefined;
   return {
-    en: `to change the access key, write it into ${own}, or add ${fileFlag} --overwrite`,
-    zh: `如需更换密钥，请把它写入 ${own}，或加上 ${fileFlag} --overwrite`,
+    en: `to change the access key, write it into ${protectedFile}, or add ${fileFlag} --overwrite`,
+    zh: `如需更换密钥，请把它写入 ${protectedFile}，或加上 ${fileFlag} --overwrite`,
   };
 }
 
-/**
- * Asks for confirmation, and tests the credentials on each store that would use them. Returns a reason not to use them, if there is one.
- */
+/** Asks for confirmation, and tests the credentials on each store that would use them. Returns the reason not to use them, if any. */
 async function tryCredentials(
   context: InitContext,
   of: StorePrefix,
-  found: StoreEnvironment,
+  fromShell: StoreEnvironment,
 ): Promise<LocalizedText | undefined> {
   const { draft, given, signal } = context;
   const { clusterName: cluster } = await draft.options();
   const saved = await storesOf(draft, of);
   const question = {
-    en: `The credentials from ${sourceOf(found)} differ from the saved ones. Replace the saved credentials?`,
-    zh: `${sourceOf(found)} 的凭证与已保存的不同。是否从现在起改用它们？`,
+    en: `The credentials from ${sourceOf(fromShell)} differ from the saved ones. Replace the saved credentials?`,
+    zh: `${sourceOf(fromShell)} 的凭证与已保存的不同。是否从现在起改用它们？`,
   };
   const unrelated = findOtherSettings(context, of);
   const isWanted = (given.overwrite && unrelated.length === 0) || (await isConfirmed(context, question));
   if (!isWanted && unrelated.length > 0) return needsOwnCall(unrelated);
   // If the saved credentials no longer work, `init` proposes the new credentials in its plan. The user then confirms them like any other
   // change.
-  if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return needs('--overwrite');
+  if (!isWanted && !isEtcdOpsError(await findBackups(saved[0]!, cluster))) return rerunWith('--overwrite');
   const changed = draft.copy();
-  takeCredentials(changed, of, found);
+  takeCredentials(changed, of, fromShell);
   for (const [index, offered] of (await storesOf(changed, of)).entries()) {
     // Only an etcd host writes to the off-site copy. A workstation does not.
     const isWritten = (of === 'store' && index === 0) || draft.earlier.has('standby');
@@ -173,7 +175,7 @@ async function storesOf(draft: SettingsDraft, of: StorePrefix): Promise<StoreSpe
   return [storeSpec(options), ...(isShared ? [copy] : [])];
 }
 
-function needs(flags: string): LocalizedText {
+function rerunWith(flags: string): LocalizedText {
   return { en: `to use them, run init again with ${flags}`, zh: `如需改用它们，请带上 ${flags} 再次运行 init` };
 }
 

@@ -8,7 +8,6 @@ import type { InitContext } from './init-context.ts';
 import { removeReceivers } from './remove-receivers.ts';
 import type { SettingsDraft, StorePrefix } from './settings-draft.ts';
 
-/** The flags that name a store. */
 const STORE_FLAGS = {
   store: ['bucket', 'store-endpoint', 'store-account'],
   offsite: ['offsite-bucket', 'offsite-endpoint'],

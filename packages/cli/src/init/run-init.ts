@@ -55,10 +55,7 @@ import { SettingsDraft } from './settings-draft.ts';
 import { readSettings } from './settings-file.ts';
 import { warnOfSmallDisk } from './choose-state-dir.ts';
 
-/**
- * Runs `etcd-ops init`, which runs other etcd-ops commands with the new settings. If one of them fails, `init` returns that command's exit
- * code.
- */
+/** Runs `etcd-ops init`. It runs other etcd-ops commands with the new settings, and returns the exit code of the one that fails. */
 export async function runInit(given: InitOptions, commands: readonly Command[]): Promise<number | void> {
   try {
     return await planAndApply(given, commands);
@@ -120,10 +117,11 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     const language = terminalLanguage();
     const show = (text: string): void => (given.output === 'json' ? undefined : emitText(text));
     show(`${renderPlan(plan, result, language)}\n`);
-    let shown = 0;
+    let shownWarningCount = 0;
     const showWarnings = (): void => {
-      for (const warning of context.warnings.slice(shown)) show(`${renderWarning(warning[language], language)}\n`);
-      shown = context.warnings.length;
+      for (const warning of context.warnings.slice(shownWarningCount))
+        show(`${renderWarning(warning[language], language)}\n`);
+      shownWarningCount = context.warnings.length;
     };
     showWarnings();
     if (!given.plan) {
@@ -143,8 +141,8 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
   } catch (error) {
     const note = plan.service && describeShellOnly(context);
     if (!(error instanceof CommandFailure)) {
-      const isOfAccess = isEtcdOpsError(error) && /^(?:STORE_|HOST_FAILED)/.test(error.code);
-      throw withNote(withOffsiteFlags(error, plan.offsite), isOfAccess ? note : undefined);
+      const isAccessError = isEtcdOpsError(error) && /^(?:STORE_|HOST_FAILED)/.test(error.code);
+      throw withNote(withOffsiteFlags(error, plan.offsite), isAccessError ? note : undefined);
     }
     writeStderr(error.message);
     if (note !== undefined && /\((?:STORE_|NOTIFICATION_|IDENTITY_COMMAND_)/.test(error.message)) say(note);

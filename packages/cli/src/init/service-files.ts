@@ -13,10 +13,7 @@ import type { SettingsDraft } from './settings-draft.ts';
  */
 export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 
-/**
- * A copy of a file that the service cannot read itself. etcd-ops-files.timer refreshes the copy, so that the service gets a renewed
- * certificate.
- */
+/** A copy of a file that the service cannot read. etcd-ops-files.timer refreshes it, so that the service gets a renewed certificate. */
 export interface FileCopy {
   original: string;
   copy: string;

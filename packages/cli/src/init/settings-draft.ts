@@ -34,7 +34,7 @@ export class SettingsDraft {
   readonly notTaken: LocalizedText[] = [];
   /** Whether the existing encryption keys on this machine belong to a different cluster. If so, they are moved to a separate file. */
   hasNewKeyFile = false;
-  readonly #scratch: string;
+  readonly #scratchDir: string;
 
   constructor(path: string, earlier: SettingTexts, scratch: string) {
     const { dir, name } = parse(path);
@@ -42,19 +42,19 @@ export class SettingsDraft {
     this.secretsFolder = join(dir, `${name}.secrets`);
     this.earlier = earlier;
     this.values = new Map(earlier);
-    this.#scratch = scratch;
+    this.#scratchDir = scratch;
   }
 
-  /** Returns a copy of the draft, so that a change can be tried without affecting the original. */
+  /** Returns a draft in which a change can be tried. Only `values` and `secrets` are copied, and its `earlier` is this draft's `values`. */
   copy(): SettingsDraft {
-    const copy = new SettingsDraft(this.path, this.values, this.#scratch);
+    const copy = new SettingsDraft(this.path, this.values, this.#scratchDir);
     for (const [path, text] of this.secrets) copy.secrets.set(path, text);
     return copy;
   }
 
   /** Returns a draft that has only the settings from before this run of `init`. */
   withoutChanges(): SettingsDraft {
-    return new SettingsDraft(this.path, this.earlier, this.#scratch);
+    return new SettingsDraft(this.path, this.earlier, this.#scratchDir);
   }
 
   has(...keys: SettingKey[]): boolean {
@@ -67,8 +67,9 @@ export class SettingsDraft {
 
   /** Sets a value, and removes the settings that conflict with it. */
   set(key: string, value: string | readonly string[]): void {
-    const excludes = (one: string, other: string) => DAEMON_COMMAND.flags[one]?.conflicts?.includes(flagName(other));
-    for (const other of this.values.keys()) if (excludes(key, other) || excludes(other, key)) this.values.delete(other);
+    const conflicts = (one: string, other: string) => DAEMON_COMMAND.flags[one]?.conflicts?.includes(flagName(other));
+    for (const other of this.values.keys())
+      if (conflicts(key, other) || conflicts(other, key)) this.values.delete(other);
     this.values.set(key, [value].flat());
   }
 
@@ -77,7 +78,6 @@ export class SettingsDraft {
     if (value !== undefined && !this.values.has(key)) this.set(key, value);
   }
 
-  /** Returns the path of a setting's file in the secrets directory. */
   secretPath(key: string): string {
     return join(this.secretsFolder, flagName(key).replace(/-(?:file|dir)$/, ''));
   }
@@ -120,7 +120,7 @@ export class SettingsDraft {
   async options(): Promise<SnapshotOptions> {
     const withScratchPath = (text: string): string => {
       if (!this.secrets.has(text)) return text;
-      const path = join(this.#scratch, parse(text).base);
+      const path = join(this.#scratchDir, parse(text).base);
       writeFileSync(path, this.secrets.get(text)!, { mode: 0o600 });
       return path;
     };

@@ -102,11 +102,12 @@ async function sealSecrets(record: ClusterRecord, { draft, given, warnings }: In
     offsiteHasKeys: draft.has('offsiteCredentialsFile') ? 'true' : undefined,
   };
   const plain = JSON.stringify(withMacs(fields, cluster, key.only(recipients)));
-  const earlier = await openHostSecrets(record, { cluster, key, trusted: recipients });
-  if (JSON.stringify(earlier?.fields) === plain) return record.hostSecrets!;
+  const storedSecrets = await openHostSecrets(record, { cluster, key, trusted: recipients });
+  if (JSON.stringify(storedSecrets?.fields) === plain) return record.hostSecrets!;
   // Version 0.6 wrote the shared secrets without a MAC. Do not replace such secrets if they are encrypted to a key that this host could not
   // verify. The new secrets would not be encrypted to that key, and it may be the user's recovery key.
-  const locksOut = earlier?.isAuthentic === false && earlier.recipients.some((one) => !recipients.includes(one));
+  const locksOut =
+    storedSecrets?.isAuthentic === false && storedSecrets.recipients.some((one) => !recipients.includes(one));
   if (locksOut && !given.overwrite && given.rotateKey === undefined) {
     warnings.push({
       en: 'The secrets that the hosts share in the bucket are not authenticated, so init cannot tell who wrote them. On every host, run init with --overwrite, and pass the recovery key with --identity-file. Begin with the host that you set up first.',

@@ -22,11 +22,11 @@ export function credentialsPath(draft: SettingsDraft, of: StorePrefix): string |
 }
 
 /** Saves the path of the shell's credentials file, or a copy of the access key if there is no file. */
-export function takeCredentials(draft: SettingsDraft, of: StorePrefix, found: StoreEnvironment): void {
-  if (found.path === undefined) draft.setSecret(`${of}CredentialsFile`, JSON.stringify(found.keys));
-  else if (of === 'store' && isFolder(found.path)) draft.set('storeCredentialsDir', resolve(found.path));
-  else draft.set(`${of}CredentialsFile`, resolve(found.path));
-  draft.credentialSources.set(of, sourceOf(found));
+export function takeCredentials(draft: SettingsDraft, of: StorePrefix, fromShell: StoreEnvironment): void {
+  if (fromShell.path === undefined) draft.setSecret(`${of}CredentialsFile`, JSON.stringify(fromShell.keys));
+  else if (of === 'store' && isFolder(fromShell.path)) draft.set('storeCredentialsDir', resolve(fromShell.path));
+  else draft.set(`${of}CredentialsFile`, resolve(fromShell.path));
+  draft.credentialSources.set(of, sourceOf(fromShell));
 }
 
 /** Returns whether the shell has credentials, and they are not the saved ones. */

@@ -55,9 +55,7 @@ const RECORDS = {
 
 type Part = Partial<Pick<Inspection, 'kind' | 'facts' | 'warnings'>>;
 
-/**
- * Detects the type of a file for `etcd-ops inspect`, and checks the whole file. Damage is part of the result; other failures are thrown.
- */
+/** Detects the type of a file, and checks the whole file. Damage is part of the result, and other failures are thrown. */
 export async function inspectFile(path: string, context: InspectContext): Promise<Inspection> {
   const recognised = recogniseFile(path);
   const base = { kind: KINDS[recognised.kind], warnings: [], damages: [] };
@@ -215,10 +213,10 @@ async function inspectDelta(path: string, recognised: RecognisedFile, context: I
 
 function inspectDocument(path: string, bytes: number): Part {
   const content = readBounded(path, bytes);
-  const [, record] = /"kind":\s*"(\w+)"/.exec(content.toString('utf8')) ?? [];
-  if (record === 'ended') return { kind: 'ended record' };
-  if (record !== undefined && record in RECORDS) {
-    const { kind, ...facts } = RECORDS[record as keyof typeof RECORDS](content);
+  const [, recordKind] = /"kind":\s*"(\w+)"/.exec(content.toString('utf8')) ?? [];
+  if (recordKind === 'ended') return { kind: 'ended record' };
+  if (recordKind !== undefined && recordKind in RECORDS) {
+    const { kind, ...facts } = RECORDS[recordKind as keyof typeof RECORDS](content);
     return { kind: `${kind} record`, facts };
   }
   const document = documentKind(content);
@@ -229,9 +227,9 @@ function inspectDocument(path: string, bytes: number): Part {
   }
   const { kind: _, ...manifest } = decodeManifest(content);
   const full = join(dirname(path), basename(path).replace(/\.json$/, ''));
-  const found = statSync(full, { throwIfNoEntry: false })?.size;
-  const state = found === undefined ? 'absent' : found === manifest.storedBytes ? 'present' : 'of another size';
-  const warning = new Warning('fullOfManifestUnusable', { full, state, bytes: found });
+  const fullBytes = statSync(full, { throwIfNoEntry: false })?.size;
+  const state = fullBytes === undefined ? 'absent' : fullBytes === manifest.storedBytes ? 'present' : 'of another size';
+  const warning = new Warning('fullOfManifestUnusable', { full, state, bytes: fullBytes });
   return { kind: 'manifest', facts: { ...manifest, full: state }, warnings: state === 'present' ? [] : [warning] };
 }
 

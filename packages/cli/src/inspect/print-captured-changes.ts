@@ -32,9 +32,12 @@ export async function printChangeTable(changes: AsyncIterable<CapturedChange>, o
   let hasBinary = false;
   for await (const change of changes) {
     const { cluster, timeline, put } = change;
-    const own = ownText({ en: `Cluster ${cluster}, timeline ${timeline}`, zh: `集群 ${cluster}，时间线 ${timeline}` });
-    if (own !== heading) output.add(`\n${keyText(Buffer.from(own))}\n${ownText(COLUMNS)}`);
-    heading = own;
+    const changeHeading = ownText({
+      en: `Cluster ${cluster}, timeline ${timeline}`,
+      zh: `集群 ${cluster}，时间线 ${timeline}`,
+    });
+    if (changeHeading !== heading) output.add(`\n${keyText(Buffer.from(changeHeading))}\n${ownText(COLUMNS)}`);
+    heading = changeHeading;
     let text = changeLine(change);
     if (put !== undefined && isHidden(put, options)) text += indented(ownText(HIDDEN));
     else if (put !== undefined && put.value.length > 0) {
@@ -54,6 +57,7 @@ export async function printChangeDocument(
   options: PrintOptions,
 ): Promise<void> {
   const output = new ByteOutput(options.to);
+  // The closing brace is cut off, so that the changes can be streamed into the document.
   output.add(`${JSON.stringify(document, undefined, 2).slice(0, -2)},\n  "changes": [`);
   let separator = '';
   for await (const change of changes) {

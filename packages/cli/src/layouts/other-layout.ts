@@ -22,9 +22,7 @@ export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
 };
 const MISSING_BACKUP_CODES: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];
 
-/**
- * Backups that another tool wrote for a cluster. They are in a folder that is named after the cluster, without any encoding of the name.
- */
+/** Backups that another tool wrote for a cluster. They are in a folder with the cluster's name, which is not encoded. */
 export interface OtherLayout {
   layout: ForeignLayout;
   fulls: number;

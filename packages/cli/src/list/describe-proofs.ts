@@ -18,10 +18,7 @@ import {
   type LocalizedText,
 } from '@etcd-ops/texts';
 
-/**
- * Returns a summary line that says what can be restored and when the last test restore passed. One more line follows for each failed
- * verification.
- */
+/** Returns a line that says what can be restored and when the last test restore passed, and then a line for each failed verification. */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   if (timeline === undefined) return [];

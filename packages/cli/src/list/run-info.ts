@@ -87,12 +87,12 @@ async function objectFacts(
   if (damage !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', { message: `${damage.key} cannot be used: ${damage.reason}` });
   }
-  const half = inventory.incomplete.find(({ key }) => isNamed(key, object));
-  if (half !== undefined) {
+  const incomplete = inventory.incomplete.find(({ key }) => isNamed(key, object));
+  if (incomplete !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
       message: {
-        en: `${half.key} is an incomplete full snapshot: its ${half.missing} is missing`,
-        zh: `${half.key} 只是全量备份的一半：缺少其 ${half.missing}`,
+        en: `${incomplete.key} is an incomplete full snapshot: its ${incomplete.missing} is missing`,
+        zh: `${incomplete.key} 只是全量备份的一半：缺少其 ${incomplete.missing}`,
       },
       remedy: {
         en: 'The upload of this snapshot is still running, or was interrupted. Garbage collection deletes an interrupted upload later.',

@@ -66,7 +66,7 @@ export async function runList(
   const { store, inventory, foreign } = await readLayout(options);
   const { all = false } = options;
   const layout = foreign?.layout ?? 'native';
-  const [proofs, beside, protection] =
+  const [proofs, foreignBackups, protection] =
     foreign === undefined
       ? await Promise.all([
           readProofs(store, options.clusterName, { readsAll: all, readsOpenEdges: true }),
@@ -74,7 +74,7 @@ export async function runList(
           readProtection(store, inventory, { nowMs: Date.now() }),
         ])
       : [NO_PROOFS];
-  const other = beside === undefined ? undefined : describeOther(options, beside);
+  const other = foreignBackups === undefined ? undefined : describeOther(options, foreignBackups);
   const audit = all && foreign === undefined ? await readAudit(store, options) : undefined;
   if (options.output === 'json') {
     const locks =
@@ -85,14 +85,14 @@ export async function runList(
   }
   // Print the tables only if they have content. Empty tables would distract from the error message that follows.
   else if (hasAnything(inventory)) {
-    const behind = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
+    const otherToolLines = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
     emitText(
       [
         ...(audit === undefined ? [] : [ownText(describeAudit(audit))]),
         renderInventory(inventory, { all, proofs }),
         ...proofLines(inventory, proofs),
         ...protectionLines(protection!),
-        ...behind,
+        ...otherToolLines,
       ].join('\n'),
     );
   }
@@ -164,7 +164,7 @@ function describe(inventory: Inventory, proofs: Proofs): Record<string, unknown>
     foreign: inventory.foreign,
     incomplete: inventory.incomplete.map(({ key, missing }) => ({ key, missing })),
     damaged: inventory.damaged,
-    pins: pinsOf(inventory).map(describePin),
+    pins: unexpiredPins(inventory).map(describePin),
     markedForRemoval: inventory.retention?.marks.flatMap(markedKeys) ?? [],
   };
 }
@@ -174,7 +174,7 @@ export function renderInventory(
   { all = false, proofs = NO_PROOFS, terminalWidth }: { all?: boolean; proofs?: Proofs; terminalWidth?: number },
 ): string {
   const proofsOf = proofsOfFulls(proofs.listed);
-  const pins = pinsOf(inventory);
+  const pins = unexpiredPins(inventory);
   const ranges = restorableRanges(inventory).map(({ timeline, from, to, fromTimeMs, toTimeMs }) => [
     String(timeline),
     formatCount(from),
@@ -282,8 +282,7 @@ function describePin({ id, name, timeline, revision, full, time, reason, created
   return { id, name, timeline, revision, full, time, reason, createdAt, until };
 }
 
-/** Returns the pins that have not expired. */
-function pinsOf({ retention }: Inventory): PinRecord[] {
+function unexpiredPins({ retention }: Inventory): PinRecord[] {
   const nowMs = Date.now();
   const pins = (retention?.pins ?? []).map(({ record }) => record);
   return pins.filter((pin) => isLivePin(pin, nowMs));
@@ -309,10 +308,7 @@ function markedLines({ retention }: Inventory): string[] {
       ];
 }
 
-/**
- * Returns a line that explains why a new timeline began. Either the cluster was restored, or etcd's history diverged from the captured
- * changes.
- */
+/** Returns a line that explains why a timeline began: the cluster was restored, or etcd's history diverged from the captured changes. */
 function forkLine(found: TimelineInventory): string[] {
   const { timeline, record } = found;
   const origin = forkOriginOf(found);
@@ -365,12 +361,12 @@ function hostsOf({ hostFiles = [] }: FullEntry): string[] {
 }
 
 function notesOf({ cause, stale }: FullManifest, isSuperseded: boolean): string[] {
-  const made: Record<string, string> = {
+  const causeLabels: Record<string, string> = {
     compact: ownText({ en: 'compacted', zh: '由压缩生成' }),
     import: ownText({ en: 'imported', zh: '导入' }),
   };
   return [
-    made[cause],
+    causeLabels[cause],
     stale === true ? ownText({ en: 'stale', zh: '可能过时' }) : undefined,
     isSuperseded ? ownText({ en: 'superseded', zh: '已被取代' }) : undefined,
   ].filter((note) => note !== undefined);

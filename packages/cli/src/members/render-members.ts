@@ -39,10 +39,7 @@ const NO_CLUSTER: LocalizedText = {
   zh: '没有受管理的集群，或没有集群带有这些标签。',
 };
 
-/**
- * Renders one table of all members, followed by a sentence about the quorum. With several clusters, only clusters with problems get that
- * sentence.
- */
+/** Renders a table of all members, and a sentence about the quorum. With several clusters, only those with problems get that sentence. */
 export function renderMembers(
   clusters: readonly ListedCluster[],
   { language, terminalWidth }: { language: Language; terminalWidth?: number | undefined },
@@ -51,17 +48,18 @@ export function renderMembers(
   const isFleet = clusters.some(({ cluster }) => cluster !== undefined);
   const rows = clusters.flatMap((one) => rowsOf(one, language));
   // The first column names the cluster, which only a fleet needs.
-  const from = isFleet ? 0 : 1;
+  const firstColumn = isFleet ? 0 : 1;
   const table = renderFoldedTable(
-    HEADINGS.slice(from).map((heading) => heading[language]),
-    rows.map((row) => row.slice(from)),
+    HEADINGS.slice(firstColumn).map((heading) => heading[language]),
+    rows.map((row) => row.slice(firstColumn)),
     { keys: isFleet ? 2 : 1, terminalWidth },
   );
   const notes = clusters.flatMap(({ cluster, assessment, flags }) => {
     if (assessment === undefined) return [];
-    const said = membersNotes(assessment, flags).map((note) => note[language]);
-    if (cluster === undefined) return said;
-    return said.length === 1 ? [] : said.map((note) => `${cluster}${COLON[language]}${note}`);
+    const clusterNotes = membersNotes(assessment, flags).map((note) => note[language]);
+    if (cluster === undefined) return clusterNotes;
+    // A single note is only the sentence about the quorum, so the cluster has no problems.
+    return clusterNotes.length === 1 ? [] : clusterNotes.map((note) => `${cluster}${COLON[language]}${note}`);
   });
   return [...(rows.length === 0 ? [] : [table]), ...(notes.length === 0 ? [] : [notes.join('\n')])].join('\n\n');
 }

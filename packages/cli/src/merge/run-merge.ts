@@ -53,9 +53,9 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   using line = new ProgressLine(process.stderr, options.progress);
   const total = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
   const merged: MergedDelta[] = [];
-  let before = 0;
+  let bytesOfEarlierJobs = 0;
   for (const job of jobs) {
-    const onBytes = (done: number): void => line.update('merge', before + done, total);
+    const onBytes = (done: number): void => line.update('merge', bytesOfEarlierJobs + done, total);
     // Summaries are indexes of the deletions in the deltas, so they are merged together with the deltas.
     if (summaries !== undefined) {
       const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
@@ -64,7 +64,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
     merged.push(
       await paced(() => mergeDeltas(job, { store, scratchDir: scratch.path, identities, ...packing, signal, onBytes })),
     );
-    before += job.bytes;
+    bytesOfEarlierJobs += job.bytes;
   }
   line.clear();
   emit(jobs, merged, options);

@@ -66,9 +66,7 @@ export async function runMirrorCommand(
   if (comparison.differences.length > 0) throw targetDiffersError(comparison.differences.length);
 }
 
-/**
- * Returns the name of the mirror to work on. If the user specified no cluster and the target etcd has only one mirror, returns its name.
- */
+/** Returns the name of the mirror to work on: the cluster's name, or the target's only mirror if the user specified no cluster. */
 async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Promise<string> {
   if (cluster !== DEFAULT_CLUSTER) return cluster;
   const [only = cluster, ...others] = await listMirrors(keys);

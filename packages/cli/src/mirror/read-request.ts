@@ -30,7 +30,7 @@ export function readMirrorRequest(
     if (isOnlyWord && PIN_WORD.test(words[0]!)) return { kind: 'promote', pin: words[0] };
     const [at, ...more] = namedRevisions(given, words.length === 1 && words[0] === 'latest' ? [] : words);
     if (more.length === 0) return { kind: 'promote', at, timeMs: given.time, pin: given.snapshot };
-    throw usage(
+    throw usageError(
       {
         en: `A mirror can end at only one revision, but "${words.join(' ')}" specifies several`,
         zh: `镜像只能在一个 revision 结束，而 "${words.join(' ')}" 给出了多个`,
@@ -39,7 +39,7 @@ export function readMirrorRequest(
     );
   }
   if (words.length > 0) {
-    throw usage(
+    throw usageError(
       {
         en: `mirror ${action} does not accept the argument "${words[0]}"`,
         zh: `mirror ${action} 不接受 "${words[0]}"`,
@@ -62,11 +62,12 @@ export async function refuseAmbiguousRevisions(
   words: readonly string[],
   position: () => Promise<number | undefined>,
 ): Promise<void> {
-  for (const word of words.map(plain).filter((one) => GROUPED.test(one) && !one.includes(',0'))) {
-    const reached = (await position()) ?? Infinity;
-    if (word.split(',').some((part) => Number.parseInt(part, 10) <= reached)) continue;
+  // A group with a leading zero, as in `1,047`, can only be part of one number.
+  for (const word of words.map(withAsciiDigits).filter((one) => GROUPED.test(one) && !one.includes(',0'))) {
+    const appliedRevision = (await position()) ?? Infinity;
+    if (word.split(',').some((part) => Number.parseInt(part, 10) <= appliedRevision)) continue;
     const [one, several] = [word.replaceAll(',', ''), word.replaceAll(',', ' ')];
-    throw usage(
+    throw usageError(
       { en: `"${word}" could mean one revision or several`, zh: `"${word}" 既可能是一个 revision，也可能是多个` },
       {
         en: `Run \`mirror skip ${one}\` or \`mirror skip ${several}\`.`,
@@ -81,7 +82,7 @@ function readSkip(given: RequestFlags, words: readonly string[]): MirrorRequest 
   const revisions = namedRevisions(given, words);
   if (revisions.length > 0 && prefix === undefined) return { kind: 'skip', revisions };
   if (revisions.length === 0 && prefix !== undefined) return { kind: 'skip-deletions', prefix };
-  throw usage(
+  throw usageError(
     { en: 'mirror skip needs a revision, or --deletions-below', zh: 'skip 需要一个 revision 或 --deletions-below' },
     {
       en: 'For example, run `mirror skip 184467` or `mirror skip --deletions-below /config/`. To find the revision, use `etcd-ops history`.',
@@ -94,13 +95,13 @@ function readSkip(given: RequestFlags, words: readonly string[]): MirrorRequest 
 function namedRevisions({ revision, time, snapshot }: RequestFlags, words: readonly string[]): NamedRevision[] {
   if (words.length === 0) return revision === undefined ? [] : [{ revision }];
   if ((revision ?? time ?? snapshot) !== undefined) {
-    throw usage(
+    throw usageError(
       { en: 'Two points in time were specified, one as an argument and one with a flag', zh: '给出了两个时间点' },
       { en: `Remove either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },
     );
   }
   const parts = words
-    .flatMap((word) => plain(word).split(/[\s、;]+/))
+    .flatMap((word) => withAsciiDigits(word).split(/[\s、;]+/))
     .map((word) => word.replace(/,$/, ''))
     .flatMap((word) => (GROUPED.test(word) ? word.replaceAll(',', '') : word.split(',')))
     .filter((part) => part !== '');
@@ -114,7 +115,7 @@ function readRevisions(text: string): NamedRevision[] {
     const named = timeline === undefined ? {} : { timeline: Number(timeline) };
     return Array.from({ length }, (_, index) => ({ revision: Number(first) + index, ...named }));
   }
-  throw usage(
+  throw usageError(
     { en: `"${text}" is not a revision`, zh: `"${text}" 不是 revision` },
     {
       en: `Specify a number, such as 184467. skip also accepts several numbers (47 48), or a range of up to ${SKIPS_MAX} revisions (47-50).`,
@@ -123,11 +124,10 @@ function readRevisions(text: string): NamedRevision[] {
   );
 }
 
-/** Turns full-width digits and commas into ASCII. */
-function plain(word: string): string {
+function withAsciiDigits(word: string): string {
   return word.normalize('NFKC').trim();
 }
 
-function usage(message: LocalizedText, remedy: LocalizedText): UsageError {
+function usageError(message: LocalizedText, remedy: LocalizedText): UsageError {
   return new UsageError([{ message, remedy }]);
 }

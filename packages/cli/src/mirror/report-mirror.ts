@@ -19,7 +19,7 @@ export interface ReportedMirror {
   delayMs: number;
   /** The KV client of the target etcd. */
   keys: EtcdKeys;
-  /** Returns the source revision up to which all changes have been written to the target etcd. */
+  /** Returns the mirror's checkpoint, or undefined if it has none yet. */
   checkpoint: () => Checkpoint | undefined;
   metrics: Pick<MirrorMetrics, 'lag'>;
   /** Returns the connection to the NATS of the source cluster, if there is one. */

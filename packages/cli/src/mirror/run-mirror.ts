@@ -29,11 +29,15 @@ type BackgroundTaskOptions = Omit<ReportedMirror, 'signal' | 'checkpoint'> &
   Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
 
 /** Runs a mirror until it ends. In the background, it reports the lag, and compares the source and the target on a schedule. */
-async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, signal: AbortSignal): Promise<void> {
+async function runWithReports(
+  mirror: Mirror,
+  backgroundOptions: BackgroundTaskOptions,
+  signal: AbortSignal,
+): Promise<void> {
   const ended = new AbortController();
-  const taskOptions = { ...helpers, signal: AbortSignal.any([signal, ended.signal]) };
+  const taskOptions = { ...backgroundOptions, signal: AbortSignal.any([signal, ended.signal]) };
   const comparison =
-    helpers.periodMs === 0 ? undefined : new ScheduledComparison({ ...taskOptions, clock: systemClock });
+    backgroundOptions.periodMs === 0 ? undefined : new ScheduledComparison({ ...taskOptions, clock: systemClock });
   const reporter = new MirrorReporter({ ...taskOptions, checkpoint: () => mirror.checkpoint });
   const running = [reporter.run(), ...(comparison === undefined ? [] : [comparison.run()])];
   let outcome: Awaited<ReturnType<Mirror['run']>>;
@@ -46,10 +50,7 @@ async function runWithReports(mirror: Mirror, helpers: BackgroundTaskOptions, si
   if (outcome === 'promoted') await reporter.end();
 }
 
-/**
- * How many times a mirror polls for new backups during one --delay period, if it gets no live changes from a daemon. The interval that
- * results is then clamped between a lower and an upper limit.
- */
+/** How many times per --delay period a mirror polls for new backups if no daemon sends it changes, within the two limits below. */
 const POLLS_PER_DELAY = 20;
 const POLL_MS_MIN = 5_000;
 const POLL_MS_MAX = 60_000;
@@ -141,7 +142,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
   const health = { ...parseAddress(options.http), services: [service], metrics, logger };
   const { port: httpPort } = opened.use(await startHealthServer(health));
   logger.info('mirroring', { name: mirrorName, endpoints: target.endpoints, httpPort });
-  const helpers = {
+  const backgroundOptions = {
     name: mirrorName,
     cluster: clusterName,
     endpoints: target.endpoints,
@@ -157,5 +158,5 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
         : new RepositorySource(backups),
     events: async () => await events?.bus(),
   };
-  await runWithReports(mirror, helpers, signal);
+  await runWithReports(mirror, backgroundOptions, signal);
 }

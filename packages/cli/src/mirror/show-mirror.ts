@@ -110,15 +110,19 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
  * Returns table rows that show the operator's requests (`promote`, `skip`) and the number of leases. If another client has changed a key in
  * the target etcd, a row shows that key.
  */
-function requestRows({ promoteAt, leases, skips, changedKey, timeline: own }: MirrorStatus, texts: MirrorTexts): Row[] {
+function requestRows(
+  { promoteAt, leases, skips, changedKey, timeline: currentTimeline }: MirrorStatus,
+  texts: MirrorTexts,
+): Row[] {
   const { labels } = texts;
   const rows: Row[] = [];
   if (promoteAt !== undefined) {
     rows.push([labels.endsAt, promoteAt === 'latest' ? texts.newest : `revision ${formatCount(promoteAt)}`]);
   }
   if (leases > 0) rows.push([labels.leases, formatCount(leases)]);
-  for (const { revision, timeline = own, deletionsBelow } of skips) {
-    const named = timeline === own ? `revision ${revision}` : texts.onTimeline(`revision ${revision}`, timeline!);
+  for (const { revision, timeline = currentTimeline, deletionsBelow } of skips) {
+    const named =
+      timeline === currentTimeline ? `revision ${revision}` : texts.onTimeline(`revision ${revision}`, timeline!);
     rows.push([labels.skips, deletionsBelow === undefined ? named : texts.deletionsBelow(deletionsBelow)]);
   }
   if (changedKey !== undefined) rows.push([labels.foreign, changedKey]);

@@ -22,11 +22,11 @@ export function backupsOfFlags(
   opened: AsyncDisposableStack,
   signal: AbortSignal,
 ): UndeleteBackups {
-  const listed = followLayout(options, signal);
+  const getLayout = followLayout(options, signal);
   let converted: BackupRepository | undefined;
   const convertToRepository = async (): Promise<BackupRepository> => {
     if (!namesFile(options)) {
-      return { ...opened.use(await openRepository(options, signal, await listed(false))), isImitated: true };
+      return { ...opened.use(await openRepository(options, signal, await getLayout(false))), isImitated: true };
     }
     const { path } = opened.use(await openDatabaseFile(options, { signal, onProgress: () => undefined }));
     return {
@@ -37,9 +37,10 @@ export function backupsOfFlags(
   };
   const backups: UndeleteBackups = {
     isFile: namesFile(options),
-    open: async (point) => opened.use(await openSource(momentOptionsAt(point, options), signal, () => listed(false))),
+    open: async (point) =>
+      opened.use(await openSource(momentOptionsAt(point, options), signal, () => getLayout(false))),
     repository: async (isForSearch) => {
-      const layout = namesFile(options) || converted !== undefined ? undefined : await listed(isForSearch);
+      const layout = namesFile(options) || converted !== undefined ? undefined : await getLayout(isForSearch);
       if (layout === undefined || layout.foreign !== undefined) {
         return isForSearch ? (converted ??= await convertToRepository()) : undefined;
       }
@@ -54,10 +55,7 @@ export function backupsOfFlags(
   );
 }
 
-/**
- * Works like `followInventory`, for the repository that the flags specify. If another tool wrote the backups, their list is never
- * refreshed.
- */
+/** Works like `followInventory`, for the repository that the flags specify. The list of another tool's backups is never refreshed. */
 function followLayout(options: SourceOptions, signal: AbortSignal): (isFresh: boolean) => Promise<ReadLayout> {
   const readers = new Map<ObjectStore, ReturnType<typeof followInventory>>();
   const list = (store: ObjectStore, isFresh = true): Promise<Inventory> => {

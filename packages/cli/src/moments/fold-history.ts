@@ -16,9 +16,7 @@ const BOOKKEEPING_KINDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice
  * object. However, nearly all objects of these kinds are owned by a controller.
  */
 const REPLACED_KINDS = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
-/**
- * How many entries are shown from the start of a run. A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one.
- */
+/** How many entries of a run are shown. A run is a series of similar changes, each within `RUN_GAP_MS` of the previous one. */
 const RUN_SHOWN_MAX = 3;
 const RUN_GAP_MS = 10_000;
 
@@ -44,14 +42,15 @@ export class HistoryFolder {
     }
     const { put, note, reachedMs = 0 } = entry;
     // Changes are similar if they have the same resource, operation, field managers and changed fields.
-    const like = JSON.stringify([
+    const signature = JSON.stringify([
       location.plural,
       put && put.version === 1,
       note?.managers,
       note?.fields?.map(({ path }) => path),
     ]);
-    const before = like === this.#run.like && reachedMs - this.#run.lastMs <= RUN_GAP_MS ? undefined : this.#endRun();
-    this.#run = { like, length: this.#run.length + 1, lastMs: reachedMs };
+    const before =
+      signature === this.#run.like && reachedMs - this.#run.lastMs <= RUN_GAP_MS ? undefined : this.#endRun();
+    this.#run = { like: signature, length: this.#run.length + 1, lastMs: reachedMs };
     return { isShown: this.#run.length <= RUN_SHOWN_MAX, before };
   }
 

@@ -34,10 +34,7 @@ export function readsMoments(options: SourceOptions, uses: Uses = {}): Uses {
   return { ...uses, repository: 'finds', flushes: true, idle };
 }
 
-/**
- * Like `readsMoments`, for a command that also reads the running cluster if `isLive` is set. `flag` is the flag that makes it read the
- * running cluster.
- */
+/** Like `readsMoments`, for a command that also reads the running cluster if `isLive` is set. The user requests that with `flag`. */
 export function readsMomentsOrLive(options: SourceOptions, isLive: boolean, flag: string): Uses {
   if (isLive) return readsMoments(options, { etcd: 'alone' });
   return readsMoments(options, { idle: idleIf(!isOn(options, 'nats'), etcdIdleWithout(flag)) });

@@ -102,8 +102,8 @@ function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: 
   return `${formatCount(revision).padStart(13)} ${time.padEnd(22)} ${change.padEnd(6)}  ${size.padStart(9)}  ${lease.padEnd(16)}  ${keyText(key)}\n`;
 }
 
-function documentStart(of: { cluster?: string; timeline?: number }): string {
-  const facts = JSON.stringify(of).slice(0, -1);
+function documentStart(origin: { cluster?: string; timeline?: number }): string {
+  const facts = JSON.stringify(origin).slice(0, -1);
   return `${facts}${facts === '{' ? '' : ','}"history":[`;
 }
 

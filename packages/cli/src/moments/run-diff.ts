@@ -38,6 +38,7 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
   const settled = await settleWords(typed, words, keysAt({ allowOlder: true, isLookup: true }, context));
   const { timeline, destination, allowOlder, values, output } = typed;
   const fields = given({ timeline, destination, allowOlder: allowOlder || undefined, values: values || undefined });
+  // With `nothing: true`, the user may omit the key selection.
   const request = { ...requestOf(settled, { nothing: true }), ...fields, from: before, to: after };
   const api = await openApiServer(typed, { opened, signal: cancel.signal });
   const compared = await readDiff(request, { ...context, ...(api && { api }) }).catch((error: unknown) => {

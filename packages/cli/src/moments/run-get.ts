@@ -29,12 +29,13 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   // An argument such as `pods` can be an etcd key or a Kubernetes kind. To tell which, the command normally looks at the keys that existed
   // at the selected point in time. That is impossible if --before-delete has no value (''), because the point in time then depends on what
   // the argument means. In that case, the command looks at the keys of the newest restorable state.
-  const stored = keysAt(
+  const backupKeyLookup = keysAt(
     options.beforeDelete === '' ? { allowOlder: true, isLookup: true } : momentFields(options),
     context,
   );
-  const known = options.live && 'backups' in context ? momentSource(context.cluster!.moment) : stored;
-  const settled = await settleWords(options, words, known);
+  const keyLookup = options.live && 'backups' in context ? momentSource(context.cluster!.moment) : backupKeyLookup;
+  const settled = await settleWords(options, words, keyLookup);
+  // With `end: true`, a second key is the end of a range, as in etcdctl.
   const request = requestOf(settled, { end: true });
   const moment = momentFields(withDeletion(settled.options, request));
   const found = await readKeys({ ...request, ...moment, ...readFields(options) }, context);
@@ -48,8 +49,8 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
     const job = { options, request, asked: moment, facts: found.moment.facts, context, decrypt, output };
     printed = await printTables(pairsOf(found.moment, options), job);
   } else {
-    const plain = await choosePrinter(options, format, namesObjects(request));
-    const printer: PairPrinter = { ...plain, pair: (pair, isFirst) => plain.pair(decrypt(pair), isFirst) };
+    const basePrinter = await choosePrinter(options, format, namesObjects(request));
+    const printer: PairPrinter = { ...basePrinter, pair: (pair, isFirst) => basePrinter.pair(decrypt(pair), isFirst) };
     printed = await printPairs(found, { options, output, printer });
   }
   await output.flush();
@@ -122,9 +123,9 @@ async function printPairs(
       if (++printed === limit) break;
     }
   }
-  const isWhole = !countOnly && printed !== limit;
+  const hasPrintedAll = !countOnly && printed !== limit;
   const needsCount = options.output !== 'simple';
-  const count = isWhole || !needsCount ? printed : await countKeys();
+  const count = hasPrintedAll || !needsCount ? printed : await countKeys();
   await output.write(printer.end({ count, printed }));
   return countOnly ? undefined : printed;
 }

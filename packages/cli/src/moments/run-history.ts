@@ -31,10 +31,7 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   noteEarlierTimeline(history.origin.timeline!, history.earlierTimeline);
 }
 
-/**
- * Yields the history entries, and clears the progress line before each one. At the end, it prints hints on why expected keys may be
- * missing.
- */
+/** Yields the entries, and clears the progress line before each one. At the end, it prints hints on why expected keys may be missing. */
 async function* withHints({ entries, explainMissing }: HistoryResult, context: ReadContext): HistoryResult['entries'] {
   const progress = 'backups' in context ? context.progress : undefined;
   let isEmpty = true;

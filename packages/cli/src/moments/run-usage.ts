@@ -24,29 +24,30 @@ const HEADS = {
   prefix: { en: 'prefix', zh: '前缀' },
 };
 
-type EarlierWord = Extract<MomentWord, { kind: 'time' | 'revision' | 'snapshot' }>;
+type SinceWord = Extract<MomentWord, { kind: 'time' | 'revision' | 'snapshot' }>;
 
 type Usage = Omit<UsageResult, 'explainMissing'>;
 
 /** Prints how much space each prefix takes, and the most frequently written keys. */
 export async function runUsage(typed: UsageOptions, words: readonly string[]): Promise<void> {
-  const earlier = typed.since === undefined ? undefined : await readEarlier(typed.since, typed);
+  const since = typed.since === undefined ? undefined : await parseSince(typed.since, typed);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(typed, { opened, signal: cancel.signal });
   // An argument can be an etcd key or a Kubernetes kind. To tell which, the command looks at the keys that existed at the selected point in
   // time. If --before-delete has no value (''), it looks at the keys of the newest state instead.
-  const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
-  const settled = await settleWords(typed, words, keysAt(point, context));
+  const lookupMoment = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
+  const settled = await settleWords(typed, words, keysAt(lookupMoment, context));
   // A key argument is treated as a prefix, because the size of a single key is rarely of interest.
   const prefix = settled.options.prefix === undefined ? settled.keys[0] : undefined;
   const keys = settled.keys.slice(prefix === undefined ? 0 : 1);
   const options = prefix === undefined ? settled.options : { ...settled.options, prefix };
+  // With `nothing: true`, the user may omit the key selection.
   const selection = requestOf({ options, keys }, { nothing: true });
   const { depth, limit, destination } = options;
-  const moment = momentFields(withDeletion(options, selection));
+  const measuredMoment = momentFields(withDeletion(options, selection));
   const usage = await readUsage(
-    { ...selection, ...moment, ...given({ depth, limit, destination }), since: earlier },
+    { ...selection, ...measuredMoment, ...given({ depth, limit, destination }), since },
     context,
   );
   await usage.explainMissing({ isEmpty: usage.report.total.revisions === 0 });
@@ -118,7 +119,7 @@ function countsOf(
 }
 
 function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth: boolean): string {
-  const left = formatCount(prefixCount - groups.length);
+  const hiddenCount = formatCount(prefixCount - groups.length);
   const growth = withGrowth ? [HEADS.keysGrowth, HEADS.liveGrowth] : [];
   const table = renderTable(
     [HEADS.size, HEADS.live, HEADS.keys, HEADS.revisions, ...growth, HEADS.prefix].map(ownText),
@@ -129,8 +130,8 @@ function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth
       formatCount(group.revisions),
       ...(withGrowth
         ? [
-            signed(group.keys - group.keysBefore, formatCount),
-            signed(group.liveBytes - group.liveBytesBefore, formatBytes),
+            formatChange(group.keys - group.keysBefore, formatCount),
+            formatChange(group.liveBytes - group.liveBytesBefore, formatBytes),
           ]
         : []),
       group.prefix.length === 0 ? ownText(NO_SLASH) : keyText(group.prefix),
@@ -138,12 +139,12 @@ function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth
   );
   if (prefixCount === groups.length) return table;
   return ownText({
-    en: `${table}\n... and ${left} smaller ones; --limit 0 shows all`,
-    zh: `${table}\n……另有 ${left} 个更小的前缀；--limit 0 显示全部`,
+    en: `${table}\n... and ${hiddenCount} smaller ones; --limit 0 shows all`,
+    zh: `${table}\n……另有 ${hiddenCount} 个更小的前缀；--limit 0 显示全部`,
   });
 }
 
-function signed(change: number, format: (size: number) => string): string {
+function formatChange(change: number, format: (size: number) => string): string {
   return change === 0 ? '' : `${change > 0 ? '+' : '-'}${format(Math.abs(change))}`;
 }
 
@@ -151,7 +152,7 @@ function signed(change: number, format: (size: number) => string): string {
  * Parses --since, the time or revision from which growth is measured.
  * @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which cannot be the earlier point in time.
  */
-async function readEarlier(since: string, options: UsageOptions): Promise<EarlierWord> {
+async function parseSince(since: string, options: UsageOptions): Promise<SinceWord> {
   const word = await readMomentWord(since, options);
   if (word.kind !== 'latest' && word.kind !== 'live') return word;
   throw new EtcdOpsError('USAGE', {

@@ -51,9 +51,7 @@ function joinedAtCommas(words: readonly string[]): string[] {
   return joined;
 }
 
-/**
- * Accepts `--prefix` as a switch after a key, as etcdctl does. Without a key, the flag's value is always a prefix, even if it is `true`.
- */
+/** Accepts `--prefix` as a switch after a key, as etcdctl does. Without a key, the flag's value is always a prefix, even `true`. */
 function withPrefixSwitch<Options extends WordOptions>(
   options: Options,
   words: readonly string[],

@@ -41,10 +41,7 @@ export interface SavedSettings {
   daemonOptions(): CallOptions;
 }
 
-/**
- * A "call" is one invocation of a command, with its settings from flags, the environment and the configuration file. `call/read-call.ts`
- * builds it.
- */
+/** One invocation of a command, with its settings from flags, the environment and the configuration file. `readCall` builds it. */
 export interface Call {
   readonly command: Command;
   /** The definitions of all commands, which are needed to suggest another command to the user. */

@@ -13,10 +13,7 @@ export interface CallView<Options> {
   readonly settings: ReadonlyMap<string, { readonly source: SettingSource }>;
 }
 
-/**
- * Flags that have no effect in this invocation of a command, and the reason why. They are selected by their help section or by their option
- * keys.
- */
+/** Flags that have no effect in this invocation of a command, selected by help section or by option key, and the reason why. */
 export interface IdleFlags {
   sections?: readonly SectionName[];
   options?: readonly string[];
@@ -101,15 +98,9 @@ export interface Uses {
   findsApiServerKeys?: boolean;
   /** The command needs the notification receivers that `init` saved. */
   needsSavedReceivers?: boolean;
-  /**
-   * The command only saves its flags as settings. The off-site store that those flags specify is therefore not opened before the command
-   * runs.
-   */
+  /** The command only saves its flags as settings, so the off-site store that they specify is not opened before the command runs. */
   savesSettings?: boolean;
-  /**
-   * After the command succeeds, the backup or the pins that it wrote are copied to the off-site store. There may be no daemon to copy them
-   * later.
-   */
+  /** After a success, the backup or pins that the command wrote are copied off site, because there may be no daemon to copy them later. */
   copiesOffsite?: 'backup' | 'pins' | undefined;
   /** The command may write to the off-site store, so its error messages do not suggest reading from that store. */
   mayWriteOffsite?: boolean;

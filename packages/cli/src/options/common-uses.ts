@@ -31,10 +31,7 @@ export const STORE_BESIDE_FILE: IdleFlags = {
   because: { en: 'the command reads a file, not a repository', zh: '读取的是文件，而不是仓库' },
 };
 
-/**
- * Declares that the etcd connection flags have no effect unless `flag` is given. `flag` is the flag that makes the command read the running
- * cluster.
- */
+/** Declares that the etcd connection flags have no effect without `flag`, which makes the command read the running cluster. */
 export function etcdIdleWithout(flag: string): IdleFlags {
   return {
     sections: ['etcd'],
@@ -45,9 +42,7 @@ export function etcdIdleWithout(flag: string): IdleFlags {
   };
 }
 
-/**
- * Returns which of the restore flags that keep old revisions, such as --keep-history, have no effect in combination with the other flags.
- */
+/** Returns the auto-compaction flags that have no effect in combination with the other flags, such as --keep-history. */
 export function idleHistoryFlags(options: { keepHistory?: unknown; autoCompactionRetention?: unknown }): IdleFlags[] {
   if (isOn(options, 'keepHistory')) {
     const because = { en: '--keep-history takes precedence', zh: '历史由 --keep-history 决定' };

@@ -101,12 +101,12 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
       },
     ]);
   }
-  const said = `etcd-ops ${command.join(' ')}`;
+  const interpreted = `etcd-ops ${command.join(' ')}`;
   return {
     args: [...command, ...rest],
     note: {
-      en: `snapshot ${verb} ${file} is interpreted as: ${said} ...`,
-      zh: `snapshot ${verb} ${file} 视为：${said} ...`,
+      en: `snapshot ${verb} ${file} is interpreted as: ${interpreted} ...`,
+      zh: `snapshot ${verb} ${file} 视为：${interpreted} ...`,
     },
   };
 }

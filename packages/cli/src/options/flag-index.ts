@@ -14,15 +14,11 @@ export interface NamedFlag {
 /** The --verbose flag for commands that do not define it. It has no default, so it adds no option unless it is given. */
 const impliedVerbose: Flag = { ...verboseFlags.verbose, defaultValue: undefined };
 
-/**
- * Caches the results of `flagsOf`, which is called for each key of a configuration file. Without the cache, a short command is 10 % slower.
- */
+/** Caches the results of `flagsOf`, which runs for each key of a configuration file. Without the cache, a short command is 10 % slower. */
 const namedFlags = new WeakMap<Flags, readonly NamedFlag[]>();
 const settingNames = new WeakMap<readonly NamedFlag[], ReadonlyMap<string, NamedFlag>>();
 
-/**
- * Returns every flag of a command. Adds `--config`, and `--verbose` for commands that work on a cluster, unless the command defines them.
- */
+/** Returns every flag of a command. Unless the command defines them, it adds `--config`, and `--verbose` if it works on a cluster. */
 export function flagsOf({ flags }: Pick<Command, 'flags'>): readonly NamedFlag[] {
   if (!namedFlags.has(flags)) namedFlags.set(flags, nameFlags(flags));
   return namedFlags.get(flags)!;

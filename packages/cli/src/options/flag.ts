@@ -219,7 +219,6 @@ export function list(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'list', ...spec }, 'list', parseList);
 }
 
-/** Defines a repeatable flag for etcd endpoints. */
 export function endpoints(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'urls', form: 'ascii', ...spec }, 'list', parseEndpoints);
 }

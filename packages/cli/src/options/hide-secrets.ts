@@ -52,11 +52,11 @@ export function secretMask(
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
 ): (text: string) => string {
-  const ofFlags = args.map((argument, index): [string, string | undefined] => {
+  const flagValues = args.map((argument, index): [string, string | undefined] => {
     const [, name = argument, value = args[index + 1]] = /^(-[^=]*)=(.*)$/s.exec(argument) ?? [];
     return [name, value];
   });
-  const masks = [...ofFlags, ...Object.entries(environment)].flatMap(([name, value = '']) => {
+  const masks = [...flagValues, ...Object.entries(environment)].flatMap(([name, value = '']) => {
     if (!/^(?:-|ETCD)/.test(name) || value === '') return [];
     if (/user(?:name)?$/i.test(name) && /:./s.test(value)) {
       return [{ secret: value, shown: masked(value, 'behind-colon') }];

@@ -4,10 +4,7 @@ import type { OptionsOf, FlagsFor } from './define-command.ts';
 import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
 
-/**
- * The flags that select a point in time. Only one of them may be given. For any one of these flags, `others` returns the remaining flags,
- * which are then declared as its `conflicts`.
- */
+/** The flags that select a point in time. Only one of them may be given. */
 const MOMENTS = [
   'revision',
   'time',
@@ -16,7 +13,7 @@ const MOMENTS = [
   'before-delete-prefix',
   'before-delete-namespace',
 ] as const;
-const others = (own: (typeof MOMENTS)[number]): string[] => MOMENTS.filter((name) => name !== own);
+const otherMomentFlags = (own: (typeof MOMENTS)[number]): string[] => MOMENTS.filter((name) => name !== own);
 
 /** The help text of --allow-older, for every command that reads the newest state. */
 export const OLDER_WILL_DO = {
@@ -29,20 +26,20 @@ export const momentFlags = {
   revision: revision({
     section: 'point',
     behindAt: 'timeline',
-    conflicts: others('revision'),
+    conflicts: otherMomentFlags('revision'),
     en: 'use this revision; 184467@2 means revision 184467 in timeline (backup history) 2',
     zh: '恢复到该 revision；184467@2 指时间线 2 的 revision',
   }),
   time: time({
     section: 'point',
-    conflicts: others('time'),
+    conflicts: otherMomentFlags('time'),
     en: 'use the newest revision known to exist at this time, such as 10m (ago), "yesterday 14:00", 2026-11-20T06:00:00Z',
     zh: '恢复到不晚于该时间的最后一个 revision，如 10分钟前、“昨天 14:00” 或 2026-11-20T06:00:00Z',
   }),
   snapshot: text({
     section: 'point',
     value: 'name',
-    conflicts: others('snapshot'),
+    conflicts: otherMomentFlags('snapshot'),
     en: 'use this named backup, pin or full snapshot',
     zh: '已命名的备份或固定点，或全量备份的 key（见 list）',
   }),
@@ -50,7 +47,7 @@ export const momentFlags = {
     section: 'point',
     form: 'verbatim',
     value: 'key',
-    conflicts: others('before-delete'),
+    conflicts: otherMomentFlags('before-delete'),
     widened: { by: 'prefix', to: 'before-delete-prefix' },
     en: "the revision just before this key's most recent deletion; with --prefix, this flag works like --before-delete-prefix. Write binary keys as `etcdctl get --hex` prints them",
     zh: '恢复到该 key 最近一次被删除之前的最后一个 revision；另加不带值的 --prefix 时等同 --before-delete-prefix；非文本的 key 按 `etcdctl get --hex` 的输出填写',
@@ -59,14 +56,14 @@ export const momentFlags = {
     section: 'point',
     form: 'verbatim',
     value: 'prefix',
-    conflicts: others('before-delete-prefix'),
+    conflicts: otherMomentFlags('before-delete-prefix'),
     en: 'the revision just before the latest deletion of keys with this prefix',
     zh: '恢复到该前缀下最近一次删除之前的最后一个 revision',
   }),
   beforeDeleteNamespace: text({
     section: 'point',
     value: 'name',
-    conflicts: others('before-delete-namespace'),
+    conflicts: otherMomentFlags('before-delete-namespace'),
     en: 'the revision just before the latest deletion of this Kubernetes namespace, or of objects in it',
     zh: '恢复到该 Kubernetes 命名空间（或其中的对象）最近一次被删除之前的最后一个 revision',
   }),

@@ -49,16 +49,16 @@ class ArgumentReader implements ReadArguments {
   readonly #byShort: ReadonlyMap<string, NamedFlag>;
   /**
    * The flag on the command line whose meaning a boolean flag can change. For example, with `--prefix`, `--before-delete KEY` becomes
-   * `--before-delete-prefix KEY`. `#isWide` says whether that switch was given.
+   * `--before-delete-prefix KEY`. `#hasWideningSwitch` says whether that boolean flag was given.
    */
-  readonly #widened: NamedFlag | undefined;
-  #isWide = false;
+  readonly #widenableFlag: NamedFlag | undefined;
+  #hasWideningSwitch = false;
 
   constructor(args: readonly string[], flags: readonly NamedFlag[]) {
     this.#rest = [...args];
     this.#byName = flagsByName(flags);
     this.#byShort = new Map(flags.flatMap((named) => shortForms(named.flag).map((short) => [short, named] as const)));
-    this.#widened = flags.find(({ name, flag }) => flag.widened !== undefined && isOnLine(name, args));
+    this.#widenableFlag = flags.find(({ name, flag }) => flag.widened !== undefined && isOnLine(name, args));
   }
 
   readAll(): void {
@@ -69,7 +69,7 @@ class ArgumentReader implements ReadArguments {
       else this.#readFlag(argument);
     }
     this.positional.push(...this.behindDashes);
-    if (this.#isWide) this.#widen();
+    if (this.#hasWideningSwitch) this.#widen();
     for (const value of [...this.given]) this.#splitAtSign(value);
   }
 
@@ -95,13 +95,13 @@ class ArgumentReader implements ReadArguments {
       this.helpAsked = spelling === '--help-all' ? 'all' : (this.helpAsked ?? 'short');
       return;
     }
-    if (this.#widened !== undefined && spelling === `--${this.#widened.flag.widened!.by}`) {
-      this.#readSwitch(this.#widened, { spelling, inline });
+    if (this.#widenableFlag !== undefined && spelling === `--${this.#widenableFlag.flag.widened!.by}`) {
+      this.#readWideningSwitch(this.#widenableFlag, { spelling, inline });
       return;
     }
     const known = spelling.startsWith('--') ? this.#byName : this.#byShort;
     const named = known.get(spelling.replace(/^--?/, ''));
-    if (named === undefined) this.#readNegated(spelling, inline);
+    if (named === undefined) this.#readNegatedOrUnknown(spelling, inline);
     else this.#readValue(named, { spelling, inline });
   }
 
@@ -109,11 +109,14 @@ class ArgumentReader implements ReadArguments {
    * Parses the boolean flag `--prefix` in `--before-delete KEY --prefix`. A value after this `--prefix` is ambiguous. The user may mean the
    * prefix of the deleted keys, or may mean the command's ordinary `--prefix` flag. A usage error then shows how to write each of the two.
    */
-  #readSwitch(widened: NamedFlag, { spelling, inline }: { spelling: string; inline: string | undefined }): void {
+  #readWideningSwitch(
+    widened: NamedFlag,
+    { spelling, inline }: { spelling: string; inline: string | undefined },
+  ): void {
     const isValue = (text: string | undefined): text is string => text !== undefined && !text.startsWith('-');
     const value = inline ?? (isValue(this.#rest[0]) ? this.#rest.shift() : undefined);
     if (value === undefined || /^(true|false)$/i.test(value)) {
-      this.#isWide = value?.toLowerCase() !== 'false';
+      this.#hasWideningSwitch = value?.toLowerCase() !== 'false';
       return;
     }
     const other = this.#byName.get(spelling.slice(2))!.name;
@@ -131,7 +134,7 @@ class ArgumentReader implements ReadArguments {
   }
 
   #widen(): void {
-    const from = this.#widened!;
+    const from = this.#widenableFlag!;
     const to = this.#byName.get(from.flag.widened!.to)!;
     for (const [index, value] of this.given.entries()) {
       if (value.named === from) this.given[index] = { ...value, named: to };
@@ -164,7 +167,7 @@ class ArgumentReader implements ReadArguments {
     this.given.push({ named: other, spelling: `${spelling} ${text}`, text: behind });
   }
 
-  #readNegated(spelling: string, inline: string | undefined): void {
+  #readNegatedOrUnknown(spelling: string, inline: string | undefined): void {
     const negated = spelling.startsWith('--no-') ? this.#byName.get(spelling.slice('--no-'.length)) : undefined;
     if (negated?.flag.kind === 'boolean' && inline === undefined) {
       this.given.push({ named: negated, spelling, text: 'false' });

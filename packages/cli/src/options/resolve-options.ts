@@ -101,8 +101,8 @@ function impliedOptions(
   settings: Settings,
 ): Record<string, unknown> {
   const implied = new Map(flags.flatMap(({ key, flag }) => Object.entries(flag.implies?.[String(options[key])] ?? {})));
-  const open = flags.filter(({ key }) => implied.has(key) && !settings.has(key));
-  return Object.fromEntries(open.map(({ key, flag }) => [key, flag.parse(implied.get(key)!)]));
+  const unsetFlags = flags.filter(({ key }) => implied.has(key) && !settings.has(key));
+  return Object.fromEntries(unsetFlags.map(({ key, flag }) => [key, flag.parse(implied.get(key)!)]));
 }
 
 /** Returns the usage error for a value that is invalid for its flag. */

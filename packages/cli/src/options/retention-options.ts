@@ -19,7 +19,7 @@ function whyNotCounted(options: Partial<RetentionFlagOptions>): LocalizedText | 
   return { en: `the policy is ${policy}, and not LimitBased`, zh: `保留策略是 ${policy}，而不是 LimitBased` };
 }
 
-function keep(field: SpecField, period: { en: string; zh: string }) {
+function keepRuleFlag(field: SpecField, period: { en: string; zh: string }) {
   return count({
     field,
     section: 'retention',
@@ -58,11 +58,11 @@ export const retentionFlags = {
     en: 'keep this many latest full snapshots',
     zh: '保留最新的若干份全量备份',
   }),
-  keepHourly: keep('retention.keepHourly', { en: 'hours', zh: '小时' }),
-  keepDaily: keep('retention.keepDaily', { en: 'days', zh: '天' }),
-  keepWeekly: keep('retention.keepWeekly', { en: 'weeks (from Monday)', zh: '周' }),
-  keepMonthly: keep('retention.keepMonthly', { en: 'months', zh: '月' }),
-  keepYearly: keep('retention.keepYearly', { en: 'years', zh: '年' }),
+  keepHourly: keepRuleFlag('retention.keepHourly', { en: 'hours', zh: '小时' }),
+  keepDaily: keepRuleFlag('retention.keepDaily', { en: 'days', zh: '天' }),
+  keepWeekly: keepRuleFlag('retention.keepWeekly', { en: 'weeks (from Monday)', zh: '周' }),
+  keepMonthly: keepRuleFlag('retention.keepMonthly', { en: 'months', zh: '月' }),
+  keepYearly: keepRuleFlag('retention.keepYearly', { en: 'years', zh: '年' }),
   keepWithin: duration({
     field: 'retention.keepWithinMs',
     section: 'retention',

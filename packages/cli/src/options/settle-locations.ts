@@ -57,8 +57,9 @@ export function settleLocations(
       else if (location.account !== undefined && location.account !== options['storeAccount']) {
         throw otherAccount(location.account);
       }
-      const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
-      if (old !== undefined && (givenProvider === undefined || givenProvider === 'Local')) problems.push(old);
+      const oldPathProblem = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
+      if (oldPathProblem !== undefined && (givenProvider === undefined || givenProvider === 'Local'))
+        problems.push(oldPathProblem);
       options[keys.bucket] = bucket;
       if (hasOwnProvider) options[keys.provider] = provider;
       if (folder === undefined) continue;
@@ -69,14 +70,19 @@ export function settleLocations(
       problems.push(invalidValueProblem(given.origin, [text], error));
     }
   }
-  const repository = problems.length === 0 ? findBackupsUnderRawName({ options, settings }, encode) : undefined;
-  return { problems: repository === undefined ? problems : [...problems, repository], warnings };
+  const rawNameProblem = problems.length === 0 ? findBackupsUnderRawName({ options, settings }, encode) : undefined;
+  return { problems: rawNameProblem === undefined ? problems : [...problems, rawNameProblem], warnings };
 }
 
 function guessRemoteBucket(options: ResolvedOptions['options'], text: string, store: string): string | undefined {
-  const of = (name: string): unknown => options[`${store}${name}`];
-  const credentials = of('CredentialsDir') ?? of('CredentialsFile') ?? of('Profile');
-  return intendedBucket(text, { endpoint: of('Endpoint'), region: of('Region'), account: of('Account'), credentials });
+  const storeOption = (name: string): unknown => options[`${store}${name}`];
+  const credentials = storeOption('CredentialsDir') ?? storeOption('CredentialsFile') ?? storeOption('Profile');
+  return intendedBucket(text, {
+    endpoint: storeOption('Endpoint'),
+    region: storeOption('Region'),
+    account: storeOption('Account'),
+    credentials,
+  });
 }
 
 /**

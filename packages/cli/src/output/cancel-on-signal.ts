@@ -2,22 +2,19 @@ import { exitProcess } from '@etcd-ops/core';
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const CANCELLED_EXIT_CODE = 130;
-const REASONS = new WeakSet<object>();
+const SIGNAL_ABORT_REASONS = new WeakSet<object>();
 
 export interface SignalledCancel extends Disposable {
   readonly signal: AbortSignal;
 }
 
-/**
- * Cancels the work of a short-lived command at the first SIGINT or SIGTERM, so that it can clean up. A second signal ends the process at
- * once.
- */
+/** Cancels a short-lived command at the first SIGINT or SIGTERM, so that it can clean up. A second signal ends the process at once. */
 export function cancelOnSignal(): SignalledCancel {
   const cancel = new AbortController();
   const onSignal = (): void => {
     if (cancel.signal.aborted) exitProcess(CANCELLED_EXIT_CODE);
     cancel.abort();
-    REASONS.add(cancel.signal.reason as object);
+    SIGNAL_ABORT_REASONS.add(cancel.signal.reason as object);
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   return {
@@ -30,5 +27,5 @@ export function cancelOnSignal(): SignalledCancel {
 
 /** Returns whether an error is the one that `throwIfAborted` or a Node function throws after SIGINT or SIGTERM cancelled the work. */
 export function isCancelBySignal(error: unknown): boolean {
-  return error instanceof Error && (REASONS.has(error) || isCancelBySignal(error.cause));
+  return error instanceof Error && (SIGNAL_ABORT_REASONS.has(error) || isCancelBySignal(error.cause));
 }

@@ -1,8 +1,6 @@
 import { ownText, renderTable, visible, type LocalizedText, withCommandPrefix } from '@etcd-ops/texts';
 
-/**
- * Prints data for programs: one JSON document on standard output. Ids are already hex strings; any remaining bigint becomes decimal text.
- */
+/** Prints one JSON document on standard output. Ids are already hex strings, and any remaining bigint becomes decimal text. */
 export function emitJson(data: unknown): void {
   process.stdout.write(
     `${JSON.stringify(data, (_, value: unknown) => (typeof value === 'bigint' ? value.toString() : value), 2)}\n`,

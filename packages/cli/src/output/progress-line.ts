@@ -131,13 +131,13 @@ function progressFacts(given: {
 }): ProgressFacts {
   const { phase, bytesDone, bytesTotal, elapsedMs } = given;
   const bytesPerSecond = Math.round((bytesDone / Math.max(1, elapsedMs)) * 1000);
-  const known = bytesTotal > 0 && bytesPerSecond > 0 && elapsedMs >= ETA_AFTER_MS;
+  const hasEta = bytesTotal > 0 && bytesPerSecond > 0 && elapsedMs >= ETA_AFTER_MS;
   return {
     phase,
     bytesDone,
     bytesTotal,
     bytesPerSecond,
-    ...(known ? { etaSeconds: Math.ceil(Math.max(0, bytesTotal - bytesDone) / bytesPerSecond) } : {}),
+    ...(hasEta ? { etaSeconds: Math.ceil(Math.max(0, bytesTotal - bytesDone) / bytesPerSecond) } : {}),
   };
 }
 

@@ -44,10 +44,7 @@ export function emitRebuildPlan(plan: RebuildPlan, { isConfirmed }: { isConfirme
   emitText(['', ...sentences.map((one) => ownText(one)), ...numbered].join('\n'));
 }
 
-/**
- * Describes the state that the cluster will have. Returns nothing if the plan does not include the step `build`, which prepares the new
- * data.
- */
+/** Describes the state that the cluster will have. Returns nothing if the plan has no step `build`, which prepares the new data. */
 function describeTargetState({
   record: { action, undoes },
   restore,
@@ -74,8 +71,8 @@ function describeTargetState({
   const { revision, latestObservedMs } = restore.plan;
   const time = latestObservedMs === undefined ? '' : ` (${formatTime(new Date(latestObservedMs).toISOString())})`;
   const state = `revision ${formatCount(revision)}${time}`;
-  const line = restore.freshness && describeFreshness(restore.freshness, Date.now());
-  const freshness = line === undefined ? [] : [{ en: `${line.en}.`, zh: `${line.zh}。` }];
+  const freshnessText = restore.freshness && describeFreshness(restore.freshness, Date.now());
+  const freshness = freshnessText === undefined ? [] : [{ en: `${freshnessText.en}.`, zh: `${freshnessText.zh}。` }];
   if (action === 'quorum') {
     return [
       ...freshness,
@@ -86,7 +83,7 @@ function describeTargetState({
     ];
   }
   const prefixes = restore.wanted.onlyPrefix?.join(', ');
-  const now = formatCount(liveRevision ?? 0);
+  const currentRevision = formatCount(liveRevision ?? 0);
   return [
     { en: `The cluster returns to ${state}.`, zh: `集群将回到 ${state}。` },
     ...freshness,
@@ -95,7 +92,12 @@ function describeTargetState({
       : [{ en: `Only the keys that begin with ${prefixes} are restored.`, zh: `只保留以 ${prefixes} 开头的 key。` }]),
     ...(liveRevision === undefined
       ? []
-      : [{ en: `The cluster is currently at revision ${now}.`, zh: `集群当前位于 revision ${now}。` }]),
+      : [
+          {
+            en: `The cluster is currently at revision ${currentRevision}.`,
+            zh: `集群当前位于 revision ${currentRevision}。`,
+          },
+        ]),
   ];
 }
 
@@ -105,9 +107,10 @@ export function replacementLines({
   result,
   targets,
 }: Pick<ReplacePlan, 'changes' | 'result' | 'targets'>): LocalizedText[] {
-  const order = changes?.order ?? result.members.flatMap((member) => result.steps.map((step) => ({ step, member })));
-  const lines = planLines(order).map((line, index) => {
-    const { step, member } = order[index]!;
+  const orderedSteps =
+    changes?.order ?? result.members.flatMap((member) => result.steps.map((step) => ({ step, member })));
+  const lines = planLines(orderedSteps).map((line, index) => {
+    const { step, member } = orderedSteps[index]!;
     if (step !== 'start' || targets.find(({ name }) => name === member)?.host === undefined) return line;
     return {
       en: `  ${index + 1}. Stop etcd on the host of ${member}, move its data aside, and start it again.`,

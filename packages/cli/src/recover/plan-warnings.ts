@@ -5,7 +5,7 @@ import { isMomentDoubt } from '@etcd-ops/actions/moment';
 import { TERMINAL } from '../output/reach-flags.ts';
 
 /** The warnings that require action after the recovery, and are therefore repeated in its result. */
-const LASTING: readonly WarningId[] = [
+const REPEATED_AFTER_RECOVERY: readonly WarningId[] = [
   'encryptionKeysMissing',
   'encryptionKeysUnchecked',
   'kubernetesSearchFailed',
@@ -35,8 +35,10 @@ export function warningsAfter(plan: RebuildPlan, { otherApiServers }: HostsResul
     en: 'Restart those API servers now, with their controllers and schedulers.',
     zh: '请立即重启它们及其控制器和调度器。',
   };
-  const lasting = rebuildWarnings(plan, true).filter((one) => LASTING.includes(one.id) || isMomentDoubt(one));
-  return [...describeApiServers(otherApiServers, restart), ...lasting.map((one) => warningTexts(one, TERMINAL))];
+  const repeated = rebuildWarnings(plan, true).filter(
+    (one) => REPEATED_AFTER_RECOVERY.includes(one.id) || isMomentDoubt(one),
+  );
+  return [...describeApiServers(otherApiServers, restart), ...repeated.map((one) => warningTexts(one, TERMINAL))];
 }
 
 /** Warns of API servers that the recovery cannot stop itself. An empty list means that their addresses are unknown. */

@@ -7,11 +7,11 @@ import { inheritedByRecover } from './recover-inherits.ts';
 
 /** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
 function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
-  const [moment] =
+  const [restoreOption] =
     Object.entries(clusterFlags).find(([key, { defaultValue }]) => (options[key] ?? defaultValue) !== defaultValue) ??
     [];
-  if (action !== 'cluster' && moment !== undefined) {
-    const flag = `--${flagName(moment)}`;
+  if (action !== 'cluster' && restoreOption !== undefined) {
+    const flag = `--${flagName(restoreOption)}`;
     const message = { en: `recover ${action} does not accept ${flag}`, zh: `recover ${action} 不接受 ${flag}` };
     const remedy = {
       en: 'To restore the cluster to a specific point in time, use `etcd-ops recover cluster`.',
@@ -214,13 +214,13 @@ export const recoverCommand = defineCommand({
       return await runRecoverQuorum(options);
     }
     // These two actions back up the running cluster, so they drop --store-as-of and use the store as it is now.
-    const { storeAsOf: _, ...present } = options;
+    const { storeAsOf: _, ...withoutAsOf } = options;
     if (action === 'member') {
       const { runRecoverMember } = await import('./run-member.ts');
-      return await runRecoverMember(present, members);
+      return await runRecoverMember(withoutAsOf, members);
     }
     const { runRecoverSpace } = await import('./run-space.ts');
-    await runRecoverSpace(present);
+    await runRecoverSpace(withoutAsOf);
   },
 });
 

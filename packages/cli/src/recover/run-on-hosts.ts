@@ -80,8 +80,14 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
         en: 'if the recovery is interrupted, run the same command with --resume to continue, or go back to the old data with',
         zh: '中断后加上 --resume 重复执行同一命令即可继续；以下命令可放回旧数据',
       };
-      const off = plan.absent.map(({ member }) => member.name).join(',');
-      const words = ['recover', 'undo', '--ssh', ssh.join(','), ...(off === '' ? [] : ['--stopped', off])];
+      const absentMembers = plan.absent.map(({ member }) => member.name).join(',');
+      const words = [
+        'recover',
+        'undo',
+        '--ssh',
+        ssh.join(','),
+        ...(absentMembers === '' ? [] : ['--stopped', absentMembers]),
+      ];
       await context.onProgress({ kind: 'command', text, words });
     }
     let lastRecord: HostRecord | undefined;
@@ -100,7 +106,6 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   });
 }
 
-/** Runs `recover member` with --ssh. */
 export async function runReplacement(members: readonly string[], options: HostsOptions): Promise<void> {
   const isJson = options.output === 'json';
   await withHosts(options, async (context) => {

@@ -106,9 +106,9 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
 function emitOnHosts(result: OnHostsResult, { output }: RecoverOptions): void {
   if (output === 'json') return emitJson(result);
   const { cluster, revision, latestObserved, bumped, members } = result;
-  const same = (text: string) => ({ en: text, zh: text });
-  emitFacts(same(cluster), [
-    [same('revision'), `${formatCount(revision)}${latestObserved === undefined ? '' : ` (${latestObserved})`}`],
+  const untranslated = (text: string) => ({ en: text, zh: text });
+  emitFacts(untranslated(cluster), [
+    [untranslated('revision'), `${formatCount(revision)}${latestObserved === undefined ? '' : ` (${latestObserved})`}`],
     ...freshnessRows(result),
     ...(bumped === undefined ? [] : [[{ en: 'bumped to', zh: '提升至' }, formatCount(bumped.revision)] as const]),
     ...members.map(({ name, dataDir }) => dataDirectoryRow(name, dataDir)),

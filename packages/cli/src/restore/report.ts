@@ -163,9 +163,7 @@ export function emitFile(
   ]);
 }
 
-/**
- * Reports a restore that an earlier run completed just before it was interrupted. `finished` is the JSON result that the earlier run saved.
- */
+/** Reports a restore that an earlier run completed just before it was interrupted. `finished` is the JSON result that it saved. */
 export function emitFinished(
   finished: Readonly<Record<string, unknown>>,
   startFiles: readonly StartFiles[],
@@ -287,7 +285,6 @@ function sourceOf({ cluster, full: { key }, deltas }: RestoreAroundReport): Loca
   return deltas === 0 ? key : { en: `${key} and its write-ahead log`, zh: `${key} 及其 WAL` };
 }
 
-/** Returns the row that says how current the backups are. */
 export function freshnessRows({ freshness }: { freshness?: BackupFreshness | undefined }): FactRow[] {
   return freshness === undefined ? [] : [[{ en: 'freshness', zh: '时效' }, describeFreshness(freshness, Date.now())]];
 }

@@ -26,15 +26,14 @@ const CONFIRMED = {
 };
 
 /**
- * Runs `etcd-ops gc confirm`. It reads the retention rules from the cluster's record, because this machine may have different rules or
- * none.
+ * Runs `etcd-ops gc confirm`. It reads the retention rules from the cluster's record, because this machine may have other rules or none.
  * @throws EtcdOpsError of the store; CANCELLED if the user declines.
  */
 export async function runGcConfirm(options: GcOptions): Promise<void> {
-  const { clusterName: cluster, destination: only } = options;
+  const { clusterName: cluster, destination: onlyDestination } = options;
   const store = await openGivenStore(storeSpec(options));
-  const waiting = (await readWaiting(store, cluster)).filter(
-    ({ destination }) => destination === (only ?? destination),
+  const waiting = (await readPendingChanges(store, cluster)).filter(
+    ({ destination }) => destination === (onlyDestination ?? destination),
   );
   const changes = waiting.map(({ destination, inForce, retention }) => {
     const [location, before, after] = [
@@ -53,7 +52,7 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
   }
   const confirmed = waiting.map(({ pending }) => pending);
   // Clearing a warning deletes nothing, so it needs no confirmation prompt.
-  const allWarningsAtMs = only === undefined ? Date.now() : undefined;
+  const allWarningsAtMs = onlyDestination === undefined ? Date.now() : undefined;
   const hadWarning = await endPendingRetentions(store, cluster, confirmed, { allWarningsAtMs });
   if (options.output === 'json') {
     return emitJson({ cluster, confirmed: waiting.map(({ destination, retention }) => ({ destination, retention })) });
@@ -72,12 +71,12 @@ export async function confirmApplied(
   options: GcOptions,
 ): Promise<void> {
   const { clusterName: cluster, destination } = options;
-  const waiting = (await readWaiting(store, cluster)).find((one) => one.destination === destination);
+  const waiting = (await readPendingChanges(store, cluster)).find((one) => one.destination === destination);
   if (waiting === undefined || !isSameRetention(waiting.retention, applied)) return;
   await endPendingRetentions(await openGivenStore(storeSpec(options)), cluster, [waiting.pending]);
 }
 
-async function readWaiting(store: ObjectStore, cluster: string) {
+async function readPendingChanges(store: ObjectStore, cluster: string) {
   const record = await readClusterRecord(store, cluster);
   const spec = parseRecordedSpec(record?.spec);
   if (record === undefined || spec === undefined) return [];

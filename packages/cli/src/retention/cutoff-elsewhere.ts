@@ -40,17 +40,14 @@ export async function resolveElsewhere(
   return await resolveCutoff({ store, inventory, identities }, target, signal);
 }
 
-/**
- * Plans the deletion in another store. Returns undefined if that store is empty, because it may be on a disk that is not mounted on this
- * host.
- */
+/** Plans the deletion in another store. Returns undefined if that store is empty, because its disk may not be mounted on this host. */
 export async function planElsewhere(
   store: ObjectStore,
   removal: Removal,
 ): Promise<(CutoffCollection & { cutoff: Cutoff }) | undefined> {
-  const own =
+  const resolvedOrError =
     removal.cutoff.timeMs === undefined ? removal.cutoff : await orError(() => resolveElsewhere(store, removal));
-  const cutoff = isEtcdOpsError(own) ? removal.cutoff : own;
+  const cutoff = isEtcdOpsError(resolvedOrError) ? removal.cutoff : resolvedOrError;
   const collection = await planCutoff(cutoff, { ...removal, store });
   return collection.inventory.timelines.length === 0 ? undefined : { ...collection, cutoff };
 }

@@ -37,7 +37,7 @@ export interface OldDataLocation {
   text: LocalizedText;
 }
 
-interface Looking extends Removal {
+interface SearchContext extends Removal {
   store: ObjectStore;
   options: ChosenStoreOptions & { offsite?: DestinationSpec; stateDir?: string };
   spec: ClusterSpec | undefined;
@@ -50,17 +50,20 @@ interface Looking extends Removal {
 }
 
 const { command } = TERMINAL;
-const backup = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: true, text });
-const other = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: false, text });
+const backupLocation = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: true, text });
+const otherLocation = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: false, text });
 
-export async function findOldDataLocations(collection: CutoffCollection, looking: Looking): Promise<OldDataLocation[]> {
+export async function findOldDataLocations(
+  collection: CutoffCollection,
+  context: SearchContext,
+): Promise<OldDataLocation[]> {
   return [
-    ...inRepository(collection, looking),
+    ...inRepository(collection, context),
     ...inDisplacedStores(collection),
-    ...(await inVersions(collection, looking)),
-    ...(await inOtherStores(looking)),
-    ...inPause(looking),
-    ...outsideBackups(collection, looking),
+    ...(await inVersions(collection, context)),
+    ...(await inOtherStores(context)),
+    ...inPause(context),
+    ...outsideBackups(collection, context),
   ];
 }
 
@@ -77,13 +80,13 @@ export function oldDataLines(locations: readonly OldDataLocation[]): string[] {
 
 function inRepository(
   { pins, plan }: CutoffCollection,
-  { options: { destination }, isPreview, isFlushed }: Looking,
+  { options: { destination }, isPreview, isFlushed }: SearchContext,
 ): OldDataLocation[] {
-  const there = destination === undefined ? [] : ['--destination', destination];
+  const destinationFlags = destination === undefined ? [] : ['--destination', destination];
   const locations = pins.map(({ id, name = id, revision, reason }) =>
-    backup('pin', {
-      en: `A pin keeps revision ${revision} (${reason}). Remove the pin with ${command('unpin', name, ...there)}.`,
-      zh: `固定点保留着 revision ${revision}（${reason}）。可用 ${command('unpin', name, ...there)} 解除。`,
+    backupLocation('pin', {
+      en: `A pin keeps revision ${revision} (${reason}). Remove the pin with ${command('unpin', name, ...destinationFlags)}.`,
+      zh: `固定点保留着 revision ${revision}（${reason}）。可用 ${command('unpin', name, ...destinationFlags)} 解除。`,
     }),
   );
   const groups: Record<string, RetentionDecision[]> = {
@@ -98,7 +101,7 @@ function inRepository(
     if (last === undefined) continue;
     const key = last.keys.at(-1);
     locations.push(
-      backup(kind, {
+      backupLocation(kind, {
         en: `${count.en}, such as ${key}: ${describeReason(last).en}.`,
         zh: `${count.zh}，如 ${key}：${describeReason(last).zh}。`,
       }),
@@ -106,7 +109,7 @@ function inRepository(
   }
   if (!isFlushed) {
     locations.push(
-      backup('unstored', {
+      backupLocation('unstored', {
         en: 'Some changes from etcd are still queued in NATS, and will be uploaded to the backups later.',
         zh: '已捕获的变更仍在 NATS 中等待，之后会被上传。',
       }),
@@ -122,7 +125,7 @@ function inRepository(
  */
 function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection): OldDataLocation[] {
   return displaced.map((folder) =>
-    backup('displaced', {
+    backupLocation('displaced', {
       en: `${folder} contains the backups of a host whose history diverged from that of the other hosts. Delete that directory once ${command('status')} no longer reports diverged histories.`,
       zh: `${folder} 中有一台历史已分叉的主机的备份。待 ${command('status')} 不再报告历史分叉后，请删除该目录。`,
     }),
@@ -135,7 +138,7 @@ function inDisplacedStores({ inventory: { displaced = [] } }: CutoffCollection):
  */
 async function inVersions(
   { inventory, plan }: CutoffCollection,
-  { store, cluster, cutoff, isPreview, signal }: Omit<Looking, 'cutoff'> & { cutoff: Cutoff },
+  { store, cluster, cutoff, isPreview, signal }: Omit<SearchContext, 'cutoff'> & { cutoff: Cutoff },
 ): Promise<OldDataLocation[]> {
   const { versions } = store;
   const versioning = versions && (await store.bucketFacts?.({ signal }))?.versioning;
@@ -148,28 +151,28 @@ async function inVersions(
     const parsed = parseObjectKey(key);
     return isNamedBefore(key, cutoff) || (parsed?.kind === 'full' && !precedes(rebuilt ?? cutoff, parsed));
   };
-  const hidden = new Set(isPreview && versioning === 'on' ? plan.remove.flatMap(({ keys }) => keys) : []);
+  const noncurrentKeys = new Set(isPreview && versioning === 'on' ? plan.remove.flatMap(({ keys }) => keys) : []);
   const failure = await orError(async () => {
     for await (const history of versions.list(clusterPrefix(cluster), { signal })) {
       if (isOld(history.key) && history.versions.some((one) => !one.isCurrent && !one.isDeleteMarker)) {
-        hidden.add(history.key);
+        noncurrentKeys.add(history.key);
       }
     }
   });
   if (isEtcdOpsError(failure)) {
     const cause = describeError(failure);
     return [
-      backup('versions', {
+      backupLocation('versions', {
         en: `It is unknown whether the bucket keeps older versions of the removed objects: ${cause}`,
         zh: `无法确定 bucket 是否保留了旧版本：${cause}`,
       }),
     ];
   }
-  if (hidden.size === 0) return [];
+  if (noncurrentKeys.size === 0) return [];
   return [
-    backup('versions', {
-      en: `The bucket keeps ${hidden.size} of the removed objects as older versions. Delete the noncurrent versions under ${clusterPrefix(cluster)} with your storage provider's tools, once no lock protects them.`,
-      zh: `bucket 以旧版本的形式保留着 ${hidden.size} 个被删除的对象。请在锁定到期后，用存储自己的工具删除 ${clusterPrefix(cluster)} 下的非当前版本。`,
+    backupLocation('versions', {
+      en: `The bucket keeps ${noncurrentKeys.size} of the removed objects as older versions. Delete the noncurrent versions under ${clusterPrefix(cluster)} with your storage provider's tools, once no lock protects them.`,
+      zh: `bucket 以旧版本的形式保留着 ${noncurrentKeys.size} 个被删除的对象。请在锁定到期后，用存储自己的工具删除 ${clusterPrefix(cluster)} 下的非当前版本。`,
     }),
   ];
 }
@@ -179,8 +182,8 @@ async function inVersions(
  * known only from the cluster's record in the bucket. An attacker could forge that record, and so make this command send the user's
  * credentials to the attacker's server.
  */
-async function inOtherStores(looking: Looking): Promise<OldDataLocation[]> {
-  const { options, spec, cutoff } = looking;
+async function inOtherStores(context: SearchContext): Promise<OldDataLocation[]> {
+  const { options, spec, cutoff } = context;
   const { offsite, destination } = options;
   const copies = new Map(
     (spec?.destinations ?? []).map(
@@ -191,23 +194,23 @@ async function inOtherStores(looking: Looking): Promise<OldDataLocation[]> {
   if (offsite !== undefined) copies.set(offsite.name, offsite.store);
   const locations: OldDataLocation[] = [];
   for (const [name, location] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
-    const isPlanned = looking.isPreview && looking.includesOffsite && name === offsite?.name;
+    const isPlanned = context.isPreview && context.includesOffsite && name === offsite?.name;
     const hasOlder =
-      location && (await orError(async () => await hasOlderData(await openGivenStore(location), looking, isPlanned)));
+      location && (await orError(async () => await hasOlderData(await openGivenStore(location), context, isPlanned)));
     if (hasOlder === false) continue;
-    const there = name === undefined ? [] : ['--destination', name];
-    const needsOffsiteFlag = looking.scope.length === 0 && name === offsite?.name;
-    const again = command(
+    const destinationFlags = name === undefined ? [] : ['--destination', name];
+    const needsOffsiteFlag = context.scope.length === 0 && name === offsite?.name;
+    const gcCommand = command(
       'gc',
       'apply',
       '--before',
       fixedMoment(cutoff),
-      ...(needsOffsiteFlag ? ['--include-offsite'] : there),
+      ...(needsOffsiteFlag ? ['--include-offsite'] : destinationFlags),
     );
     locations.push(
-      backup('destination', {
-        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${hasOlder === true ? 'has older backups' : 'was not read, and may have older backups'}. Run ${again}.`,
-        zh: `${name === undefined ? '主存储' : `复制目标 ${name} `}${hasOlder === true ? '中有更早的备份' : '未能检查'}。请执行 ${again}。`,
+      backupLocation('destination', {
+        en: `${name === undefined ? 'The primary store' : `The secondary store ${name}`} ${hasOlder === true ? 'has older backups' : 'was not read, and may have older backups'}. Run ${gcCommand}.`,
+        zh: `${name === undefined ? '主存储' : `复制目标 ${name} `}${hasOlder === true ? '中有更早的备份' : '未能检查'}。请执行 ${gcCommand}。`,
       }),
     );
   }
@@ -218,13 +221,17 @@ async function inOtherStores(looking: Looking): Promise<OldDataLocation[]> {
  * Returns whether a store has data from before the cutoff, or undefined if that is unknown. If `isPlanned` is true, data that the planned
  * deletion will remove is ignored.
  */
-async function hasOlderData(store: ObjectStore, looking: Looking, isPlanned: boolean): Promise<boolean | undefined> {
-  const found = await planElsewhere(store, looking);
+async function hasOlderData(
+  store: ObjectStore,
+  context: SearchContext,
+  isPlanned: boolean,
+): Promise<boolean | undefined> {
+  const found = await planElsewhere(store, context);
   if (found === undefined) return undefined;
   const { plan, cutoff } = found;
   return (
     [...(isPlanned ? [] : plan.remove), ...plan.keep].some(({ code }) => code !== 'later') ||
-    (await inVersions(found, { ...looking, store, cutoff })).length > 0
+    (await inVersions(found, { ...context, store, cutoff })).length > 0
   );
 }
 
@@ -232,18 +239,18 @@ async function hasOlderData(store: ObjectStore, looking: Looking, isPlanned: boo
  * Lists changes that the daemon received from etcd with a delay, so that their exact time is unknown. Only the user can know whether they
  * happened before the cutoff time of `gc --before`. These changes are therefore reported, but do not make the command fail.
  */
-function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: Looking): OldDataLocation[] {
+function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: SearchContext): OldDataLocation[] {
   if (uncertainTo === undefined) return [];
   const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
   return [
-    other('pause', {
+    otherLocation('pause', {
       en: `The changes up to revision ${uncertainTo} were captured after a pause in the backups, so their exact time is unknown. They may be older than the time of --before, so older data may remain. To delete revision ${revision} as well, run ${later}.`,
       zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${later}。`,
     }),
   ];
 }
 
-function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: Looking): OldDataLocation[] {
+function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: SearchContext): OldDataLocation[] {
   const nats = join(options.stateDir ?? stateDirectory(options), 'nats');
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const revision = fulls.at(-1)?.timeline === cutoff.timeline ? cutoff.revision : fulls.at(-1)?.revision;
@@ -251,31 +258,31 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
   const snapshots = fulls.filter((full) => later.has(full.key) && full.manifest.cause !== 'compact').length;
   const hosts = [...new Set(fulls.flatMap(({ hostFiles = [] }) => hostFiles.map(({ host }) => host)))].join(', ');
   return [
-    other('etcd', {
+    otherLocation('etcd', {
       en: `etcd's own history and free pages may contain older data, and are copied into every new full snapshot. If you have not done so, run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`. etcd's write-ahead log keeps old values for longer.`,
       zh: `etcd 自身的历史与空闲页，每个新的全量备份都会复制它们。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。其预写日志保留得更久。`,
     }),
     snapshots > 0 &&
-      other('free-pages', {
+      otherLocation('free-pages', {
         en: `The free pages in later full snapshots (${snapshots}) may contain older data, unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
         zh: `之后的全量备份（${snapshots} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时间点可将其一并删除。`,
       }),
     hosts !== '' &&
-      other('host-files', {
+      otherLocation('host-files', {
         en: `The host files of ${hosts}, such as certificates and manifests, are not checked. The newest files of each host are kept unchanged. If a full snapshot is rewritten, the host files stored with it are also kept.`,
         zh: `${hosts} 的主机文件：每台主机最新的一份，以及重写的全量备份旁的文件，都原样保留。`,
       }),
     inventory.foreign.length > 0 &&
-      other('foreign', {
+      otherLocation('foreign', {
         en: `The repository contains files of other programs, such as ${inventory.foreign[0]}.`,
         zh: `其他程序的文件，如 ${inventory.foreign[0]}。`,
       }),
     existsSync(nats) &&
-      other('state', {
+      otherLocation('state', {
         en: `${nats} contains recent changes in plain text. Stop the daemon, and then delete this directory. At its next start, the daemon continues from the backups.`,
         zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
       }),
-    other('hosts', {
+    otherLocation('hosts', {
       en: 'Also check any other NATS server, the cache of `etcd-ops get` and `etcd-ops at` (~/.cache/etcd-ops), mirrors, and your own copies and restores.',
       zh: '其他 NATS 的文件、get 与 at 的缓存（~/.cache/etcd-ops）、镜像，以及你自己做的副本与恢复。',
     }),

@@ -5,10 +5,7 @@ import { TERMINAL } from '../output/reach-flags.ts';
 const ROWS_MAX = 12;
 const DAY_MS = 86_400_000;
 
-/**
- * Renders a table that shows how long the bucket's object locks protect each range of revisions from deletion. Returns no lines if nothing
- * is locked.
- */
+/** Renders a table of how long object locks protect each range of revisions from deletion. Returns no lines if nothing is locked. */
 export function protectionLines(protection: Protection): string[] {
   if (protection.kind === 'unlocked') return [];
   if (protection.kind === 'unknown') {

@@ -48,7 +48,7 @@ type BeforeOptions = GcOptions & EncryptionOptions & { capturedBy?: CapturedBy; 
 type Removing = Removal & { store: ObjectStore; options: BeforeOptions; recipients: Recipients | undefined };
 type Offsite = { spec: DestinationSpec; store: ObjectStore; planned: CutoffCollection };
 
-const SETTINGS = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
+const CUTOFF_POLICY = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 
 /**
  * Runs `etcd-ops gc plan|apply --before`: deletes all data from before a point in time, and then reports where such data remains.
@@ -74,10 +74,10 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const planned = await planCutoff(cutoff, context);
   const offsite = await planOffsite(context, action);
   const scope = scopeFlags({ ...options, includeOffsite: options.includeOffsite || offsite !== undefined });
-  const looking = { ...context, isFlushed, scope, includesOffsite: offsite !== undefined };
+  const searchContext = { ...context, isFlushed, scope, includesOffsite: offsite !== undefined };
   const heading = describeCutoff(cutoff, planned, offsite?.planned);
   const reportOf = (locations: readonly OldDataLocation[]) => ({
-    settings: SETTINGS,
+    settings: CUTOFF_POLICY,
     output,
     before: {
       heading: ownText(heading),
@@ -88,14 +88,14 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
         rewritten: { fulls: planned.rebuild.length, deltas: planned.trim.length },
         heldBy: locations.map(({ text, ...location }) => ({ ...location, message: text.en })),
         uncertainTo: cutoff.uncertainTo,
-        includesOffsite: looking.includesOffsite,
+        includesOffsite: searchContext.includesOffsite,
         warnings: cutoff.warnings,
       },
     },
   });
   if (output !== 'json') sayWarnings(cutoff.warnings);
   if (action === 'plan') {
-    return emitPlan(planned, reportOf(await findOldDataLocations(planned, { ...looking, isPreview: true })));
+    return emitPlan(planned, reportOf(await findOldDataLocations(planned, { ...searchContext, isPreview: true })));
   }
 
   const plans = offsite === undefined ? [planned] : [planned, offsite.planned];
@@ -103,7 +103,7 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const encryption = isRewriting ? await chooseEncryption(store, spec, options) : undefined;
   const removing = { ...context, recipients: encryption && (await readRecipients(encryption)) };
   if (isRewriting || plans.some(({ plan }) => plan.remove.length > 0)) {
-    const removal = describeRemoval(planned, SETTINGS);
+    const removal = describeRemoval(planned, CUTOFF_POLICY);
     await confirm({
       what: inEachLanguage((language) => `${removal[language]} ${heading[language]}`.trim()),
       yes: options.yes,
@@ -111,16 +111,19 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   }
   const { collection, report } = await remove(cutoff, removing);
   const failure = offsite && (await orError(() => removeOffsite(offsite, removing)));
-  const locations = await findOldDataLocations(await planCutoff(cutoff, context), { ...looking, isPreview: false });
+  const locations = await findOldDataLocations(await planCutoff(cutoff, context), {
+    ...searchContext,
+    isPreview: false,
+  });
   emitApplied(collection, report, reportOf(locations));
   if (failure !== undefined || locations.some(({ isBackup }) => isBackup)) {
-    const again = ['--before', fixedMoment(cutoff), ...scope];
+    const retryFlags = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
       message: `Some backups of ${cluster} that are older than --before may still exist`,
       cause: failure,
       remedy: (say) => ({
-        en: `Resolve the items in the report above, and run ${say.command('gc', 'apply', ...again)}.`,
-        zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...again)}。`,
+        en: `Resolve the items in the report above, and run ${say.command('gc', 'apply', ...retryFlags)}.`,
+        zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...retryFlags)}。`,
       }),
     });
   }
@@ -178,7 +181,12 @@ async function removeOffsite({ spec, store }: Offsite, removing: Removing): Prom
 
 function remove(cutoff: Cutoff, { options, ...context }: Removing): ReturnType<typeof applyCutoff> {
   const { progress, tempDir: scratchRoot } = options;
-  const collecting = { ...context, policy: retentionPolicyOf(SETTINGS), orphanGraceMs: ORPHAN_GRACE_MS, scratchRoot };
+  const collecting = {
+    ...context,
+    policy: retentionPolicyOf(CUTOFF_POLICY),
+    orphanGraceMs: ORPHAN_GRACE_MS,
+    scratchRoot,
+  };
   return withProgress(progress, (onProgress) => applyCutoff(cutoff, { ...collecting, onProgress }));
 }
 
@@ -187,12 +195,12 @@ function describeCutoff(
   { rebuild, trim }: CutoffCollection,
   offsite: CutoffCollection | undefined,
 ): LocalizedText {
-  const copied = offsite !== undefined && offsite.plan.remove.length > 0 && countObjects(offsite.plan.remove);
+  const offsiteRemovals = offsite !== undefined && offsite.plan.remove.length > 0 && countObjects(offsite.plan.remove);
   const [state, count] = [revisionOfTimeline(revision, timeline), fullsAndDeltas(rebuild.length, trim.length)];
   const isRewriting = rebuild.length + trim.length > 0;
   return {
-    en: `The oldest state that is kept is revision ${state.en}, with all its values.${isRewriting ? ` These backups are rewritten without older data: ${count.en}.` : ''}${copied ? `\nOlder backups are also deleted from the off-site copy: ${copied.en}.` : ''}`,
-    zh: `保留的最早状态为 revision ${state.zh}，其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}${copied ? `\n异地副本中更早的备份也一并删除：${copied.zh}。` : ''}`,
+    en: `The oldest state that is kept is revision ${state.en}, with all its values.${isRewriting ? ` These backups are rewritten without older data: ${count.en}.` : ''}${offsiteRemovals ? `\nOlder backups are also deleted from the off-site copy: ${offsiteRemovals.en}.` : ''}`,
+    zh: `保留的最早状态为 revision ${state.zh}，其中的所有值都会保留。${isRewriting ? `去除更早的数据后重写：${count.zh}。` : ''}${offsiteRemovals ? `\n异地副本中更早的备份也一并删除：${offsiteRemovals.zh}。` : ''}`,
   };
 }
 
@@ -204,8 +212,8 @@ async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOption
  * Refuses a --before time that is later than the end of the backups. The newest backup is always kept, so the data that the user wants to
  * erase could remain in that backup.
  */
-function requireReached(inventory: Inventory, target: RestoreTarget, isCurrent: boolean): void {
-  const endMs = isCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);
+function requireReached(inventory: Inventory, target: RestoreTarget, areBackupsCurrent: boolean): void {
+  const endMs = areBackupsCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);
   if (target.kind !== 'time' || target.timeMs <= endMs) return;
   throw new EtcdOpsError('USAGE', {
     message: {

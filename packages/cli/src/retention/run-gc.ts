@@ -21,10 +21,7 @@ import { retentionZone } from './retention-zone.ts';
 import type { GcOptions } from './gc-flags.ts';
 import { flagOfField } from '../options/spec-fields.ts';
 
-/**
- * The minimum age at which an incomplete backup is deleted. A newer one may still be uploading. The daemon's garbage collection uses this
- * age too.
- */
+/** The minimum age at which an incomplete backup is deleted, as in the daemon. A newer one may still be uploading. */
 export const ORPHAN_GRACE_MS = 86_400_000;
 
 /**

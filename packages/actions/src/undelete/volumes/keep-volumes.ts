@@ -151,16 +151,16 @@ async function restorePolicy(
     await access(locate(boundClaim.namespaceKey, report)),
   ];
   if (typeof claim !== 'object') return 'kept';
-  const isGoing = [volume, claim, namespace].some(
+  const isAnyTerminating = [volume, claim, namespace].some(
     (one) => typeof one === 'object' && factsOf(one.object).isBeingDeleted,
   );
   const { uid } = factsOf(claim.object);
-  const isOurs = volumeNameOf(claim.object) === location.name && [uid, ''].includes(boundClaim.uid);
-  if (isGoing || !isOurs || condemningPodOf(claim.object) !== undefined) return 'kept';
+  const isClaimOfVolume = volumeNameOf(claim.object) === location.name && [uid, ''].includes(boundClaim.uid);
+  if (isAnyTerminating || !isClaimOfVolume || condemningPodOf(claim.object) !== undefined) return 'kept';
   if (boundClaim.uid !== uid || !isBound(volume.object)) return 'unbound';
-  const former = formerPolicyOf(volume.object);
-  if (former !== undefined && (keptFrom !== undefined || wasReleased === true)) return 'bound-and-kept';
-  return former === undefined || (await volume.setPolicies(returning(former))) ? 'bound' : 'unbound';
+  const formerPolicy = formerPolicyOf(volume.object);
+  if (formerPolicy !== undefined && (keptFrom !== undefined || wasReleased === true)) return 'bound-and-kept';
+  return formerPolicy === undefined || (await volume.setPolicies(returning(formerPolicy))) ? 'bound' : 'unbound';
 }
 
 function locate(key: string, { registryPrefixes = [REGISTRY_PREFIX] }: VolumeReport): ObjectLocation {

@@ -21,53 +21,57 @@ const objectName = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
 /** Returns the steps that pause GitOps controllers, whose next sync would undo the writes. */
 export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
-  return [...Map.groupBy(gitOps, ({ controller }) => controller)].map(([controller, own]) => ({
+  return [...Map.groupBy(gitOps, ({ controller }) => controller)].map(([controller, group]) => ({
     text: {
       en: `${controller} manages these objects, and its next sync reverts everything that differs from Git. Correct Git FIRST, or pause the sync:`,
       zh: `这些对象由 ${controller} 管理，下一次同步会撤销与 Git 不一致的内容。请【先】修正 Git，或将其暂停：`,
     },
-    commands: own.map(({ pause }) => pause),
+    commands: group.map(({ pause }) => pause),
   }));
 }
 
 /** Returns the steps for volumes that keep the policy Retain until the user restores their original reclaim policy. */
 export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: VolumeReport): ManualStep[] {
-  const awaited = new Set([...claims, ...replacedClaims].map(({ key }) => key));
-  const staying = volumes.filter(
+  const unrestoredClaims = new Set([...claims, ...replacedClaims].map(({ key }) => key));
+  const retained = volumes.filter(
     ({ state, wasReleased, keptFrom }) =>
       state !== 'lost' && state !== 'bound' && (wasReleased ?? keptFrom) !== undefined,
   );
-  return [...Map.groupBy(staying, ({ wasReleased, keptFrom }) => `${wasReleased} ${keptFrom}`).values()].map((own) => {
-    const named = own.map((one) => ({ ...one, name: objectName(one.key) }));
-    const names = named.map(({ name }) => name).join(', ');
-    const { wasReleased, keptFrom } = own[0]!;
-    const sentences: LocalizedText[] = [];
-    if (wasReleased === true) {
-      sentences.push({
-        en: `UNKNOWN: Kubernetes had already released the volume ${names}, so a provisioner may be deleting the disk. Check in your storage system whether the disk still exists. `,
-        zh: `【未知】Kubernetes 此前已释放 ${names}，provisioner 可能正在删除磁盘。请在存储系统中检查。`,
-      });
-    }
-    if (keptFrom !== undefined) {
-      sentences.push({
-        en: `The reclaim policy of ${names} stays Retain, because ${keptFrom} may prune the claim again. Make sure that the application is still defined in Git. `,
-        zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
-      });
-    }
-    // Suggest restoring the reclaim policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the
-    // volume.
-    const commands = returnCommands(named.filter(({ state, claim }) => state === 'kept' && !awaited.has(claim)));
-    if (commands.length > 0) {
-      sentences.push({
-        en: 'Afterwards, make sure that the claim is bound. Only then restore the original reclaim policy with:',
-        zh: '此后，且仅在 PVC 已绑定时，可用此命令恢复原来的回收策略：',
-      });
-    }
-    return {
-      text: inEachLanguage((language) => sentences.map((one) => one[language]).join('')),
-      commands,
-    };
-  });
+  return [...Map.groupBy(retained, ({ wasReleased, keptFrom }) => `${wasReleased} ${keptFrom}`).values()].map(
+    (group) => {
+      const named = group.map((one) => ({ ...one, name: objectName(one.key) }));
+      const names = named.map(({ name }) => name).join(', ');
+      const { wasReleased, keptFrom } = group[0]!;
+      const sentences: LocalizedText[] = [];
+      if (wasReleased === true) {
+        sentences.push({
+          en: `UNKNOWN: Kubernetes had already released the volume ${names}, so a provisioner may be deleting the disk. Check in your storage system whether the disk still exists. `,
+          zh: `【未知】Kubernetes 此前已释放 ${names}，provisioner 可能正在删除磁盘。请在存储系统中检查。`,
+        });
+      }
+      if (keptFrom !== undefined) {
+        sentences.push({
+          en: `The reclaim policy of ${names} stays Retain, because ${keptFrom} may prune the claim again. Make sure that the application is still defined in Git. `,
+          zh: `${keptFrom} 可能再次清理，因此 ${names} 保持 Retain 策略。请确认 Git 中有该应用。`,
+        });
+      }
+      // Suggest restoring the reclaim policy only for volumes whose claim was restored. Without a claim, the policy Delete would erase the
+      // volume.
+      const commands = returnCommands(
+        named.filter(({ state, claim }) => state === 'kept' && !unrestoredClaims.has(claim)),
+      );
+      if (commands.length > 0) {
+        sentences.push({
+          en: 'Afterwards, make sure that the claim is bound. Only then restore the original reclaim policy with:',
+          zh: '此后，且仅在 PVC 已绑定时，可用此命令恢复原来的回收策略：',
+        });
+      }
+      return {
+        text: inEachLanguage((language) => sentences.map((one) => one[language]).join('')),
+        commands,
+      };
+    },
+  );
 }
 
 /**
@@ -82,16 +86,16 @@ export function oldDiskSteps(
   const locate = (key: string): ObjectLocation => locateIn(key, registryPrefixes)!;
   const objectsOf = (keys: readonly string[]): string[] =>
     [...new Set(keys)].map((key) => describeLocation(locate(key)));
-  const isSet = (key: string): boolean => locate(key).kind === 'StatefulSet';
+  const isStatefulSet = (key: string): boolean => locate(key).kind === 'StatefulSet';
   return [...Map.groupBy(replacedClaims, ({ key, revision }) => `${locate(key).namespace} ${revision}`).values()].map(
-    (own) => {
-      const [namespace, { revision }] = [locate(own[0]!.key).namespace!, own[0]!];
-      const [claims, users] = [own.map(({ key }) => key), own.flatMap((one) => one.users)];
-      const fresh = own.flatMap(({ newVolume }) => newVolume ?? []);
+    (group) => {
+      const [namespace, { revision }] = [locate(group[0]!.key).namespace!, group[0]!];
+      const [claims, users] = [group.map(({ key }) => key), group.flatMap((one) => one.users)];
+      const newVolumes = group.flatMap(({ newVolume }) => newVolume ?? []);
       // Delete only the pods that use these PersistentVolumeClaims. Deleting the StatefulSet could also delete the claims of its healthy
       // replicas.
-      const pods = own.flatMap((one) =>
-        one.users.filter(isSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
+      const pods = group.flatMap((one) =>
+        one.users.filter(isStatefulSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
       );
       const remove = ['kubectl', 'delete', '-n', namespace, '--ignore-not-found'];
       const request = {
@@ -101,16 +105,18 @@ export function oldDiskSteps(
         revision,
         ...(timeline !== undefined && { timeline }),
       };
-      const [names, old] = [claims.map(objectName).join(', '), own.map(({ volume }) => volume).join(', ')];
+      const [names, oldVolumes] = [claims.map(objectName).join(', '), group.map(({ volume }) => volume).join(', ')];
       return {
         text: {
-          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${old}. To switch back to the old disk, pause every other workload or controller that uses or creates the claim, and run these commands. The commands do not delete the new disk:`,
-          zh: `${namespace} 中的 PVC ${names} 已被重新创建，【不含原数据】；原数据在 ${old} 上。若要换回，请先暂停其他使用或创建该 PVC 的程序，再执行以下命令。新磁盘也会保留：`,
+          en: `The claim ${names} in ${namespace} was recreated WITHOUT ITS DATA, which is on ${oldVolumes}. To switch back to the old disk, pause every other workload or controller that uses or creates the claim, and run these commands. The commands do not delete the new disk:`,
+          zh: `${namespace} 中的 PVC ${names} 已被重新创建，【不含原数据】；原数据在 ${oldVolumes} 上。若要换回，请先暂停其他使用或创建该 PVC 的程序，再执行以下命令。新磁盘也会保留：`,
         },
         commands: [
-          ...(fresh.length > 0 ? [['kubectl', 'patch', 'pv', ...fresh, '-p', RETAIN_PATCH]] : []),
-          ...(users.some(isSet) ? [[...remove, '--cascade=orphan', ...objectsOf(users.filter(isSet))]] : []),
-          [...remove, ...new Set(pods), ...objectsOf([...users.filter((key) => !isSet(key)), ...claims])],
+          ...(newVolumes.length > 0 ? [['kubectl', 'patch', 'pv', ...newVolumes, '-p', RETAIN_PATCH]] : []),
+          ...(users.some(isStatefulSet)
+            ? [[...remove, '--cascade=orphan', ...objectsOf(users.filter(isStatefulSet))]]
+            : []),
+          [...remove, ...new Set(pods), ...objectsOf([...users.filter((key) => !isStatefulSet(key)), ...claims])],
           undeleteCommand(request, flags),
         ],
       };

@@ -27,6 +27,7 @@ export class SavedRelations {
   async usersOf(claim: string): Promise<string[]> {
     const { moment, registryPrefixes } = this.#saved;
     for (const plural of WORKLOAD_RESOURCES) {
+      // For example, `/registry/persistentvolumeclaims/shop/data` becomes `/registry/deployments/shop/`.
       const folder = claim.replace(/(?<=\/)[^/]+\/([^/]+)\/[^/]+$/, `${plural}/$1/`);
       if (this.#readFolders.has(folder)) continue;
       this.#readFolders.add(folder);
@@ -46,12 +47,12 @@ export class SavedRelations {
 
   /** Returns the GitOps controller that manages the first of these objects, or one of their owners. */
   gitOpsOf(keys: readonly string[]): GitOpsOwner | undefined {
-    const chain = new Set(keys);
-    for (const key of chain) {
+    const keysAndOwners = new Set(keys);
+    for (const key of keysAndOwners) {
       const object = this.#objects.get(key) ?? {};
       const found = gitOpsOwnerOf(object);
       if (found !== undefined) return found;
-      for (const { uid } of factsOf(object).owners) chain.add(this.#keysByUid.get(uid) ?? key);
+      for (const { uid } of factsOf(object).owners) keysAndOwners.add(this.#keysByUid.get(uid) ?? key);
     }
     return undefined;
   }

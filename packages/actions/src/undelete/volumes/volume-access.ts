@@ -58,6 +58,7 @@ export function volumesThroughApi(api: ObjectApi): VolumeAccess {
   const onRefusal =
     <const Value>(value: Value) =>
     (error: unknown): Value => {
+      // This rethrows any error that is not a refusal by the API server.
       refusalIn(error);
       return value;
     };
