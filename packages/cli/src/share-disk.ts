@@ -7,10 +7,7 @@ const FOLDER_FLAGS = { tempDir: '--temp-dir', cacheDir: '--cache-dir' };
 
 interface DiskCall {
   options: Readonly<Record<string, unknown>>;
-  /**
-   * The command's options, wrapped in getters that record each read. A flag that is read from this object is not reported as having no
-   * effect.
-   */
+  /** The command's options, wrapped in getters that record each read. A flag that is read here is not reported as having no effect. */
   watched: Readonly<Record<string, unknown>>;
 }
 
@@ -30,10 +27,10 @@ export async function sharingDisk<Result>(
     // A user without a home directory has no cache.
   }
   if (typeof stateDir === 'string') registerSpool(join(stateDir, 'spool'));
-  const named = Object.entries(FOLDER_FLAGS).flatMap(([key, flag]) => (key in flags ? flag : []));
+  const folderFlagNames = Object.entries(FOLDER_FLAGS).flatMap(([key, flag]) => (key in flags ? flag : []));
   using _ = useTemporaryFolder({
     folder: () => watched['tempDir'] as string | undefined,
-    settings: 'tempDir' in flags ? named : ['TMPDIR', ...named],
+    settings: 'tempDir' in flags ? folderFlagNames : ['TMPDIR', ...folderFlagNames],
   });
   return await workingFor(purpose?.(options) ?? 'routine', run);
 }

@@ -28,12 +28,12 @@ interface PinOptions extends ChosenStoreOptions, IdentityOptions, PinWords {
  */
 export async function runPin(options: PinOptions, point: string): Promise<void> {
   const { clusterName: cluster, output } = options;
-  const wanted = wantedPin(options);
-  const { name, reason } = wanted;
+  const requestedPin = wantedPin(options);
+  const { name, reason } = requestedPin;
   const store = await openChosenStore(options);
   const target = await resolvePoint(point, options);
   const resolved = await resolveMoment(growingBackups(store, options), target);
-  const pinning = { ...wanted, cluster, target, plan: resolved.plan, inventory: resolved.backups.inventory };
+  const pinning = { ...requestedPin, cluster, target, plan: resolved.plan, inventory: resolved.backups.inventory };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
   if (output === 'json') {
@@ -111,13 +111,13 @@ export async function resolvePoint(
   point: string,
   options: ChosenStoreOptions & { timeline?: number },
 ): Promise<RestoreTarget> {
-  const chosen = options.timeline === undefined ? {} : { timeline: options.timeline };
+  const timelineFilter = options.timeline === undefined ? {} : { timeline: options.timeline };
   if (NAME_OF_FULL.test(point)) return { kind: 'snapshot', key: point };
   const word = await readMomentWord(point, options);
-  if (word.kind === 'time') return { kind: 'time', timeMs: word.timeMs, ...chosen };
-  if (word.kind === 'revision') return { ...chosen, ...word };
+  if (word.kind === 'time') return { kind: 'time', timeMs: word.timeMs, ...timelineFilter };
+  if (word.kind === 'revision') return { ...timelineFilter, ...word };
   if (word.kind === 'snapshot') return word;
-  if (word.kind === 'latest') return { kind: 'latest', ...chosen };
+  if (word.kind === 'latest') return { kind: 'latest', ...timelineFilter };
   throw new EtcdOpsError('USAGE', {
     message: {
       en: 'Only backups can be pinned, protected or removed, not the live cluster',

@@ -31,8 +31,8 @@ import type { ProtectOptions } from './protect-flags.ts';
 export async function runProtect(options: ProtectOptions, word: string | undefined): Promise<void> {
   using cancel = cancelOnSignal();
   const { clusterName: cluster, until: untilMs, lockMode: mode } = options;
-  const named = word ?? (options.timeline === undefined ? undefined : 'latest');
-  const point = named === undefined ? undefined : await resolvePoint(named, options);
+  const pointText = word ?? (options.timeline === undefined ? undefined : 'latest');
+  const point = pointText === undefined ? undefined : await resolvePoint(pointText, options);
   const context = {
     store: await openChosenStore(options),
     identities: await identitiesOf(options),
@@ -42,10 +42,10 @@ export async function runProtect(options: ProtectOptions, word: string | undefin
   const plan = await planProtect({ cluster, point, untilMs, mode }, context);
   sayWarnings(plan.point?.warnings ?? []);
   if (!options.plan && plan.changes.length > 0) await confirm({ what: question(plan), yes: options.yes });
-  const done = await (options.plan ? previewProtect : applyProtect)(plan, context);
-  if (options.output === 'json') emitJson(done.result);
-  else emitText([ownText(summary(done)), ...protectionLines(done.protection)].join('\n'));
-  if (done.failure !== undefined) throw done.failure;
+  const outcome = await (options.plan ? previewProtect : applyProtect)(plan, context);
+  if (options.output === 'json') emitJson(outcome.result);
+  else emitText([ownText(summary(outcome)), ...protectionLines(outcome.protection)].join('\n'));
+  if (outcome.failure !== undefined) throw outcome.failure;
 }
 
 function question({ changes }: ProtectPlan): LocalizedText {
@@ -59,14 +59,14 @@ function question({ changes }: ProtectPlan): LocalizedText {
 
 function summary({ result: { plan, point, locks, sufficient } }: Protected): LocalizedText {
   const position = point && revisionOfTimeline(point.revision, point.timeline);
-  const [count, enough] = [formatCount(locks.length), formatCount(sufficient)];
+  const [count, alreadyLocked] = [formatCount(locks.length), formatCount(sufficient)];
   const latest = locks
     .map(({ until }) => until)
     .toSorted()
     .at(-1);
   const until = latest === undefined ? undefined : formatTime(latest);
   return {
-    en: `${plan ? 'Locks to extend' : 'Locks extended'}${position ? ` for revision ${position.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${enough}.`,
-    zh: `${position ? `revision ${position.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${enough} 个。`,
+    en: `${plan ? 'Locks to extend' : 'Locks extended'}${position ? ` for revision ${position.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${alreadyLocked}.`,
+    zh: `${position ? `revision ${position.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${alreadyLocked} 个。`,
   };
 }

@@ -6,7 +6,6 @@ import { LOCATE_BACKUPS } from '../options/inherited-flags.ts';
 import { findingFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
-/** `etcd-ops unpin`: removes a pin, so that the retention policy can delete the pinned backup again. */
 export const unpinCommand = defineCommand({
   name: 'unpin',
   task: 'maintain',

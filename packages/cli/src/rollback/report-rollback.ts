@@ -49,6 +49,7 @@ export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): 
     guardLines(result, report),
     [texts.total(counts, present, leftOut.length)],
   ];
+  // The diffs show the user's data, so the command prefix is not inserted into them.
   return paragraphs(parts.map((lines) => (lines === diffs ? lines : lines.map((line) => withCommandPrefix(line)))));
 }
 
@@ -77,9 +78,7 @@ function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
   return { ...report, texts: { ...report.texts, hints } };
 }
 
-/**
- * Lists the planned changes. Each action gets its own rows, so that deletions are still shown when a long list of restored keys is cut off.
- */
+/** Lists the planned changes. Each action gets its own rows, so that deletions are still shown when a long list is cut off. */
 function changeLines(changes: readonly RollbackChange[], report: Report): string[] {
   const { nameOf, showAll, language } = report;
   const texts = ROLLBACK_TEXTS[language];
@@ -90,8 +89,8 @@ function changeLines(changes: readonly RollbackChange[], report: Report): string
       report,
     );
   }
-  const actions = new Set(changes.map(({ action }) => action)).size;
-  const rowsMax = Math.ceil(UNFOLDED_ROWS_MAX / (changes.length > UNFOLDED_ROWS_MAX ? actions : 1));
+  const actionCount = new Set(changes.map(({ action }) => action)).size;
+  const rowsMax = Math.ceil(UNFOLDED_ROWS_MAX / (changes.length > UNFOLDED_ROWS_MAX ? actionCount : 1));
   const shown = ACTIONS.flatMap((wanted) =>
     changes.filter(({ action }) => action === wanted).slice(0, showAll ? undefined : rowsMax),
   );
@@ -117,14 +116,14 @@ function diffLines(changes: readonly RollbackChange[], { fullNameOf, language, s
   const reverts = changes.filter(({ action }) => action === 'revert');
   const lines: string[] = [];
   const linesMax = changes.length > FEW_CHANGES_MAX ? DIFF_LINES_MAX : Infinity;
-  let seen = 0;
+  let revertsCovered = 0;
   for (const { key, diff } of reverts) {
     if (!showAll && lines.length >= linesMax) break;
-    seen++;
+    revertsCovered++;
     if (diff !== undefined) lines.push(fullNameOf(key), ...diff.map((line) => `  ${line}`));
   }
   if (lines.length === 0) return [];
-  const others = seen === reverts.length ? [] : [texts.moreDiffs(reverts.length - seen)];
+  const others = revertsCovered === reverts.length ? [] : [texts.moreDiffs(reverts.length - revertsCovered)];
   return [texts.diffs, ...lines, ...others];
 }
 

@@ -4,7 +4,6 @@ import { WRITE_BACK } from '../options/inherited-flags.ts';
 import { undoUses } from '../undelete/undo-uses.ts';
 import { rollbackFlags } from './rollback-flags.ts';
 
-/** `etcd-ops rollback`: returns part of the running cluster to an earlier point in time. */
 export const rollbackCommand = defineCommand({
   name: 'rollback',
   task: 'recover',

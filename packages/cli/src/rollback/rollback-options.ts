@@ -7,7 +7,7 @@ import { sharedRequestOf, unknownValue, wholeSeconds } from '../undelete/undelet
 import type { RollbackCommandOptions, ConvertedRollbackOption } from './rollback-flags.ts';
 
 /** The number of reverted keys for which a diff is computed without --show-all. */
-const DIFFS = 40;
+const DEFAULT_DIFFS_MAX = 40;
 const ALL_DIFFS = 1_000_000;
 const WAIT_SECONDS_MAX = 86_400;
 /**
@@ -38,7 +38,7 @@ export function rollbackRequestOf(options: RollbackCommandOptions, words: readon
     ...sharedRequestOf(options, words, ['release', 'lastChange', 'timeText', ...Object.keys(rollbackOptionsShape)]),
     ...requestFields(converted),
     ...resolveBareBeforeDelete(options, words),
-    diffs: options.showAll ? ALL_DIFFS : DIFFS,
+    diffs: options.showAll ? ALL_DIFFS : DEFAULT_DIFFS_MAX,
   };
   checkRollbackRequest(request);
   return request;

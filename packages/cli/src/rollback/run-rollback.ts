@@ -62,7 +62,7 @@ async function rollBack(
   const { signal } = cancel;
   const history = historyOfFlags(typed, { opened, signal });
   const { options, keys } = await settleWords(typed, words, history);
-  const request = rollbackRequestOf(await withEndOfFile(options, signal), keys);
+  const request = rollbackRequestOf(await withNewestRevisionOfFile(options, signal), keys);
   checkKubeconfigFlags(options);
   const run = { options, request, opened, signal };
   const { context, target } = await openContext(run);
@@ -79,9 +79,12 @@ async function rollBack(
 }
 
 /** If the source is a snapshot file and the user specified no point in time, selects the newest revision in the file. */
-async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSignal): Promise<RollbackCommandOptions> {
-  const isNamed = options.lastChange || options.beforeDelete !== undefined || namesMoment(momentFields(options));
-  if (isNamed || !namesFile(options)) return options;
+async function withNewestRevisionOfFile(
+  options: RollbackCommandOptions,
+  signal: AbortSignal,
+): Promise<RollbackCommandOptions> {
+  const hasPointInTime = options.lastChange || options.beforeDelete !== undefined || namesMoment(momentFields(options));
+  if (hasPointInTime || !namesFile(options)) return options;
   await using moment = await openSource(options, signal);
   return { ...options, revision: moment.facts.revision };
 }
@@ -98,6 +101,7 @@ async function askToWrite(
   const { changes, confirm: guards = [] } = result;
   let allowed = await askOtherCluster(request, result, options);
   if (canAsk(options)) {
+    // Fail before asking if the rollback would be refused even with every answer yes.
     assertAllowed({ request: { ...allowed, allowDelete: guards }, result });
     for (const guard of guards.filter((one) => request.allowDelete?.includes(one) !== true)) {
       const names = changes

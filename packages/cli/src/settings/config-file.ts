@@ -50,9 +50,9 @@ const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] }
  * @throws UsageError when the file cannot be read or is not YAML.
  */
 export async function readConfigFile(path: string, command: Reader, commands: readonly Command[]): Promise<ConfigFile> {
-  const whole = await readConfigText(path);
-  const excess = [...whole.matchAll(/^\w[\w.-]*: /gm)][TOP_KEYS_MAX];
-  const text = whole.slice(0, excess?.index);
+  const fileText = await readConfigText(path);
+  const firstExcessKey = [...fileText.matchAll(/^\w[\w.-]*: /gm)][TOP_KEYS_MAX];
+  const text = fileText.slice(0, firstExcessKey?.index);
   // `--config /dev/null` means that the user wants no configuration file, so it gets no warning.
   if (text.trim() === '' && path !== '/dev/null') {
     const warning = {
@@ -163,13 +163,18 @@ class SectionReader {
       }
       const key = isScalar(pair.key) ? String(pair.key.value) : '';
       const where = this.#whereOf(pair);
-      const child = section === undefined ? this.#commands.find((command) => command.name === key) : undefined;
-      if (child !== undefined && isMap(pair.value)) {
-        this.sections.set(child.name, this.#read(pair.value, child));
+      const sectionCommand = section === undefined ? this.#commands.find((command) => command.name === key) : undefined;
+      if (sectionCommand !== undefined && isMap(pair.value)) {
+        this.sections.set(sectionCommand.name, this.#read(pair.value, sectionCommand));
         continue;
       }
       // A section without a value is accepted. It occurs when the user has commented out all of its lines.
-      if (child !== undefined && isScalar(pair.value) && pair.value.type === 'PLAIN' && pair.value.source === '') {
+      if (
+        sectionCommand !== undefined &&
+        isScalar(pair.value) &&
+        pair.value.type === 'PLAIN' &&
+        pair.value.source === ''
+      ) {
         continue;
       }
       const claimed = section && claimant(section, key, textsOf(pair.value));
@@ -178,13 +183,13 @@ class SectionReader {
         this.problems.push(this.#unknown(key, where, section));
         continue;
       }
-      const first = linesByName.get(named.name);
+      const firstLocation = linesByName.get(named.name);
       linesByName.set(named.name, where);
-      if (first !== undefined) {
+      if (firstLocation !== undefined) {
         this.problems.push({
           message: {
-            en: `${key} is set twice, at ${first} and ${where}`,
-            zh: `${key} 设置了两次：${first} 与 ${where}`,
+            en: `${key} is set twice, at ${firstLocation} and ${where}`,
+            zh: `${key} 设置了两次：${firstLocation} 与 ${where}`,
           },
           remedy: { en: 'Remove one of the two lines.', zh: '请只保留一处。' },
         });

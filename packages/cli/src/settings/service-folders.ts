@@ -6,10 +6,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** The directories that the systemd units in deploy/systemd use. */
 export const SERVICE_FOLDERS = { settings: '/etc/etcd-ops', state: '/var/lib/etcd-ops' };
 
-/**
- * Prefixes a system path with ETCD_OPS_SYSTEM_ROOT. Setting that environment variable to an empty folder hides this host's services from
- * commands.
- */
+/** Prefixes a system path with ETCD_OPS_SYSTEM_ROOT. Setting that variable to an empty folder hides this host's services from commands. */
 export function systemPath(path: string, environment: Environment): string {
   return join(environment['ETCD_OPS_SYSTEM_ROOT'] ?? '', path);
 }
@@ -30,8 +27,8 @@ export function defaultConfigPaths({
   user: string | undefined;
   system: string;
 } {
-  const { XDG_CONFIG_HOME: named, HOME: home } = environment;
-  const folder = named !== undefined && isAbsolute(named) ? named : home && join(home, '.config');
+  const { XDG_CONFIG_HOME: configHome, HOME: home } = environment;
+  const folder = configHome !== undefined && isAbsolute(configHome) ? configHome : home && join(home, '.config');
   return {
     user: folder ? join(folder, 'etcd-ops', 'config.yaml') : undefined,
     system: join(service.settings, 'config.yaml'),

@@ -12,7 +12,7 @@ export async function runSetup(output: 'table' | 'json'): Promise<void> {
   const natsServer = await findNatsServer();
   const programs = [
     { name: 'nats-server', version: runningVersion('nats-server', natsServer), path: natsServer },
-    { name: 'etcd', ...etcd() },
+    { name: 'etcd', ...findEtcd() },
   ];
   if (output === 'json') return emitJson({ programs });
   emitText(
@@ -27,7 +27,7 @@ export async function runSetup(output: 'table' | 'json'): Promise<void> {
   );
 }
 
-function etcd(): { version: string; path: string } {
+function findEtcd(): { version: string; path: string } {
   const path = findBinary('etcd');
   if (path !== undefined) return { version: runningVersion('etcd', path), path };
   throw new EtcdOpsError('BINARY_MISSING', {

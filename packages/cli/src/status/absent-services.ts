@@ -24,6 +24,7 @@ export async function findAbsentServices(
   // A one-off backup has a NATS server too, but accepts no requests.
   if (connection !== undefined && connection.once !== true) {
     // A frozen daemon stays subscribed, so its requests time out. A daemon that starts or stops has no subscription, or no server yet.
+    // The error has a `path` if the daemon's state directory showed no running daemon, or the connection closed.
     const isClosed = isNotServed(error) || access === 'unreachable' || error.facts['path'] !== undefined;
     return { state: isClosed && (await isChanging(stateDir)) ? 'changing' : 'silent', pid: connection.daemonPid };
   }

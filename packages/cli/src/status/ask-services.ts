@@ -88,12 +88,12 @@ export function reportOf(
   const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
   const restorerReport = lines?.get(cluster.cluster);
   const { repository, store, storeOutage, destinations, mistakenFolders, undelivered } = restorerReport ?? {};
-  const open = pins === undefined && restorerReport !== undefined ? restorerReport.deletions : deletions;
+  const openAlarms = pins === undefined && restorerReport !== undefined ? restorerReport.deletions : deletions;
   const proven = repository && newestProof({ ...report, repository });
   return {
     ...report,
     ...(proven && { proven }),
-    ...(open && { deletions: open }),
+    ...(openAlarms && { deletions: openAlarms }),
     ...(repository && { repository }),
     ...(store && { store }),
     ...(undelivered && { undelivered }),
@@ -119,6 +119,7 @@ async function fetchReports(
 ): Promise<Pick<ServicesAnswer, 'lines' | 'degradedNodes' | 'lastApply'>> {
   const lines = new Map<string, ClusterReport>();
   let page: FleetAnswer | undefined;
+  // `confirm` makes the restorer read the named cluster's repository again, or with `true` those with the oldest cache entries.
   const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
   do {
     page = await askFleetPage(bus, { after: page?.next, confirm });

@@ -69,6 +69,7 @@ export function withPinsLeft(
   nowMs: number,
 ): StandingAlarms {
   const alarms = standing.alarms.map((alarm) => {
+    // An alarm without a pin has an empty `pinnedUntil`, which parses as NaN and fails the comparison.
     const { pin = '', pinnedUntil = '', ...unpinned } = alarm;
     return Date.parse(pinnedUntil) > nowMs && pins?.includes(pin) !== false ? alarm : unpinned;
   });

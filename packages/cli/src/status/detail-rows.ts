@@ -41,7 +41,7 @@ export class DetailRows {
       ...this.#lastStored(),
       ...Object.entries(last)
         .filter(([kind]) => kind !== 'full' && kind !== 'delta')
-        .map(([kind, done]): Row => [texts.last(this.#kind(kind)), this.#outcome(done)]),
+        .map(([kind, lastTask]): Row => [texts.last(this.#kind(kind)), this.#outcome(lastTask)]),
       ...Object.entries(next).map(([kind, time]): Row => [
         texts.next(this.#kind(kind)),
         texts.ahead(time, this.#nowMs),
@@ -82,11 +82,11 @@ export class DetailRows {
     const { capture: title, captured } = texts.rows;
     if (owner === undefined) return [[title, texts.notWatched]];
     const { capture } = owner;
-    const by = texts.watchedBy(owner.watcher.slice(0, 8), formatTime(owner.since));
-    if (capture === undefined) return [[title, by]];
+    const watchedBy = texts.watchedBy(owner.watcher.slice(0, 8), formatTime(owner.since));
+    if (capture === undefined) return [[title, watchedBy]];
     const isFailed = failures.some(({ of }) => of === 'capture');
     const cause = isFailed ? texts.errorBelow : oneLine(capture.waitsFor ?? texts.etcd);
-    const state: Row = [title, capture.watching ? texts.watching(by) : texts.waitsFor(cause, by)];
+    const state: Row = [title, capture.watching ? texts.watching(watchedBy) : texts.waitsFor(cause, watchedBy)];
     const { revision, timeline, watching, at } = capture;
     if (revision === undefined) return [state];
     const upToDate = watching ? texts.upToDate : texts.headUnknown;
@@ -124,15 +124,16 @@ export class DetailRows {
   #lastStored(): Row[] {
     const { repository } = this.#cluster;
     const texts = this.#texts;
-    const found = { full: repository?.newestFull, delta: repository?.newestDelta };
+    const inRepository = { full: repository?.newestFull, delta: repository?.newestDelta };
     return (['full', 'delta'] as const).map((kind): Row => {
-      const done = this.#cluster.last[kind];
-      const failed = done?.ok === false ? texts.failedBefore(this.#at(done.finishedAt)) : '';
-      const stored = found[kind] ?? (done?.ok === true ? storedBy(done) : undefined);
+      const lastTask = this.#cluster.last[kind];
+      const failed = lastTask?.ok === false ? texts.failedBefore(this.#at(lastTask.finishedAt)) : '';
+      const stored = inRepository[kind] ?? (lastTask?.ok === true ? storedBy(lastTask) : undefined);
       // If the last task failed and the repository was not read, earlier backups may exist. The row then refers to `list` instead of saying
       // that there are none.
-      const unknown = failed !== '' && repository === undefined ? texts.seeList : texts.noneYet;
-      const text = stored === undefined ? unknown : texts[kind](stored.revision, stored.bytes, this.#at(stored.time));
+      const noBackupText = failed !== '' && repository === undefined ? texts.seeList : texts.noneYet;
+      const text =
+        stored === undefined ? noBackupText : texts[kind](stored.revision, stored.bytes, this.#at(stored.time));
       return [texts.last(this.#kind(kind)), `${failed}${text}`];
     });
   }
@@ -173,8 +174,8 @@ export class DetailRows {
     return this.#texts.kinds[kind] ?? kind;
   }
 
-  #outcome(done: LastDone): string {
-    return this.#texts.outcome(done.ok, this.#at(done.finishedAt));
+  #outcome(lastTask: LastDone): string {
+    return this.#texts.outcome(lastTask.ok, this.#at(lastTask.finishedAt));
   }
 
   #at(time: string | undefined): string {

@@ -37,7 +37,8 @@ export function rememberedClusters(status: StatusAnswer | undefined): Remembered
 
 /** Returns a `nats-empty` problem for each backup store, with the flags for `fleet rebuild`, which reads one store at a time. */
 export function emptyNatsProblems(clusters: readonly Remembered[]): HealthProblem[] {
-  const all = clusters.map(({ store }) => flagWords(optionsOfStore(store), repositoryFlags));
-  const distinct = [...new Map(all.map((words) => [words.join(' '), words])).values()].slice(0, STORES_MAX);
+  const flagsPerCluster = clusters.map(({ store }) => flagWords(optionsOfStore(store), repositoryFlags));
+  const distinct = [...new Map(flagsPerCluster.map((words) => [words.join(' '), words])).values()].slice(0, STORES_MAX);
+  // If no store is known, the problem is still reported once, without flags.
   return (distinct.length === 0 ? [[]] : distinct).map((storeFlags) => ({ id: 'nats-empty', facts: { storeFlags } }));
 }

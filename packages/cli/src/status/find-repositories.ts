@@ -26,8 +26,9 @@ export async function findRepositories(
   options: RepositoryOptions & AsOfOptions,
   known: { specs: readonly Pick<ClusterSpec, 'name' | 'store'>[]; reported: readonly string[] },
 ): Promise<FoundRepositories> {
-  const named = await readRepository(options);
-  if (hasBackups(named) || named.status.repository === undefined) return { readings: [named], isImplied: false };
+  const namedRepository = await readRepository(options);
+  if (hasBackups(namedRepository) || namedRepository.status.repository === undefined)
+    return { readings: [namedRepository], isImplied: false };
   const hasClusterName = options.clusterName !== DEFAULT_CLUSTER;
   const isKnownToDaemon = [...known.reported, ...known.specs.map(({ name }) => name)].includes(options.clusterName);
   const isDefaultBucket = basename(options.bucket) === DEFAULT_BUCKET;
@@ -43,7 +44,7 @@ export async function findRepositories(
   const hasOnlyOtherClusters =
     stored.length > 0 && stored.every(({ name, store }) => store !== undefined || name !== options.clusterName);
   const others = hasOnlyOtherClusters ? severalStored(stored, options) : undefined;
-  if (hasClusterName || !hasOnlyOtherClusters) return { readings: [named], isImplied: false, others };
+  if (hasClusterName || !hasOnlyOtherClusters) return { readings: [namedRepository], isImplied: false, others };
   // The user has named no cluster, so read all clusters of the bucket.
   const readings = stored
     .slice(0, REPOSITORIES_MAX)

@@ -8,10 +8,7 @@ import { readConfigDigests } from '../daemon/config-digests.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import type { RepositoryReading } from './repository-status.ts';
 
-/**
- * Returns the problems that this host's state directory and settings show for a cluster. `ownStateDir` is the state directory in the host's
- * settings, and `lease` is unset if a past state of the bucket is read.
- */
+/** Returns a cluster's problems that this host shows. `ownStateDir` comes from the host's settings; `lease` is unset for a past state. */
 export async function findHostProblems(
   { report, backups, lease }: Pick<HealthFacts, 'report' | 'backups'> & { lease?: Lease | undefined },
   { cluster, stateDir, ownStateDir }: { cluster: string; stateDir: string; ownStateDir: string },
@@ -49,8 +46,10 @@ async function findInactiveDaemonProblems(
   const configured = await readFingerprints(localSpec);
   const inUse = backups.recipients ?? backups.chain?.recipients.at(-1) ?? [];
   const lacksRecipient = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
-  const ofFiles = await readHostFilesProblems(stateDir);
-  return lacksRecipient ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...ofFiles] : ofFiles;
+  const hostFilesProblems = await readHostFilesProblems(stateDir);
+  return lacksRecipient
+    ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...hostFilesProblems]
+    : hostFilesProblems;
 }
 
 /**

@@ -15,11 +15,11 @@ export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cer
 /**
  * Queries the etcd members directly when no daemon reports on the cluster, and compares the backups with the members. Values that cannot be
  * determined are omitted.
- * @param own The settings of this host's daemon, which is a standby or is down.
+ * @param ownSpec The settings of this host's daemon, which is a standby or is down.
  */
 export async function membersFromHere(
   reading: RepositoryReading,
-  own: ClusterSpec | undefined,
+  ownSpec: ClusterSpec | undefined,
   given: EtcdReach,
 ): Promise<Pick<HealthFacts, 'members' | 'compared'>> {
   const { cluster: name, location, backups } = reading;
@@ -27,8 +27,8 @@ export async function membersFromHere(
     members,
     compared: await compareChain(spec, members, backups),
   });
-  if (own !== undefined) {
-    return await withBackupComparison(own, (await askMembers([own], { withSilent: true })).get(name));
+  if (ownSpec !== undefined) {
+    return await withBackupComparison(ownSpec, (await askMembers([ownSpec], { withSilent: true })).get(name));
   }
   const recorded =
     location &&
@@ -36,17 +36,17 @@ export async function membersFromHere(
   if (recorded === undefined) return {};
   const { endpoints, cacert, cert, key } = { ...etcdctlOptions(given, processEnvironment()), ...given } as EtcdReach;
   const tls = { ...(cacert && { cacert }), ...(cert && { cert }), ...(key && { key }) };
-  const reach = endpoints ? { endpoints } : recorded.isOnlyLocal ? undefined : reachOfRecord(recorded, tls);
-  if (reach === undefined) return {};
-  const spec = clusterSpecSchema.parse({ version: 1, name, store: location, ...etcdSpecOf({ ...tls, ...reach }) });
+  const connection = endpoints ? { endpoints } : recorded.isOnlyLocal ? undefined : reachOfRecord(recorded, tls);
+  if (connection === undefined) return {};
+  const spec = clusterSpecSchema.parse({ version: 1, name, store: location, ...etcdSpecOf({ ...tls, ...connection }) });
   const members = (await askMembers([spec], { withSilent: true })).get(name);
   // A member that lost its disk may have restarted as a new cluster. If only some endpoints have the recorded cluster id, ask just those.
   const answers = members?.facts.endpoints.filter(({ status }) => status !== undefined) ?? [];
-  const ours = answers.filter(({ status }) => status!.clusterId.toString(16) === recorded.clusterId);
-  if (ours.length > 0 && ours.length < answers.length) {
+  const ofRecordedCluster = answers.filter(({ status }) => status!.clusterId.toString(16) === recorded.clusterId);
+  if (ofRecordedCluster.length > 0 && ofRecordedCluster.length < answers.length) {
     return await withBackupComparison(
       spec,
-      (await askMembers([{ ...spec, endpoints: ours.map(({ endpoint }) => endpoint) }])).get(name),
+      (await askMembers([{ ...spec, endpoints: ofRecordedCluster.map(({ endpoint }) => endpoint) }])).get(name),
     );
   }
   // Check that the responding members are the backed-up cluster, because the environment variables may point to the etcd of a different

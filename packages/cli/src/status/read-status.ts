@@ -96,7 +96,7 @@ export async function readStatus(
   const specs = answer?.specs ?? (isFleet ? [] : specsOfStateDir(stateDir));
   const remembered = isEmpty ? rememberedClusters(answer?.status) : [];
   const reported = answer?.status.clusters.map(({ cluster }) => cluster) ?? [];
-  const [found, members] = await Promise.all([
+  const [repositories, members] = await Promise.all([
     findRepositories(options, { specs: [...specs, ...remembered], reported }),
     askMembers(answer?.specs ?? []),
   ]);
@@ -109,7 +109,7 @@ export async function readStatus(
   const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
   const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
   const context: StatusContext = {
-    ...found,
+    ...repositories,
     hasAnswer: answer !== undefined,
     options,
     language,
@@ -121,31 +121,31 @@ export async function readStatus(
     specs,
     disk,
   };
-  if (found.others !== undefined) tell(found.others);
+  if (repositories.others !== undefined) tell(repositories.others);
   // A repository without backups is shown only if no daemon answered, and no other cluster exists that the user may have meant. Without
   // access to the daemon or fleet, the user may have meant one of its repositories.
   const showsEmptyRepositories =
-    answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
+    answer === undefined && !isFleet && (repositories.others === undefined || options.output === 'json');
   const isShown = (one: RepositoryReading): boolean =>
     hasBackups(one) ||
     (one.lease.state === 'unknown'
       ? answer === undefined && !isFleet
       : showsEmptyRepositories && absent.state !== 'forbidden');
   // --store-as-of reads a past state of the bucket, which needs no daemon. The daemon has usually been stopped in that situation.
-  const isPast = options.storeAsOf !== undefined && found.readings.some(hasBackups);
-  const leases = found.readings.map(({ lease }) => lease);
+  const isPast = options.storeAsOf !== undefined && repositories.readings.some(hasBackups);
+  const leases = repositories.readings.map(({ lease }) => lease);
   const absence = isPast ? undefined : judgeAbsence(absent, leases, { acceptsUnused });
   const clusters = await Promise.all([
     ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
-    ...found.readings.flatMap((one, index) =>
+    ...repositories.readings.flatMap((one, index) =>
       reported.includes(one.cluster) || !isShown(one)
         ? []
         : storedCluster(one, absence?.ofClusters[index] ?? [], context),
     ),
   ]);
   // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
-  const isExplained = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
-  const ofAbsence = isExplained ? [] : (absence?.problems ?? []);
+  const isDownForFullDisk = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
+  const ofAbsence = isDownForFullDisk ? [] : (absence?.problems ?? []);
   const ofServices =
     answer === undefined ? ofAbsence : judgeServices(services ?? {}, { isFleet, isChanging: answer.isChanging });
   const problems = isEmpty ? emptyNatsProblems(remembered) : ofServices;
@@ -175,24 +175,25 @@ async function storedCluster(
 ): Promise<ShownCluster> {
   const { options, language, specs, stateDir, ownStateDir } = context;
   const { cluster: name, backups } = reading;
-  const own = specs.find((spec) => spec.name === name);
-  const isPresent = options.storeAsOf === undefined;
-  const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
-  const lease = isPresent ? reading.lease : undefined;
-  const found = [
+  const ownSpec = specs.find((spec) => spec.name === name);
+  const isCurrentState = options.storeAsOf === undefined;
+  const { members, compared } =
+    isCurrentState && !context.isFleet ? await membersFromHere(reading, ownSpec, options) : {};
+  const lease = isCurrentState ? reading.lease : undefined;
+  const observedProblems = [
     ...(reading.remote?.found ?? []),
     ...(reading.replicas?.problems ?? []),
-    ...judgeDisk(own && context.disk, databaseBytes(members && describeEtcd(members))),
-    ...(await findMemberDiskProblems(own, members, context)),
+    ...judgeDisk(ownSpec && context.disk, databaseBytes(members && describeEtcd(members))),
+    ...(await findMemberDiskProblems(ownSpec, members, context)),
     ...(await findHostProblems({ backups, lease }, { cluster: name, stateDir, ownStateDir })),
   ];
   const seenAt = reading.status.repository?.writer?.seenAt;
-  const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
-  const facts = { ...reading.remote, recovery, backups, members, compared, found };
+  const recovery = isCurrentState ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
+  const facts = { ...reading.remote, recovery, backups, members, compared, found: observedProblems };
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
-  const removed = isPresent && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
+  const removed = isCurrentState && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
   const judged = [...(removed.length === 0 ? ofLease : removed), ...ofCluster];
-  const isPlaceholderName = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
+  const isPlaceholderName = name === DEFAULT_CLUSTER && ownSpec === undefined && !hasBackups(reading);
   const problems = describeProblems(
     judged,
     isPlaceholderName ? undefined : name,
@@ -232,27 +233,30 @@ async function askWhetherRemoved(reading: RepositoryReading, context: StatusCont
 
 /** Builds the status of a cluster that the daemon or fleet has reported, and adds the information from its repository. */
 async function reportedCluster(
-  given: StatusAnswer['clusters'][number],
+  clusterAnswer: StatusAnswer['clusters'][number],
   answer: ServicesAnswer,
   members: HealthFacts['members'],
   context: StatusContext,
 ): Promise<ShownCluster> {
-  const { cluster: name, deletions } = given;
-  const { store: _, ...own } = given;
-  const found = context.readings.find(({ cluster }) => cluster === name);
+  const { cluster: name, deletions } = clusterAnswer;
+  const { store: _, ...withoutStore } = clusterAnswer;
+  const listedReading = context.readings.find(({ cluster }) => cluster === name);
   // If the user did not specify the store, it is possible that only the daemon's or fleet's services have access to it. So if this host
   // cannot read the store, use the services' report instead.
   const isUsable =
-    found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.location !== undefined));
-  const reading = isUsable === true ? found : undefined;
-  const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;
-  const hostFailures = isOfHost ? await readHostFilesFailures(context.stateDir) : [];
-  const reported = { ...own, failures: [...hostFailures, ...(given.failures ?? [])] };
-  const { backups: read, pins, status: stored } = reading ?? {};
+    listedReading &&
+    (!context.isImplied || (context.isFleet ? hasBackups(listedReading) : listedReading.location !== undefined));
+  const reading = isUsable === true ? listedReading : undefined;
+  const ownsHostFiles = name === context.options.clusterName || answer.status.clusters.length === 1;
+  const hostFailures = ownsHostFiles ? await readHostFilesFailures(context.stateDir) : [];
+  const reported = { ...withoutStore, failures: [...hostFailures, ...(clusterAnswer.failures ?? [])] };
+  const { backups: readBackups, pins, status: stored } = reading ?? {};
   // Only the repository that a daemon writes to is compared with etcd. A copy, or a view with --store-as-of, is expected to lag.
   const isActiveRepository = stored?.repository?.writer !== undefined && context.options.storeAsOf === undefined;
   const backups =
-    isActiveRepository && read && !(read instanceof EtcdOpsError) ? withStoredEnd(read, given.durable) : read;
+    isActiveRepository && readBackups && !(readBackups instanceof EtcdOpsError)
+      ? withStoredEnd(readBackups, clusterAnswer.durable)
+      : readBackups;
   const spec = answer.specs.find((one) => one.name === name);
   const compared = spec && isActiveRepository ? await compareChain(spec, members, backups) : undefined;
   const nowMs = Date.now();
@@ -268,7 +272,7 @@ async function reportedCluster(
     compared,
     found: [
       ...(await findHostProblems({ report }, { cluster: name, stateDir, ownStateDir: stateDir })),
-      ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : given.owner?.capture?.etcd)),
+      ...judgeDisk(context.disk, databaseBytes(members ? describeEtcd(members) : clusterAnswer.owner?.capture?.etcd)),
       ...(await findMemberDiskProblems(spec, members, context)),
     ],
   };
@@ -276,7 +280,7 @@ async function reportedCluster(
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...retentionOf(reading, spec),
-    ...(given.destinations && { destinations: withReceipts(given.destinations, reading?.replicas) }),
+    ...(clusterAnswer.destinations && { destinations: withReceipts(clusterAnswer.destinations, reading?.replicas) }),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
     problems: describeProblems(judged, name, context.language, checkDecryptionKey(reading, context)),

@@ -59,23 +59,23 @@ export function renderFleet(causes: readonly FleetProblem[][], verdict: string, 
   const candidates = causes.slice(0, options.screen.rows);
   const paragraphs = candidates.map((cause) => causeInFull(cause, options));
   const lines = candidates.map((cause) => causeInOneLine(cause, options));
-  const layOut = (inFull: number, shown: number): string => {
-    const rest = causes.slice(shown);
+  const layOut = (fullCount: number, shownCount: number): string => {
+    const rest = causes.slice(shownCount);
     const critical = rest.filter(([first]) => first!.problem.severity === 'critical').length;
     const brief = [
-      ...lines.slice(inFull, shown),
+      ...lines.slice(fullCount, shownCount),
       ...(rest.length === 0 ? [] : [texts.moreCauses(rest.length, critical)]),
     ];
-    return [...paragraphs.slice(0, inFull), brief.join('\n'), `${verdict}\n${texts.moreOfFleet}`.trimStart()]
+    return [...paragraphs.slice(0, fullCount), brief.join('\n'), `${verdict}\n${texts.moreOfFleet}`.trimStart()]
       .filter((part) => part !== '')
       .join('\n\n');
   };
-  let [inFull, shown] = [candidates.length, candidates.length];
-  while (shown > 1 && !fitsScreen(layOut(inFull, shown), options.screen)) {
-    if (inFull > 1) inFull--;
-    else shown--;
+  let [fullCount, shownCount] = [candidates.length, candidates.length];
+  while (shownCount > 1 && !fitsScreen(layOut(fullCount, shownCount), options.screen)) {
+    if (fullCount > 1) fullCount--;
+    else shownCount--;
   }
-  return layOut(inFull, shown);
+  return layOut(fullCount, shownCount);
 }
 
 function causeInFull(cause: readonly FleetProblem[], options: FleetOptions): string {
@@ -83,16 +83,16 @@ function causeInFull(cause: readonly FleetProblem[], options: FleetOptions): str
   const texts = STATUS_TEXTS[language];
   const { cluster = texts.services, problem, group } = cause[0]!;
   const clusters = clustersOf(cause);
-  const all = describeClusters(clusters, { store: group?.store, language, lengthMax: 2 * screen.columns });
-  const title = clusters.length > 1 ? texts.forExample(all, cluster) : cluster + COLON[language];
+  const clusterNames = describeClusters(clusters, { store: group?.store, language, lengthMax: 2 * screen.columns });
+  const title = clusters.length > 1 ? texts.forExample(clusterNames, cluster) : cluster + COLON[language];
   return [...wrap(title, screen.columns), renderProblem(problem, options)].join('\n');
 }
 
 function causeInOneLine(cause: readonly FleetProblem[], { language, screen }: FleetOptions): string {
   const { cluster = STATUS_TEXTS[language].services, problem, group } = cause[0]!;
   const clusters = clustersOf(cause);
-  const all = describeClusters(clusters, { store: group?.store, language, lengthMax: screen.columns / 4 });
-  const name = clusters.length > 1 ? all : cluster;
+  const clusterNames = describeClusters(clusters, { store: group?.store, language, lengthMax: screen.columns / 4 });
+  const name = clusters.length > 1 ? clusterNames : cluster;
   const head = `${severityWord(problem.severity, language)} ${name}${COLON[language]}`;
   // If the cluster names are long, the message may use an additional row.
   const rows = Math.ceil((displayWidth(head) + SENTENCE_WIDTH_MIN) / screen.columns);

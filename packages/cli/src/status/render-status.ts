@@ -67,34 +67,35 @@ export function renderStatus(
 ): string {
   const texts = STATUS_TEXTS[options.language];
   const hint = options.verbose || clusters.every(isUnseen) ? [] : [texts.moreWithVerbose];
-  const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
-  const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
-  if (only !== undefined) {
-    const problems = problemsByUrgency([...ofServices, ...only.status.problems]);
-    const others = clusters.length === 1 ? [] : [texts.notShown(troubled.length, clusters.length - 1)];
-    return [renderCluster(only, problems, options), ...others, ...hint].join('\n\n');
+  const selected =
+    clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
+  const troubledOthers = clusters.filter((cluster) => cluster !== selected && cluster.status.problems.length > 0);
+  if (selected !== undefined) {
+    const problems = problemsByUrgency([...ofServices, ...selected.status.problems]);
+    const others = clusters.length === 1 ? [] : [texts.notShown(troubledOthers.length, clusters.length - 1)];
+    return [renderCluster(selected, problems, options), ...others, ...hint].join('\n\n');
   }
   const { screen = DEFAULT_SCREEN, named } = options;
   const wrongName = named === undefined || clusters.length === 0 ? '' : texts.notAmong(named);
   // If the services are down, the clusters' health is unknown, so no verdict is shown.
   const isUnjudged = ofServices.length > 0 && clusters.every(({ facts }) => facts.report === undefined);
-  const verdict = isUnjudged ? '' : texts.fleetVerdict(troubled.length, clusters.length);
-  const whole = joinParts([
+  const verdict = isUnjudged ? '' : texts.fleetVerdict(troubledOthers.length, clusters.length);
+  const ungrouped = joinParts([
     wrongName,
     ofServices.length === 0 ? '' : renderProblems(texts.services, ofServices, options),
     verdict,
     ...renderEach(clusters, ofServices.length > 0, options),
     ...hint,
   ]);
-  const fits = clusters.length <= FEW_CLUSTERS || fitsScreen(whole, screen);
-  if (options.verbose) return joinParts([whole, fits ? '' : verdict]);
+  const fits = clusters.length <= FEW_CLUSTERS || fitsScreen(ungrouped, screen);
+  if (options.verbose) return joinParts([ungrouped, fits ? '' : verdict]);
   const causes = groupByCause([
     ...ofServices.map((problem) => ({ problem })),
-    ...troubled.flatMap(({ status: { cluster, problems }, groups }) =>
+    ...troubledOthers.flatMap(({ status: { cluster, problems }, groups }) =>
       problems.map((problem, index) => ({ cluster, problem, group: groups?.[index] })),
     ),
   ]);
-  if (fits && causes.every((cause) => clustersOf(cause).length <= 1)) return whole;
+  if (fits && causes.every((cause) => clustersOf(cause).length <= 1)) return ungrouped;
   const { length: unconfirmed } = clusters.filter(
     (one) => one.status.problems.length === 0 && !isWell(one.status.invariants),
   );
@@ -188,11 +189,12 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
   const at = (time: string): string => texts.at(time, nowMs);
   const { repository, retention } = cluster.status;
   const { report } = cluster.facts;
-  const reported = report?.proven?.verdict === 'failed' ? undefined : report?.proven;
+  const provenInReport = report?.proven?.verdict === 'failed' ? undefined : report?.proven;
   const isUnknown = hasUnreadProofs(cluster.facts);
-  const stored = repository?.proven && { at: repository.proven.provedAt, revision: repository.proven.to };
+  const provenInStore = repository?.proven && { at: repository.proven.provedAt, revision: repository.proven.to };
   const proven =
-    stored ?? (reported?.revision === undefined ? undefined : { at: reported.at, revision: reported.revision });
+    provenInStore ??
+    (provenInReport?.revision === undefined ? undefined : { at: provenInReport.at, revision: provenInReport.revision });
   const writer = report === undefined ? repository?.writer : undefined;
   const warning = missingOf(cluster);
   // Show no warning if the daemon is only late in renewing its record in the repository, and the record has not expired. The table row
@@ -207,7 +209,7 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
       ? texts.notProvable
       : texts.notProven;
   const recoveryMs = repository?.recovery?.recoveryMs;
-  const restoreMs = repository?.restoreMs ?? reported?.recoveryMs;
+  const restoreMs = repository?.restoreMs ?? provenInReport?.recoveryMs;
   const recovery =
     recoveryMs === undefined ? restoreMs && texts.restoreTakes(restoreMs) : texts.recoveryTakes(recoveryMs);
   return {

@@ -21,9 +21,9 @@ export async function readReplicas(
   const status: ReplicaStatus = { destinations: [], problems: [] };
   for (const { name, periodMs, store: location } of specs.filter(({ replica }) => replica)) {
     const receipt = await orError(() => readReceipt(store, receiptKey(cluster, name)));
-    const tick = receipt instanceof Error ? undefined : receipt?.startedAt;
-    const copiedMs = tick === undefined ? 0 : Date.parse(tick);
-    const uncopied = timelines
+    const lastCopyStart = receipt instanceof Error ? undefined : receipt?.startedAt;
+    const copiedMs = lastCopyStart === undefined ? 0 : Date.parse(lastCopyStart);
+    const uncopiedTimesMs = timelines
       .flatMap(({ fulls, deltas }) => [
         ...fulls.map((full) => full.createdAtMs),
         ...deltas.map((delta) => delta.modifiedAtMs),
@@ -33,12 +33,19 @@ export async function readReplicas(
     status.destinations.push({
       name,
       store: describeStoreSpec(location),
-      ...(tick !== undefined && {
-        last: { version: 1, taskId: `copy-${name}-${tick}`, ok: true, tick, finishedAt: tick, summary: {} },
-        behindMs: Math.round((uncopied.at(-1) ?? copiedMs) - copiedMs),
+      ...(lastCopyStart !== undefined && {
+        last: {
+          version: 1,
+          taskId: `copy-${name}-${lastCopyStart}`,
+          ok: true,
+          tick: lastCopyStart,
+          finishedAt: lastCopyStart,
+          summary: {},
+        },
+        behindMs: Math.round((uncopiedTimesMs.at(-1) ?? copiedMs) - copiedMs),
       }),
     });
-    const [sinceMs = Infinity] = uncopied;
+    const [sinceMs = Infinity] = uncopiedTimesMs;
     if (Date.now() - sinceMs > copyLimitMs(periodMs)) {
       status.problems.push({ id: 'copy-late', since: new Date(sinceMs).toISOString(), facts: { destination: name } });
     }

@@ -148,9 +148,9 @@ export async function readRepository(
   const record = backups instanceof EtcdOpsError ? undefined : backups.record;
   // Detect whether this store is a copy of another store. A copy contains the cluster settings that were recorded in the original store,
   // but no writer record. Those settings list copy destinations, which apply only to the original store.
-  const recorded =
+  const recordedDestinations =
     typeof record === 'object' && writers.length > 0 ? parseRecordedSpec(record.spec)?.destinations : undefined;
-  const destinations = options.offsite === undefined ? recorded : [options.offsite];
+  const destinations = options.offsite === undefined ? recordedDestinations : [options.offsite];
   return {
     cluster,
     location,
@@ -181,10 +181,12 @@ function describeInventory(inventory: Inventory): Omit<RepositoryStatus, 'store'
     fulls: fulls.length,
     deltas: deltas.length,
     bytes: [...fulls, ...deltas].reduce((sum, { bytes }) => sum + bytes, 0),
-    ...(full === undefined ? {} : { newestFull: { ...object(full), revision: full.revision, ...timeOf(timeMs) } }),
+    ...(full === undefined
+      ? {}
+      : { newestFull: { ...describeObject(full), revision: full.revision, ...timeField(timeMs) } }),
     ...(delta === undefined
       ? {}
-      : { newestDelta: { ...object(delta), revision: delta.last, ...timeOf(delta.lastObservedMs) } }),
+      : { newestDelta: { ...describeObject(delta), revision: delta.last, ...timeField(delta.lastObservedMs) } }),
     gaps: gaps(inventory).length,
     incomplete: inventory.incomplete.length,
     damaged: inventory.damaged.length,
@@ -207,7 +209,7 @@ function provenOf({
 }: Proofs): Pick<RepositoryStatus, 'proven' | 'restoreMs' | 'recovery' | 'failedProofs'> {
   const failed = chains.filter(({ record }) => record.verdict === 'failed');
   return {
-    ...(proven === undefined ? {} : { proven: factsOf(proven) }),
+    ...(proven === undefined ? {} : { proven: describeProven(proven) }),
     ...(restoreMs === undefined ? {} : { restoreMs }),
     ...(recovery === undefined ? {} : { recovery }),
     failedProofs: failed.map(
@@ -218,21 +220,21 @@ function provenOf({
   };
 }
 
-function factsOf({ record, provenTo }: ProvenChain): NonNullable<RepositoryStatus['proven']> {
+function describeProven({ record, provenTo }: ProvenChain): NonNullable<RepositoryStatus['proven']> {
   const { timeline, from, provedAt } = record;
   return { timeline, from, to: provenTo, provedAt };
 }
 
 function rangeOf(range: ReturnType<typeof restorableRanges>[number]): NonNullable<RepositoryStatus['restorable']> {
   const { timeline, from, to, toTimeMs } = range;
-  const time = timeOf(toTimeMs).time;
+  const time = timeField(toTimeMs).time;
   return { timeline, from, to, ...(time === undefined ? {} : { toTime: time }) };
 }
 
-function object({ key, timeline, bytes }: { key: string; timeline: number; bytes: number }) {
+function describeObject({ key, timeline, bytes }: { key: string; timeline: number; bytes: number }) {
   return { key, timeline, bytes };
 }
 
-function timeOf(ms: number | undefined): { time?: string } {
+function timeField(ms: number | undefined): { time?: string } {
   return ms === undefined || ms === 0 ? {} : { time: new Date(ms).toISOString() };
 }

@@ -19,9 +19,9 @@ import type { StatusOptions } from './status-flags.ts';
  */
 export async function runStatus(options: StatusOptions): Promise<void> {
   const language = options.output === 'json' ? 'en' : terminalLanguage();
-  const read = await readStatus(options, { language, tell: say });
-  const { status, clusters, readings, specs, stateDir, isFleet } = read;
-  const isPrinted = options.output !== 'json' && (read.hasAnswer || read.isEmpty || clusters.length > 0);
+  const reading = await readStatus(options, { language, tell: say });
+  const { status, clusters, readings, specs, stateDir, isFleet } = reading;
+  const isPrinted = options.output !== 'json' && (reading.hasAnswer || reading.isEmpty || clusters.length > 0);
   // The JSON output lists all clusters even if the user specified one, because programs rely on that.
   if (options.output === 'json') emitJson(status);
   else if (isPrinted) {
@@ -45,5 +45,5 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     }
     for (const { en, zh } of notes) say({ en: `WARNING: ${en}`, zh: `警告：${zh}` });
   }
-  if (read.unanswered !== undefined) throw statusFailure(read, read.unanswered, { isPrinted });
+  if (reading.unanswered !== undefined) throw statusFailure(reading, reading.unanswered, { isPrinted });
 }

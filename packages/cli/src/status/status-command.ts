@@ -7,7 +7,6 @@ import { statusFlags } from './status-flags.ts';
 
 const { endpoints, cacert, cert, key } = statusFlags;
 
-/** `etcd-ops status`: shows the state of the running daemon. */
 export const statusCommand = defineCommand({
   name: 'status',
   task: 'monitor',

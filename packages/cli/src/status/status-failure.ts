@@ -6,8 +6,8 @@ import type { StatusReading } from './read-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
 
 /**
- * Returns the error with which `status` ends if no daemon or fleet has answered. It is the store's error if only the store keeps the command
- * from knowing whether a daemon is active, and otherwise BUS_UNREACHABLE.
+ * Returns the error with which `status` ends if no daemon or fleet has answered. If the store is unreadable, so that it is unknown
+ * whether a daemon is active, this is the store's error. Otherwise it is BUS_UNREACHABLE.
  * @param isPrinted Whether the problems were printed as text. An error that is among them is not repeated.
  */
 export function statusFailure(
@@ -15,31 +15,34 @@ export function statusFailure(
   { error, services }: NonNullable<StatusReading['unanswered']>,
   { isPrinted }: { isPrinted: boolean },
 ): Error {
-  const once = (shown: EtcdOpsError): Error => (isPrinted ? new ShownFailure(shown) : shown);
+  const unlessPrinted = (shown: EtcdOpsError): Error => (isPrinted ? new ShownFailure(shown) : shown);
   const ids = [status, ...status.clusters].flatMap(({ problems }) => problems.map(({ id }) => id));
-  if (isFleet) return 'failure' in services && !isEmpty ? once(error) : error;
-  if (services.state === 'forbidden' && ids.includes('services-unknown')) return once(error);
+  if (isFleet) return 'failure' in services && !isEmpty ? unlessPrinted(error) : error;
+  if (services.state === 'forbidden' && ids.includes('services-unknown')) return unlessPrinted(error);
   if (services.state === 'silent') return notAnswering(stateDir, error);
-  const lacking = readings.filter(({ lease }) => lease.state !== 'held' && lease.state !== 'unknown');
-  const unread = readings.find(({ lease }) => lease.state === 'unknown')?.backups;
-  if (unread instanceof EtcdOpsError && lacking.length === 0 && services.state !== 'exited') return once(unread);
+  const withoutActiveDaemon = readings.filter(({ lease }) => lease.state !== 'held' && lease.state !== 'unknown');
+  const storeError = readings.find(({ lease }) => lease.state === 'unknown')?.backups;
+  if (storeError instanceof EtcdOpsError && withoutActiveDaemon.length === 0 && services.state !== 'exited')
+    return unlessPrinted(storeError);
   if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon'))) {
     return notActiveYet();
   }
   if (services.state === 'standby') return notTakenOver();
   const isOfOtherHost =
-    services.state !== 'exited' && lacking.length > 0 && lacking.every(({ lease }) => 'host' in lease);
-  if (isOfOtherHost) return noActiveDaemon(status.clusters, lacking);
+    services.state !== 'exited' &&
+    withoutActiveDaemon.length > 0 &&
+    withoutActiveDaemon.every(({ lease }) => 'host' in lease);
+  if (isOfOtherHost) return noActiveDaemon(status.clusters, withoutActiveDaemon);
   // The error has a `path` only if it says that no daemon is running in the state directory.
   if (error.facts['path'] !== undefined && readings.some(hasBackups)) {
-    const ofHost = options.stateDir ?? options.daemonStateDir;
-    if (ofHost !== undefined || status.clusters.length === 1) return stoppedDaemon(status.clusters, ofHost);
+    const hostStateDir = options.stateDir ?? options.daemonStateDir;
+    if (hostStateDir !== undefined || status.clusters.length === 1) return stoppedDaemon(status.clusters, hostStateDir);
   }
   // The default state directory is relevant only if the selected cluster has backups.
-  const isMeant =
+  const isStateDirRelevant =
     options.stateDir !== undefined || status.clusters.some(({ cluster }) => cluster === options.clusterName);
-  if (isMeant && services.state !== 'forbidden') return error;
-  const shown = lacking
+  if (isStateDirRelevant && services.state !== 'forbidden') return error;
+  const shown = withoutActiveDaemon
     .map(({ cluster }) => cluster)
     .filter((name) => status.clusters.some(({ cluster }) => cluster === name));
   return noDaemon(shown);
@@ -55,9 +58,14 @@ function notActiveYet(): EtcdOpsError {
 }
 
 /** Returns the error for leases that have lapsed. This machine may be a workstation, so it does not advise starting a daemon here. */
-function noActiveDaemon(clusters: readonly ClusterStatus[], lacking: readonly RepositoryReading[]): EtcdOpsError {
-  const names = lacking.map(({ cluster }) => cluster).join(', ');
-  const hosts = [...new Set(lacking.flatMap(({ lease }) => ('host' in lease ? lease.host : [])))].join(', ');
+function noActiveDaemon(
+  clusters: readonly ClusterStatus[],
+  withoutActiveDaemon: readonly RepositoryReading[],
+): EtcdOpsError {
+  const names = withoutActiveDaemon.map(({ cluster }) => cluster).join(', ');
+  const hosts = [...new Set(withoutActiveDaemon.flatMap(({ lease }) => ('host' in lease ? lease.host : [])))].join(
+    ', ',
+  );
   const first = firstStep(clusters);
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: { en: `No daemon is backing up ${names}`, zh: `没有守护进程在备份 ${names}` },

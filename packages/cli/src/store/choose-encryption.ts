@@ -26,17 +26,18 @@ export async function chooseEncryption(
 ): Promise<ClusterSpec['encryption']> {
   const { clusterName: cluster, stateDir = stateDirectory(options) } = options;
   const { recipients: listed = [], recipientsFile } = stored?.encryption ?? {};
+  // A state directory inside the store is ignored, because anyone who can write to the store could forge it.
   const specs = isInStore(stateDir, storeSpec(options)) ? [] : specsOfStateDir(stateDir);
-  const local = recipientsSpecOf(options) ?? specs.find(({ name }) => name === cluster)?.encryption;
-  const ofLocal = local && (await readRecipients(local).catch(() => undefined));
-  if (ofLocal !== undefined || recipientsSpecOf(options) !== undefined) {
-    if (ofLocal !== undefined) await requireCurrentKeys(store, ofLocal.texts, options);
-    for (const warning of ignoredRecipients(listed, ofLocal?.texts ?? listed)) say(warning);
-    return local;
+  const localEncryption = recipientsSpecOf(options) ?? specs.find(({ name }) => name === cluster)?.encryption;
+  const localRecipients = localEncryption && (await readRecipients(localEncryption).catch(() => undefined));
+  if (localRecipients !== undefined || recipientsSpecOf(options) !== undefined) {
+    if (localRecipients !== undefined) await requireCurrentKeys(store, localRecipients.texts, options);
+    for (const warning of ignoredRecipients(listed, localRecipients?.texts ?? listed)) say(warning);
+    return localEncryption;
   }
   // A read error is ignored, because the daemon's file of recipients may be on another host.
-  const ofFile = await readRecipients({ recipientsFile }).catch(() => undefined);
-  const recorded = [...listed, ...(ofFile?.texts ?? [])];
+  const fileRecipients = await readRecipients({ recipientsFile }).catch(() => undefined);
+  const recorded = [...listed, ...(fileRecipients?.texts ?? [])];
   const key = await identitiesOf(options);
   const recipients =
     key === undefined

@@ -35,11 +35,12 @@ export async function openChosenStore(options: ChosenStoreOptions): Promise<Open
  */
 export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<StoreSpec> {
   const { clusterName: cluster, destination: name, offsite } = options;
-  const first = storeSpec(options);
-  if (name === undefined) return first;
+  const primary = storeSpec(options);
+  if (name === undefined) return primary;
   if (name === offsite?.name) return offsite.store;
-  const disputed = /^displaced-(\d+)$/.exec(name)?.[1];
-  if (offsite !== undefined && disputed !== undefined) return displacedStore(first, cluster, Number(disputed));
+  const displacedTimeline = /^displaced-(\d+)$/.exec(name)?.[1];
+  if (offsite !== undefined && displacedTimeline !== undefined)
+    return displacedStore(primary, cluster, Number(displacedTimeline));
   if (offsite !== undefined) {
     throw notInSettings(name, { en: `Use --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
   }
@@ -50,15 +51,15 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   ]);
   // --store-as-of also applies to the recorded configuration, which may have been deleted or forged since that time. If the primary store
   // keeps no object versions, its current state is read.
-  await using store = await openGivenStore(first, options).catch(async (error: unknown) => {
+  await using store = await openGivenStore(primary, options).catch(async (error: unknown) => {
     if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;
-    return await openGivenStore(first);
+    return await openGivenStore(primary);
   });
   const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
     throw withDestinationRemedy(error, name);
   });
-  if (disputed !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
-    return displacedStore(first, cluster, Number(disputed));
+  if (displacedTimeline !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
+    return displacedStore(primary, cluster, Number(displacedTimeline));
   }
   if (stored?.spec === undefined) {
     const { problem = `it contains no repository of ${cluster}` } = stored ?? {};
@@ -82,11 +83,11 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   const { file, directory } = (chosen.provider === 'Local' ? undefined : chosen.credentials) ?? {};
   // Refuse credential files that are inside the store. Credentials can refer to other files and servers. An attacker who can forge the
   // cluster's record in the store must therefore not be able to supply the credentials too.
-  const planted = [file, directory].find((path) => path !== undefined && isInStore(path, first));
-  if (planted === undefined) return chosen;
+  const pathInStore = [file, directory].find((path) => path !== undefined && isInStore(path, primary));
+  if (pathInStore === undefined) return chosen;
   const message = {
-    en: `The record of the destination ${name} names credentials inside the store, which cannot be trusted: ${planted}`,
-    zh: `复制目标 ${name} 的记录指向存储内部的凭证：${planted}`,
+    en: `The record of the destination ${name} names credentials inside the store, which cannot be trusted: ${pathInStore}`,
+    zh: `复制目标 ${name} 的记录指向存储内部的凭证：${pathInStore}`,
   };
   throw new EtcdOpsError('CONFIG_INVALID', { message, remedy: NAME_DIRECTLY_REMEDY });
 }

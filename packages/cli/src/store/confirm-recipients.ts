@@ -43,16 +43,16 @@ export async function confirmRecipients(
   const ofFingerprint = recipientsFingerprint(cluster, recorded) === fingerprint?.toLowerCase() ? recorded : [];
   if (key === undefined) return { recipients: [...new Set([...ofFingerprint, ...named])] };
 
-  const own = key.only(key.confirmed).recipients;
-  const hasOwn = (list: readonly string[]): boolean => list.some((one) => own.includes(one));
-  const derived = await Promise.all(own.map((one) => deriveDaemonKey(key.only([one]), cluster)));
+  const ownRecipients = key.only(key.confirmed).recipients;
+  const hasOwnRecipient = (list: readonly string[]): boolean => list.some((one) => ownRecipients.includes(one));
+  const derived = await Promise.all(ownRecipients.map((one) => deriveDaemonKey(key.only([one]), cluster)));
   const trusted = [
     ...key.confirmed,
     ...named,
     ...derived.flatMap(({ recipients }) => recipients),
     // The recipients that match the fingerprint are trusted only if they include the user's key. Otherwise a fingerprint from before a key
     // rotation would bring back the old keys.
-    ...(hasOwn(ofFingerprint) ? ofFingerprint : []),
+    ...(hasOwnRecipient(ofFingerprint) ? ofFingerprint : []),
   ];
   const record = await readClusterRecord(store, cluster).catch((error: unknown) => {
     if (isDamagedRecord(error)) return undefined;
@@ -60,13 +60,18 @@ export async function confirmRecipients(
   });
   const secrets = await openHostSecrets(record, { cluster, key, trusted });
   const authentic = secrets?.isAuthentic === true ? secrets.recipients : [];
-  const known = hasOwn(authentic) ? authentic : key.confirmed;
-  const kept = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
+  const verifiedBefore = hasOwnRecipient(authentic) ? authentic : key.confirmed;
+  const confirmedInRecord = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
   // The list of recipients in the store may omit a previously verified recipient, for example after the daemon's settings were edited. The
   // shorter list is accepted, unless it omits the user's key or contains only the user's key. In those two cases, the previously verified
   // recipients are added back.
-  const isEnough = hasOwn(kept) && (kept.length > 1 || known.every((one) => own.includes(one)));
-  return { recipients: [...new Set([...kept, ...(isEnough ? [] : known), ...named])], secrets };
+  const acceptsShorterList =
+    hasOwnRecipient(confirmedInRecord) &&
+    (confirmedInRecord.length > 1 || verifiedBefore.every((one) => ownRecipients.includes(one)));
+  return {
+    recipients: [...new Set([...confirmedInRecord, ...(acceptsShorterList ? [] : verifiedBefore), ...named])],
+    secrets,
+  };
 }
 
 /**

@@ -14,10 +14,7 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
   });
 }
 
-/**
- * Removes file paths from a cluster's configuration if the files do not exist on this host. The user's environment variables then apply
- * instead.
- */
+/** Removes the paths of files that do not exist on this host from a cluster's spec. The user's environment variables then apply. */
 export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec {
   const store = withoutMissingCredentials(spec.store);
   if (tls === undefined || allExist(tls.caFile, tls.certFile, tls.keyFile)) {

@@ -22,14 +22,14 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   const { offsiteBucket, offsiteKeep: keepMs = parseDuration(OFFSITE_KEEP_DEFAULT) } = options;
   const location = offsiteBucket === undefined ? undefined : offsiteLocation(offsiteBucket);
   if (location === undefined) return undefined;
-  const remote = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
-  if (location.provider === 'Local' && (remote ?? location.mistakenFor) !== undefined) {
+  const serverOption = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
+  if (location.provider === 'Local' && (serverOption ?? location.mistakenFor) !== undefined) {
     throw invalid({
       en: `--offsite-bucket ${offsiteBucket} is a local directory, but you seem to mean a remote bucket. For a bucket, write s3://name. For a directory on a mounted share, remove the --offsite flags that describe a server`,
       zh: `--offsite-bucket ${offsiteBucket} 是本机目录，而本意似乎是服务器。请写 s3://名称，或写已挂载共享的路径并去掉服务器的参数`,
     });
   }
-  const own = Object.entries({
+  const offsiteEntries = Object.entries({
     storeEndpoint: options.offsiteEndpoint ?? location.endpoint,
     storeAccount: location.account,
     storeRegion: options.offsiteRegion,
@@ -44,7 +44,7 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   const inherited = Object.entries(sharesConnection(options, location) ? options : {}).filter(([key]) =>
     CONNECTION_KEY.test(key),
   );
-  const store = storeSpec(Object.fromEntries([...inherited, ...own]) as RepositoryOptions, 'offsite-');
+  const store = storeSpec(Object.fromEntries([...inherited, ...offsiteEntries]) as RepositoryOptions, 'offsite-');
   const retention = { keepWithinMs: keepMs, pointInTimeWindowMs: keepMs };
   const parsed = clusterSpecSchema.shape.destinations.safeParse([{ name: OFFSITE, store, retention, replica: true }]);
   if (parsed.success && keepMs > 0) return parsed.data[0];

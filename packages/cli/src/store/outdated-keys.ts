@@ -39,12 +39,13 @@ interface MachineKeys {
   decryptable: readonly string[];
   /** The keys that `init` has confirmed. Any other key in `used` was added to the configuration file by hand. */
   confirmed: readonly string[];
+  /** The daemon's encryption keys, from the secrets in `cluster.json`. */
   ofDaemons: readonly string[];
 }
 
 /** Returns whether the machine's keys are older than the `current` recipients of the cluster. It has no side effects. */
 export function areOutdated(
-  { used, decryptable, confirmed, ofDaemons }: MachineKeys,
+  { used, decryptable, confirmed, ofDaemons: daemonKeys }: MachineKeys,
   current: readonly string[],
 ): boolean {
   const omitted = current.filter((one) => !used.includes(one));
@@ -53,7 +54,7 @@ export function areOutdated(
   if (omitted.length === 0 || omitted.some((one) => decryptable.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
   const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !decryptable.includes(one));
-  return isRecoveryKeyRetired || retired.length === used.length || used.every((one) => ofDaemons.includes(one));
+  return isRecoveryKeyRetired || retired.length === used.length || used.every((one) => daemonKeys.includes(one));
 }
 
 /**

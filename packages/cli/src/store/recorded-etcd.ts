@@ -27,15 +27,15 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
   if (spec === undefined) return undefined;
   const recorded = await readRecordedCluster(store, name);
   const scheme = spec.tls === undefined ? 'http' : 'https';
-  const own = spec.endpoints.map((one) => (one.includes('://') ? one : `${scheme}://${one}`));
+  const daemonEndpoints = spec.endpoints.map((one) => (one.includes('://') ? one : `${scheme}://${one}`));
   const ofMembers = (recorded?.members ?? [])
     .filter(({ isLearner }) => !isLearner)
     .flatMap(({ clientUrls, peerUrls }) =>
-      clientUrls.length > 0 ? clientUrls : peerUrls.flatMap((peerUrl) => guessClientUrl(peerUrl, own[0]!)),
+      clientUrls.length > 0 ? clientUrls : peerUrls.flatMap((peerUrl) => guessClientUrl(peerUrl, daemonEndpoints[0]!)),
     );
   // Skip etcd's default client URL, localhost:2379, because many members advertise it without listening there.
   const usable = ofMembers.filter((one) => !/\/\/(?:localhost:2379|0\.0\.0\.0)/.test(one));
-  const endpoints = [...new Map([...usable, ...own].map((one) => [addressOf(one), one])).values()];
+  const endpoints = [...new Map([...usable, ...daemonEndpoints].map((one) => [addressOf(one), one])).values()];
   const isOnlyLocal = endpoints.map(addressOf).every(isLoopback) && (recorded?.localEndpoints.length ?? 0) === 0;
   return { spec, clusterId: recorded?.clusterId.toString(16), endpoints, isOnlyLocal };
 }
@@ -45,10 +45,10 @@ export async function readRecordedEtcd(store: ObjectStore, name: string): Promis
  * host with the port of `endpoint`, because all members usually serve clients on the same port.
  */
 function guessClientUrl(peerUrl: string, endpoint: string): string[] {
-  const [peer, own] = [URL.parse(peerUrl), URL.parse(endpoint)];
-  return peer === null || own === null || isLoopback(addressOf(peerUrl))
+  const [peer, client] = [URL.parse(peerUrl), URL.parse(endpoint)];
+  return peer === null || client === null || isLoopback(addressOf(peerUrl))
     ? []
-    : [`${own.protocol}//${peer.hostname}:${own.port}`];
+    : [`${client.protocol}//${peer.hostname}:${client.port}`];
 }
 
 export function sharesAddress(left: readonly string[], right: readonly string[]): boolean {

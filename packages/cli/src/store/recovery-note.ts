@@ -44,10 +44,10 @@ export async function findRecovery(repository: RepositoryOptions, seenAt = ''): 
 }
 
 function notePath(repository: RepositoryOptions): string {
-  const states = processEnvironment()['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
-  const store = createHash('sha256')
+  const stateHome = processEnvironment()['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
+  const storeHash = createHash('sha256')
     .update(describeStore({ ...repository }))
     .digest('hex')
     .slice(0, 16);
-  return join(states, 'etcd-ops', 'recoveries', `${repository.clusterName}-${store}.json`);
+  return join(stateHome, 'etcd-ops', 'recoveries', `${repository.clusterName}-${storeHash}.json`);
 }

@@ -2,9 +2,7 @@ import type { StoreMeter, StoreOperation, StoreOutcome } from '@etcd-ops/core';
 import { ProgressLine, type ProgressMode, type ProgressOutput } from '../output/progress-line.ts';
 
 const SILENCE_MS_MAX = 2_000;
-/**
- * After a pause this long between requests, the progress count starts again from zero. Such pauses occur in a web console that stays open.
- */
+/** After a pause this long between requests, the count restarts from zero. Such pauses occur in a web console that stays open. */
 const PAUSE_MS = 1_000;
 
 /**
@@ -15,7 +13,7 @@ export class StoreProgress implements StoreMeter {
   readonly #newLine: () => ProgressLine;
   readonly #now: () => number;
   #work: { line: ProgressLine; beganMs: number; bytes: number } | undefined;
-  #running = 0;
+  #requestsInFlight = 0;
   #endedMs = -Infinity;
 
   constructor(output: ProgressOutput, mode: ProgressMode, now: () => number = () => performance.now()) {
@@ -24,7 +22,8 @@ export class StoreProgress implements StoreMeter {
   }
 
   began(): void {
-    if (this.#running++ > 0 || this.#now() - this.#endedMs <= PAUSE_MS) return this.received(0);
+    // A request that continues the current work adds no bytes, but refreshes the display.
+    if (this.#requestsInFlight++ > 0 || this.#now() - this.#endedMs <= PAUSE_MS) return this.received(0);
     this.#work = { line: this.#newLine(), beganMs: this.#now(), bytes: 0 };
     this.#work.line.begin('store');
   }
@@ -38,7 +37,7 @@ export class StoreProgress implements StoreMeter {
 
   operated(operation: StoreOperation, outcome: StoreOutcome, { bytes }: { bytes: number }): void {
     if (operation === 'get' && outcome === 'ok') this.received(bytes);
-    if (--this.#running > 0) return;
+    if (--this.#requestsInFlight > 0) return;
     this.#endedMs = this.#now();
     // Clear the line, because the command may print its result at any time from now on.
     if (this.#work!.line.isLatest) this.#work!.line.clear();

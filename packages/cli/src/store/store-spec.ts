@@ -48,8 +48,8 @@ export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['
   if (parsed.success) return resolveStorePaths(parsed.data, '.');
   const issue = parsed.error.issues[0]!;
   const setting = String(issue.path[0]);
-  const own = Object.entries(providerOf(storageProvider).flags).find(([, one]) => one.setting === setting);
-  const field = own?.[0] ?? FLAG_OF_FIELD[setting];
+  const providerFlag = Object.entries(providerOf(storageProvider).flags).find(([, one]) => one.setting === setting);
+  const field = providerFlag?.[0] ?? FLAG_OF_FIELD[setting];
   const flag = field && spell(flagPrefix, field);
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {

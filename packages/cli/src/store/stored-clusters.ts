@@ -25,9 +25,7 @@ export interface StoreHost {
  */
 const FOLDERS_MAX = 32;
 const NAMES_SHOWN_MAX = 32;
-/**
- * Matches subfolders that identify a backup repository: `t00000001` and so on for etcd-ops, and `Backup-<date>` or `v2` for other tools.
- */
+/** Matches subfolders that identify a repository: `t00000001` and so on for etcd-ops, and `Backup-<date>` or `v2` for other tools. */
 const REPOSITORY_SUBFOLDER = /^(?:t\d{8}|Backup-\d+|v2)$/;
 
 /**

@@ -57,21 +57,22 @@ export interface OpenedFleet {
  * @throws EtcdOpsError BUS_UNREACHABLE when a fleet or daemon was specified and does not answer.
  */
 export async function openFleet(options: FleetOptions, opened: AsyncDisposableStack): Promise<OpenedFleet | undefined> {
-  const asked = requestOptions(options);
-  const named = natsAccess(asked);
-  const stateDir = named === undefined && !bypassesDaemon({ ...options }) ? await daemonDirectory(options) : undefined;
+  const natsOptions = requestOptions(options);
+  const fleetAccess = natsAccess(natsOptions);
+  const stateDir =
+    fleetAccess === undefined && !bypassesDaemon({ ...options }) ? await daemonDirectory(options) : undefined;
   // A daemon that the user specified must respond. If there is no daemon in the default location, the console shows only the backups.
   const isExpected =
     options.stateDir !== undefined || (stateDir !== undefined && (await readConnectionFile(stateDir)) !== undefined);
-  if (named === undefined && !isExpected) return undefined;
+  if (fleetAccess === undefined && !isExpected) return undefined;
   // This call throws an error that explains why the daemon cannot be reached.
-  if (named === undefined) await localDaemon(stateDir!);
-  const role = inboxRole(asked, 'gateway');
+  if (fleetAccess === undefined) await localDaemon(stateDir!);
+  const role = inboxRole(natsOptions, 'gateway');
   const prefix = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
   const name = 'etcd-ops ui';
-  const bus = await (named === undefined
+  const bus = await (fleetAccess === undefined
     ? connectToDaemon(stateDir!, name)
-    : connectBus({ ...named, name, ...prefix }));
+    : connectBus({ ...fleetAccess, name, ...prefix }));
   opened.defer(async () => await bus.close());
   const lines = new FleetLines(bus, stateDir);
   // The clusters are read once before the console starts, so that a fleet that does not respond is reported in the terminal.
@@ -80,12 +81,12 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
     options.writeClusters,
     clusters.map(({ cluster }) => cluster),
   );
-  const location = named === undefined ? stateDir! : [named.url].flat().map(withoutCredentials).join(', ');
-  const flags = named === undefined ? daemonFlags(options, stateDir!) : connectionFlags('fleet', options);
+  const location = fleetAccess === undefined ? stateDir! : [fleetAccess.url].flat().map(withoutCredentials).join(', ');
+  const flags = fleetAccess === undefined ? daemonFlags(options, stateDir!) : connectionFlags('fleet', options);
   const nearby = stateDir === undefined ? undefined : opened.use(clustersOfDaemon(options, { bus, stateDir }));
   const reads = new RemoteReads({ bus, lines, location, flags, nearby });
-  const nats = named === undefined ? undefined : natsReachOf(options);
-  return { reads, fleet: { bus, lines, flags, nats, nearby }, location, isDaemon: named === undefined };
+  const nats = fleetAccess === undefined ? undefined : natsReachOf(options);
+  return { reads, fleet: { bus, lines, flags, nats, nearby }, location, isDaemon: fleetAccess === undefined };
 }
 
 function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; stateDir: string }): DaemonClusters {
@@ -93,6 +94,7 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   // With --cluster-name, --allow-writes applies only to the named cluster. With --endpoints, --allow-writes applies to none of the daemon's
   // clusters.
   const isNamed = clusterName !== repositoryFlags.clusterName.defaultValue;
+  // An empty list allows writes to no cluster, and undefined allows writes to all.
   const allowed = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
   const writeClusters = options.writeClusters ?? allowed;
   const daemon = registeredDaemons(processEnvironment()).find((one) => one.stateDir === resolve(stateDir));

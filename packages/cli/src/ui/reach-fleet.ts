@@ -46,9 +46,7 @@ export async function reachFleet(
   return { name, live: live! };
 }
 
-/**
- * Returns the cluster of --cluster-name, or the only cluster if that flag is not given. The flags contain credentials for one cluster only.
- */
+/** Returns the cluster of --cluster-name, or else the only cluster if that flag is not given. The flags' credentials fit one cluster. */
 export function meantCluster(names: readonly string[], clusterName: string): string | undefined {
   if (names.includes(clusterName)) return clusterName;
   return clusterName === repositoryFlags.clusterName.defaultValue && names.length === 1 ? names[0] : undefined;

@@ -51,7 +51,7 @@ export function verdictReader(options: VerdictOptions): ReadVerdict | undefined 
 
 function sharedReader(options: VerdictOptions, language: Language): () => Promise<Reading> {
   let last: Reading | undefined;
-  let next: Promise<Reading> | undefined;
+  let pendingReading: Promise<Reading> | undefined;
   const readAnew = async (): Promise<Reading> => {
     const asOf = new Date().toISOString();
     const read = await readStatus(statusOptions(options), { language, tell: () => undefined, acceptsUnused: true });
@@ -61,8 +61,10 @@ function sharedReader(options: VerdictOptions, language: Language): () => Promis
     const previous = last;
     const ageMs = monotonicMs() - (previous?.endedMs ?? -Infinity);
     if (previous !== undefined && ageMs < FRESH_MS) return previous;
-    next ??= readAnew().finally(() => (next = undefined));
-    return await (previous === undefined || ageMs > USABLE_MS ? next : Promise.race([next, delay(WAIT_MS, previous)]));
+    pendingReading ??= readAnew().finally(() => (pendingReading = undefined));
+    return await (previous === undefined || ageMs > USABLE_MS
+      ? pendingReading
+      : Promise.race([pendingReading, delay(WAIT_MS, previous)]));
   };
 }
 

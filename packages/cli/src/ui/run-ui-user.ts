@@ -27,15 +27,15 @@ export type UiUserAction = 'add' | 'role' | 'password' | 'remove' | 'list';
 export async function runUiUser(
   options: UiUserOptions,
   action: UiUserAction,
-  written: string | undefined,
+  typedName: string | undefined,
 ): Promise<void> {
   await using opened = new AsyncDisposableStack();
   const users = await openUsers(options, opened);
   if (action === 'list') return emitText(renderUsers(await users.list()));
-  const name = parseUserName(written, action);
-  const known = await users.find(name);
+  const name = parseUserName(typedName, action);
+  const existingUser = await users.find(name);
   if (action === 'add') {
-    if (known !== undefined) {
+    if (existingUser !== undefined) {
       throw usage(
         { en: `The user ${name} already exists`, zh: `用户 ${name} 已存在` },
         {
@@ -47,13 +47,13 @@ export async function runUiUser(
     await users.save(name, { ...(await newPassword(name)), grants: [grantOf(options)] });
     return emitText(ownText({ en: `${name} can now sign in.`, zh: `${name} 已可以登录。` }));
   }
-  if (known === undefined) {
+  if (existingUser === undefined) {
     throw usage(
       { en: `There is no user ${name}`, zh: `没有用户 ${name}` },
       { en: '`etcd-ops ui-user list` shows all users.', zh: '`etcd-ops ui-user list` 可列出所有用户。' },
     );
   }
-  await change(users, action, { name, known, options });
+  await change(users, action, { name, known: existingUser, options });
 }
 
 async function openUsers(options: UiUserOptions, opened: AsyncDisposableStack): Promise<Users> {
@@ -73,14 +73,14 @@ async function openUsers(options: UiUserOptions, opened: AsyncDisposableStack): 
 async function change(
   users: Users,
   action: 'role' | 'password' | 'remove',
-  { name, known, options }: { name: string; known: User; options: UiUserOptions },
+  { name, known: existingUser, options }: { name: string; known: User; options: UiUserOptions },
 ): Promise<void> {
   if (action === 'remove') {
     await users.remove(name);
     return emitText(ownText({ en: `${name} can no longer sign in.`, zh: `${name} 已不能再登录。` }));
   }
   await users.save(name, {
-    ...known,
+    ...existingUser,
     ...(action === 'role' ? { grants: [grantOf(options)] } : await newPassword(name)),
   });
   emitText(
@@ -90,8 +90,8 @@ async function change(
   );
 }
 
-function parseUserName(written: string | undefined, action: UiUserAction): string {
-  const { data, error } = userNameSchema.safeParse(written ?? '');
+function parseUserName(typedName: string | undefined, action: UiUserAction): string {
+  const { data, error } = userNameSchema.safeParse(typedName ?? '');
   if (error === undefined) return data;
   throw usage(
     { en: `etcd-ops ui-user ${action} needs the name of a user`, zh: `etcd-ops ui-user ${action} 需要用户名` },

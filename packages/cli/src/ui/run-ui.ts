@@ -31,7 +31,7 @@ import { findSavedFlags } from './saved-flags.ts';
 import type { UiOptions } from './ui-flags.ts';
 import { flushCaptured } from '../store/flush-captured.ts';
 
-const HOW: LocalizedText = {
+const LINK_INSTRUCTIONS: LocalizedText = {
   en: 'Open this link in a browser on this machine. The link works once. Press Enter for a new link, or Ctrl+C to stop.',
   zh: '请在本机浏览器中打开此链接。链接仅可使用一次：按回车键输出新链接，按 Ctrl+C 结束。',
 };
@@ -69,7 +69,7 @@ export async function runUi(options: UiOptions): Promise<void> {
   const printLink = (): void => void process.stdout.write(`  ${link()}\n\n`);
   process.stdout.write(`${served.location}\n\n`);
   printLink();
-  if (!hasUsers) process.stderr.write(`${localize(HOW, terminalLanguage())}\n`);
+  if (!hasUsers) process.stderr.write(`${localize(LINK_INSTRUCTIONS, terminalLanguage())}\n`);
   await untilEnd({ signal, onEnter: hasUsers ? () => undefined : printLink });
 }
 
@@ -132,7 +132,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
   const { clusterName: name } = options;
   // The store stays open while the console is served. The console shows progress in the browser, so none is printed in the terminal.
   const quiet = { ...options, progress: 'none' } as const;
-  // The listing is cached, so that the console's pages can update it instead of listing the store again.
+  // List the store afresh (maximum age 0) and cache the listing, so that the console's pages need only update it.
   const layout = await readLayout(quiet, signal, async (store) =>
     readInventory(await listingCacheOf(store, name).view({ others: 0 }, signal), name, { signal }),
   );

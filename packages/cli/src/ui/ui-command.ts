@@ -6,7 +6,6 @@ import type { SavedOptions } from '../options/saved-options.ts';
 import { bypassesDaemon } from './bypasses-daemon.ts';
 import { uiFlags } from './ui-flags.ts';
 
-/** `etcd-ops ui`: shows a repository, a file or a running cluster in the browser. */
 export const uiCommand = defineCommand({
   name: 'ui',
   task: 'look',

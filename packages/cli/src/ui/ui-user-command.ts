@@ -2,7 +2,6 @@ import { isOn, when } from '../options/common-uses.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { uiUserFlags } from './ui-user-flags.ts';
 
-/** `etcd-ops ui-user add|role|password|remove|list`: manages who may sign in to the console with a password. */
 export const uiUserCommand = defineCommand({
   name: 'ui-user',
   task: 'fleet',

@@ -74,7 +74,10 @@ export async function emitManifests(saved: readonly DecodedKey[], options: { gen
     const namespacePart = object?.namespace === undefined ? '' : `${object.namespace} `;
     return `  ${oneLine(namespacePart + name + (detail === undefined ? '' : ` (${detail})`))}\n`;
   };
-  const tell = <Reason extends string>(notes: ManifestNote<Reason>[], texts: Record<Reason, LocalizedText>): void => {
+  const printNotes = <Reason extends string>(
+    notes: ManifestNote<Reason>[],
+    texts: Record<Reason, LocalizedText>,
+  ): void => {
     for (const [reason, group] of Map.groupBy(notes, (note) => note.reason)) {
       writeStderr(`etcd-ops: ${texts[reason][language]}${COLON[language]}\n${group.map(lineOf).join('')}`);
     }
@@ -83,11 +86,11 @@ export async function emitManifests(saved: readonly DecodedKey[], options: { gen
   // Omitted events are only counted, because listing them would hide the other objects.
   const events = omitted.filter(({ object, reason }) => object?.kind === 'Event' && reason === 'generated');
   if (events.length > 0) writeStderr(`etcd-ops: ${omittedEvents(events.length)[language]}\n`);
-  tell(
+  printNotes(
     omitted.filter(({ object, reason }) => object?.kind !== 'Event' || reason !== 'generated'),
     OMITTED,
   );
-  tell(caveats, CAVEATS);
+  printNotes(caveats, CAVEATS);
   const unread = omitted.filter(({ reason }) => reason === 'encrypted' || reason === 'unreadable');
   if (unread.length === 0) return;
   throw new EtcdOpsError('UNDELETE_INCOMPLETE', {

@@ -5,7 +5,7 @@ export const UNFOLDED_ROWS_MAX = 15;
 const GROUPS_MAX = 8;
 const NAMES_MAX = 2;
 /** Names of objects that exist in every namespace. The summary avoids using them as examples, because they tell the user nothing. */
-const STANDARD = new Set<string | undefined>(['default', 'kube-root-ca.crt']);
+const STANDARD_NAMES = new Set<string | undefined>(['default', 'kube-root-ca.crt']);
 
 const HEADINGS = { en: ['action', 'keys', 'kind', 'such as'], zh: ['操作', '数量', '类型', '例如'] };
 const OTHER_KINDS = { en: 'other kinds', zh: '其他类型' };
@@ -24,24 +24,25 @@ export function foldedLines(
   changes: readonly Change[],
   { language, nameOf }: { language: Language; nameOf: (key: string) => string },
 ): string[] {
-  const rowOf = (kind: string, own: readonly Change[]): string[] => {
-    const names = own
-      .toSorted((left, right) => Number(STANDARD.has(left.name)) - Number(STANDARD.has(right.name)))
+  const rowOf = (kind: string, group: readonly Change[]): string[] => {
+    const names = group
+      .toSorted((left, right) => Number(STANDARD_NAMES.has(left.name)) - Number(STANDARD_NAMES.has(right.name)))
       .slice(0, NAMES_MAX)
       .map(({ key, name = key, namespace }) => (namespace ? `${namespace}/${name}` : name));
     return [
-      own[0]!.action,
-      formatCount(own.length),
+      group[0]!.action,
+      formatCount(group.length),
       kind,
-      [...names, ...(own.length > NAMES_MAX ? ['...'] : [])].join(', '),
+      [...names, ...(group.length > NAMES_MAX ? ['...'] : [])].join(', '),
     ];
   };
   const actions = Map.groupBy(changes, ({ action }) => action);
   const kindsMax = Math.ceil(GROUPS_MAX / actions.size);
-  const rows = [...actions.values()].flatMap((own) => {
-    const kinds = [...Map.groupBy(own, ({ key }) => nameOf(key).split('/')[0]!)].toSorted(
+  const rows = [...actions.values()].flatMap((ofAction) => {
+    const kinds = [...Map.groupBy(ofAction, ({ key }) => nameOf(key).split('/')[0]!)].toSorted(
       ([, left], [, right]) => right.length - left.length,
     );
+    // One extra kind is shown by name, because a row for "other kinds" would take the same space.
     const shown = kinds.length > kindsMax + 1 ? kinds.slice(0, kindsMax) : kinds;
     const rest = kinds.slice(shown.length).flatMap(([, others]) => others);
     return [

@@ -5,10 +5,7 @@ import { canAsk, confirm } from '../output/confirm.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
 
-/**
- * Asks whether the backups may be restored into a different cluster than the one they were taken from, and returns the request with the
- * answer.
- */
+/** Asks whether the backups may be restored into a different cluster than their own, and returns the request with the answer. */
 export async function askOtherCluster<Request extends { allowOtherCluster?: boolean }>(
   request: Request,
   { otherCluster }: Pick<UndeleteResult, 'otherCluster'>,

@@ -38,29 +38,29 @@ interface Steps<Request, Result> {
   failure: (result: Result) => Error | undefined;
 }
 
-/**
- * Runs the flow that `undelete` and `rollback` share: shows the plan, asks for confirmation, writes, and reports. It throws if the outcome
- * is incomplete.
- */
+/** Runs `undelete` or `rollback`: shows the plan, asks for confirmation, writes, and reports. It throws if the outcome is incomplete. */
 export async function planAndApply<Request, Result extends Omit<UndeleteResult, 'returns'>>(
   options: UndoCommandOptions & { output: string },
   steps: Steps<Request, Result>,
 ): Promise<void> {
-  const explain = (error: unknown): never => {
+  const rethrowWithRemedy = (error: unknown): never => {
     throw options.nats !== undefined && isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
   };
-  const urgent = new UrgentVolumes(options);
+  const urgentVolumes = new UrgentVolumes(options);
   const dialog = {
     waitMs: options.plan ? 0 : options.wait,
     review: (planned: Result) => steps.checkRegistry(planned, steps.hasWork(planned)),
-    volumes: options.plan ? undefined : urgent,
+    volumes: options.plan ? undefined : urgentVolumes,
   };
-  const first = await steps.prepare(dialog, {}).catch(explain);
-  const permissions = (await urgent.askToCancel(first.result)) ? ({ cancelDeletion: true } as const) : undefined;
-  const plan = permissions === undefined ? first : await steps.prepare(dialog, permissions).catch(explain);
+  const firstPlan = await steps.prepare(dialog, {}).catch(rethrowWithRemedy);
+  const permissions = (await urgentVolumes.askToCancel(firstPlan.result))
+    ? ({ cancelDeletion: true } as const)
+    : undefined;
+  const plan =
+    permissions === undefined ? firstPlan : await steps.prepare(dialog, permissions).catch(rethrowWithRemedy);
   // Without --nats, the warnings were already printed when the point in time was opened.
   if (options.nats !== undefined) sayWarnings(plan.moment);
-  let result = urgent.complete(plan.result);
+  let result = urgentVolumes.complete(plan.result);
   const style = {
     language: terminalLanguage(),
     showAll: options.showAll,
@@ -70,8 +70,10 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
   };
   if (options.output === 'table') emitUnprefixed(steps.renderPlan(result, style));
   if (!options.plan && (steps.hasWork(result) || hasVolumeWork(result) || result.terminating !== undefined)) {
-    result = urgent.complete(
-      await steps.apply({ ...plan, request: { ...(await steps.confirm(result)), ...permissions } }).catch(explain),
+    result = urgentVolumes.complete(
+      await steps
+        .apply({ ...plan, request: { ...(await steps.confirm(result)), ...permissions } })
+        .catch(rethrowWithRemedy),
     );
     if (options.output === 'table') emitText(steps.renderOutcome(result, style));
   } else if (!options.plan) await steps.skip?.(plan);

@@ -5,7 +5,7 @@ import { ownText, shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { canAsk, choose } from '../output/confirm.ts';
 import { writeStderr } from '../output/say.ts';
 
-type Others = NonNullable<UndeleteResult['otherRegistries']>;
+type OtherRegistries = NonNullable<UndeleteResult['otherRegistries']>;
 type Planned = Pick<UndeleteResult, 'otherRegistries' | 'deletions'>;
 
 /** The options as they were typed, in which --registry-prefix may be missing. */
@@ -58,7 +58,7 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
   }
 }
 
-async function ask(others: Others): Promise<void> {
+async function ask(others: OtherRegistries): Promise<void> {
   const { en, zh } = describeRegistries(others);
   const prefix = await choose({
     what: { en: `${en}. Which one do you mean?`, zh: `${zh}。你指的是哪一个？` },
@@ -67,7 +67,7 @@ async function ask(others: Others): Promise<void> {
   if (prefix !== REGISTRY_PREFIX) throw new OtherRegistryChosen(prefix);
 }
 
-function describeRegistries(others: Others): LocalizedText {
+function describeRegistries(others: OtherRegistries): LocalizedText {
   const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
   const losses = others.flatMap(({ prefix, deleted = [] }) => deleted.map((name) => ({ prefix, name })));
   return {
@@ -82,7 +82,7 @@ function describeRegistries(others: Others): LocalizedText {
   };
 }
 
-function advice(others: Others): LocalizedText {
+function advice(others: OtherRegistries): LocalizedText {
   const { prefix } = others.find(({ deleted }) => deleted !== undefined) ?? others[0]!;
   const [other, own] = [prefixesOfCluster(prefix).join(','), REGISTRY_PREFIX].map(
     (value) => `--registry-prefix ${shellWord(value)}`,

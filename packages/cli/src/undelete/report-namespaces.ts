@@ -58,6 +58,6 @@ export function isSkipped(
   { reason, kind, name, namespace }: Waiting['leftOut'][number],
   { terminating = [], skipsTerminating }: Waiting,
 ): boolean {
-  const own = kind === 'Namespace' ? name : namespace;
-  return skipsTerminating === true && reason === 'terminating' && terminating.includes(own ?? '');
+  const namespaceName = kind === 'Namespace' ? name : namespace;
+  return skipsTerminating === true && reason === 'terminating' && terminating.includes(namespaceName ?? '');
 }

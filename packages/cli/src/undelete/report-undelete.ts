@@ -30,7 +30,7 @@ const ROWS_MAX = 40;
 const EXAMPLES_MAX = 3;
 const DELETIONS_MAX = 5;
 /** Maps each reason for not restoring a key to the --accept value with which the user can restore the key anyway. */
-const RISKS: Readonly<Record<string, string>> = {
+const RISK_OF_REASON: Readonly<Record<string, string>> = {
   'encryption-key': 'encryption-key',
   'api-version': 'api-version',
   address: 'address',
@@ -237,7 +237,7 @@ function stepLines(returns: UndeleteResult['returns'], report: Report): string[]
 function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
   const { texts, nameOf, showAll } = report;
   if (leftOut.length === 0) return [];
-  if (showAll) return [texts.notNeeded, ...eachKey(leftOut, report)];
+  if (showAll) return [texts.notNeeded, ...leftOutTable(leftOut, report)];
   if (leftOut.every(isRoutine)) {
     const kinds = [...new Set(leftOut.map(({ key }) => nameOf(key).split('/')[0]))];
     return [
@@ -250,7 +250,7 @@ function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
   const groups = [...Map.groupBy(leftOut, ({ reason }) => reason)];
   const rows = groups.map(([reason, keys]) => [
     formatCount(keys.length),
-    because(reason, texts),
+    describeReason(reason, texts),
     [...keys.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key)), ...(keys.length > EXAMPLES_MAX ? ['...'] : [])].join(
       ', ',
     ),
@@ -267,19 +267,22 @@ function isRoutine({ reason }: LeftOut): boolean {
 /** Lists each requested key that will not be restored. The list is never truncated if --accept would write some of the keys. */
 function missingLines(leftOut: readonly LeftOut[], report: Report): string[] {
   if (leftOut.length === 0) return [];
-  const showAll = report.showAll || leftOut.some(({ reason }) => Object.hasOwn(RISKS, reason));
-  return [report.texts.leftOut, ...eachKey(leftOut, { ...report, showAll })];
+  const showAll = report.showAll || leftOut.some(({ reason }) => Object.hasOwn(RISK_OF_REASON, reason));
+  return [report.texts.leftOut, ...leftOutTable(leftOut, { ...report, showAll })];
 }
 
-function eachKey(leftOut: readonly LeftOut[], report: Report): string[] {
+function leftOutTable(leftOut: readonly LeftOut[], report: Report): string[] {
   const { texts, fullNameOf } = report;
-  const rows = leftOut.map(({ key, reason, detail }) => [fullNameOf(key), withDetail(because(reason, texts), detail)]);
+  const rows = leftOut.map(({ key, reason, detail }) => [
+    fullNameOf(key),
+    withDetail(describeReason(reason, texts), detail),
+  ]);
   return tableLines([texts.headings.key, texts.headings.because], rows, report);
 }
 
 function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): string[] {
   const riskOf = ({ reason, detail }: LeftOut): string | undefined =>
-    reason === 'encryption-key' && detail !== undefined ? `${reason}=${keyNameOf(detail)}` : RISKS[reason];
+    reason === 'encryption-key' && detail !== undefined ? `${reason}=${keyNameOf(detail)}` : RISK_OF_REASON[reason];
   const hinted = leftOut.filter(({ reason, kind }) => reason !== 'identity' || kind === 'Service');
   const reasons = new Set(hinted.map(({ reason }) => reason as LeftOutReason));
   const risks = new Set(leftOut.flatMap((one) => riskOf(one) ?? []));
@@ -303,7 +306,7 @@ function claimLines({ claims = [], replacedClaims = [] }: SharedResult, report: 
 }
 
 /** Translates why a key was left out. Unknown reasons are shown as they are, because a newer restorer service may send new ones. */
-function because(reason: string, texts: UndeleteTexts): string {
+function describeReason(reason: string, texts: UndeleteTexts): string {
   return Object.hasOwn(texts.because, reason) ? texts.because[reason as LeftOutReason] : reason;
 }
 

@@ -4,7 +4,6 @@ import { WRITE_BACK } from '../options/inherited-flags.ts';
 import { undeleteFlags } from './undelete-flags.ts';
 import { undoUses } from './undo-uses.ts';
 
-/** `etcd-ops undelete`: writes deleted keys and objects back to the live cluster. */
 export const undeleteCommand = defineCommand({
   name: 'undelete',
   task: 'recover',

@@ -18,8 +18,11 @@ export type UndoCommandOptions = OptionsOf<typeof liveWriteFlags> &
 export function undeleteRequestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
   const { prefix, namespace, kind, objectName, selector } = options;
   const deletions = requestFields({ deletion: options.deletion?.join(','), since: isoTime(options.since) });
-  const ways = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined);
-  if (ways.length > 1 || (ways.length === 0 && Object.keys(deletions).length === 0)) throw ambiguous();
+  const selectionMethods = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter(
+    (way) => way !== undefined,
+  );
+  if (selectionMethods.length > 1 || (selectionMethods.length === 0 && Object.keys(deletions).length === 0))
+    throw ambiguousSelection();
   return { ...sharedRequestOf(options, words, Object.keys(undeleteOptionsShape)), ...deletions };
 }
 
@@ -61,7 +64,7 @@ export function unknownValue(flag: string, word: string, values: readonly string
   ]);
 }
 
-function ambiguous(): UsageError {
+function ambiguousSelection(): UsageError {
   return new UsageError([
     {
       message: { en: 'Nothing is selected to undelete', zh: '未明确要恢复的内容' },

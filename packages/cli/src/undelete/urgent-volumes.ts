@@ -46,18 +46,18 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 
   onKept(outcome: Planned): void {
-    say(volumeOutcomeLines({ volumes: this.#note(outcome) }, namingOf(outcome)));
+    say(volumeOutcomeLines({ volumes: this.#recordOutcome(outcome) }, namingOf(outcome)));
   }
 
   /** Asks whether to cancel the pending deletions in a plan. --yes does not answer this question. */
   async askToCancel(planned: Planned): Promise<boolean> {
     const options = this.#options;
-    const open =
+    const cancellable =
       planned.pendingDeletions?.filter(({ lostOwner }) => lostOwner === undefined || options.orphans === true) ?? [];
     // The Kubernetes API cannot remove a deletionTimestamp.
     if (options.kubeconfig !== undefined) return false;
-    if (open.length === 0 || options.plan || options.cancelDeletion === true || !canAsk(options)) return false;
-    const names = open.map(({ key }) => namingOf(planned).fullNameOf(key)).join(', ');
+    if (cancellable.length === 0 || options.plan || options.cancelDeletion === true || !canAsk(options)) return false;
+    const names = cancellable.map(({ key }) => namingOf(planned).fullNameOf(key)).join(', ');
     return await isConfirmed(
       confirm({ what: inEachLanguage((language) => VOLUME_TEXTS[language].cancelQuestion(names)), yes: false }),
     );
@@ -68,12 +68,15 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
    * the volumes that had been released, the volumes outside the user's selection that were retained, and the deletions that were cancelled.
    */
   complete<Result extends VolumeReport>(result: Result): Result {
-    const { volumes: planned = [], pendingDeletions: open = [] } = result;
+    const { volumes: planned = [], pendingDeletions: stillPending = [] } = result;
     const volumes = [
       ...planned.map((one) => (this.#kept.get(one.key)?.wasReleased === true ? { ...one, wasReleased: true } : one)),
       ...[...this.#kept.values()].filter(({ key }) => planned.every((one) => one.key !== key)),
     ];
-    const pendingDeletions = [...this.#cancelled.filter(({ key }) => open.every((one) => one.key !== key)), ...open];
+    const pendingDeletions = [
+      ...this.#cancelled.filter(({ key }) => stillPending.every((one) => one.key !== key)),
+      ...stillPending,
+    ];
     return {
       ...result,
       ...(volumes.length > 0 && { volumes }),
@@ -81,7 +84,7 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
     };
   }
 
-  #note({ volumes = [], pendingDeletions = [] }: VolumeReport): typeof volumes {
+  #recordOutcome({ volumes = [], pendingDeletions = [] }: VolumeReport): typeof volumes {
     for (const one of volumes) if (one.state === 'kept' && !this.#kept.has(one.key)) this.#kept.set(one.key, one);
     this.#cancelled.push(...pendingDeletions.filter(({ action }) => action === 'cancelled'));
     return volumes;

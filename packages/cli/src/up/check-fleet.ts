@@ -5,10 +5,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { type LocalizedText, ownText, renderTable } from '@etcd-ops/texts';
 import { say } from '../output/say.ts';
 
-/**
- * Prints the result of --check for a valid file: its clusters, and warnings about settings that cannot work on this host or may be
- * unintended.
- */
+/** Prints the result of --check for a valid file: its clusters, and warnings about settings that cannot work here or may be unintended. */
 export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'table'): Promise<void> {
   const warnings = await fleetWarnings(fleet);
   for (const warning of warnings) say(warning);
@@ -37,7 +34,7 @@ export async function reportCheck(fleet: Fleet, output: 'table' | 'json' = 'tabl
 
 /** Returns all warnings. If several clusters refer to the same file, it is reported only once for each setting. */
 export async function fleetWarnings({ settings, clusters }: Fleet): Promise<LocalizedText[]> {
-  const found = await Promise.all(
+  const warningsPerCluster = await Promise.all(
     clusters.map(async (spec, index) => {
       // If two clusters share an endpoint, the pair is reported once. A problem with a shared file is reported for the first cluster that
       // uses it.
@@ -48,11 +45,11 @@ export async function fleetWarnings({ settings, clusters }: Fleet): Promise<Loca
     }),
   );
   const reported = new Set<string>();
-  const once = ({ en }: LocalizedText): boolean => !reported.has(en) && reported.add(en).has(en);
+  const isFirstReport = ({ en }: LocalizedText): boolean => !reported.has(en) && reported.add(en).has(en);
   return [
     ...(await settingsFileWarnings(settings)),
-    ...found.flatMap(({ name, shared, files }) =>
-      [...shared, ...files.filter(once)].map(({ en, zh }) => ({ en: `${name}: ${en}`, zh: `${name}：${zh}` })),
+    ...warningsPerCluster.flatMap(({ name, shared, files }) =>
+      [...shared, ...files.filter(isFirstReport)].map(({ en, zh }) => ({ en: `${name}: ${en}`, zh: `${name}：${zh}` })),
     ),
   ];
 }

@@ -33,6 +33,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   const { settings, clusters } = fleet;
   if (options.check) {
     await reportCheck(fleet);
+    // These two calls only validate: they throw if a setting or a private key is unusable.
     await startSettings(options, fleet);
     await identitiesOf(keysOf(options, fleet));
     return;
@@ -76,7 +77,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     daemon,
     logger,
     preset: options.preset,
-    needRestart: (found) => changedSettings(settings, found, givenByFlag(options)),
+    needRestart: (editedSettings) => changedSettings(settings, editedSettings, givenByFlag(options)),
   });
   const names = fleet.clusters.map(({ name }) => name);
   await beside(daemon, { stateDir, nats, identityFiles }, () =>

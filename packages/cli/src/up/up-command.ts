@@ -3,7 +3,6 @@ import { defineCommand } from '../options/define-command.ts';
 import { valueFor } from '../options/near-misses.ts';
 import { upFlags } from './up-flags.ts';
 
-/** `etcd-ops up`: runs all services for all clusters of a file. */
 export const upCommand = defineCommand({
   name: 'up',
   task: 'backup',

@@ -81,23 +81,24 @@ async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migr
   await using access = await accessFromFlags(options);
   using client = new EtcdKeys(access.value);
   const nowMs = Date.now();
-  const live = keys.filter(({ expiresMs = Infinity }) => expiresMs > nowMs);
-  const named = live.map((one) => ({ ...one, name: Buffer.from(`${options.toPrefix ?? ''}${one.key}`) }));
+  const unexpired = keys.filter(({ expiresMs = Infinity }) => expiresMs > nowMs);
+  const named = unexpired.map((one) => ({ ...one, name: Buffer.from(`${options.toPrefix ?? ''}${one.key}`) }));
   const found = await client.read(named.map(({ name }) => name));
-  const there = new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
-  const missing = named.filter(({ name }) => !there.has(name.toString()));
-  const same = named.filter(({ name, value }) => there.get(name.toString()) === value);
+  const v3Values = new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
+  const missing = named.filter(({ name }) => !v3Values.has(name.toString()));
+  const same = named.filter(({ name, value }) => v3Values.get(name.toString()) === value);
   const different = named.filter(
-    ({ name, value }) => there.has(name.toString()) && there.get(name.toString()) !== value,
+    ({ name, value }) => v3Values.has(name.toString()) && v3Values.get(name.toString()) !== value,
   );
   const report: Migrated = {
     isPlan: options.plan,
     written: 0,
     present: same.length,
     different: different.map(({ name }) => name.toString()),
-    expired: keys.length - live.length,
+    expired: keys.length - unexpired.length,
   };
   for (const { name, value, expiresMs } of missing) {
+    // A key without an expiry gets a negative `ttlMs`, and therefore no lease.
     const outcome = options.plan
       ? 'done'
       : await client.putAll([await putOf(client, { name, value, ttlMs: (expiresMs ?? 0) - nowMs })]);

@@ -37,13 +37,13 @@ export async function openRehearsal(options: BootOptions, store: ObjectStore, li
     isOpen:
       (options.identityFile ?? options.identityCommand) === undefined &&
       stored?.spec !== undefined &&
-      isOpen(stored.spec),
+      isUnprotected(stored.spec),
     check: options.then === undefined ? undefined : { command: options.then, onOutput },
   });
 }
 
 /** Returns whether the cluster uses no TLS, password or backup encryption. Only then may the temporary etcd serve the data unprotected. */
-function isOpen({ endpoints, tls, auth, maintenanceAuth, encryption }: ClusterSpec): boolean {
+function isUnprotected({ endpoints, tls, auth, maintenanceAuth, encryption }: ClusterSpec): boolean {
   const hasSecrets = [tls, auth, maintenanceAuth, encryption].some((setting) => setting !== undefined);
   return !hasSecrets && !endpoints.some((endpoint) => endpoint.startsWith('https:'));
 }

@@ -20,6 +20,7 @@ export function renderReport(report: VerifyReport, language: Language): string {
   );
   const outcome = proofs.find((proof) => proof.outcome !== undefined)?.outcome;
   const failures = findings.filter(({ kind }) => kind === 'failed').length;
+  // The only failure is that the restored database could not be used.
   const isOnlyUnusable = verdict === 'failed' && failures === 1 && outcome?.failure !== undefined;
   const rows = [
     [texts.rows.cluster, cluster],

@@ -46,15 +46,15 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   const depth = depthOf(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const read = await readLayout(options, signal);
-  const line = new ProgressLine(process.stderr, options.progress);
-  const rehearse = options.boot ? await openRehearsal(options, read.store, line) : undefined;
+  const layout = await readLayout(options, signal);
+  const progressLine = new ProgressLine(process.stderr, options.progress);
+  const rehearse = options.boot ? await openRehearsal(options, layout.store, progressLine) : undefined;
   const identities = await identitiesOf(options);
-  await using adopted = await adoptedFor(read, options, signal);
-  const { store } = adopted ?? read;
+  await using adopted = await adoptedFor(layout, options, signal);
+  const { store } = adopted ?? layout;
   // A hold cannot be written to a read-only store. In a read-only store, the backups are protected only by the grace period before
   // deletion. The backups of another tool (`foreign`) get no hold, because that tool would ignore it.
-  const isHeld = depth !== 'quick' && read.foreign === undefined;
+  const isHeld = depth !== 'quick' && layout.foreign === undefined;
   await using _hold = isHeld
     ? await holdObjects(store, { cluster: options.clusterName, purpose: 'verify' })
     : undefined;
@@ -62,9 +62,12 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   // verification lists the store again.
   const { inventory } = isHeld
     ? {
-        inventory: { ...read.inventory, retention: await readRetentionRecords(store, options.clusterName, { signal }) },
+        inventory: {
+          ...layout.inventory,
+          retention: await readRetentionRecords(store, options.clusterName, { signal }),
+        },
       }
-    : (adopted ?? read);
+    : (adopted ?? layout);
   const clusterHashes = options.againstCluster ? [await hashOfCluster(options, inventory, signal)] : [];
   await using scratch = await makeScratch(options.tempDir);
   try {
@@ -81,16 +84,16 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
         signal,
         scratchDir: scratch.path,
         witnessesMax: options.witnesses,
-        onProgress: (phase, done, total) => line.update(phase, done, total),
+        onProgress: (phase, done, total) => progressLine.update(phase, done, total),
         onProof: options.record ? (record) => recordProof(store, record, signal) : undefined,
       }),
     );
-    line.clear();
+    progressLine.clear();
     emit(withDamage(report, adopted?.damaged ?? []), options);
-    const isRecordable = read.foreign === undefined && options.storeAsOf === undefined;
+    const isRecordable = layout.foreign === undefined && options.storeAsOf === undefined;
     if (isRecordable && !options.record && options.output !== 'json') emitText(`\n${ownText(recordHint(options))}`);
   } finally {
-    line.clear();
+    progressLine.clear();
   }
 }
 
@@ -245,26 +248,26 @@ async function hashOfCluster(
   signal: AbortSignal,
 ): Promise<ExpectedHash> {
   await using access = await accessFromFlags(given);
-  const end = restorableRanges(inventory).at(-1);
-  if (end === undefined) {
+  const newestRange = restorableRanges(inventory).at(-1);
+  if (newestRange === undefined) {
     throw new EtcdOpsError('NO_BACKUP', {
       message: { en: 'There is no restorable backup to compare with the cluster', zh: '没有可与集群比较的备份' },
     });
   }
   await using cluster = await EtcdCluster.connect(access.value, { signal });
-  requireSameCluster(cluster, inventory, end.timeline);
+  requireSameCluster(cluster, inventory, newestRange.timeline);
   const member = await cluster.pickForSnapshot({ signal });
-  const { hash, revision, compactRevision } = await member.hashKV(end.to, { signal });
+  const { hash, revision, compactRevision } = await member.hashKV(newestRange.to, { signal });
   return { with: 'cluster', revision, compactRevision: compactRevision > 0 ? compactRevision : -1, hash };
 }
 
 function requireSameCluster({ clusterId }: EtcdCluster, inventory: Inventory, timeline: number): void {
-  const found = inventory.timelines.find((one) => one.timeline === timeline)?.fulls.at(-1);
-  if (found === undefined || found.manifest.clusterId === clusterId.toString(16)) return;
+  const newestFull = inventory.timelines.find((one) => one.timeline === timeline)?.fulls.at(-1);
+  if (newestFull === undefined || newestFull.manifest.clusterId === clusterId.toString(16)) return;
   throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
     message: {
-      en: `The cluster has the id ${clusterId.toString(16)}, but the newest backup belongs to the cluster ${found.manifest.clusterId}`,
-      zh: `集群的 ID 是 ${clusterId.toString(16)}，而最新的备份属于 ${found.manifest.clusterId}`,
+      en: `The cluster has the id ${clusterId.toString(16)}, but the newest backup belongs to the cluster ${newestFull.manifest.clusterId}`,
+      zh: `集群的 ID 是 ${clusterId.toString(16)}，而最新的备份属于 ${newestFull.manifest.clusterId}`,
     },
     remedy: { en: 'Check --endpoints and --cluster-name.', zh: '请检查 --endpoints 与 --cluster-name。' },
   });

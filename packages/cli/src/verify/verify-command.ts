@@ -4,7 +4,6 @@ import { READ_BACKUPS } from '../options/inherited-flags.ts';
 import { needlessWord, valueFor } from '../options/near-misses.ts';
 import { verifyFlags } from './verify-flags.ts';
 
-/** `etcd-ops verify`: checks that the backups are intact and complete, and that they match the cluster's data. */
 export const verifyCommand = defineCommand({
   name: 'verify',
   task: 'monitor',

@@ -46,12 +46,16 @@ const AuditPage = lazily<object>(async () => (await import('./records/audit-page
 export function App(): ReactNode {
   const wanted = useRoute();
   const { data: session } = useSession();
-  const only = useOnlyCluster(session?.hasFleet === true);
+  const onlyCluster = useOnlyCluster(session?.hasFleet === true);
   // If the console serves only one cluster, the start page is that cluster's overview. The overview's route is named `timeline`.
-  const route = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
+  const route = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? onlyCluster } : wanted;
   // The fleet-wide pages can be shown without waiting for the names of the clusters.
-  const isList = ['fleet', 'tasks', 'audit'].includes(route.page) || route.cluster === undefined;
-  return session?.hasFleet === true && isList ? <FleetPages page={route.page} /> : <PagesOfClusters route={route} />;
+  const isFleetWide = ['fleet', 'tasks', 'audit'].includes(route.page) || route.cluster === undefined;
+  return session?.hasFleet === true && isFleetWide ? (
+    <FleetPages page={route.page} />
+  ) : (
+    <PagesOfClusters route={route} />
+  );
 }
 
 function PagesOfClusters({ route }: { route: Route }): ReactNode {
@@ -140,14 +144,14 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
   const moment = useMoment(cluster, at);
   const lastAt = useRef(at);
   lastAt.current = at ?? lastAt.current;
-  const last = useMoment(cluster, lastAt.current);
+  const lastMoment = useMoment(cluster, lastAt.current);
   const { data: live, error: liveError } = useLive(cluster);
   const browsing = useBrowsing(route);
   const hasMoment = page === 'keys' || page === 'usage';
   const isPresent = hasMoment ? (at ?? route.since ?? route.lost) === undefined : LIVE_PAGES.has(page);
   // If the console's server does not respond, show the backup pages, because their error message explains what to do.
   const isLive = isPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
-  const isUnknown = isPresent && live === undefined && liveError === null;
+  const isLiveStatePending = isPresent && live === undefined && liveError === null;
   useShortcuts({
     'g t': () => go({ page: 'timeline', cluster, at }),
     ...(isFleet ? { 'g f': () => go({ page: 'fleet' }) } : {}),
@@ -161,27 +165,31 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
   // Check whether the page needs an etcd quorum. If quorum is lost, the outage page replaces it, because its requests would only time out
   // without showing the cause.
   const needsQuorum = isPresent && page !== 'members';
-  const isInDoubt = needsQuorum && (live === undefined || liveError !== null);
-  const { outages } = usePresentMembers(cluster, isInDoubt);
+  const mayLackQuorum = needsQuorum && (live === undefined || liveError !== null);
+  const { outages } = usePresentMembers(cluster, mayLackQuorum);
   document.title = `${cluster} – etcd-ops`;
-  if (isInDoubt && outages.length > 0 && unsavedHash() === undefined) {
+  if (mayLackQuorum && outages.length > 0 && unsavedHash() === undefined) {
     return <OutagePage route={route} timeline={timeline} outages={outages} />;
   }
   return (
     <>
       {isLive && (
         <Suspense fallback={<PendingPage title={cluster} error={null} />}>
-          <LivePages route={route} timeline={timeline} browsing={browsing} last={last.data} />
+          <LivePages route={route} timeline={timeline} browsing={browsing} last={lastMoment.data} />
         </Suspense>
       )}
       {!['timeline', 'backups', 'restore'].includes(page) && !isLive && moment.data !== undefined && (
         <WhenStrip route={route} timeline={timeline} moment={moment.data} />
       )}
-      {hasMoment && at === undefined && !isLive && !isUnknown && timeline?.newest !== undefined && (
-        <StoredNowStrip route={route} newest={timeline.newest} last={last.data} />
+      {hasMoment && at === undefined && !isLive && !isLiveStatePending && timeline?.newest !== undefined && (
+        <StoredNowStrip route={route} newest={timeline.newest} last={lastMoment.data} />
       )}
-      {isUnknown && <PendingPage title={cluster} error={null} />}
-      {timeline === undefined && page !== 'timeline' && !(isFleet && page === 'restore') && !isLive && !isUnknown ? (
+      {isLiveStatePending && <PendingPage title={cluster} error={null} />}
+      {timeline === undefined &&
+      page !== 'timeline' &&
+      !(isFleet && page === 'restore') &&
+      !isLive &&
+      !isLiveStatePending ? (
         <PendingPage title={cluster} error={error} onRetry={() => void refetch()} />
       ) : (
         // The overview page already shows this error below its headline.
@@ -199,7 +207,7 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
         browsing={browsing}
         isFleet={isFleet}
         moment={moment.data}
-        isNow={isLive || isUnknown}
+        isNow={isLive || isLiveStatePending}
       />
     </>
   );

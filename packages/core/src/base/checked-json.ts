@@ -32,12 +32,12 @@ export function recordKind<T>(name: string, schema: () => z.ZodType<T>): Documen
  * fields as canonical JSON (sorted keys, no white space). The checksum therefore also covers fields that a reader does not know.
  */
 export function encodeDocument<T extends object>(kind: DocumentKind<T>, value: T): Buffer {
-  const strict = kind.schema().parse(value, zodOptions()) as Record<string, unknown>;
-  assert(!('checksum' in strict), 'the checksum is made here');
-  const unknown = Object.keys(value).filter((name) => !(name in strict));
-  assert(unknown.length === 0, `a ${kind.name} has no field ${unknown.join(', ')}`);
-  const checksum = sha256(canonicalJson(strict, kind, 0));
-  return Buffer.from(`${JSON.stringify({ ...strict, checksum }, undefined, 2)}\n`, 'utf8');
+  const validated = kind.schema().parse(value, zodOptions()) as Record<string, unknown>;
+  assert(!('checksum' in validated), 'the checksum is made here');
+  const unknownFields = Object.keys(value).filter((name) => !(name in validated));
+  assert(unknownFields.length === 0, `a ${kind.name} has no field ${unknownFields.join(', ')}`);
+  const checksum = sha256(canonicalJson(validated, kind, 0));
+  return Buffer.from(`${JSON.stringify({ ...validated, checksum }, undefined, 2)}\n`, 'utf8');
 }
 
 /**

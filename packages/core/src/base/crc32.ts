@@ -18,12 +18,12 @@ const KERNEL_BYTES_MIN = 4 * 1024 * 1024;
 const IS_KERNEL_FASTER = process.arch === 'x64';
 
 let kernel: CrcKernel | undefined;
-let bytesBefore = 0;
+let bytesChecksummed = 0;
 
 /** Calculates the same checksum as `zlib.crc32`, in less than half the time for long inputs. */
 export function crc32(bytes: Uint8Array, previous = 0): number {
   if (bytes.length < LONG_BYTES || !IS_KERNEL_FASTER) return crc32OfZlib(bytes, previous);
-  if (kernel === undefined && (bytesBefore += bytes.length) >= KERNEL_BYTES_MIN) kernel = new CrcKernel(ISO_3309);
+  if (kernel === undefined && (bytesChecksummed += bytes.length) >= KERNEL_BYTES_MIN) kernel = new CrcKernel(ISO_3309);
   return kernel?.canFold === true ? ~kernel.run(bytes, ~previous) >>> 0 : crc32OfZlib(bytes, previous);
 }
 
@@ -32,9 +32,13 @@ const shifts = [1 << 23];
 
 /** Returns the CRC-32 of two concatenated parts, given the CRC-32 of each part. */
 export function joinCrc32(first: number, second: number, secondBytes: number): number {
-  for (let bit = 0, left = secondBytes; left > 0; bit++, left = Math.floor(left / 2)) {
+  for (
+    let bit = 0, remainingBytes = secondBytes;
+    remainingBytes > 0;
+    bit++, remainingBytes = Math.floor(remainingBytes / 2)
+  ) {
     const shift = (shifts[bit] ??= multiply(shifts[bit - 1]!, shifts[bit - 1]!));
-    if (left % 2 === 1) first = multiply(shift, first);
+    if (remainingBytes % 2 === 1) first = multiply(shift, first);
   }
   return (first ^ second) >>> 0;
 }

@@ -13,7 +13,7 @@ const KERNEL_BYTES_MIN = 128 * 1024;
 
 let tables: Uint32Array | undefined;
 let kernel: CrcKernel | undefined;
-let bytesBefore = 0;
+let bytesChecksummed = 0;
 
 /**
  * Calculates the CRC-32C (Castagnoli), which etcd uses in HashKV, the WAL and raft snapshot files. `previous` is the checksum of the
@@ -22,9 +22,9 @@ let bytesBefore = 0;
 export function crc32c(bytes: Uint8Array, previous = 0): number {
   tables ??= buildCrcTables(CASTAGNOLI);
   const state = ~previous;
-  if (kernel === undefined) bytesBefore += bytes.length;
-  const isShort = bytes.length < SHORT_BYTES || bytesBefore < KERNEL_BYTES_MIN;
-  if (isShort) return ~shortRun(tables, bytes, state) >>> 0;
+  if (kernel === undefined) bytesChecksummed += bytes.length;
+  const usesJavaScript = bytes.length < SHORT_BYTES || bytesChecksummed < KERNEL_BYTES_MIN;
+  if (usesJavaScript) return ~shortRun(tables, bytes, state) >>> 0;
   kernel ??= new CrcKernel(CASTAGNOLI, tables);
   return ~kernel.run(bytes, state) >>> 0;
 }

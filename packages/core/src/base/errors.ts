@@ -31,9 +31,7 @@ export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
   remedy?: Remedy<string | LocalizedText>;
 }
 
-/**
- * Error details that can be shown in Chinese. They contain either the Chinese text itself, or a parameter by which that text is looked up.
- */
+/** Error details that can be shown in Chinese. They contain the Chinese text itself, or a parameter by which that text is looked up. */
 type TranslatedDetails =
   | (Omit<ErrorDetails, 'message'> & { message: Remedy })
   | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });

@@ -11,10 +11,7 @@
 const CLEAN_UPS_MAX = 3;
 const cleanUps = new WeakMap<Error, readonly unknown[]>();
 
-/**
- * Given a `SuppressedError`, returns the original error, and remembers the cleanup errors that followed it. Any other value is returned
- * unchanged.
- */
+/** Returns the original error of a `SuppressedError`, and remembers the cleanup errors. Any other value is returned unchanged. */
 export function firstFailure(thrown: unknown): unknown {
   // Check the name instead of the class, because the console loads this file in browsers that do not have `SuppressedError`.
   if (!(thrown instanceof Error) || thrown.name !== 'SuppressedError') return thrown;

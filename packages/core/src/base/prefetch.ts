@@ -33,13 +33,14 @@ export async function* prefetch<Item, Value>(
   const stop = new AbortController();
   const signal = options.signal === undefined ? stop.signal : AbortSignal.any([options.signal, stop.signal]);
   const ahead: Promise<Value>[] = [];
-  let [next, bytes] = [0, 0];
+  let [next, bytesInMemory] = [0, 0];
   const fill = (): void => {
     for (; next < items.length && ahead.length < readsAhead; next++) {
       const item = items[next]!;
-      if (bytes > 0 && bytes + bytesOf(item) > bytesMax) return;
-      bytes += bytesOf(item);
+      if (bytesInMemory > 0 && bytesInMemory + bytesOf(item) > bytesMax) return;
+      bytesInMemory += bytesOf(item);
       const reading = read(item, signal, next);
+      // Avoid an unhandled rejection. The error is thrown when the loop awaits this read.
       reading.catch(() => undefined);
       ahead.push(reading);
     }
@@ -50,7 +51,7 @@ export async function* prefetch<Item, Value>(
       const value = await ahead.shift()!;
       fill();
       yield value;
-      bytes -= bytesOf(item);
+      bytesInMemory -= bytesOf(item);
     }
   } finally {
     if (ahead.length > 0) stop.abort();
@@ -69,7 +70,7 @@ export async function fetchAll<Item, Value>(
   read: (item: Item, signal: AbortSignal) => Promise<Value>,
   { signal, readsAhead }: Pick<PrefetchOptions<Item, Value>, 'signal' | 'readsAhead'> = {},
 ): Promise<Value[]> {
-  const start: typeof read = (item, ahead) =>
-    ahead.aborted ? Promise.reject(cancelled(ahead.reason)) : read(item, ahead);
+  const start: typeof read = (item, readSignal) =>
+    readSignal.aborted ? Promise.reject(cancelled(readSignal.reason)) : read(item, readSignal);
   return await collect(prefetch(items, start, { signal, readsAhead }));
 }

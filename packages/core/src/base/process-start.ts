@@ -19,6 +19,7 @@ export function processStart(pid: number): string | undefined {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+    // The fields after the command name begin with the state. Index 19 is `starttime` (proc_pid_stat(5)).
     return ENDED.includes(fields[0]!) ? undefined : fields[19];
   } catch {
     return hasProc() || !processExists(pid) ? undefined : UNKNOWN_START;
@@ -61,10 +62,7 @@ export function pidNamespaceId(): string {
   }
 }
 
-/**
- * Caches the result of `pidNamespaceId` on a system without /proc. Such a system has no containers, so all its processes share one PID
- * namespace.
- */
+/** Caches `pidNamespaceId` on a system without /proc. Such a system has no containers, so all its processes share one PID namespace. */
 let namespaceWithoutProc: string | undefined;
 
 /** Returns the boot session id on macOS. It is used because macOS has no machine-id, and often no unique host name. */

@@ -54,24 +54,24 @@ export async function retry<Result>(
 ): Promise<Result> {
   const { signal, clock = systemClock, shouldRetry = isRetriable } = options;
   const startedMs = monotonicMs(clock);
-  let failedMs: number | undefined;
+  let firstFailureMs: number | undefined;
   let lastFailure: unknown;
-  const ended = (ofAttempt?: unknown): unknown =>
-    (isTimedOut(signal) ? (lastFailure ?? ofAttempt) : undefined) ?? cancelled(ofAttempt ?? signal?.reason);
+  const abortError = (attemptError?: unknown): unknown =>
+    (isTimedOut(signal) ? (lastFailure ?? attemptError) : undefined) ?? cancelled(attemptError ?? signal?.reason);
   for (let attemptNumber = 1; ; attemptNumber++) {
-    if (isAborted(signal)) throw ended();
+    if (isAborted(signal)) throw abortError();
     try {
       return await attempt(signal, attemptNumber);
     } catch (thrown) {
       const error = firstFailure(thrown);
-      if (isAborted(signal)) throw ended(error);
+      if (isAborted(signal)) throw abortError(error);
       lastFailure = error;
       if (!shouldRetry(error) || attemptNumber >= (options.attemptsMax ?? Infinity)) throw error;
-      const ownMs = options.pauseMs?.(attemptNumber) ?? retryDelayMs(attemptNumber, options);
-      const delayMs = Math.max(ownMs, options.askedDelayMs?.(error) ?? 0);
+      const backoffDelayMs = options.pauseMs?.(attemptNumber) ?? retryDelayMs(attemptNumber, options);
+      const delayMs = Math.max(backoffDelayMs, options.askedDelayMs?.(error) ?? 0);
       const nowMs = monotonicMs(clock);
-      failedMs ??= nowMs;
-      if (nowMs - failedMs + delayMs > (options.deadlineMs ?? Infinity)) throw error;
+      firstFailureMs ??= nowMs;
+      if (nowMs - firstFailureMs + delayMs > (options.deadlineMs ?? Infinity)) throw error;
       const elapsedMs = nowMs - startedMs;
       options.onRetry?.({ error, attempt: attemptNumber, delayMs, elapsedMs });
       await clock.sleep(delayMs, signal).catch((interrupted: unknown) => {
@@ -96,6 +96,6 @@ export function retryDelayMs(
   options: Pick<RetryOptions, 'delayMs' | 'delayMsMax' | 'random'> = {},
 ): number {
   const { delayMs = RETRY_DELAY_MS, delayMsMax = RETRY_DELAY_MS_MAX, random = Math.random } = options;
-  const whole = backoffMs(attempt, { firstMs: delayMs, maxMs: delayMsMax });
-  return Math.round(whole / 2 + (random() * whole) / 2);
+  const unjitteredMs = backoffMs(attempt, { firstMs: delayMs, maxMs: delayMsMax });
+  return Math.round(unjitteredMs / 2 + (random() * unjitteredMs) / 2);
 }

@@ -6,10 +6,7 @@ const RUNS_MAX = 1024;
 /** Hex digits of a CRC-32. */
 const DIGITS = 8;
 
-/**
- * The checksums of a file that is divided into blocks, called runs. `runs` concatenates the CRC-32 of each run as 8 hex digits. All runs
- * have `runBytes` bytes, except the last, which may be shorter.
- */
+/** `runs` concatenates the CRC-32 of each run of a file as 8 hex digits. All runs have `runBytes` bytes, but the last may be shorter. */
 export interface RunChecksums {
   runBytes: number;
   runs: string;
@@ -99,8 +96,8 @@ export class RunChecker {
 
   /** @throws EtcdOpsError OBJECT_DAMAGED when the last bytes differ or bytes are missing. */
   finish(): void {
-    const left = this.#bytes % this.#expected.runBytes;
-    if (left > 0) this.#endRun(this.#bytes - left);
+    const partialRunBytes = this.#bytes % this.#expected.runBytes;
+    if (partialRunBytes > 0) this.#endRun(this.#bytes - partialRunBytes);
     const runs = Math.ceil(this.#bytes / this.#expected.runBytes);
     if (runs * DIGITS !== this.#expected.runs.length) {
       throw damaged(`it ends after ${this.#bytes} bytes, which does not match its recorded checksums`);

@@ -36,10 +36,7 @@ export function brokenRule(text: LocalizedText): Translated & { code: 'custom'; 
   return { code: 'custom', message: text.en, text: () => text };
 }
 
-/**
- * Returns the text of a validation issue in English and Chinese. It uses the text given to `rule` if there is one, and otherwise zod's
- * built-in text.
- */
+/** Returns an issue's text in English and Chinese: the text given to `rule` if there is one, and otherwise zod's built-in text. */
 export function issueText(issue: z.core.$ZodIssue): LocalizedText {
   const en = issue.message;
   const own = (issue as Partial<Translated>).text?.();

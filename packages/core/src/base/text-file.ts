@@ -52,10 +52,7 @@ export function decodeText(bytes: Uint8Array): string {
   }
 }
 
-/**
- * Decodes a file that is read line by line. Line endings become `\n`. Byte-order marks in the middle, left by concatenating files, are
- * removed.
- */
+/** Decodes a file of lines. Line endings become `\n`. Byte-order marks in the middle, left by concatenating files, are removed. */
 export function decodeLines(bytes: Uint8Array): string {
   return decodeText(bytes).replaceAll('\uFEFF', '').replaceAll(/\r\n?/g, '\n');
 }

@@ -46,10 +46,7 @@ export async function readUntil<Value>(
   }
 }
 
-/**
- * Calls `work` repeatedly with pauses in between, until the signal is aborted or `work` throws. It begins with a pause, unless `atOnce` is
- * set.
- */
+/** Calls `work` repeatedly with pauses, until the signal is aborted or `work` throws. It begins with a pause, unless `atOnce` is set. */
 export async function repeatEvery(
   work: () => unknown,
   { everyMs, atOnce, signal, clock = systemClock }: Pacing & { signal: AbortSignal; atOnce?: boolean },

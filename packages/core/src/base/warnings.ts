@@ -345,12 +345,14 @@ export class Warning<Id extends WarningId = WarningId> {
   }
 }
 
-const STAGED: readonly WarningId[] = ['changesNotStored', 'writerUnreachable', 'writerSilent'];
+const WARNINGS_WITH_STAGE: readonly WarningId[] = ['changesNotStored', 'writerUnreachable', 'writerSilent'];
 
 /** Returns the warnings with the advice that fits a stage of a restore. */
 export function warningsAtStage(warnings: readonly Warning[], stage: RestoreStage | undefined): Warning[] {
   return warnings.map((one) =>
-    stage !== undefined && STAGED.includes(one.id) ? new Warning(one.id, { ...(one.facts as EndFacts), stage }) : one,
+    stage !== undefined && WARNINGS_WITH_STAGE.includes(one.id)
+      ? new Warning(one.id, { ...(one.facts as EndFacts), stage })
+      : one,
   );
 }
 

@@ -42,9 +42,7 @@ export function evictCaches(path: string, bytes: number): boolean {
   return freedBytes > 0;
 }
 
-/**
- * Returns the disk space that a file or a directory tree uses, not counting holes in sparse files. Returns 0 if the path cannot be read.
- */
+/** Returns the disk space of a file or directory tree, not counting holes in sparse files. Returns 0 if the path cannot be read. */
 export function allocatedBytes(path: string): number {
   try {
     return (statSync(path).isFile() ? [''] : readdirSync(path, { recursive: true, encoding: 'utf8' }))

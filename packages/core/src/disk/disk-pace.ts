@@ -11,10 +11,7 @@ import { isHostWithoutEtcd, sharesDeviceWithEtcd } from './etcd-disk.ts';
 // restores should be throttled.
 
 const MIB = 1024 * 1024;
-/**
- * Data is written in pieces, with a sync after each piece. This is the target duration of one piece: a quarter of etcd's heartbeat
- * interval.
- */
+/** Data is written in pieces, with a sync after each. This is the target duration of a piece: a quarter of etcd's heartbeat interval. */
 const PIECE_MS = 25;
 /** The minimum amount of data to write between two syncs. Callers write this much at a time. */
 export const PIECE_BYTES_MIN = MIB;
@@ -30,9 +27,7 @@ const PIECE_BYTES_MAX = 8 * MIB;
 const PIECE_GROWTH_MAX = 1.25;
 /** The pause for each millisecond of I/O. With this ratio, a job uses 40 % of a slow disk's time. */
 const REST_RATIO = 1.5;
-/**
- * Disks of at least this speed (400 MB/s) are not throttled. A slower transfer causes a pause in proportion to the extra time that it took.
- */
+/** Disks of at least this speed (400 MB/s) are not throttled. A slower transfer causes a pause in proportion to its extra time. */
 const FAST_BYTES_PER_MS = 400_000;
 /** The longest pause for I/O throttling. A pause cannot be interrupted, so cancelling a job can take up to this long. */
 const REST_MS_MAX = 500;
@@ -58,9 +53,9 @@ export class DiskPace {
   readonly #blocksRead: () => number;
   #pieceBytes = PIECE_BYTES_MIN;
   #cachedBytes = 0;
-  #turn: Promise<unknown> = Promise.resolve();
-  #restsUntilMs = 0;
-  #restedUntilMs = 0;
+  #previousTransfer: Promise<unknown> = Promise.resolve();
+  #pauseEndMs = 0;
+  #countedUntilMs = 0;
   #restedMs = 0;
 
   constructor(clock: Clock = systemClock, blocksRead = countBlocksRead) {
@@ -86,10 +81,7 @@ export class DiskPace {
     return this.#restedMs;
   }
 
-  /**
-   * Syncs a file that has `bytes` of new data. The duration of the sync determines the next pause, and how much is written before the next
-   * sync.
-   */
+  /** Syncs a file that has `bytes` of new data. The duration of the sync determines the next pause and the size of the next piece. */
   async sync(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
     const { ms } = await this.#transfer(() => file.datasync(), bytes);
     const fitting = Math.min((bytes * PIECE_MS) / Math.max(ms, 1), PIECE_GROWTH_MAX * this.#pieceBytes);
@@ -106,31 +98,29 @@ export class DiskPace {
     return result;
   }
 
-  /**
-   * Waits until the throttling pause after the last disk I/O is over. Time that the job has since spent on other work shortens the wait.
-   */
+  /** Waits until the pause after the last disk I/O is over. Time that the job has since spent on other work shortens the wait. */
   async rest(): Promise<void> {
     const nowMs = monotonicMs(this.#clock);
-    const untilMs = this.#restsUntilMs;
+    const untilMs = this.#pauseEndMs;
     if (untilMs - nowMs < 1 || this.isHurried()) return;
     // Several files of one job may wait for the same pause, so add each pause to the total only once.
-    this.#restedMs += untilMs - Math.max(nowMs, this.#restedUntilMs);
-    this.#restedUntilMs = untilMs;
+    this.#restedMs += untilMs - Math.max(nowMs, this.#countedUntilMs);
+    this.#countedUntilMs = untilMs;
     await this.#clock.sleep(untilMs - nowMs);
   }
 
   /** Runs one read or sync. A job runs only one of these at a time, so that its I/O does not pile up in the disk's queue. */
   #transfer<Result>(start: () => Promise<Result>, bytes: number): Promise<{ result: Result; ms: number }> {
-    const transfer = this.#turn.then(async () => {
+    const transfer = this.#previousTransfer.then(async () => {
       const beganMs = monotonicMs(this.#clock);
       const result = await start();
       const endedMs = monotonicMs(this.#clock);
-      const earnedMs = REST_RATIO * Math.max(0, endedMs - beganMs - bytes / FAST_BYTES_PER_MS);
-      const owedMs = Math.max(0, this.#restsUntilMs - beganMs);
-      this.#restsUntilMs = endedMs + Math.min(owedMs + earnedMs, REST_MS_MAX);
+      const newPauseMs = REST_RATIO * Math.max(0, endedMs - beganMs - bytes / FAST_BYTES_PER_MS);
+      const remainingPauseMs = Math.max(0, this.#pauseEndMs - beganMs);
+      this.#pauseEndMs = endedMs + Math.min(remainingPauseMs + newPauseMs, REST_MS_MAX);
       return { result, ms: endedMs - beganMs };
     });
-    this.#turn = transfer.catch(() => undefined);
+    this.#previousTransfer = transfer.catch(() => undefined);
     return transfer;
   }
 }

@@ -53,9 +53,7 @@ export interface FreeSpace {
 export interface Write {
   folder: string;
   bytes: number;
-  /**
-   * `scratch` is a temporary file, `snapshot` is a temporary file that a backup depends on, and `stored` is a file that stays on the disk.
-   */
+  /** `scratch` is a temporary file, `snapshot` is a temporary file that a backup depends on, and `stored` stays on the disk. */
   kind: 'scratch' | 'snapshot' | 'stored';
   purpose: Purpose;
   /**
@@ -74,9 +72,7 @@ export interface Shortage extends FreeSpace {
   isMemoryLimited: boolean;
   /** Set if the write exceeds the limit of a pod's volume, and not the space on the disk. */
   limit?: PodLimit;
-  /**
-   * The number of other jobs that run in the same pod. It is set only if the files of those jobs are the reason why the write does not fit.
-   */
+  /** The number of other jobs in the same pod. It is set only if their files are the reason why the write does not fit. */
   crowdedBy?: number;
 }
 

@@ -72,10 +72,7 @@ export function containsEtcd(path: string): Answer {
   return compareWithEtcd(mountAt(resolveLinks(path), survey.mounts), survey, (device) => [device]);
 }
 
-/**
- * Returns whether a path or an open file competes with etcd for disk I/O. That is true for all partitions and volumes on the same physical
- * disk.
- */
+/** Returns whether a path or open file competes with etcd for disk I/O, as all partitions and volumes on one physical disk do. */
 export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
   const survey = currentSurvey();
   const mount =
@@ -157,9 +154,7 @@ function findDevice(device: string, mounts: readonly Mount[]): FileSystem {
   return mounts.find((mount) => mount.device === device) ?? { device, type: '' };
 }
 
-/**
- * Returns whether /proc lists all processes of the host. It looks for kernel threads, which are hidden in a container and under `hidepid`.
- */
+/** Returns whether /proc lists all processes of the host. It looks for kernel threads, which containers and `hidepid` hide. */
 export function seesAllProcesses(): boolean {
   return readHostFile('/proc/2/comm') === 'kthreadd';
 }

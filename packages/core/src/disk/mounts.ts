@@ -3,9 +3,7 @@
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 
-/**
- * File system types that are built on other file systems or on a pool of disks. Their device number does not reveal the underlying disks.
- */
+/** File system types that are built on other file systems or on a pool of disks. Their device number does not reveal the disks. */
 const LAYERED_TYPES = new Set(['overlay', 'fuse.fuse-overlayfs', 'fuseblk', 'ecryptfs', 'zfs', 'btrfs', 'bcachefs']);
 /** The maximum number of symbolic links to follow, which stops a loop of links. */
 const LINKS_MAX = 8;
@@ -61,14 +59,14 @@ export function isWithin(path: string, folder: string): boolean {
  * another file system is later mounted on one of its parent directories.
  */
 export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefined {
-  const around = mounts
+  const enclosing = mounts
     .filter(({ point }) => isWithin(path, point))
     .toSorted((left, right) => left.point.length - right.point.length);
   const descend = (mount: Mount): Mount => {
-    const child = around.find((other) => other !== mount && other.parentId === mount.id);
+    const child = enclosing.find((other) => other !== mount && other.parentId === mount.id);
     return child === undefined ? mount : descend(child);
   };
-  return around[0] && descend(around[0]);
+  return enclosing[0] && descend(enclosing[0]);
 }
 
 export function mountOfOpenFile({ fd }: { fd: number }, mounts: readonly Mount[]): Mount | undefined {
@@ -76,10 +74,7 @@ export function mountOfOpenFile({ fd }: { fd: number }, mounts: readonly Mount[]
   return mounts.find((mount) => mount.id === id);
 }
 
-/**
- * Resolves the symbolic links in a path, as far as they can be read. A link is followed even into a directory that is unreadable or
- * missing.
- */
+/** Resolves the symbolic links in a path, as far as they can be read. A link is followed even into an unreadable or missing directory. */
 export function resolveLinks(path: string, linksLeft = LINKS_MAX): string {
   try {
     return realpathSync.native(path);
@@ -109,17 +104,18 @@ export function isLayered({ type }: Pick<Mount, 'type'>): boolean {
   return LAYERED_TYPES.has(type);
 }
 
-/**
- * Returns the physical disks that underlie a partition, a volume, a RAID array or a loop device. Returns undefined if /sys does not show
- * them.
- */
-export function wholeDisksBelow(device: string, mounts: readonly Mount[], above: string[] = []): string[] | undefined {
+/** Returns the physical disks below a partition, a volume, a RAID array or a loop device, or undefined if /sys does not show them. */
+export function wholeDisksBelow(
+  device: string,
+  mounts: readonly Mount[],
+  visited: string[] = [],
+): string[] | undefined {
   // The major number 0 is that of file systems without a block device, such as NFS and tmpfs.
   if (device.startsWith('0:')) return [device];
   // Stop at a cycle. A cycle occurs when a loop device is mounted over the directory that contains its backing file.
-  if (above.includes(device)) return undefined;
+  if (visited.includes(device)) return undefined;
   const disks = devicesBelow(device, mounts)?.map((lower) =>
-    lower === undefined ? undefined : wholeDisksBelow(lower, mounts, [...above, device]),
+    lower === undefined ? undefined : wholeDisksBelow(lower, mounts, [...visited, device]),
   );
   if (disks?.length === 0) return [device];
   return disks?.every((list) => list !== undefined) ? disks.flat() : undefined;

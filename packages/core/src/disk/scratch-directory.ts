@@ -91,18 +91,18 @@ async function abortWhenFull<Result>(
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
   guard.require(0);
-  const full = new AbortController();
+  const diskFull = new AbortController();
   using _ = setInterval(() => {
     try {
       guard.require(0);
     } catch (error) {
-      full.abort(error);
+      diskFull.abort(error);
     }
   }, POLL_MS);
   try {
-    return await work(AbortSignal.any([signal, full.signal]));
+    return await work(AbortSignal.any([signal, diskFull.signal]));
   } catch (error) {
-    throw full.signal.aborted && !signal.aborted ? full.signal.reason : error;
+    throw diskFull.signal.aborted && !signal.aborted ? diskFull.signal.reason : error;
   }
 }
 

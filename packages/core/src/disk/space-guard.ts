@@ -54,18 +54,13 @@ export class SpaceGuard implements Disposable {
     guards.add(this);
   }
 
-  /**
-   * Returns the `SpaceGuard` that limits the disk space of this path or of one of its parent directories. Only temporary files have one.
-   */
+  /** Returns the `SpaceGuard` of this path or of one of its parent directories. Only temporary files have one. */
   static around(path: string): SpaceGuard | undefined {
     const file = resolve(path);
     return [...guards].find((guard) => file === guard.#path || file.startsWith(guard.#path + sep));
   }
 
-  /**
-   * Reserves space for a file of a known size, so that other jobs of this process cannot use it. Throws immediately if the file does not
-   * fit.
-   */
+  /** Reserves space for a file of a known size, so that other jobs of this process cannot use it. Throws if the file does not fit. */
   expect(bytes: number): void {
     this.require(bytes);
     this.#promisedBytes = bytes;
@@ -78,10 +73,7 @@ export class SpaceGuard implements Disposable {
     this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
   }
 
-  /**
-   * Counts bytes that a worker thread has already written. Worker threads cannot call this object, so their writes are not checked in
-   * advance.
-   */
+  /** Counts bytes that a worker thread has already written. Threads cannot call this object, so their writes are not checked in advance. */
   wrote(bytes: number): void {
     this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
     this.require(0);

@@ -8,10 +8,7 @@ import type { CopiedPiece, CopyJob } from './copy-job.ts';
 /** The script of the worker threads. It has the same extension as this file: JavaScript in the bundle, and TypeScript in the sources. */
 const THREAD = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.url);
 
-/**
- * The smallest file that is copied on worker threads. For a smaller file, starting the threads (30 ms of CPU each) costs more than it
- * saves.
- */
+/** The smallest file that is copied on worker threads. For a smaller one, starting them (30 ms of CPU each) costs more than it saves. */
 export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 
 export interface CopyBesideOptions {
@@ -46,14 +43,14 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
     failures.push(error);
     Atomics.store(next, 0, Math.ceil(bytes / pieceBytes));
   };
-  const early = new Map<number, CopiedPiece>();
-  let expected = 0;
+  const outOfOrder = new Map<number, CopiedPiece>();
+  let nextToReport = 0;
   const take = (piece: CopiedPiece): void => {
-    early.set(piece.index, piece);
+    outOfOrder.set(piece.index, piece);
     try {
-      for (; failures.length === 0 && early.has(expected); early.delete(expected++)) {
+      for (; failures.length === 0 && outOfOrder.has(nextToReport); outOfOrder.delete(nextToReport++)) {
         if (signal?.aborted === true) throw cancelled(signal.reason);
-        onPiece(early.get(expected)!);
+        onPiece(outOfOrder.get(nextToReport)!);
       }
     } catch (error) {
       fail(error);
@@ -72,10 +69,10 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   // With only two cores, delay the second thread until the caller is idle. Otherwise one thread could hold the file's lock while it waits
   // for a core, and the other would waste CPU spinning on that lock.
   if (cores === 2) await Promise.race([busyUntil, ...threads]);
-  const isWorthIt = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
+  const hasEnoughLeft = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
   // File systems let only one thread write to a file at a time, but a second thread still helps. It reads and calculates checksums while
   // the first thread writes.
-  if (cores > 1 && isWorthIt) threads.push(start());
+  if (cores > 1 && hasEnoughLeft) threads.push(start());
   await Promise.all(threads);
   if (failures.length > 0) throw failures[0];
 }

@@ -22,9 +22,7 @@ export interface SnapshotHashes {
   bodySha256: string;
 }
 
-/**
- * Computes two hashes of a snapshot of known size in one pass. One covers the whole file. The other omits the SHA-256 that etcd appends.
- */
+/** Hashes a snapshot of known size twice in one pass: the whole file, and the file without the SHA-256 that etcd appends. */
 export class SnapshotHasher {
   readonly #bodyBytes: number;
   readonly #hash: Hash = createHash('sha256');

@@ -8,12 +8,10 @@ export interface PhaseProgressOptions {
   settle?: (() => Promise<void>) | undefined;
 }
 
-/**
- * The number of bytes processed between two yields to the event loop. It is also roughly the most data that can be waiting to be written.
- */
+/** The number of bytes processed between two yields to the event loop. It is also roughly the most data that waits to be written. */
 const BYTES_BETWEEN = 2 * 1024 * 1024;
 
-/** Tracks one phase of a long CPU-bound job, such as a compaction. Every 2 MiB, it reports progress and yields to the event loop. */
+/** Tracks one phase of a long CPU-bound job. Every 2 MiB, or more often if throttled, it reports progress and yields to the event loop. */
 export class PhaseProgress {
   readonly signal: AbortSignal | undefined;
   readonly #onBytes: ((bytesDone: number) => void) | undefined;

@@ -17,24 +17,24 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   const { data: session, error, refetch } = useSession();
   const queries = useQueryClient();
   /** The user for whom the pages were loaded. It is empty for a session from the one-time link of `etcd-ops ui`. */
-  const [reader, setReader] = useState<string>();
+  const [loadedUser, setLoadedUser] = useState<string>();
   const { isSignedIn, user = '', endsAt } = session ?? {};
   const hasProvider = session?.ways.includes('oidc') === true;
   useEffect(() => {
     if (isSignedIn !== true) return undefined;
-    if (reader === undefined) {
+    if (loadedUser === undefined) {
       if (hasProvider) returnToRoute();
-      setReader(user);
+      setLoadedUser(user);
     }
     // Another user has signed in. Reload, so that none of the previous user's data stays on the page.
-    if (reader !== undefined && reader !== user) {
+    if (loadedUser !== undefined && loadedUser !== user) {
       forgetUnsaved();
       location.reload();
     }
     if (endsAt === undefined) return undefined;
     const timer = setTimeout(() => void refetch(), Math.min(Date.parse(endsAt) - Date.now() + 1_000, TIMER_MS_MAX));
     return () => clearTimeout(timer);
-  }, [isSignedIn, user, endsAt, hasProvider, reader, refetch]);
+  }, [isSignedIn, user, endsAt, hasProvider, loadedUser, refetch]);
 
   if (session === undefined) {
     return error === null ? null : <PendingPage title="etcd-ops" error={error} onRetry={() => void refetch()} />;
@@ -44,12 +44,12 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
     // Repeat the requests that were refused while the user was signed out.
     void queries.invalidateQueries();
   };
-  if (reader === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={done} />;
+  if (loadedUser === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={done} />;
   if (session.isSignedIn && session.rights.length === 0) return <NoRole user={user} />;
   return (
     <>
       {children}
-      {!session.isSignedIn && <SessionOver session={session} user={reader ?? ''} onDone={done} />}
+      {!session.isSignedIn && <SessionOver session={session} user={loadedUser ?? ''} onDone={done} />}
     </>
   );
 }

@@ -31,9 +31,9 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
   const submit = (): void => {
     const name = typed.trim();
     // Validate the name here, because the services would reject it only after taking the snapshot.
-    const found = pins.some((pin) => pin.name === name) ? texts.nameTaken : findMistake(name)?.[language];
-    setMistake(found);
-    if (found === undefined) backup.mutate(name);
+    const nameMistake = pins.some((pin) => pin.name === name) ? texts.nameTaken : findMistake(name)?.[language];
+    setMistake(nameMistake);
+    if (nameMistake === undefined) backup.mutate(name);
   };
   // Detect whether a proxy timed out the request for a named backup. The server still finishes the backup, and records its name in a pin.
   // The page therefore reports success once a pin with that name appears.

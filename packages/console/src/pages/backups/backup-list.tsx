@@ -17,10 +17,7 @@ interface ListProps {
   timeline: Timeline;
 }
 
-/**
- * Lists the full snapshots, newest first. Each row shows whether the snapshot is pinned, and its verification results. It also has links to
- * restore the snapshot and to browse its keys.
- */
+/** Lists the full snapshots, newest first, with their pins, their verification results, and links to restore or browse them. */
 export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   const texts = useBackupTexts();
   const pinLabel = usePinLabel(cluster, timeline);

@@ -13,7 +13,6 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 import { ReleasePin } from './release-pin.tsx';
 
-/** Lists, adds and releases pins. */
 export function Pins(props: {
   cluster: string;
   timeline: Timeline;
@@ -69,7 +68,7 @@ export function Pins(props: {
       ) : (
         <Form className="pin-form" onSubmit={pin}>
           <input
-            ref={reveal}
+            ref={scrollIntoView}
             aria-label={texts.pinName}
             placeholder={texts.pinName}
             value={name}
@@ -98,7 +97,7 @@ export function Pins(props: {
  * Scrolls to the form that pins a revision. The form is below the list of backups. If the page is opened with a point in time already
  * chosen, the user has come to pin that point in time, and needs to see the form.
  */
-function reveal(field: HTMLElement | null): void {
+function scrollIntoView(field: HTMLElement | null): void {
   field?.scrollIntoView({ block: 'nearest' });
 }
 

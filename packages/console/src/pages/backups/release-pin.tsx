@@ -55,10 +55,7 @@ const useReleaseTexts = textsHook({ en: EN, zh: ZH });
 interface ReleaseProps {
   cluster: string;
   pin: { id: string; revision: number };
-  /**
-   * The text by which the confirmation dialog refers to the pin. If a mass deletion of keys caused the pin, the text may describe that
-   * deletion instead.
-   */
+  /** The name of the pin in the confirmation dialog. If a mass deletion caused the pin, it may describe that deletion instead. */
   subject: string;
   /** The `unpin` command to show. The default command finds the backups by the cluster name. */
   command: readonly string[] | undefined;

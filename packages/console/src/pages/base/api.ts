@@ -49,6 +49,7 @@ async function send(path: string, query: Query, body: object | undefined, method
   // preloaded responses.
   const headers: HeadersInit = language === BROWSER_LANGUAGE ? {} : { 'accept-language': language };
   const answer = await fetch(`${ROOT_PATH}api/v1/${path}?${new URLSearchParams(given).toString()}`, {
+    // Without a body, the default method POST is not set, so the request is a GET.
     ...(body === undefined
       ? { headers, ...(method === 'POST' ? {} : { method }) }
       : { method, body: JSON.stringify(body), headers: { ...headers, 'content-type': 'application/json' } }),

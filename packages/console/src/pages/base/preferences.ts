@@ -16,7 +16,7 @@ interface Preferences {
 export const LANGUAGE_TAGS: Readonly<Record<Language, string>> = { en: 'en', zh: 'zh-CN' };
 export const TEXTS: Readonly<Record<Language, Texts>> = { en: TEXTS_EN, zh: TEXTS_ZH };
 
-const NAME = 'etcd-ops';
+const STORAGE_KEY = 'etcd-ops';
 /** The first of the browser's languages that the console supports. The server chooses from Accept-Language in the same way. */
 export const BROWSER_LANGUAGE: Language =
   navigator.languages
@@ -32,7 +32,7 @@ apply();
 function read(): Preferences {
   const defaults: Preferences = { language: BROWSER_LANGUAGE, theme: undefined, shortcuts: true };
   try {
-    return { ...defaults, ...(JSON.parse(localStorage.getItem(NAME) ?? '{}') as Partial<Preferences>) };
+    return { ...defaults, ...(JSON.parse(localStorage.getItem(STORAGE_KEY) ?? '{}') as Partial<Preferences>) };
   } catch {
     return defaults;
   }
@@ -47,7 +47,7 @@ function apply(): void {
 
 export function prefer(change: Partial<Preferences>): void {
   current = { ...current, ...change };
-  localStorage.setItem(NAME, JSON.stringify(current));
+  localStorage.setItem(STORAGE_KEY, JSON.stringify(current));
   apply();
   for (const listener of listeners) listener();
 }

@@ -41,9 +41,7 @@ export interface Route {
   /** On the cluster list: the text and state to filter by. On the keys page: the search text. */
   find?: string | undefined;
   state?: string | undefined;
-  /**
-   * On the keys page: a point in time at which most keys were missing. If this is set, the page searches for the deletion of those keys.
-   */
+  /** On the keys page: a point in time at which most keys were missing. The page then searches for the deletion of those keys. */
   lost?: string | undefined;
 }
 
@@ -71,11 +69,11 @@ export function isPlanPage(page: Page): boolean {
 
 export function parseRoute(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?');
-  const words = new URLSearchParams(query);
-  const word = (name: string): string | undefined => words.get(name) ?? undefined;
+  const parameters = new URLSearchParams(query);
+  const parameter = (name: string): string | undefined => parameters.get(name) ?? undefined;
   // Links created by version 0.2 call the undelete page `return`.
   const page = path === 'return' ? 'undelete' : (PAGES.find((one) => one === path) ?? 'timeline');
-  return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, word(name)])) };
+  return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, parameter(name)])) };
 }
 
 export function hrefOf({ page, ...words }: Route): string {

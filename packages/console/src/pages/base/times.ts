@@ -14,12 +14,12 @@ const WEEKDAYS = {
 };
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sept', 'Oct', 'Nov', 'Dec'];
 
-const two = (value: number): string => String(value).padStart(2, '0');
+const twoDigits = (value: number): string => String(value).padStart(2, '0');
 
 /** Formats a time as `02:58:40` for today, `Sat 21:14:08` within a week, `14 Dec 09:15` this year, and otherwise `2025-12-14 09:15`. */
 export function shortTime(timeMs: number, language: Language, nowMs = Date.now()): string {
   const [time, now] = [new Date(timeMs), new Date(nowMs)];
-  const clock = `${clockTime(timeMs)}:${two(time.getSeconds())}`;
+  const clock = `${clockTime(timeMs)}:${twoDigits(time.getSeconds())}`;
   if (time.toDateString() === now.toDateString()) return clock;
   const isThisWeek = timeMs < nowMs && nowMs - timeMs < 6 * DAY_MS;
   if (isThisWeek) return `${WEEKDAYS[language][time.getDay()]} ${clock}`;
@@ -37,7 +37,7 @@ export function zoneName(timeMs: number): string {
   const minutes = -new Date(timeMs).getTimezoneOffset();
   if (minutes === 0) return 'UTC';
   const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
-  return `GMT${minutes > 0 ? '+' : '-'}${hours}${rest === 0 ? '' : `:${two(rest)}`}`;
+  return `GMT${minutes > 0 ? '+' : '-'}${hours}${rest === 0 ? '' : `:${twoDigits(rest)}`}`;
 }
 
 /** Formats a time as `Sunday 20 December, 02:12`. */
@@ -51,7 +51,7 @@ export function longTime(timeMs: number, language: Language): string {
 /** Formats a time as `02:58`. */
 export function clockTime(timeMs: number): string {
   const time = new Date(timeMs);
-  return `${two(time.getHours())}:${two(time.getMinutes())}`;
+  return `${twoDigits(time.getHours())}:${twoDigits(time.getMinutes())}`;
 }
 
 /** Formats a date as `14 Dec`. */
@@ -64,8 +64,8 @@ export function dayTime(timeMs: number, language: Language): string {
 /** Formats a local time for an input field, as `2026-12-20 02:58:40`. */
 export function typedTime(timeMs: number): string {
   const time = new Date(timeMs);
-  const day = [time.getFullYear(), two(time.getMonth() + 1), two(time.getDate())].join('-');
-  return `${day} ${[time.getHours(), time.getMinutes(), time.getSeconds()].map(two).join(':')}`;
+  const day = [time.getFullYear(), twoDigits(time.getMonth() + 1), twoDigits(time.getDate())].join('-');
+  return `${day} ${[time.getHours(), time.getMinutes(), time.getSeconds()].map(twoDigits).join(':')}`;
 }
 
 export function age(ms: number, texts: Texts): string {

@@ -1,11 +1,8 @@
 import { useSyncExternalStore } from 'react';
 
 const SECOND_MS = 1_000;
-/**
- * The age at which a response is considered stale. It covers the polling interval plus the time spent waiting for an unresponsive etcd
- * member.
- */
-const PRESENT_MS = 20_000;
+/** The age at which a response is stale. It covers the polling interval plus the wait for an unresponsive etcd member. */
+const STALE_AFTER_MS = 20_000;
 
 let nowMs = Date.now();
 let timer: ReturnType<typeof setInterval> | undefined;
@@ -44,5 +41,5 @@ export function useClock(): number {
 
 /** Returns whether a response is too old to count as current. The caller renders again only when the result changes. */
 export function useIsOld(answeredMs: number | undefined): boolean {
-  return useSyncExternalStore(subscribe, () => answeredMs !== undefined && read() - answeredMs > PRESENT_MS);
+  return useSyncExternalStore(subscribe, () => answeredMs !== undefined && read() - answeredMs > STALE_AFTER_MS);
 }

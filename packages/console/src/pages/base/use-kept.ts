@@ -15,14 +15,14 @@ export function useKept<Value>(
 ): [Value, Dispatch<SetStateAction<Value>>] {
   // Compute the storage key only once, at mount time. After the user switches to another cluster, the old page may render one more time
   // with the new URL. It must not then store its state under the new cluster's key.
-  const [own] = useState(() => `${cluster ?? parseRoute(location.hash).cluster}/${name}`);
+  const [storageKey] = useState(() => `${cluster ?? parseRoute(location.hash).cluster}/${name}`);
   const [value, setValue] = useState(() => {
-    const kept = keptState()[own];
+    const kept = keptState()[storageKey];
     return kept === undefined ? initial : revive(JSON.parse(kept) as Value);
   });
   const text = JSON.stringify(value);
   const { hash } = location;
-  useEffect(() => history.replaceState({ ...keptState(), [own]: text }, ''), [own, text, hash]);
+  useEffect(() => history.replaceState({ ...keptState(), [storageKey]: text }, ''), [storageKey, text, hash]);
   return [value, setValue];
 }
 

@@ -45,29 +45,33 @@ export function ClusterPage(props: {
   const state = useClusterState(cluster);
   const { data, error, isOld, dataUpdatedAt } = state;
   const refetch = (): void => void state.refetch();
-  const seen = useSeenMembers(cluster, state);
-  const stored = useTimeline(cluster);
-  const isUnread = stored.error !== null;
-  const isEtcdInDoubt = seen.isUnknown || seen.problems.some(({ severity }) => severity === 'critical');
+  const memberState = useSeenMembers(cluster, state);
+  const timelineQuery = useTimeline(cluster);
+  const isTimelineUnreadable = timelineQuery.error !== null;
+  const isEtcdInDoubt = memberState.isUnknown || memberState.problems.some(({ severity }) => severity === 'critical');
   const report =
-    data === undefined || isOld ? undefined : withDoubts(data.cluster, { etcd: isEtcdInDoubt, chain: isUnread });
+    data === undefined || isOld
+      ? undefined
+      : withSuspectAsUnknown(data.cluster, { etcd: isEtcdInDoubt, chain: isTimelineUnreadable });
   // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
   // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over.
   const fallback = useVerdict(cluster, error instanceof ApiProblem && error.problem.code === 'BUS_UNREACHABLE');
   const verdict = fallback.verdict?.verdict === 'unknown' ? undefined : fallback.verdict;
-  const problems: ClusterProblem[] = verdict?.problems ?? (data === undefined ? [] : problemsOf(data, seen, timeline));
-  const leads = problems[0]?.severity === 'critical';
-  const isAsking = !isOld && (!isAnswered || seen.isAsking);
-  const unknown = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(
+  const problems: ClusterProblem[] =
+    verdict?.problems ?? (data === undefined ? [] : problemsOf(data, memberState, timeline));
+  const isProblemHeadline = problems[0]?.severity === 'critical';
+  const isAsking = !isOld && (!isAnswered || memberState.isAsking);
+  const uncheckedQuestions = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(
     (id) => texts.invariants[id].question,
   );
   const lacksKey = data?.lacksKey === true;
-  const isStoreDown = stored.error instanceof ApiProblem && stored.error.problem.code.startsWith('STORE_');
+  const isStoreDown =
+    timelineQuery.error instanceof ApiProblem && timelineQuery.error.problem.code.startsWith('STORE_');
   const uploadProblems = problems.filter(({ id }) => UPLOAD_PROBLEMS.has(id));
   // Check whether a listed problem is caused by the backup store. That problem already shows the store's error and a command to fix it, so
   // the page does not repeat the error.
-  const isReported = uploadProblems.some(({ group }) => group?.store !== undefined);
+  const isStoreProblemListed = uploadProblems.some(({ group }) => group?.store !== undefined);
   const buttonsOf = (problem: ClusterProblem, isMain: boolean): ReactNode =>
     problem.deletion && <DeletionButtons cluster={cluster} problem={problem} isMain={isMain} lacksKey={lacksKey} />;
   return (
@@ -75,18 +79,24 @@ export function ClusterPage(props: {
       {data !== undefined && isOld && verdict === undefined && (
         <Stale error={error} sinceMs={dataUpdatedAt} onRetry={refetch} />
       )}
-      {!leads && verdict !== undefined && (
+      {!isProblemHeadline && verdict !== undefined && (
         <StatusVerdict verdict={verdict} isAsking={false} warnings={problems.length} />
       )}
-      {!leads && verdict === undefined && (
+      {!isProblemHeadline && verdict === undefined && (
         <Verdict
           safety={judgeSafety({ invariants: report?.invariants, problems: problems.length, isAsking })}
           warnings={problems.length}
-          note={unknown.length === 0 ? undefined : texts.notChecked(unknown)}
+          note={uncheckedQuestions.length === 0 ? undefined : texts.notChecked(uncheckedQuestions)}
         />
       )}
       {data === undefined && error !== null && verdict === undefined && <Failure error={error} onRetry={refetch} />}
-      <Problems cluster={cluster} problems={problems} leads={leads} buttonsOf={buttonsOf} lacksKey={lacksKey} />
+      <Problems
+        cluster={cluster}
+        problems={problems}
+        leads={isProblemHeadline}
+        buttonsOf={buttonsOf}
+        lacksKey={lacksKey}
+      />
       {isAnswered && verdict === undefined && (isStoreDown || uploadProblems.length > 0) && (
         <BacklogNote isCapturing={report?.isCapturing} />
       )}
@@ -95,12 +105,21 @@ export function ClusterPage(props: {
           <Prose text={texts.daemonGone} />
         </p>
       )}
-      {isAnswered && stored.error !== null && verdict === undefined && !(isReported && isStoreDown) && (
-        <Failure error={stored.error} onRetry={() => void stored.refetch()} />
-      )}
+      {isAnswered &&
+        timelineQuery.error !== null &&
+        verdict === undefined &&
+        !(isStoreProblemListed && isStoreDown) && (
+          <Failure error={timelineQuery.error} onRetry={() => void timelineQuery.refetch()} />
+        )}
       {/* If the store is unreadable, hide an outdated, empty list of backups. It would wrongly suggest that no backups exist. */}
-      {isAnswered && timeline !== undefined && !(isUnread && timeline.newest === undefined) && (
-        <Evidence cluster={cluster} timeline={timeline} report={report} invariants={verdict?.invariants} seen={seen} />
+      {isAnswered && timeline !== undefined && !(isTimelineUnreadable && timeline.newest === undefined) && (
+        <Evidence
+          cluster={cluster}
+          timeline={timeline}
+          report={report}
+          invariants={verdict?.invariants}
+          seen={memberState}
+        />
       )}
       {isAnswered && timeline?.newest !== undefined && (
         <TimelineBrowser
@@ -110,13 +129,13 @@ export function ClusterPage(props: {
           restorableTo={data?.cluster.restorableTo}
           isDown={data !== undefined && isDown(data.cluster)}
           alarms={problems.flatMap(({ deletion }) => deletion ?? [])}
-          hasMain={!leads}
-          isFailureShown={isUnread || isReported || verdict !== undefined}
+          hasMain={!isProblemHeadline}
+          isFailureShown={isTimelineUnreadable || isStoreProblemListed || verdict !== undefined}
         />
       )}
-      {data !== undefined && verdict === undefined && (timeline !== undefined || isUnread) && (
+      {data !== undefined && verdict === undefined && (timeline !== undefined || isTimelineUnreadable) && (
         <div className="cluster-facts">
-          <Health details={data} seen={seen} />
+          <Health details={data} seen={memberState} />
           <Invariants cluster={report} />
           <Mirrors mirrors={data.mirrors} />
           <Tasks cluster={cluster} tasks={data.tasks} onStart={refetch} />
@@ -128,21 +147,21 @@ export function ClusterPage(props: {
 }
 
 /** Changes a passed invariant to unknown if the console's own requests suggest that it would now fail. */
-function withDoubts(report: FleetCluster, doubts: Record<string, boolean>): FleetCluster {
+function withSuspectAsUnknown(report: FleetCluster, isSuspect: Record<string, boolean>): FleetCluster {
   const invariants = { ...report.invariants };
-  for (const id of INVARIANT_IDS) if (doubts[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';
+  for (const id of INVARIANT_IDS) if (isSuspect[id] === true && invariants[id] === 'yes') invariants[id] = 'unknown';
   return { ...report, invariants };
 }
 
 function problemsOf(
   { cluster, problems = [] }: ClusterDetails,
-  seen: SeenMembers,
+  memberState: SeenMembers,
   timeline: Timeline | undefined,
 ): ClusterProblem[] {
   // Add the etcd problems that the console has found itself. The console may notice a fault a minute before the watcher service reports it.
   const unreported =
     cluster.invariants?.['etcd'] === 'yes'
-      ? seen.problems.filter((own) => cluster.problems.every(({ id }) => id !== own.id))
+      ? memberState.problems.filter((own) => cluster.problems.every(({ id }) => id !== own.id))
       : [];
   return (
     oncePerCause([...cluster.problems, ...unreported, ...problems])

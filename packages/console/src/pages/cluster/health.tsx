@@ -108,19 +108,19 @@ interface MemberStateProps {
 function MemberState({ answers, answeredAt, state = '', differs }: MemberStateProps): ReactNode {
   const { language } = usePreferences();
   const texts = useClusterTexts();
-  const silent =
+  const silentLabel =
     answeredAt === undefined ? texts.silent : texts.silentSince(shortTime(Date.parse(answeredAt), language));
-  const shown: Partial<Record<string, [Urgency, string]>> = {
-    unknown: ['look', silent],
+  const labelOfState: Partial<Record<string, [Urgency, string]>> = {
+    unknown: ['look', silentLabel],
     waiting: ['bad', texts.waiting],
     'cut-off': ['bad', texts.cutOff],
     behind: ['look', texts.notUpToDate],
-    unreachable: ['look', answeredAt === undefined ? texts.unreachable : silent],
+    unreachable: ['look', answeredAt === undefined ? texts.unreachable : silentLabel],
     unstarted: ['look', texts.unstarted],
   };
   const [urgency, word]: [Urgency, string] = differs
     ? ['bad', texts.differs]
-    : (shown[state] ?? (answers ? ['fine', texts.answers] : ['bad', silent]));
+    : (labelOfState[state] ?? (answers ? ['fine', texts.answers] : ['bad', silentLabel]));
   return (
     <span className={`state-word ${urgency}`}>
       <Icon sign={state === 'unknown' ? 'ring' : ({ fine: 'dot', look: 'warn', bad: 'bad' } as const)[urgency]} />

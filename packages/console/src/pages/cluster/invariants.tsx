@@ -16,13 +16,13 @@ export function Invariants({ cluster }: { cluster: FleetCluster | undefined }): 
       </div>
       <ul className="invariants">
         {INVARIANT_IDS.map((id) => {
-          const found = cluster?.invariants?.[id] ?? 'unknown';
-          const truth = found === 'yes' && cluster?.unconfigured?.includes(id) ? 'off' : found;
+          const reportedResult = cluster?.invariants?.[id] ?? 'unknown';
+          const shownResult = reportedResult === 'yes' && cluster?.unconfigured?.includes(id) ? 'off' : reportedResult;
           const words = { unknown: texts.notKnown, off: texts.notSetUp, ...texts.invariants[id] };
           return (
             <li key={id}>
               <span>{words.subject}</span>
-              <StateWord level={LEVELS[truth]}>{words[truth]}</StateWord>
+              <StateWord level={LEVELS[shownResult]}>{words[shownResult]}</StateWord>
             </li>
           );
         })}

@@ -46,16 +46,18 @@ export function lastTest(
   reported: FleetCluster['proof'],
   { provedAt, fulls, isProofUnknown }: Pick<Timeline, 'provedAt' | 'fulls' | 'isProofUnknown'>,
 ): TestResult {
-  const [stored] = fulls
+  const [newestStored] = fulls
     .flatMap(({ proofs = [] }) => proofs.filter(({ proof }) => proof === 'chain'))
     .toSorted((left, right) => Date.parse(right.provedAt) - Date.parse(left.provedAt));
   // Prefer the services' report if it is newer, because the listing of the repository may be minutes old.
-  const isReportNewer = reported !== undefined && !(Date.parse(stored?.provedAt ?? '') > Date.parse(reported.at));
-  const last = isReportNewer ? reported : stored && { verdict: stored.verdict, at: stored.provedAt };
+  const isReportNewer = reported !== undefined && !(Date.parse(newestStored?.provedAt ?? '') > Date.parse(reported.at));
+  const last = isReportNewer ? reported : newestStored && { verdict: newestStored.verdict, at: newestStored.provedAt };
   if (last?.verdict === 'failed') return { outcome: 'failed', at: last.at };
   if (last?.verdict === 'unreadable') return { outcome: 'unreadable' };
-  const at = isReportNewer && (reported.verdict === 'ok' || reported.revision !== undefined) ? reported.at : provedAt;
-  if (at !== undefined) return { outcome: 'passed', at };
+  // A report has a `revision` if a test restore verified the backups up to that revision.
+  const passedAt =
+    isReportNewer && (reported.verdict === 'ok' || reported.revision !== undefined) ? reported.at : provedAt;
+  if (passedAt !== undefined) return { outcome: 'passed', at: passedAt };
   if (isProofUnknown) return { outcome: 'unreadable' };
   return { outcome: last?.verdict === 'open' ? 'open' : 'none' };
 }

@@ -113,8 +113,8 @@ function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undef
     return <Tile subject="etcd" level="unknown" title={texts.notKnown} note={note} />;
   }
   const answering = members.filter(({ answers }) => answers).length;
-  const ifAllAnswer = truth === 'yes' && !isAsking ? 'fine' : 'unknown';
-  const level = truth === 'no' ? 'bad' : answering < members.length ? 'look' : ifAllAnswer;
+  const levelIfAllRespond = truth === 'yes' && !isAsking ? 'fine' : 'unknown';
+  const level = truth === 'no' ? 'bad' : answering < members.length ? 'look' : levelIfAllRespond;
   const title =
     unasked > 0
       ? clusterTexts.partlyChecked(answering, members.length + unasked, unasked)

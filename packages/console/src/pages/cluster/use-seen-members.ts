@@ -26,28 +26,33 @@ export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> 
  */
 export function useSeenMembers(cluster: string, { data: details, isOld }: Present<ClusterDetails>): SeenMembers {
   const { language } = usePreferences();
-  const reach = useLive(cluster);
-  const isReached = reach.data === undefined ? reach.error instanceof ApiProblem : reach.data.state === 'live';
-  const live = useMembers(cluster, isReached);
+  const liveState = useLive(cluster);
+  const isReached =
+    liveState.data === undefined ? liveState.error instanceof ApiProblem : liveState.data.state === 'live';
+  const memberPoll = useMembers(cluster, isReached);
   const watchedMs = Date.parse(details?.seenAt ?? '') || 0;
-  const own = live.data?.members.length !== 0 && live.dataUpdatedAt > watchedMs ? live.data : undefined;
-  const { members = [], alarms = [] } = own ?? details ?? {};
-  const awaited = isReached ? live : reach;
+  const ownPoll =
+    memberPoll.data?.members.length !== 0 && memberPoll.dataUpdatedAt > watchedMs ? memberPoll.data : undefined;
+  const { members = [], alarms = [] } = ownPoll ?? details ?? {};
+  const pendingQuery = isReached ? memberPoll : liveState;
   // A status below 500 means that the request was rejected, not that the members are down.
-  const hasFailed = live.error instanceof ApiProblem && live.error.problem.status >= 500;
-  const problems = (live.isOld ? undefined : live.data?.problems?.[language]) ?? [];
+  const hasFailed = memberPoll.error instanceof ApiProblem && memberPoll.error.problem.status >= 500;
+  const problems = (memberPoll.isOld ? undefined : memberPoll.data?.problems?.[language]) ?? [];
   // Show a fault that the console has found only until the watcher service polls etcd again. If the watcher does not see the fault, then
   // the fault lies in the connection between the console and etcd.
   const faults = hasFailed ? 'request' : problems.map(({ id }) => id).join();
   const noticedMs = useMemo(() => (faults === '' ? 0 : Date.now()), [faults]);
-  const isNews = noticedMs > watchedMs;
+  const isNewerThanWatcher = noticedMs > watchedMs;
   return {
     members: withLastAnswers(members, details),
     alarms,
-    unasked: own?.unasked.length ?? 0,
-    seenMs: own === undefined ? watchedMs : live.dataUpdatedAt,
-    isUnknown: own === undefined ? details?.isSilent === true || isOld || (hasFailed && isNews) : live.isOld,
-    isAsking: awaited.data === undefined && awaited.error === null,
-    problems: isNews ? problems : [],
+    unasked: ownPoll?.unasked.length ?? 0,
+    seenMs: ownPoll === undefined ? watchedMs : memberPoll.dataUpdatedAt,
+    isUnknown:
+      ownPoll === undefined
+        ? details?.isSilent === true || isOld || (hasFailed && isNewerThanWatcher)
+        : memberPoll.isOld,
+    isAsking: pendingQuery.data === undefined && pendingQuery.error === null,
+    problems: isNewerThanWatcher ? problems : [],
   };
 }

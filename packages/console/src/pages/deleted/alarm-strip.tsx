@@ -36,15 +36,19 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   );
   const { data, error } = useAlarmDeletions(cluster, timeline);
   if (alarms.length === 0 || (data === undefined && error === null)) return null;
-  const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
+  const deletionOfAlarm = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
   const accidents = new Map(
-    found.filter((one) => one !== undefined).map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
+    deletionOfAlarm
+      .filter((one) => one !== undefined)
+      .map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
   );
-  const open = [...accidents.values()].filter(({ state }) => state !== 'back');
+  const notUndone = [...accidents.values()].filter(({ state }) => state !== 'back');
   // Warn about an alarm whose deletion is missing from the list of deletions. Skip alarms from before a restore, because the restore may
   // have removed that deletion from the history.
-  const unread = alarms.findIndex(({ isEarlier }, index) => !isEarlier && found[index] === undefined);
-  if (open.length === 0 && unread < 0) return null;
+  const unmatchedAlarmIndex = alarms.findIndex(
+    ({ isEarlier }, index) => !isEarlier && deletionOfAlarm[index] === undefined,
+  );
+  if (notUndone.length === 0 && unmatchedAlarmIndex < 0) return null;
   const acknowledge = (index: number, subject: string): ReactNode => {
     const { pin } = alarms[index]!;
     return (
@@ -60,7 +64,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   };
   return (
     <aside className="alarm-strip" aria-label={texts.alarm}>
-      {open
+      {notUndone
         .toSorted((left, right) => right.revision - left.revision)
         .slice(0, SHOWN_MAX)
         .map((one) => (
@@ -76,16 +80,19 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
               {texts.undo}
             </a>
             {acknowledge(
-              found.findIndex((part) => part !== undefined && accidentOrDeletion(part).id === one.id),
+              deletionOfAlarm.findIndex((part) => part !== undefined && accidentOrDeletion(part).id === one.id),
               wordsOf(one, language),
             )}
           </div>
         ))}
       <div>
-        {open.length === 0 && <strong>{texts.alarmUnread}</strong>}
+        {notUndone.length === 0 && <strong>{texts.alarmUnread}</strong>}
         <a href={hrefOf({ page: 'deleted', cluster })}>{texts.seeAll}</a>
-        {open.length === 0 &&
-          acknowledge(unread, common.alarmPinAt(shortTime(Date.parse(alarms[unread]!.time), language)))}
+        {notUndone.length === 0 &&
+          acknowledge(
+            unmatchedAlarmIndex,
+            common.alarmPinAt(shortTime(Date.parse(alarms[unmatchedAlarmIndex]!.time), language)),
+          )}
       </div>
     </aside>
   );

@@ -53,10 +53,7 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }
 
-/**
- * The chart of writes shows a mass deletion as a burst. This is how long before the burst to search for the matching deletion. A deletion
- * is dated by its first deleted key, which may be shortly before the burst.
- */
+/** How long before a burst to search for its deletion. A deletion is dated by its first key, which may be shortly before the burst. */
 const EARLIER_MS = 60_000;
 
 /** Returns a function that checks whether the keys of a burst exist again. */

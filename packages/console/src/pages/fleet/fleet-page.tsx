@@ -39,12 +39,12 @@ export function FleetPage(): ReactNode {
   const { asOf, problems = [] } = data;
   const shared = sharedProblems(clusters);
   // A problem of the fleet's own services becomes the headline, unless a cluster has a critical problem.
-  const leads = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
+  const isProblemHeadline = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
   return (
     <main className="page fleet">
       {isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
-      {!leads && <Headline clusters={clusters} nowMs={isOld ? undefined : Date.parse(asOf)} />}
-      <Problems problems={[...problems, ...shared]} leads={leads} />
+      {!isProblemHeadline && <Headline clusters={clusters} nowMs={isOld ? undefined : Date.parse(asOf)} />}
+      <Problems problems={[...problems, ...shared]} leads={isProblemHeadline} />
       {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} shared={shared} asOf={asOf} />}
     </main>
   );
@@ -57,9 +57,14 @@ function Headline({ clusters, nowMs }: { clusters: readonly JudgedCluster[]; now
   const count = (wanted: Level): number => clusters.filter(({ level }) => level === wanted).length;
   const [bad, look, unknown] = [count('bad'), count('look'), count('unknown')];
   const fresh = clusters.filter(({ restorableTo }) => (nowMs ?? NaN) - Date.parse(restorableTo ?? '') < FRESH_MS);
-  const calm = unknown > 0 ? texts.notKnownOf(unknown, clusters.length) : texts.allFine(clusters.length);
+  const titleWithoutProblems =
+    unknown > 0 ? texts.notKnownOf(unknown, clusters.length) : texts.allFine(clusters.length);
   const title =
-    bad > 0 ? texts.needYou(bad, clusters.length) : look > 0 ? texts.worthALook(look, clusters.length) : calm;
+    bad > 0
+      ? texts.needYou(bad, clusters.length)
+      : look > 0
+        ? texts.worthALook(look, clusters.length)
+        : titleWithoutProblems;
   return (
     <div className="lead">
       <h1>{title}</h1>

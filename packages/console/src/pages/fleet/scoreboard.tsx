@@ -67,6 +67,7 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
           const rowProps = {
             ref: virtual.measureElement,
             'data-index': index,
+            // ARIA counts rows from 1, and the header is the first row.
             'aria-rowindex': index + 2,
             style: { transform: `translateY(${start - top}px)` },
           };
@@ -138,11 +139,11 @@ function useArrowKeys(
 
 function rowsOf(clusters: readonly JudgedCluster[]): Row[] {
   return LEVELS.flatMap((level): Row[] => {
-    const found = clusters.filter((cluster) => cluster.level === level);
-    if (found.length === 0) return [];
+    const ofLevel = clusters.filter((cluster) => cluster.level === level);
+    if (ofLevel.length === 0) return [];
     return [
-      { kind: 'group', level, count: found.length },
-      ...found.map((cluster): Row => ({ kind: 'cluster', cluster })),
+      { kind: 'group', level, count: ofLevel.length },
+      ...ofLevel.map((cluster): Row => ({ kind: 'cluster', cluster })),
     ];
   });
 }
@@ -155,9 +156,7 @@ function keyOf(row: Row): string {
   return row.kind === 'group' ? `\n${row.level}` : row.cluster.name;
 }
 
-/**
- * Freezes the order of the rows while the user interacts with them, so that no row moves under the pointer or focus. New rows come last.
- */
+/** Freezes the order of the rows during an interaction, so that no row moves under the pointer or focus. New rows come last. */
 function useSteadyOrder<Named extends { name: string }>(
   rows: readonly Named[],
   isInteracting: boolean,

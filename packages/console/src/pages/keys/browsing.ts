@@ -49,11 +49,11 @@ export function useBrowsing(route: Route): Browsing {
   const folder = useRef<string>(undefined);
   const chosen = useRef<string>(undefined);
   const [target, setTarget] = useState<TreeTarget>();
-  const named = route.page === 'keys' ? targetOf(route) : undefined;
+  const urlTarget = route.page === 'keys' ? targetOf(route) : undefined;
   const isFromTree = route.key !== undefined && route.key === chosen.current;
-  if (named !== undefined && !isFromTree && JSON.stringify(named) !== JSON.stringify(target)) {
-    setTarget(named);
-    setBy(treeFor(named) ?? by);
+  if (urlTarget !== undefined && !isFromTree && JSON.stringify(urlTarget) !== JSON.stringify(target)) {
+    setTarget(urlTarget);
+    setBy(treeFor(urlTarget) ?? by);
   }
   return {
     target,

@@ -21,16 +21,16 @@ export interface DiffRow {
 }
 
 /** Longer lines are not compared word by word, which would take too long. */
-const WORDS_MAX = 2_000;
+const WORD_DIFF_LENGTH_MAX = 2_000;
 /** The maximum number of edits to compute. Beyond it, all lines count as different. */
 const EDITS_MAX = 5_000;
 
 /** Arranges two texts side by side, line by line. */
 export function diffRows(before: string, after: string): DiffRow[] {
-  const [old, fresh] = [linesOf(before), linesOf(after)];
-  const changes = diffArrays(old, fresh, { maxEditLength: EDITS_MAX }) ?? [
-    { value: old, removed: true, added: false },
-    { value: fresh, removed: false, added: true },
+  const [beforeLines, afterLines] = [linesOf(before), linesOf(after)];
+  const changes = diffArrays(beforeLines, afterLines, { maxEditLength: EDITS_MAX }) ?? [
+    { value: beforeLines, removed: true, added: false },
+    { value: afterLines, removed: false, added: true },
   ];
   const rows: DiffRow[] = [];
   let [left, right] = [0, 0];
@@ -44,11 +44,11 @@ export function diffRows(before: string, after: string): DiffRow[] {
     }
     const next = changes[index + 1];
     const isReplaced = removed && next?.added === true;
-    const gone = removed ? value : [];
-    const come = isReplaced ? next.value : added ? value : [];
+    const removedLines = removed ? value : [];
+    const addedLines = isReplaced ? next.value : added ? value : [];
     if (isReplaced) index++;
-    for (let line = 0; line < Math.max(gone.length, come.length); line++) {
-      const [one, other] = [gone[line], come[line]];
+    for (let line = 0; line < Math.max(removedLines.length, addedLines.length); line++) {
+      const [one, other] = [removedLines[line], addedLines[line]];
       const [leftParts, rightParts] = markWords(one, other);
       rows.push({
         left: one === undefined ? undefined : { number: ++left, parts: leftParts },
@@ -69,7 +69,7 @@ function plain(number: number, text: string): Line {
 }
 
 function markWords(before: string | undefined, after: string | undefined): [Part[], Part[]] {
-  if (before === undefined || after === undefined || before.length + after.length > WORDS_MAX) {
+  if (before === undefined || after === undefined || before.length + after.length > WORD_DIFF_LENGTH_MAX) {
     return [[{ text: before ?? '', isDifferent: false }], [{ text: after ?? '', isDifferent: false }]];
   }
   const words = diffWordsWithSpace(before, after);
@@ -81,14 +81,14 @@ function markWords(before: string | undefined, after: string | undefined): [Part
 /** A group of consecutive rows. Groups of equal rows are folded. */
 export type Fold = { rows: DiffRow[]; isFolded: boolean; isManagedFields?: true };
 
-const CONTEXT = 3;
+const CONTEXT_LINES = 3;
 const FOLDED_MIN = 4;
 
 /** Folds runs of equal lines, but keeps a few lines of context around each difference. */
 export function foldEqual(rows: readonly DiffRow[]): Fold[] {
   const isNear = rows.map(() => false);
   for (const [index, row] of rows.entries()) {
-    if (!row.isEqual) isNear.fill(true, Math.max(0, index - CONTEXT), index + CONTEXT + 1);
+    if (!row.isEqual) isNear.fill(true, Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
   }
   const folds: Fold[] = [];
   for (const [index, row] of rows.entries()) {

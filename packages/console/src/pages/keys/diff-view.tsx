@@ -78,9 +78,9 @@ export function DiffView({
 
 /** Moves the focus to the next or previous difference on the page, and wraps around at the end. */
 export function focusDifference(step: 1 | -1): void {
-  const starts = [...document.querySelectorAll<HTMLElement>('.diff tr[tabindex]')];
-  const now = starts.findIndex((start) => start === document.activeElement);
-  starts.at(now === -1 ? Math.min(step, 0) : (now + step) % starts.length)?.focus();
+  const differenceRows = [...document.querySelectorAll<HTMLElement>('.diff tr[tabindex]')];
+  const focusedIndex = differenceRows.findIndex((start) => start === document.activeElement);
+  differenceRows.at(focusedIndex === -1 ? Math.min(step, 0) : (focusedIndex + step) % differenceRows.length)?.focus();
 }
 
 /** The heading of the side that shows a past state. */

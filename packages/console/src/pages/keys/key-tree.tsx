@@ -64,15 +64,15 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
     overscan: 12,
   });
   scrollTo.current = (index) => virtual.scrollToIndex(index);
-  const shownAt = selected === undefined ? -1 : items.findIndex((item) => item.getItemData().key === selected);
-  const isShown = shownAt !== -1;
+  const selectedIndex = selected === undefined ? -1 : items.findIndex((item) => item.getItemData().key === selected);
+  const isSelectedLoaded = selectedIndex !== -1;
   useEffect(() => {
     // Scroll to the selected key once it is loaded, such as after a switch to another point in time. Tab then moves the focus to it.
-    if (!isShown) return;
-    scrollTo.current(shownAt);
-    items[shownAt]!.setFocused();
-    // The effect depends only on `isShown`, so that choosing a key that is already visible does not scroll the tree.
-  }, [isShown]);
+    if (!isSelectedLoaded) return;
+    scrollTo.current(selectedIndex);
+    items[selectedIndex]!.setFocused();
+    // The effect depends only on `isSelectedLoaded`, so that choosing a key that is already visible does not scroll the tree.
+  }, [isSelectedLoaded]);
   if (error !== undefined) return <Failure error={error} onRetry={onRetry} />;
   return (
     <div ref={scroll} className="tree-scroll">
@@ -101,28 +101,28 @@ interface Rows {
 
 /** Loads each folder when it is opened. */
 function useRows(
-  { source, onKey, onFolder, browsing: { opened, folder: chosen, target, chosen: chosenKey } }: KeyTreeProps,
+  { source, onKey, onFolder, browsing: { opened, folder: chosenFolder, target, chosen: chosenKey } }: KeyTreeProps,
   scrollTo: RefObject<(index: number) => void>,
 ): Rows {
   const texts = useTexts();
   const [error, setError] = useState<Error>();
   const [isLoaded, setLoaded] = useState(false);
-  const isShown = useIsMounted();
-  const chooseAgain = (rows: readonly NamedRow[]): void => {
-    const again = rows.find(({ data }) => data.node !== undefined && data.node === chosen.current);
+  const isMounted = useIsMounted();
+  const reselectFolder = (rows: readonly NamedRow[]): void => {
+    const again = rows.find(({ data }) => data.node !== undefined && data.node === chosenFolder.current);
     if (again !== undefined) onFolder(again.data);
   };
   const addCounts = async (folder: TreePart): Promise<void> => {
     const { rows } = await loadRows(source, { ...folder, counts: 'always' }, texts);
     // Stop if the user has switched to another key tree, so that this tree does not change the selected folder.
-    if (!isShown.current) return;
+    if (!isMounted.current) return;
     updateRows(tree, folder.parent, rows);
-    chooseAgain(rows);
+    reselectFolder(rows);
   };
   const openTowardsTarget = (rows: readonly NamedRow[]): void => {
     const next = target === undefined || DISMISSED_TARGETS.has(target) ? undefined : folderTowards(target, rows);
     if (target === undefined || next === undefined) return;
-    if (!('key' in target)) chosen.current = next.data.node;
+    if (!('key' in target)) chosenFolder.current = next.data.node;
     tree.applySubStateUpdate('expandedItems', (ids) => [...new Set([...ids, next.id])]);
   };
   const load = async (folder: TreePart): Promise<NamedRow[]> => {
@@ -130,7 +130,7 @@ function useRows(
       const { rows, isUncounted } = await loadRows(source, folder, texts);
       if (isUncounted) addCounts(folder).catch(setError);
       openTowardsTarget(rows);
-      chooseAgain(rows);
+      reselectFolder(rows);
       return rows;
     } catch (failure) {
       // Collapse the failed folder, so that a retry can show the rest of the tree.
@@ -161,7 +161,7 @@ function useRows(
       if (row.key !== undefined) onKey((chosenKey.current = row.key));
       else if (row.more !== undefined) void loadMore(item, row.more);
       else {
-        chosen.current = row.node;
+        chosenFolder.current = row.node;
         onFolder(row);
       }
     },
@@ -231,7 +231,7 @@ function Marks({ row, isFolder }: { row: TreeRow; isFolder: boolean }): ReactNod
   const isNow = useContext(ComparedWith) === undefined;
   const { keys, gone, changed, added } = row;
   if (keys === undefined) return isFolder ? <span className="count">{texts.counting}</span> : null;
-  const said = [
+  const marks = [
     ...(gone === 0
       ? []
       : [
@@ -248,8 +248,8 @@ function Marks({ row, isFolder }: { row: TreeRow; isFolder: boolean }): ReactNod
       ? []
       : [['added', isFolder ? `+${added.toLocaleString(language)}` : texts.addedWord, texts.added(added)]]),
   ];
-  if (said.length === 0) return isFolder ? <span className="count">{keys.toLocaleString(language)}</span> : null;
-  return said.map(([kind, shown, spoken]) => (
+  if (marks.length === 0) return isFolder ? <span className="count">{keys.toLocaleString(language)}</span> : null;
+  return marks.map(([kind, shown, spoken]) => (
     <span key={kind} className={`became ${kind}`} title={spoken}>
       {shown}
     </span>

@@ -27,9 +27,9 @@ import { ValuePane } from './value-pane.tsx';
  */
 export function KeysPage(props: { route: ClusterRoute; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { route, timeline, browsing } = props;
-  const opened = useNow(timeline);
-  const [renewed, setRenewed] = useState<string>();
-  const now = renewed ?? opened;
+  const newestAtOpen = useNow(timeline);
+  const [newestOnRequest, setRenewed] = useState<string>();
+  const now = newestOnRequest ?? newestAtOpen;
   const newest = timeline.newest && `${timeline.newest.revision}@${timeline.newest.timeline}`;
   const at = route.at ?? now;
   if (at === undefined || now === undefined) {
@@ -77,10 +77,10 @@ function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps)
   const path = momentPath(cluster, at);
   const later = route.since ?? now;
   const since = at === later ? undefined : later;
-  const other = useMoment(cluster, route.since).data;
+  const laterMoment = useMoment(cluster, route.since).data;
   const nameOf = useMomentName();
   // Show the revision of the later point until its time has been fetched.
-  const laterName = route.since === undefined ? undefined : nameOf(other ?? { revision: parseInt(route.since) });
+  const laterName = route.since === undefined ? undefined : nameOf(laterMoment ?? { revision: parseInt(route.since) });
   const onlyDifferences = browsing.onlyDifferences && since !== undefined;
   const onKey = (chosen: string): void => go({ ...route, key: chosen, select: undefined });
   return (
@@ -105,7 +105,7 @@ function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps)
                 {texts.onlyDifferences}
               </label>
             )}
-            <CompareTools route={route} at={at} since={other} />
+            <CompareTools route={route} at={at} since={laterMoment} />
             {route.at !== undefined && route.since === undefined && (
               <WhichNow cluster={cluster} now={now} onNewest={onNewest} />
             )}

@@ -8,11 +8,12 @@ const LINES_FIRST = 2_000;
 /** Shows a text with line numbers, and with syntax highlighting for JSON and YAML. A very long text is truncated at first. */
 export function PlainText({ text, form }: { text: string; form?: Form }): ReactNode {
   const texts = useTexts();
-  const [isWhole, setWhole] = useState(false);
+  const [showsAllLines, setShowsAllLines] = useState(false);
   const [isUnfolded, setUnfolded] = useState(false);
   const lines = text.replace(/\n$/, '').split('\n');
+  // The lines from `from` up to `to` are folded. The default range is empty.
   const { from = 0, to = 0 } = (isUnfolded ? undefined : managedFieldsIn(lines, form)) ?? {};
-  const shown = isWhole ? lines : lines.slice(0, LINES_FIRST + to - from);
+  const shown = showsAllLines ? lines : lines.slice(0, LINES_FIRST + to - from);
   return (
     <>
       <pre className="plain" tabIndex={0}>
@@ -37,7 +38,7 @@ export function PlainText({ text, form }: { text: string; form?: Form }): ReactN
         })}
       </pre>
       {shown.length < lines.length && (
-        <button type="button" className="button" onClick={() => setWhole(true)}>
+        <button type="button" className="button" onClick={() => setShowsAllLines(true)}>
           {texts.showAllLines(lines.length)}
         </button>
       )}

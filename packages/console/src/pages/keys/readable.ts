@@ -7,9 +7,7 @@ export function readable(text: string): string {
 }
 
 const ALL_BYTES = /^(?:\\x[0-9a-f]{2})+$/i;
-/**
- * Matches the hexadecimal digits of one UTF-8 character (RFC 3629, section 4), or else of one byte. The decoder rejects invalid matches.
- */
+/** Matches the hex digits of one UTF-8 character (RFC 3629, section 4), or else of one byte. The decoder rejects invalid matches. */
 const CHARACTER = /[cd].[89ab].|e.(?:[89ab].){2}|f[0-4](?:[89ab].){3}|../gi;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
@@ -26,6 +24,7 @@ export function readableKey(key: string): string {
 
 function characterOf(digits: string): string {
   const asBytes = digits.replaceAll(/../g, String.raw`\x$&`);
+  // Control characters other than tab and line feed stay escaped.
   if (/^(?:0[^9a]|1.|7f)$/i.test(digits)) return asBytes;
   try {
     return DECODER.decode(Uint8Array.from(digits.match(/../g)!, (byte) => parseInt(byte, 16)));

@@ -52,6 +52,7 @@ export function folderTowards<Row extends { data: Pick<TreeRow, 'node' | 'select
       ({ data: { select } }) =>
         select !== undefined && 'prefix' in select && path.startsWith(readableKey(select.prefix)),
     ) ??
+    // The key of a namespaced object ends in `<namespace>/<name>`.
     namespaced(path.split('/').at(-2)) ??
     rows.find(({ data }) => data.node === WITHOUT_NAMESPACE)
   );

@@ -25,9 +25,9 @@ export function useSearch(cluster: string | undefined): Search {
   const [text, setText] = useState(kept.text);
   const [inValues, setInValues] = useState(kept.id !== undefined);
   const [id] = useState(() => kept.id ?? crypto.getRandomValues(new Uint32Array(4)).join('-').padEnd(16, '0'));
-  const [isRead, setRead] = useState(kept.id === undefined);
+  const [isRestored, setRestored] = useState(kept.id === undefined);
   useEffect(() => {
-    if (isRead) return;
+    if (isRestored) return;
     // Only the server process that received the search text has it. If another replica of the server responds, or the server has restarted,
     // the text is lost and the search field stays empty.
     void ask<{ text: string }>(`searches/${id}`)
@@ -35,13 +35,13 @@ export function useSearch(cluster: string | undefined): Search {
         (found) => setText((typed) => typed || found.text),
         () => undefined,
       )
-      .finally(() => setRead(true));
-  }, [id, isRead]);
+      .finally(() => setRestored(true));
+  }, [id, isRestored]);
   const settled = useSettled(text, PAUSE_MS);
   useEffect(() => {
-    if (!isRead || settled !== text) return;
+    if (!isRestored || settled !== text) return;
     setKept(inValues ? { text: '', id } : { text });
     if (inValues) ask(`searches/${id}`, {}, { text: text.slice(0, TEXT_MAX) }).catch(() => undefined);
-  }, [settled, text, inValues, id, isRead, setKept]);
+  }, [settled, text, inValues, id, isRestored, setKept]);
   return { text, setText, inValues, setInValues };
 }

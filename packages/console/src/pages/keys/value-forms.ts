@@ -9,9 +9,9 @@ export type Form = 'yaml' | 'json' | 'text' | 'hex';
 export function formsOf(value: ShownValue | undefined): Form[] {
   const all: Form[] = ['yaml', 'json', 'text', 'hex'];
   const isText = value?.stored !== 'protobuf' && value?.stored !== 'encrypted';
-  const first = all.filter((form) => value?.[form] !== undefined && (form !== 'text' || isText));
+  const available = all.filter((form) => value?.[form] !== undefined && (form !== 'text' || isText));
   // JSON that is not a Kubernetes object is more readable as JSON than as YAML.
-  return value?.stored === 'json' && value.kind === undefined ? ['json', 'yaml', 'text', 'hex'] : first;
+  return value?.stored === 'json' && value.kind === undefined ? ['json', 'yaml', 'text', 'hex'] : available;
 }
 
 /** Returns the exact text of a value, for copying. */

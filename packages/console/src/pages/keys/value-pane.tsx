@@ -119,7 +119,7 @@ function Content({
   const [form, setForm] = useState<Form>(forms[0] ?? 'hex');
   const [compares, setCompares] = useState(true);
   useShortcuts({ d: () => setCompares(!compares) });
-  const other = useContext(ComparedWith);
+  const laterName = useContext(ComparedWith);
   if (value === undefined && (since === undefined || !isPast)) {
     return (
       <div className="absent">
@@ -128,9 +128,9 @@ function Content({
       </div>
     );
   }
-  const [old, fresh] = [textIn(value, form), textIn(since, form)];
-  const isDifferent = isPast && compares && value !== undefined && since !== undefined && old !== fresh;
-  const note = isPast ? noteOf(data, data.isEqual === true, { texts, other }) : undefined;
+  const [thenText, laterText] = [textIn(value, form), textIn(since, form)];
+  const isDifferent = isPast && compares && value !== undefined && since !== undefined && thenText !== laterText;
+  const note = isPast ? noteOf(data, data.isEqual === true, { texts, other: laterName }) : undefined;
   return (
     <>
       {isPast && changes.length > 0 && <Changes changes={changes} />}
@@ -146,7 +146,7 @@ function Content({
         {isPast && value !== undefined && since !== undefined && (
           <label className="check">
             <input type="checkbox" checked={compares} onChange={() => setCompares(!compares)} />
-            {other === undefined ? texts.compareNow : texts.compareWith(other)}
+            {laterName === undefined ? texts.compareNow : texts.compareWith(laterName)}
           </label>
         )}
       </div>
@@ -154,12 +154,12 @@ function Content({
       {isDifferent ? (
         <DiffView
           form={form}
-          before={old}
-          after={fresh}
+          before={thenText}
+          after={laterText}
           heads={[<ThenHead name={moment.data === undefined ? at : nameOf(moment.data)} />, <NowHead />]}
         />
       ) : (
-        <PlainText form={form} text={value === undefined ? fresh : old} />
+        <PlainText form={form} text={value === undefined ? laterText : thenText} />
       )}
     </>
   );
@@ -189,10 +189,10 @@ function Changes({ changes }: { changes: readonly FieldChange[] }): ReactNode {
 function noteOf(
   { value, since }: Value,
   isEqual: boolean,
-  { texts, other }: { texts: Texts; other: string | undefined },
+  { texts, other: laterName }: { texts: Texts; other: string | undefined },
 ): string | undefined {
-  if (since === undefined) return other === undefined ? texts.goneNow : texts.goneAt(other);
-  if (value === undefined) return other === undefined ? texts.cameLater : texts.cameBy(other);
+  if (since === undefined) return laterName === undefined ? texts.goneNow : texts.goneAt(laterName);
+  if (value === undefined) return laterName === undefined ? texts.cameLater : texts.cameBy(laterName);
   if (!isEqual) return undefined;
-  return other === undefined ? texts.equalNow : texts.sameAt(other);
+  return laterName === undefined ? texts.equalNow : texts.sameAt(laterName);
 }

@@ -29,13 +29,13 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   const texts = useLiveTexts();
   const [base, setBase] = useState(latest.value);
   const [content, setContent] = useState<Content>(() => contentOf(begin ?? latest.value!)!);
-  const [formats, setFormats] = useState(0);
-  const old = (base === undefined ? undefined : contentOf(base)?.text) ?? '';
-  useUnsaved(content.text !== old, texts.leaveUnsaved);
-  const fresh = useDeferredValue(content.text);
+  const [formatCount, setFormatCount] = useState(0);
+  const savedText = (base === undefined ? undefined : contentOf(base)?.text) ?? '';
+  useUnsaved(content.text !== savedText, texts.leaveUnsaved);
+  const editedText = useDeferredValue(content.text);
   const put = putOf(content);
   const hasConflict = latest.value?.modRevision !== base?.modRevision && !writes.isBusy;
-  const canSave = put !== undefined && !hasConflict && !writes.isBusy && content.text !== old;
+  const canSave = put !== undefined && !hasConflict && !writes.isBusy && content.text !== savedText;
   const save = async (): Promise<void> => {
     if (!canSave) return;
     const answer = await writes.write([{ key: name, expect: base?.modRevision ?? 0, put }], texts.saved(name));
@@ -44,13 +44,13 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   const { json } = base ?? {};
   const format = (): void => {
     setContent({ ...content, text: json! });
-    setFormats(formats + 1);
+    setFormatCount(formatCount + 1);
   };
   return (
     <div className="edit">
       <Suspense fallback={<Waiting>{texts.loading}</Waiting>}>
         <Editor
-          key={formats}
+          key={formatCount}
           label={content.isHex ? texts.valueHex : texts.value}
           text={content.text}
           onChange={(text) => setContent({ ...content, text })}
@@ -59,7 +59,7 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
         />
       </Suspense>
       {put === undefined && <Warning text={texts.notHex} />}
-      {base?.stored === 'json' && !isJson(fresh) && <Warning text={texts.notJson} />}
+      {base?.stored === 'json' && !isJson(editedText) && <Warning text={texts.notJson} />}
       {hasConflict && <OtherWriter value={latest.value} onCompare={() => setBase(latest.value)} onDiscard={onEnd} />}
       <div className="edit-actions">
         <button type="button" className="button main" disabled={!canSave} onClick={() => void save()}>
@@ -68,17 +68,22 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
         <button type="button" className="button" onClick={onEnd}>
           {texts.cancel}
         </button>
-        {json !== undefined && content.text === old && old !== json && (
+        {json !== undefined && content.text === savedText && savedText !== json && (
           <button type="button" className="button bare" onClick={format}>
             {texts.format}
           </button>
         )}
       </div>
       <h2>{texts.difference}</h2>
-      {fresh === old ? (
+      {editedText === savedText ? (
         <p className="quiet">{texts.noDifference}</p>
       ) : (
-        <DiffView before={readable(old)} after={readable(fresh)} heads={[<NowHead />, texts.yourText]} isCurrent />
+        <DiffView
+          before={readable(savedText)}
+          after={readable(editedText)}
+          heads={[<NowHead />, texts.yourText]}
+          isCurrent
+        />
       )}
     </div>
   );

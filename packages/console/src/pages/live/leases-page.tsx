@@ -27,7 +27,7 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
   const { cluster } = route;
   const acting = useActing();
   const [granted, setGranted] = useState<string>();
-  const [revoked, setRevoked] = useState<Lease>();
+  const [leaseToRevoke, setLeaseToRevoke] = useState<Lease>();
   const { data, error, refetch } = usePresent({
     queryKey: ['live-leases', cluster],
     queryFn: async () => await ask<LiveLeases>(livePath(cluster, '/leases')),
@@ -54,20 +54,20 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
           canWrite={canWrite}
           leases={data.leases}
           onRenew={({ id }) => void act({ action: 'renew', id })}
-          onRevoke={setRevoked}
+          onRevoke={setLeaseToRevoke}
         />
       )}
       {data.more > 0 && <p className="quiet">{texts.moreLeases(data.more)}</p>}
-      {revoked !== undefined && (
+      {leaseToRevoke !== undefined && (
         <TypedDialog
-          title={texts.revokeTitle(revoked.id)}
-          label={texts.typeCount(revoked.keys)}
-          wanted={String(revoked.keys)}
+          title={texts.revokeTitle(leaseToRevoke.id)}
+          label={texts.typeCount(leaseToRevoke.keys)}
+          wanted={String(leaseToRevoke.keys)}
           action={texts.revoke}
-          onConfirm={() => void act({ action: 'revoke', id: revoked.id, keys: revoked.keys })}
-          onEnd={() => setRevoked(undefined)}
+          onConfirm={() => void act({ action: 'revoke', id: leaseToRevoke.id, keys: leaseToRevoke.keys })}
+          onEnd={() => setLeaseToRevoke(undefined)}
         >
-          <p>{texts.revokeWhy(revoked.keys)}</p>
+          <p>{texts.revokeWhy(leaseToRevoke.keys)}</p>
         </TypedDialog>
       )}
     </main>

@@ -98,19 +98,19 @@ function useStoredHistory(
   cluster: string,
   { name, hasBackups, reveals }: Pick<LiveHistoryProps, 'name' | 'hasBackups' | 'reveals'>,
 ): StoredHistory {
-  const continued = useQuery({
+  const liveTimeline = useQuery({
     queryKey: ['continued-timeline', cluster],
     queryFn: async () => await ask<LiveTimeline>(livePath(cluster, '/timeline')),
     enabled: hasBackups,
     staleTime: TIMELINE_MS,
   });
-  const timeline = continued.data?.timeline;
+  const timeline = liveTimeline.data?.timeline;
   const history = useHistory(cluster, { key: name, timeline, reveals });
   return {
     ...history,
-    ...(continued.error !== null && { error: continued.error, retry: () => void continued.refetch() }),
-    isFetching: continued.isFetching || history.isFetching,
-    isOther: continued.data !== undefined && timeline === undefined,
+    ...(liveTimeline.error !== null && { error: liveTimeline.error, retry: () => void liveTimeline.refetch() }),
+    isFetching: liveTimeline.isFetching || history.isFetching,
+    isOther: liveTimeline.data !== undefined && timeline === undefined,
   };
 }
 

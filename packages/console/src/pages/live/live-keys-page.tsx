@@ -33,12 +33,12 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
   const { canWrite } = live;
   const writes = useWrites(cluster);
   const { dataUpdatedAt: atMs } = useLive(cluster);
-  const [read, setRead] = useState(() => ({ revision: live.revision, atMs }));
+  const [treeRead, setTreeRead] = useState(() => ({ revision: live.revision, atMs }));
   const [newKey, setNewKey] = useState<NewKey>();
   const [prefixToDelete, setPrefixToDelete] = useState<string>();
   // Refresh the tree after a write from this page, so that the write appears immediately.
-  if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
-  const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs });
+  if (writes.revision > treeRead.revision) setTreeRead({ revision: writes.revision, atMs: Date.now() });
+  const refresh = (): void => setTreeRead({ revision: Math.max(live.revision, writes.revision), atMs });
   const onKey = (chosen: string): void => {
     // Ask for confirmation before discarding unsaved text. The console normally asks when the URL changes, but closing the form for a new
     // key does not change the URL.
@@ -52,7 +52,14 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
   const hasBackups = timeline?.newest !== undefined;
   return (
     <>
-      <NowStrip route={route} timeline={timeline} last={last} shown={read} newest={live.revision} onRefresh={refresh} />
+      <NowStrip
+        route={route}
+        timeline={timeline}
+        last={last}
+        shown={treeRead}
+        newest={live.revision}
+        onRefresh={refresh}
+      />
       <NoticeBar writes={writes} />
       <main className={key === undefined || newKey !== undefined ? 'keys' : 'keys has-key'}>
         <LiveTreePane
@@ -60,7 +67,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
           live={live}
           browsing={browsing}
           onKey={onKey}
-          revision={read.revision}
+          revision={treeRead.revision}
           selected={key}
           isBeside={newKey !== undefined}
           onCreate={onCreate}

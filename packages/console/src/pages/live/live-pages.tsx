@@ -14,9 +14,8 @@ import { UsagePage } from '../usage/usage-page.tsx';
 import { UsersPage } from './users-page.tsx';
 import { WatchPage } from './watch-page.tsx';
 
-const TITLES = ['usage', 'watch', 'leases', 'users'] as const;
+const PAGES_WITH_TITLE = ['usage', 'watch', 'leases', 'users'] as const;
 
-/** The pages of a running cluster. */
 export function LivePages(props: {
   route: ClusterRoute;
   timeline: Timeline | undefined;
@@ -43,7 +42,7 @@ export function LivePages(props: {
       <>
         {strip}
         <PendingPage
-          title={texts[TITLES.find((page) => page === route.page) ?? 'keys']}
+          title={texts[PAGES_WITH_TITLE.find((page) => page === route.page) ?? 'keys']}
           error={error}
           onRetry={() => void refetch()}
         />

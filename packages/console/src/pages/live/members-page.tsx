@@ -40,20 +40,20 @@ export function MembersPage({ route }: { route: ClusterRoute }): ReactNode {
   const problems = data.problems?.[language] ?? [];
   // A restorer service of an older version sends advice but no list of problems. In that case, show all of its advice.
   const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
-  const silent = members.filter(({ answers }) => !answers).length;
-  const all = members.length + unasked.length;
-  const ifNoneSilent =
+  const unresponsiveCount = members.filter(({ answers }) => !answers).length;
+  const memberCount = members.length + unasked.length;
+  const titleIfAllRespond =
     unasked.length > 0
-      ? clusterTexts.partlyChecked(members.length, all, unasked.length)
-      : (problems.length === 0 ? texts.allAnswer : texts.answerWithProblem)(all);
+      ? clusterTexts.partlyChecked(members.length, memberCount, unasked.length)
+      : (problems.length === 0 ? texts.allAnswer : texts.answerWithProblem)(memberCount);
   return (
     <main className="page">
       <h1>
         {isOld
           ? clusterTexts.silentSince(shortTime(dataUpdatedAt, language))
-          : silent === 0
-            ? ifNoneSilent
-            : texts.silentMembers(silent, all)}
+          : unresponsiveCount === 0
+            ? titleIfAllRespond
+            : texts.silentMembers(unresponsiveCount, memberCount)}
       </h1>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       <Problems problems={problems} />

@@ -36,29 +36,29 @@ export function NowStrip(props: {
   // A status below 500 means that the request was rejected, not that the cluster is down.
   const isSilent = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
   const backup = timeline?.newest;
-  const then = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
-  const newer = shown === undefined ? 0 : newest - shown.revision;
+  const pastMomentId = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
+  const newerRevisions = shown === undefined ? 0 : newest - shown.revision;
   const queries = useQueryClient();
   const answersMs = useOldestAnswer();
   // Determine the age of the data on the page. The console polls etcd's current revision, and the keys are up to date as long as that
   // revision is unchanged. The members page ignores the result of this polling, because the polling fails without a quorum.
   const polledMs = route.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
-  const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newer > 0 ? shown.atMs : Infinity);
+  const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newerRevisions > 0 ? shown.atMs : Infinity);
   const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);
-  const dated = isOld ? texts.asOf(shortTime(oldestMs, language)) : undefined;
+  const staleLabel = isOld ? texts.asOf(shortTime(oldestMs, language)) : undefined;
   const onRefresh = props.onRefresh ?? (isOld ? () => refreshLive(queries) : undefined);
   return (
     <section className={isSilent ? 'when live silent' : 'when live'} aria-label={liveTexts.runningCluster}>
-      {then === undefined ? (
+      {pastMomentId === undefined ? (
         <p className="direction">
-          <NowLabel dated={dated} />
+          <NowLabel dated={staleLabel} />
         </p>
       ) : (
         <MomentSwitch
           value="now"
-          dated={dated}
+          dated={staleLabel}
           then={last === undefined ? liveTexts.newestBackup : nameOf(last)}
-          onThen={() => go({ ...route, page: route.page === 'usage' ? 'usage' : 'keys', at: then })}
+          onThen={() => go({ ...route, page: route.page === 'usage' ? 'usage' : 'keys', at: pastMomentId })}
         />
       )}
       <p className="facts">
@@ -77,7 +77,7 @@ export function NowStrip(props: {
       </p>
       {onRefresh !== undefined && (
         <p className="facts">
-          {newer > 0 && <span>{liveTexts.newerRevisions(newer)}</span>}
+          {newerRevisions > 0 && <span>{liveTexts.newerRevisions(newerRevisions)}</span>}
           <button type="button" className="button" onClick={onRefresh}>
             {liveTexts.refresh}
           </button>

@@ -44,7 +44,7 @@ export function TextEditor({ label, text, onChange, onSave, focuses = true, isLo
   const editor = useRef<EditorView>(undefined);
   const latest = useRef({ onChange, onSave, isLocked });
   latest.current = { onChange, onSave, isLocked };
-  const first = useRef(text);
+  const currentText = useRef(text);
   useEffect(() => {
     const root = host.current!.shadowRoot ?? host.current!.attachShadow({ mode: 'open' });
     const save = (): boolean => {
@@ -55,9 +55,9 @@ export function TextEditor({ label, text, onChange, onSave, focuses = true, isLo
       parent: root,
       root,
       state: EditorState.create({
-        doc: first.current,
+        doc: currentText.current,
         extensions: [
-          EditorState.lineSeparator.of(lineEndOf(first.current)),
+          EditorState.lineSeparator.of(lineEndOf(currentText.current)),
           history(),
           lineNumbers(),
           highlightSpecialChars(),
@@ -68,8 +68,8 @@ export function TextEditor({ label, text, onChange, onSave, focuses = true, isLo
           EditorView.contentAttributes.of({ 'aria-label': label }),
           EditorView.updateListener.of(({ docChanged, state }) => {
             if (!docChanged) return;
-            first.current = state.sliceDoc();
-            latest.current.onChange(first.current);
+            currentText.current = state.sliceDoc();
+            latest.current.onChange(currentText.current);
           }),
           THEME,
         ],

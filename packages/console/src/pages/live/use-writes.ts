@@ -60,23 +60,23 @@ export function useWrites(cluster: string): Writes {
     await run(async () => {
       const redo: LiveChange[] = [];
       const keptRedo: LiveChange[] = [];
-      let done = 0;
+      let undoneCount = 0;
       let newest = revision;
       for (const request of requestsOf(changes)) {
         const answer = await send(request);
         if (answer.outcome === 'changed') break;
-        done += request.length;
+        undoneCount += request.length;
         newest = answer.revision;
         redo.push(...answer.undo);
         keptRedo.push(...withoutValues(answer.undo, answer.revision));
       }
-      const first = changes[0]?.key ?? '';
+      const firstKey = changes[0]?.key ?? '';
       const text =
-        done >= changes.length
+        undoneCount >= changes.length
           ? texts.undone(changes.length)
           : changes.length === 1
-            ? texts.changedSince(first)
-            : texts.undonePartly(done, changes.length);
+            ? texts.changedSince(firstKey)
+            : texts.undonePartly(undoneCount, changes.length);
       wrote(newest, { text, undo: redo }, keptRedo);
     });
   };

@@ -18,13 +18,12 @@ import { TypedDialog } from './typed-dialog.tsx';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 
-/** The users and roles of etcd. */
 export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
   const path = livePath(route.cluster, '/users');
   const queries = useQueryClient();
   const acting = useActing();
-  const [removed, setRemoved] = useState<UserAction & { action: 'delete-user' | 'delete-role' }>();
+  const [pendingRemoval, setPendingRemoval] = useState<UserAction & { action: 'delete-user' | 'delete-role' }>();
   const { data, error, refetch, dataUpdatedAt } = usePresent({
     queryKey: ['live-users', path],
     queryFn: async () => await ask<LiveUsers>(path),
@@ -34,12 +33,12 @@ export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: 
   };
   // Deleting a user or a role cannot be undone here, so the user must first confirm by typing its name.
   const act = (action: UserAction): void => {
-    if (action.action === 'delete-user' || action.action === 'delete-role') setRemoved(action);
+    if (action.action === 'delete-user' || action.action === 'delete-role') setPendingRemoval(action);
     else run(action);
   };
   if (data === undefined) return <PendingPage title={texts.usersTitle} error={error} onRetry={() => void refetch()} />;
   const isDisabled = !canWrite || acting.isBusy;
-  const name = removed === undefined ? '' : 'user' in removed ? removed.user : removed.role;
+  const name = pendingRemoval === undefined ? '' : 'user' in pendingRemoval ? pendingRemoval.user : pendingRemoval.role;
   return (
     <main className="page">
       <h1>{texts.usersTitle}</h1>
@@ -53,14 +52,14 @@ export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: 
       {acting.error !== undefined && <Failure error={acting.error} />}
       <UserTable data={data} isDisabled={isDisabled} act={act} />
       <RoleTable roles={data.roles} isDisabled={isDisabled} act={act} />
-      {removed !== undefined && (
+      {pendingRemoval !== undefined && (
         <TypedDialog
           title={texts.removeNamed(name)}
           label={texts.confirmName(name)}
           wanted={name}
           action={texts.remove}
-          onConfirm={() => run(removed)}
-          onEnd={() => setRemoved(undefined)}
+          onConfirm={() => run(pendingRemoval)}
+          onEnd={() => setPendingRemoval(undefined)}
         >
           {null}
         </TypedDialog>
@@ -101,7 +100,7 @@ function UserTable({ data, isDisabled, act }: ActProps & { data: LiveUsers }): R
 function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: readonly string[] }): ReactNode {
   const { user, roles, isDisabled, act } = props;
   const texts = useAdminTexts();
-  const free = roles.filter((role) => !user.roles.includes(role));
+  const grantableRoles = roles.filter((role) => !user.roles.includes(role));
   return (
     <tr>
       <th scope="row">{user.name}</th>
@@ -119,7 +118,9 @@ function UserRow(props: ActProps & { user: LiveUsers['users'][number]; roles: re
             </button>
           </span>
         ))}
-        {free.length > 0 && <GiveRole isDisabled={isDisabled} act={act} user={user.name} roles={free} />}
+        {grantableRoles.length > 0 && (
+          <GiveRole isDisabled={isDisabled} act={act} user={user.name} roles={grantableRoles} />
+        )}
       </td>
       <td className="row-actions">
         <button

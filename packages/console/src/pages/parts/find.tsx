@@ -45,12 +45,12 @@ export function Find(props: FindProps): ReactNode {
 function Choices(props: FindProps & { text: string; setText: (text: string) => void; onEnd: () => void }): ReactNode {
   const { route, pages, clusters, text, setText, onEnd } = props;
   const texts = useTexts();
-  const [wanted, setWanted] = useState(0);
+  const [highlighted, setHighlighted] = useState(0);
   const find = text.trim();
   const choices = findChoices(text, pages, clusters);
   const { cluster, at } = route;
   if (find !== '') choices.push({ name: texts.findInKeys(find), route: { page: 'keys', cluster, at, find } });
-  const active = Math.min(wanted, choices.length - 1);
+  const active = Math.min(highlighted, choices.length - 1);
   const choose = (choice: Choice): void => {
     onEnd();
     go(choice.route);
@@ -58,8 +58,8 @@ function Choices(props: FindProps & { text: string; setText: (text: string) => v
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.nativeEvent.isComposing) return;
     if (event.key === 'Enter') choose(choices[active]!);
-    else if (event.key === 'ArrowDown') setWanted((active + 1) % choices.length);
-    else if (event.key === 'ArrowUp') setWanted((active + choices.length - 1) % choices.length);
+    else if (event.key === 'ArrowDown') setHighlighted((active + 1) % choices.length);
+    else if (event.key === 'ArrowUp') setHighlighted((active + choices.length - 1) % choices.length);
     else return;
     event.preventDefault();
   };
@@ -73,11 +73,11 @@ function Choices(props: FindProps & { text: string; setText: (text: string) => v
         aria-label={texts.findWhat}
         placeholder={texts.findWhat}
         value={text}
-        onFocus={() => setWanted(0)}
+        onFocus={() => setHighlighted(0)}
         onKeyDown={onKeyDown}
         onChange={({ target }) => {
           setText(target.value);
-          setWanted(0);
+          setHighlighted(0);
         }}
       />
       <div id="choices" role="listbox" aria-label={texts.find}>

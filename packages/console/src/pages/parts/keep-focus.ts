@@ -8,38 +8,39 @@ const HEADINGS = 'h1, h2, h3';
  * remaining heading gets the focus.
  */
 export function keepFocus(root: HTMLElement): void {
-  let last: HTMLElement | undefined;
+  let lastFocused: HTMLElement | undefined;
   let list: Element | null = null;
-  let around: readonly Element[] = [];
+  let ancestors: readonly Element[] = [];
   let wasDisabled = false;
   addEventListener('focusin', ({ target }) => {
     if (!(target instanceof HTMLElement)) return;
-    last = target;
+    lastFocused = target;
     list = target.closest(LISTS);
-    around = partsAround(target);
+    ancestors = ancestorsOf(target);
     wasDisabled = false;
   });
   addEventListener('focusout', ({ relatedTarget }) => {
     if (relatedTarget !== null || !document.hasFocus()) return;
-    const left = last;
+    const blurred = lastFocused;
     // Check again later, because browsers also send this event when an element is about to be removed. If the element still exists at that
     // time, it lost the focus because the user clicked the background.
     setTimeout(() => {
-      const stays = left?.isConnected === true && !left.matches(':disabled') && document.activeElement !== left;
-      if (stays && last === left) last = undefined;
+      const wasBlurredByUser =
+        blurred?.isConnected === true && !blurred.matches(':disabled') && document.activeElement !== blurred;
+      if (wasBlurredByUser && lastFocused === blurred) lastFocused = undefined;
     });
   });
   const observer = new MutationObserver(() => {
-    if (last === undefined) return;
-    const isDisabled = last.isConnected && last.matches(':disabled');
+    if (lastFocused === undefined) return;
+    const isDisabled = lastFocused.isConnected && lastFocused.matches(':disabled');
     wasDisabled ||= isDisabled;
     if (isDisabled || document.activeElement !== document.body) return;
-    if (last.isConnected) {
-      if (wasDisabled) last.focus({ preventScroll: true });
+    if (lastFocused.isConnected) {
+      if (wasDisabled) lastFocused.focus({ preventScroll: true });
       return;
     }
     if (list?.isConnected === true) return;
-    const heading = headingNear(around);
+    const heading = headingNear(ancestors);
     if (heading === undefined) return;
     heading.tabIndex = -1;
     heading.focus({ preventScroll: true });
@@ -48,7 +49,7 @@ export function keepFocus(root: HTMLElement): void {
 }
 
 /** Returns the ancestors of an element within the page's content, nearest first. */
-function partsAround(element: Element): Element[] {
+function ancestorsOf(element: Element): Element[] {
   const parts: Element[] = [];
   let part = element.parentElement;
   while (part !== null && part.closest('main') !== null) {
@@ -59,10 +60,10 @@ function partsAround(element: Element): Element[] {
 }
 
 /** Finds the heading to focus, and prefers that of an open dialog. */
-function headingNear(around: readonly Element[]): HTMLElement | undefined {
+function headingNear(ancestors: readonly Element[]): HTMLElement | undefined {
   const dialog = document.querySelector<HTMLElement>('dialog[open] h2');
   if (dialog !== null) return dialog;
-  const parts = around.filter(({ isConnected }) => isConnected);
+  const parts = ancestors.filter(({ isConnected }) => isConnected);
   for (const part of [...parts, ...document.querySelectorAll('main')]) {
     const heading = part.querySelector<HTMLElement>(HEADINGS);
     if (heading !== null) return heading;

@@ -6,7 +6,7 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
   const latest = useRef(actions);
   latest.current = actions;
   useEffect(() => {
-    let first = '';
+    let pendingPrefix = '';
     const onKey = (event: KeyboardEvent): void => {
       // The editor is in a shadow tree, so `event.target` would only be its host element.
       const [target] = event.composedPath();
@@ -15,9 +15,9 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
       if (!preferences().shortcuts || event.defaultPrevented) return;
       // Ignore shortcuts while a dialog is open.
       if (document.querySelector('dialog[open]') !== null) return;
-      const pair = `${first} ${event.key}`;
+      const pair = `${pendingPrefix} ${event.key}`;
       const action = latest.current[pair] ?? latest.current[event.key];
-      first = event.key === 'g' ? 'g' : '';
+      pendingPrefix = event.key === 'g' ? 'g' : '';
       if (action === undefined) return;
       event.preventDefault();
       action();

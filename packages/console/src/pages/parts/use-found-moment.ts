@@ -22,23 +22,23 @@ export function useFoundMoment(cluster: string, onFound: (moment: Moment) => voi
   const latest = useRef(onFound);
   latest.current = onFound;
   /** The sequence numbers of the latest request, and of the latest request whose response was used. */
-  const count = useRef({ asked: 0, used: 0 });
-  const isHere = useIsMounted();
+  const sequence = useRef({ asked: 0, used: 0 });
+  const isMounted = useIsMounted();
   const { mutate, reset, error, variables } = useMutation({
     mutationFn: async ({ query }: { query: FindMomentQuery; number: number }) =>
       await ask<Moment>(clusterPath(cluster, 'moments'), query),
     onSuccess: (moment, { number }) => {
       queries.setQueryData(['moment', cluster, moment.id], moment);
-      if (!isHere.current || number < count.current.used) return;
-      count.current.used = number;
+      if (!isMounted.current || number < sequence.current.used) return;
+      sequence.current.used = number;
       latest.current(moment);
     },
   });
-  const next = (): number => ++count.current.asked;
+  const next = (): number => ++sequence.current.asked;
   return {
     find: (query) => mutate({ query, number: next() }),
     forget: () => {
-      count.current.used = next();
+      sequence.current.used = next();
       reset();
     },
     error,

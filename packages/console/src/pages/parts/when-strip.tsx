@@ -97,17 +97,15 @@ export function StoredNowStrip(props: { route: Route; newest: Point; last: Momen
 
 const WRITES_PX = 18;
 const DELETES_PX = 10;
-const CALM_MS = 400;
+const IDLE_MS = 400;
 
-/**
- * A small chart of the writes and deletes in the hour around the point in time. The span is shorter if the backups cover less than an hour.
- */
+/** A small chart of the writes and deletes in the hour around the point in time, or less if the backups cover less than an hour. */
 function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
   // Load the chart only after the page's other requests have finished, because they read the same backups.
-  const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });
-  const isCalm = useSettled(String(asked), CALM_MS) === '0';
+  const requestsInFlight = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });
+  const isIdle = useSettled(String(requestsInFlight), IDLE_MS) === '0';
   const [enabled, setEnabled] = useState(false);
-  if (isCalm && !enabled) setEnabled(true);
+  if (isIdle && !enabled) setEnabled(true);
   const [nowMs] = useState(Date.parse(timeline.asOf));
   const storedMs = nowMs - Date.parse(timeline.ranges[0]?.fromTime ?? '');
   const range = (['fiveMinutes', 'quarter'] as const).find((name) => storedMs < RANGES[name] * 0.9) ?? 'hour';

@@ -1,9 +1,6 @@
 import type { ClusterProblem, ClusterTask, FleetCluster } from '@etcd-ops/http-api';
 
-/**
- * The maximum number of problems that are shown above the fleet table because several clusters share them. Further problems are shown in
- * each cluster's table row.
- */
+/** The maximum number of shared problems above the fleet table. Further problems are shown in each cluster's row. */
 const SHARED_MAX = 3;
 
 /** A problem that several clusters have for the same cause. Its details are those of the first cluster. */

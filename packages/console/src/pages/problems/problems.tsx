@@ -59,10 +59,7 @@ interface ProblemsProps {
   lacksKey?: boolean;
 }
 
-/**
- * Lists problems, the most urgent first. Each problem is collapsed to one line until the user opens it. A critical problem at the top
- * starts open.
- */
+/** Lists problems, the most urgent first. Each takes one line until the user opens it. A critical problem at the top starts open. */
 export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey = false }: ProblemsProps): ReactNode {
   const texts = TEXTS[usePreferences().language];
   const [toggled, setToggled] = useKept<Record<string, boolean>>('problems', {}, undefined, cluster);

@@ -16,24 +16,23 @@ export interface PresentMembers {
   outages: HealthProblem[];
 }
 
-/**
- * Returns the current state of the members. If the console's server cannot reach the members, it uses the last observation of the watcher
- * service.
- */
+/** Returns the current state of the members. If the console's server cannot reach them, it uses the watcher's last observation. */
 export function usePresentMembers(cluster: string, enabled = true): PresentMembers {
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
   const { data: watched, isOld: isWatchedOld } = useClusterState(cluster, enabled && isWatched);
   // Without a quorum, the request for the cluster's state fails, but the members can still be polled.
-  const reach = useLive(cluster);
-  const isReached = reach.data === undefined ? reach.error instanceof ApiProblem : reach.data.state !== 'none';
-  const { data: asked, isOld } = useMembers(cluster, enabled && isReached);
-  const live = isOld ? undefined : asked;
-  const members = live?.members ?? (isOld || isWatchedOld || watched?.isSilent === true ? [] : watched?.members) ?? [];
+  const liveState = useLive(cluster);
+  const isReached =
+    liveState.data === undefined ? liveState.error instanceof ApiProblem : liveState.data.state !== 'none';
+  const { data: polled, isOld } = useMembers(cluster, enabled && isReached);
+  const freshPoll = isOld ? undefined : polled;
+  const members =
+    freshPoll?.members ?? (isOld || isWatchedOld || watched?.isSilent === true ? [] : watched?.members) ?? [];
   const reported = watched?.cluster.problems ?? [];
   // Prefer the watcher service's report of the same problem, so that every page shows the same repair command.
   const problems =
-    live?.problems?.[language].map((seen) => reported.find(({ message }) => message === seen.message) ?? seen) ??
+    freshPoll?.problems?.[language].map((seen) => reported.find(({ message }) => message === seen.message) ?? seen) ??
     reported;
   return {
     answering: members.filter(({ answers }) => answers).map(({ name }) => name),

@@ -57,7 +57,7 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
   const { time, user, role, cluster = '', action, about = {}, outcome, address } = line;
   const texts = useRecordTexts();
   const { language } = usePreferences();
-  const name = `${action.split(' ')[0]} ${action.split('/').findLast((part) => part !== '')}`;
+  const actionKey = `${action.split(' ')[0]} ${action.split('/').findLast((part) => part !== '')}`;
   const facts = Object.entries(about).map(
     ([what, value]) =>
       `${what} ${[value]
@@ -77,7 +77,7 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
         {user !== undefined && role !== undefined && <small className="tag">{role}</small>}
       </td>
       <td>{readable(cluster)}</td>
-      <td title={action}>{texts.actions[name] ?? action.replace(/\/api\/v1(?:\/clusters\/:cluster)?/, '')}</td>
+      <td title={action}>{texts.actions[actionKey] ?? action.replace(/\/api\/v1(?:\/clusters\/:cluster)?/, '')}</td>
       <td className="long">
         <code>{facts.join('; ')}</code>
       </td>

@@ -3,10 +3,7 @@ import type { HostRestoreBody, HostRestorePlan, HostRestoreStart, RestoreHost } 
 /** Sends a request about the cluster to the HTTP API. */
 export type Send = <Answer>(route: string, body: object) => Promise<Answer>;
 
-/**
- * The restore request for one member. It has an id if it was accepted, and an error if it was rejected. While it is pending, it has
- * neither.
- */
+/** The restore request for one member. It has an id if it was accepted, an error if it was rejected, and neither while pending. */
 export interface HostStart {
   host: RestoreHost;
   id?: string;
@@ -53,10 +50,7 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
   }
 }
 
-/**
- * Updates a member's host settings from the form, because the user may have corrected them after a failure. The settings are the data
- * directory and the pool.
- */
+/** Updates a member's data directory and pool from the form, because the user may have corrected them after a failure. */
 export function correctedHost({ hosts }: Pick<HostRestoreBody, 'hosts'>, host: RestoreHost): RestoreHost {
   return hosts.find(({ member }) => member === host.member) ?? host;
 }

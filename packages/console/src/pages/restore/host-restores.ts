@@ -29,9 +29,7 @@ export interface HostRestores {
   begin: UseMutationResult<Begun, Error, HostRestorePlan>;
   /** The restore that was started. It is kept when the user changes the wizard's answers. */
   begun: Begun | undefined;
-  /**
-   * Retries the restore of one member, to the same revision as the other members. It uses the host settings that are currently in the form.
-   */
+  /** Retries the restore of one member to the same revision as the others, with the host settings that are now in the form. */
   again: (host: RestoreHost) => Promise<void>;
 }
 

@@ -49,7 +49,7 @@ export function WhichMoment(props: {
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
   const pins = useTimeline(cluster).data?.pins.filter(({ name }) => name !== undefined) ?? [];
-  const named = Map.groupBy(pins.toReversed(), ({ revision, timeline }) => `${revision}@${timeline}`);
+  const pinsByMoment = Map.groupBy(pins.toReversed(), ({ revision, timeline }) => `${revision}@${timeline}`);
   const choose = (id: string): void => {
     setIsNewest(false);
     adjust({ ...route, at: id });
@@ -59,7 +59,7 @@ export function WhichMoment(props: {
       <Choice name="moment" isChosen={isNewest} onChoose={() => setIsNewest(true)} title={newest}>
         {texts.newestWhy}
       </Choice>
-      {moment !== undefined && !named.has(moment.id) && (
+      {moment !== undefined && !pinsByMoment.has(moment.id) && (
         <Choice
           name="moment"
           isChosen={!isNewest}
@@ -67,15 +67,15 @@ export function WhichMoment(props: {
           title={texts.chosen(nameOf(moment))}
         />
       )}
-      {[...named].map(([id, same]) => (
+      {[...pinsByMoment].map(([id, pinsOfMoment]) => (
         <Choice
           key={id}
           name="moment"
           isChosen={!isNewest && at === id}
           onChoose={() => choose(id)}
-          title={same.map(({ name }) => name).join(', ')}
+          title={pinsOfMoment.map(({ name }) => name).join(', ')}
         >
-          {nameOf(same[0]!)}
+          {nameOf(pinsOfMoment[0]!)}
         </Choice>
       ))}
       {!isNewest && <OlderState moment={moment} />}

@@ -37,10 +37,10 @@ interface RestoreProps {
 
 /** The restore wizard, which shows a plan and then restores a cluster into new data directories. */
 export function RestorePage(props: RestoreProps): ReactNode {
-  const [round, setRound] = useState(0);
+  const [wizardKey, setWizardKey] = useState(0);
   const beginAnew = (): void => {
     forgetKept();
-    setRound(round + 1);
+    setWizardKey(wizardKey + 1);
   };
   const { cluster } = props.route;
   const texts = useRestoreTexts();
@@ -56,7 +56,7 @@ export function RestorePage(props: RestoreProps): ReactNode {
       {isDownloadOnly ? (
         <StoredRestorePage {...props} timeline={timeline} peers={writePeers(votersOf(state.members)) || undefined} />
       ) : (
-        <Wizard key={round} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
+        <Wizard key={wizardKey} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
       )}
     </Suspense>
   );
@@ -76,19 +76,17 @@ function Wizard({
 }: RestoreProps & { newest: Point | undefined; onAnother: () => void }): ReactNode {
   const { cluster, at } = route;
   const texts = useRestoreTexts();
-  /**
-   * The point in time from the URL, which the page is ignoring. It is set only if the user has chosen to restore the newest backup instead.
-   */
-  const [passedOver, setPassedOver] = useKept<string | undefined>('passedOver', undefined);
-  const isNewest = at === undefined || passedOver === at;
+  /** The point in time in the URL, if the user has chosen to restore the newest backup instead. */
+  const [ignoredAt, setIgnoredAt] = useKept<string | undefined>('passedOver', undefined);
+  const isNewest = at === undefined || ignoredAt === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
   const [isDownload, setIsDownload] = useKept('isDownload', false);
   /**
    * The point in time whose download has started. It is stored so that it stays fixed when a newer backup arrives. Otherwise each new
    * backup would make the server write another snapshot file.
    */
-  const [begun, setBegun] = useState<Point>();
-  const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;
+  const [downloadingPoint, setDownloadingPoint] = useState<Point>();
+  const downloaded = isDownload ? (isNewest ? (downloadingPoint ?? newest) : moment) : undefined;
   const [safeBump, setSafeBump] = useKept('safeBump', true);
   const { data: settings } = useSettings(cluster);
   const [typedRoot, setRoot] = useKept<string | undefined>('root', undefined);
@@ -104,8 +102,8 @@ function Wizard({
     root: wanted === 'hosts' ? `${root.replace(/(?<!\/)\/+$/, '')}/restore-${openedAt}` : root,
   };
   const [typedPeers, setPeers] = useKept<string | undefined>('peers', undefined);
-  const known = votersOf(state?.members ?? []);
-  const peersText = typedPeers ?? writePeers(known);
+  const knownVoters = votersOf(state?.members ?? []);
+  const peersText = typedPeers ?? writePeers(knownVoters);
   const peers = readPeers(peersText);
   const request = buildRestoreRequest(answers, peers ?? []);
   const arePeersValid = !isWholeCluster(wanted) || peers !== undefined;
@@ -127,7 +125,7 @@ function Wizard({
           moment={moment}
           isNewest={isNewest}
           newest={texts.newest}
-          setIsNewest={(isIt) => setPassedOver(isIt ? at : undefined)}
+          setIsNewest={(isIt) => setIgnoredAt(isIt ? at : undefined)}
         />
         <Question title={texts.what}>
           {choicesOf(wanted === 'hosts' || settings?.memberPools !== undefined).map((one) => (
@@ -139,7 +137,7 @@ function Wizard({
                 setIsDownload(false);
                 setWanted(one);
               }}
-              title={one === 'all' ? texts.all((peers ?? known).length) : texts[one]}
+              title={one === 'all' ? texts.all((peers ?? knownVoters).length) : texts[one]}
             >
               {texts[`${one}Why`]}
             </Choice>
@@ -173,7 +171,7 @@ function Wizard({
             shown={downloaded}
             safeBump={safeBump}
             directories={undefined}
-            onBegin={() => setBegun(newest)}
+            onBegin={() => setDownloadingPoint(newest)}
           />
         </Suspense>
       ) : wanted === 'hosts' ? (

@@ -42,9 +42,9 @@ export function readPeers(text: string): Peer[] | undefined {
     .split(/[\s,]+/)
     .filter((word) => word !== '')
     .map((word) => /^(?<name>[^=]+)=(?<peerUrl>https?:\/\/.+)$/.exec(word)?.groups as Peer | undefined);
-  const whole = peers.filter((peer) => peer !== undefined);
-  const names = new Set(whole.map(({ name }) => name));
-  return peers.length > 0 && names.size === peers.length ? whole.map((peer) => ({ ...peer })) : undefined;
+  const validPeers = peers.filter((peer) => peer !== undefined);
+  const names = new Set(validPeers.map(({ name }) => name));
+  return peers.length > 0 && names.size === peers.length ? validPeers.map((peer) => ({ ...peer })) : undefined;
 }
 
 /**

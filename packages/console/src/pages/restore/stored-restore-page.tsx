@@ -24,10 +24,7 @@ interface StoredRestoreProps {
   peers?: string | undefined;
 }
 
-/**
- * The restore page that is used when no restorer service can write data directories. It offers a snapshot file to download, or a command to
- * run.
- */
+/** The restore page for when no restorer service can write data directories. It offers a snapshot file to download, or a command. */
 export function StoredRestorePage({ route, timeline, moment, peers }: StoredRestoreProps): ReactNode {
   const { cluster, at } = route;
   const texts = useRestoreTexts();
@@ -41,9 +38,9 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
    * The point in time whose download has started. It is stored so that it stays fixed when a newer backup arrives. Otherwise each new
    * backup would make the server write another snapshot file.
    */
-  const [begun, setBegun] = useState<Point>();
+  const [downloadingPoint, setDownloadingPoint] = useState<Point>();
   const [token] = useState(newClusterToken);
-  const newest = begun ?? timeline.newest;
+  const newest = downloadingPoint ?? timeline.newest;
   if (newest === undefined) {
     return <NothingRestorable />;
   }
@@ -84,7 +81,7 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
         safeBump={safeBump}
         shown={shown}
         directories={directories}
-        onBegin={() => setBegun(newest)}
+        onBegin={() => setDownloadingPoint(newest)}
       />
     </main>
   );

@@ -28,7 +28,7 @@ export interface Restore {
 /** Keeps the state of the restore wizard: fetches a plan whenever the request changes, and starts the restore. */
 export function useRestore(cluster: string, request: RestoreBody, isReady: boolean): Restore {
   const requestJson = JSON.stringify(request);
-  const [all, setAll] = useKept<readonly BegunRestore[]>('restores', []);
+  const [begunRestores, setBegunRestores] = useKept<readonly BegunRestore[]>('restores', []);
   const plan = useQuery({
     queryKey: ['restore-plan', cluster, requestJson],
     queryFn: async () => await ask<RestorePlan>(clusterPath(cluster, 'restore-plan'), {}, request),
@@ -45,8 +45,8 @@ export function useRestore(cluster: string, request: RestoreBody, isReady: boole
       const { id } = await ask<{ id: string }>(clusterPath(cluster, 'restores'), {}, body);
       return { id, plan: shown, requestJson };
     },
-    onSuccess: (one) => setAll((others) => [...others, one]),
+    onSuccess: (one) => setBegunRestores((others) => [...others, one]),
   });
-  const begun = all.find((one) => one.requestJson === requestJson);
-  return { plan, begin, begun, reset: () => setAll(all.filter((one) => one !== begun)) };
+  const begun = begunRestores.find((one) => one.requestJson === requestJson);
+  return { plan, begin, begun, reset: () => setBegunRestores(begunRestores.filter((one) => one !== begun)) };
 }

@@ -27,9 +27,7 @@ import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { RollbackForm } from './rollback-form.tsx';
 import { useRollbackTexts } from './rollback-texts.ts';
 
-/**
- * The debounce delay for typing a Helm release name. It is needed because each change plans the rollback again, which reads the cluster.
- */
+/** The debounce delay for typing a Helm release name, because each change plans the rollback again, which reads the cluster. */
 const TYPING_MS = 700;
 
 interface RollbackProps {

@@ -44,10 +44,7 @@ export function Bursts(props: {
   bursts: readonly Burst[];
   /** Whether the deleted keys exist again. */
   isBack: (burst: Burst) => boolean;
-  /**
-   * Whether an alarm above the chart already describes this spike of deletions. If so, the label only links to the point in time before the
-   * deletions.
-   */
+  /** Whether an alarm above the chart already describes this burst. If so, the label only links to the point in time before it. */
   isShownAbove: (burst: Burst) => boolean;
   onChoose: (id: string) => void;
 }): ReactNode {

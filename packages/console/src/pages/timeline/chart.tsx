@@ -47,10 +47,7 @@ const MINUTE_MS = 60_000;
 /** The minimum distance of a drag. A shorter movement counts as a click. */
 const DRAG_PX_MIN = 6;
 
-/**
- * A chart of writes (up), deletions (down), and stored backups. A click, the arrow keys and `[` `]` choose a point in time; dragging zooms
- * in.
- */
+/** A chart of writes (up), deletions (down) and backups. A click, the arrow keys and `[` `]` choose a point in time; dragging zooms in. */
 export function Chart(props: ChartProps): ReactNode {
   const { view, timeline, activity, moment, storedMs, onTime, onDrag } = props;
   const texts = useTexts();
@@ -73,7 +70,7 @@ export function Chart(props: ChartProps): ReactNode {
     pressed.current = { x: event.clientX, timeMs: timeAt(event) };
     event.currentTarget.setPointerCapture(event.pointerId);
   };
-  const forget = (): void => {
+  const endDrag = (): void => {
     pressed.current = undefined;
     setDraggedFromMs(undefined);
     setHoverMs(undefined);
@@ -83,7 +80,7 @@ export function Chart(props: ChartProps): ReactNode {
     if (from === undefined) return;
     if (Math.abs(event.clientX - from.x) < DRAG_PX_MIN) onTime(timeAt(event));
     else onDrag(viewBetween(from.timeMs, timeAt(event)));
-    forget();
+    endDrag();
   };
   const length = view.toMs - view.fromMs;
   const markName = (timeMs: number): string =>
@@ -117,8 +114,8 @@ export function Chart(props: ChartProps): ReactNode {
           onPointerDown={onPress}
           onPointerMove={onMove}
           onPointerUp={onRelease}
-          onPointerCancel={forget}
-          onPointerLeave={forget}
+          onPointerCancel={endDrag}
+          onPointerLeave={endDrag}
           onKeyDown={(event) => onKey(event, props)}
         >
           {marksOf(view).map((timeMs) => (
@@ -197,8 +194,8 @@ function Hover({ view, activity, timeMs }: { view: View; activity: Activity | un
 
 function onKey(event: KeyboardEvent, { timeline, activity, moment, choice, zoom, onSeeKeys, view }: ChartProps): void {
   const shownMs = moment?.time === undefined ? view.toMs : Date.parse(moment.time);
-  const visit = (points: readonly { timeMs: number; at: string }[], isBack: boolean): void => {
-    const next = isBack
+  const visit = (points: readonly { timeMs: number; at: string }[], isBackwards: boolean): void => {
+    const next = isBackwards
       ? points.findLast(({ timeMs }) => timeMs < shownMs)
       : points.find(({ timeMs }) => timeMs > shownMs);
     if (next !== undefined) choice.byId(next.at);

@@ -33,10 +33,7 @@ interface PanelProps {
   hasMain: boolean;
 }
 
-/**
- * The panel below the chart for the chosen point in time. The user can type another time, step by one revision, browse the keys or start a
- * restore.
- */
+/** The panel for the chosen point in time. The user can type another time, step by one revision, browse the keys or start a restore. */
 export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, hasMain }: PanelProps): ReactNode {
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
@@ -47,10 +44,11 @@ export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, h
   const canRestore = source === 'fleet' || source === 'repository';
   const burst = bursts.find(({ before }) => `${before.revision}@${before.timeline}` === moment?.id);
   // A cluster that is down has no current keys to show.
-  const stored = isDown && route.at === undefined ? timeline.newest : undefined;
-  const at = stored === undefined ? route.at : `${stored.revision}@${stored.timeline}`;
-  const shown = moment ?? stored;
-  const keys = burst === undefined ? { ...route, page: 'keys' as const, at } : burstRoute(route.cluster, 'keys', burst);
+  const newestWhileDown = isDown && route.at === undefined ? timeline.newest : undefined;
+  const at = newestWhileDown === undefined ? route.at : `${newestWhileDown.revision}@${newestWhileDown.timeline}`;
+  const shown = moment ?? newestWhileDown;
+  const keysRoute =
+    burst === undefined ? { ...route, page: 'keys' as const, at } : burstRoute(route.cluster, 'keys', burst);
   return (
     <section className="moment-panel" aria-label={texts.chosenMoment}>
       <MomentField moment={moment} choice={choice} hasTimes={hasTimes} />
@@ -76,7 +74,7 @@ export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, h
           {restoreTexts.restore}…
         </a>
       )}
-      <a className={hasMain ? 'button main past' : 'button'} href={hrefOf(keys)}>
+      <a className={hasMain ? 'button main past' : 'button'} href={hrefOf(keysRoute)}>
         {shown === undefined ? texts.seeKeysNow : texts.seeKeysAt(nameOf(shown))}
       </a>
     </section>

@@ -27,25 +27,25 @@ export function StoredTimelinePage(props: {
   const common = useTexts();
   const members = usePresentMembers(cluster);
   const isRepository = useClusters().data?.find(({ name }) => name === cluster)?.source === 'repository';
-  const present = useVerdict(cluster, isRepository);
-  const { verdict, isAsking } = present;
+  const verdictState = useVerdict(cluster, isRepository);
+  const { verdict, isAsking } = verdictState;
   const writer = useWriterNote(verdict);
-  const stored = useTimeline(cluster);
-  const others = (verdict?.problems ?? []).filter(({ id }) => members.problems.every((own) => own.id !== id));
-  const problems = [...members.problems, ...others].toSorted(criticalFirst);
+  const timelineQuery = useTimeline(cluster);
+  const otherProblems = (verdict?.problems ?? []).filter(({ id }) => members.problems.every((own) => own.id !== id));
+  const problems = [...members.problems, ...otherProblems].toSorted(criticalFirst);
   const isStoreReported = problems.some(({ id }) => id === 'store-unreadable');
   const leads = problems[0]?.severity === 'critical';
   return (
     <main className="page">
-      {!leads && isRepository && <StatusVerdict {...present} warnings={problems.length} />}
+      {!leads && isRepository && <StatusVerdict {...verdictState} warnings={problems.length} />}
       {!leads && !isRepository && (timeline ? <FileHeadline timeline={timeline} /> : <h1>{common.firstPage}</h1>)}
       <Problems cluster={cluster} problems={problems} leads={leads} />
       {leads && writer !== undefined && <p className="soft">{writer}</p>}
-      {stored.error !== null && !isAsking && !isStoreReported && (
-        <Failure error={stored.error} onRetry={() => void stored.refetch()} />
+      {timelineQuery.error !== null && !isAsking && !isStoreReported && (
+        <Failure error={timelineQuery.error} onRetry={() => void timelineQuery.refetch()} />
       )}
       {timeline && <AlarmStrip cluster={cluster} timeline={timeline} />}
-      {!timeline && stored.error === null && <Waiting>{common.loading}</Waiting>}
+      {!timeline && timelineQuery.error === null && <Waiting>{common.loading}</Waiting>}
       {timeline && isRepository && <Evidence cluster={cluster} timeline={timeline} invariants={verdict?.invariants} />}
       {timeline?.newest !== undefined && (
         <TimelineBrowser
@@ -54,7 +54,7 @@ export function StoredTimelinePage(props: {
           isDown={members.outages.length > 0}
           alarms={timeline.pins.filter(({ alarm }) => alarm !== undefined)}
           hasMain={!leads}
-          isFailureShown={stored.error !== null || isStoreReported}
+          isFailureShown={timelineQuery.error !== null || isStoreReported}
         />
       )}
     </main>

@@ -42,15 +42,15 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
   const hasTimes = !Number.isNaN(newestMs);
   const storedMs = Math.max(newestMs, Date.parse(restorableTo ?? '') || 0);
   const nowMs = Math.max(Date.parse(timeline.asOf), hasTimes ? storedMs : 0);
-  const stored = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
-  const [first] = useState(() => rangeWith(stored, nowMs));
+  const storedSpan = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
+  const [initialRange] = useState(() => rangeWith(storedSpan, nowMs));
   const [chosenRange, setRange] = useState<RangeName>();
   // During a new cluster's first hour, the chart's time range grows so that all backups stay visible. It stops growing once the user
   // chooses a range.
-  const isYoung = first !== undefined && RANGES[first] < RANGES.hour;
-  const range = chosenRange ?? (isYoung ? rangeWith(stored, nowMs) : first) ?? 'hour';
+  const isFirstHour = initialRange !== undefined && RANGES[initialRange] < RANGES.hour;
+  const range = chosenRange ?? (isFirstHour ? rangeWith(storedSpan, nowMs) : initialRange) ?? 'hour';
   /** The time to keep in view. If the backups ended more than a month ago, the view starts at their end instead of now. */
-  const [shownMs, setShownMs] = useState(first === undefined && hasTimes ? newestMs : undefined);
+  const [shownMs, setShownMs] = useState(initialRange === undefined && hasTimes ? newestMs : undefined);
   const [dragged, setDragged] = useState<View>();
   const choice = useChoice(route, { timeline, moment });
   const chosenMs = moment?.time === undefined ? undefined : Date.parse(moment.time);

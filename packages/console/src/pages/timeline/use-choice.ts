@@ -24,14 +24,14 @@ export function useChoice(
   { timeline, moment }: { timeline: Timeline; moment: Moment | undefined },
 ): Choice {
   const { find, error, wanted } = useFoundMoment(route.cluster, ({ id }) => adjust({ ...route, at: id }));
-  const byRevision = (revision: number, of: number | undefined): void =>
-    find(of === undefined ? { revision } : { revision, timeline: of });
+  const byRevision = (revision: number, timelineNumber: number | undefined): void =>
+    find(timelineNumber === undefined ? { revision } : { revision, timeline: timelineNumber });
   return {
     byTime: (timeMs) => find({ time: new Date(timeMs).toISOString() }),
     byWords: (words) => find(queryOf(words)),
     byId: (id) => {
-      const [revision, of] = id.split('@').map(Number);
-      byRevision(revision!, of);
+      const [revision, timelineNumber] = id.split('@').map(Number);
+      byRevision(revision!, timelineNumber);
     },
     step: (revisions) => {
       const from = moment ?? timeline.newest;

@@ -61,13 +61,13 @@ const OUTAGE_MS_MIN = 60_000;
 
 /** Returns the time spans that the backups do not cover: their gaps, and the time since `storedMs`. */
 export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, storedMs: number): View[] {
-  const closed = gaps.map(({ after, before }) => ({
+  const gapSpans = gaps.map(({ after, before }) => ({
     fromMs: Date.parse(after.time ?? ''),
     toMs: Date.parse(before?.time ?? ''),
   }));
   const nowMs = Date.parse(asOf);
   return [
-    ...closed.filter(({ fromMs, toMs }) => fromMs < toMs),
+    ...gapSpans.filter(({ fromMs, toMs }) => fromMs < toMs),
     ...(nowMs - storedMs > OUTAGE_MS_MIN ? [{ fromMs: storedMs, toMs: nowMs }] : []),
   ];
 }
@@ -115,9 +115,7 @@ export interface TimelineEvent {
   at: string;
 }
 
-/**
- * Returns the events that the keyboard shortcuts `[` and `]` step through, oldest first: deletions, gaps in the backups, forks and pins.
- */
+/** Returns the events that the shortcuts `[` and `]` step through, oldest first: deletions, gaps in the backups, forks and pins. */
 export function eventsOf({ gaps, forks, pins }: Timeline, bursts: Activity['bursts']): TimelineEvent[] {
   const points = [
     ...gaps.map(({ after }) => after),

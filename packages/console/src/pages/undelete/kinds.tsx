@@ -20,9 +20,10 @@ interface Kinds {
 }
 
 /** Keeps the Kubernetes kinds that the user has chosen, and narrows the undelete of a namespace to them. */
-export function useKinds(whole: Selection): Kinds {
+export function useKinds(unfiltered: Selection): Kinds {
   const [choice, setChoice] = useState<KindChoice>();
-  const select = choice !== undefined && 'namespace' in whole ? { ...whole, kinds: [...choice.kept] } : whole;
+  const select =
+    choice !== undefined && 'namespace' in unfiltered ? { ...unfiltered, kinds: [...choice.kept] } : unfiltered;
   return { select, choice, setChoice };
 }
 

@@ -42,15 +42,12 @@ export function useDestination(select: Selection): Destination {
   const [typed, setTyped] = useState('');
   const settled = useSettled(typed, TYPING_MS);
   const [kubeTarget, setKubeTarget] = useState('');
-  const beside = settled === '' ? {} : 'namespace' in select ? { toNamespace: settled } : { toPrefix: settled };
-  const fields = { ...beside, ...(kubeTarget !== '' && { kubeTarget }) };
+  const copyTarget = settled === '' ? {} : 'namespace' in select ? { toNamespace: settled } : { toPrefix: settled };
+  const fields = { ...copyTarget, ...(kubeTarget !== '' && { kubeTarget }) };
   return { fields, isTyping: typed !== settled, typed, setTyped, setKubeTarget };
 }
 
-/**
- * Offers the alternatives to an undelete in place: restoring to another namespace or prefix, writing through an API server, or rolling back
- * instead.
- */
+/** Offers the alternatives to an undelete in place: another namespace or prefix, writing through an API server, or a rollback. */
 export function OtherWays({
   route,
   select,
@@ -71,7 +68,7 @@ export function OtherWays({
   // If the selected API server fails, the undelete plan does not load, and neither does its list of servers. Keep the selector visible
   // anyway, so that the user can switch back.
   const targets = kubeTargets ?? (kubeTarget === undefined ? [] : [kubeTarget]);
-  const through = targets.length > 0 && (
+  const apiServerField = targets.length > 0 && (
     <label className="field">
       {texts.through}
       <select value={kubeTarget ?? ''} onChange={({ target }) => destination.setKubeTarget(target.value)}>
@@ -84,10 +81,10 @@ export function OtherWays({
       </select>
     </label>
   );
-  if ('deletion' in select) return through && <div className="elsewhere">{through}</div>;
+  if ('deletion' in select) return apiServerField && <div className="elsewhere">{apiServerField}</div>;
   return (
     <div className="elsewhere">
-      {through}
+      {apiServerField}
       <Field
         label={'namespace' in select ? texts.namespace : texts.prefix}
         hint={texts.hint}

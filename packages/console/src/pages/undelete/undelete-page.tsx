@@ -181,8 +181,10 @@ function useSelectionName(select: Selection, { route, timeline, moment }: Undele
   const { data } = useDeleted(route.cluster, timeline, query);
   if (!('deletion' in select)) return readableKey(nameOfSelection(select, texts));
   const listed = data?.deletions ?? [];
-  const part = listed.find(({ id }) => select.deletion === `${id}-all`);
-  const found = part === undefined ? listed.find(({ id }) => id === select.deletion) : accidentOrDeletion(part);
+  // The id of an accident is the id of one of its deletions, followed by `-all`.
+  const accidentPart = listed.find(({ id }) => select.deletion === `${id}-all`);
+  const found =
+    accidentPart === undefined ? listed.find(({ id }) => id === select.deletion) : accidentOrDeletion(accidentPart);
   return found === undefined ? readableKey(deletedTexts.deletion(select.deletion)) : wordsOf(found, language);
 }
 

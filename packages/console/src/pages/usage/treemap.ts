@@ -32,9 +32,9 @@ export function treemap<Item>(items: readonly Item[], sizeOf: (item: Item) => nu
     let worst = Infinity;
     while (first + areas.length < sized.length) {
       const next = [...areas, (sized[first + areas.length]!.size / total) * ratio];
-      const found = worstRatio(next, side);
-      if (found > worst) break;
-      worst = found;
+      const candidateRatio = worstRatio(next, side);
+      if (candidateRatio > worst) break;
+      worst = candidateRatio;
       areas.push(next.at(-1)!);
     }
     const row = sized.slice(first, first + areas.length).map(({ item }, index) => ({ item, area: areas[index]! }));

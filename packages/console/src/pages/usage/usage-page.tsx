@@ -64,9 +64,7 @@ interface LevelProps {
   shown?: Moment;
 }
 
-/**
- * Shows one level of the drill-down: the sizes below `route.node`, compared with the earlier point in time `route.since` if that is set.
- */
+/** Shows one level of the drill-down: the sizes below `route.node`, compared with the earlier point in time `route.since` if set. */
 function Level({ route, timeline, path, hasObjects, shown }: LevelProps): ReactNode {
   const texts = useUsageTexts();
   const common = useTexts();
@@ -115,9 +113,9 @@ function useUsage(
 ): UseQueryResult<Usage> {
   const { since } = query;
   // The running cluster is measured again each time the page opens, but not while the user is reading it.
-  const [opened] = useState(() => Date.now());
+  const [openedMs] = useState(() => Date.now());
   return useQuery({
-    queryKey: [isLive ? 'live-usage' : 'usage', path, since, opened, query],
+    queryKey: [isLive ? 'live-usage' : 'usage', path, since, openedMs, query],
     queryFn: async () => await ask<Usage>(path, query),
     // While new data loads, keep showing the previous data only if both are for the same revisions. Otherwise the headline would not match
     // the data.
@@ -146,17 +144,17 @@ function Headline({ usage, since }: { usage: Usage; since: Moment | undefined })
       </div>
     );
   }
-  const say = growth > 0 ? texts.grew : texts.shrank;
+  const describeGrowth = growth > 0 ? texts.grew : texts.shrank;
   return (
     <div className="lead">
-      <h1>{growth === 0 ? texts.same(nameOf(since)) : say(formatBytes(Math.abs(growth)), nameOf(since))}</h1>
+      <h1>{growth === 0 ? texts.same(nameOf(since)) : describeGrowth(formatBytes(Math.abs(growth)), nameOf(since))}</h1>
       <p className="soft">{texts.sizes(formatBytes(total.bytes), formatBytes(total.bytesBefore))}</p>
     </div>
   );
 }
 
 const sizeNow = ({ bytes }: UsagePart): number => bytes;
-const change = (part: UsagePart): number => Math.abs(growthOf(part));
+const absoluteGrowth = (part: UsagePart): number => Math.abs(growthOf(part));
 
 function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; compares: boolean }): ReactNode {
   const texts = useUsageTexts();
@@ -170,7 +168,7 @@ function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; 
     if (node !== undefined) return hrefOf({ ...route, node });
     return key === undefined ? undefined : hrefOf({ page: 'keys', cluster, at, key });
   };
-  const hasMap = parts.some((part) => (compares ? change(part) : sizeNow(part)) > 0);
+  const hasMap = parts.some((part) => (compares ? absoluteGrowth(part) : sizeNow(part)) > 0);
   return (
     <>
       {path.length > 0 && (
@@ -189,7 +187,7 @@ function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; 
         <UsageMap
           parts={parts}
           nameOf={nameOf}
-          sizeOf={compares ? change : sizeNow}
+          sizeOf={compares ? absoluteGrowth : sizeNow}
           isLess={(part) => growthOf(part) < 0}
           describe={(part) => (compares ? signedBytes(growthOf(part)) : formatBytes(part.bytes))}
           onOpen={(part) => {

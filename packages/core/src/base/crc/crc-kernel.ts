@@ -133,9 +133,7 @@ export class CrcKernel {
   }
 }
 
-/**
- * Generates the WebAssembly function that folds the input. It XORs each word with the earlier words at the distances given by `exponents`.
- */
+/** Generates the WebAssembly function that folds the input. It XORs each word with the earlier words at the distances in `exponents`. */
 function fold(exponents: readonly number[]): WasmFunction {
   const body: number[] = [];
   for (let word = 0; word < WORDS_A_STEP; word++) {

@@ -80,9 +80,9 @@ export class BlockCache implements PageSource {
     }
     const offset = id * this.pageSize;
     const index = Math.floor(offset / BLOCK_BYTES);
-    const isAlone = id !== this.#following && !this.#blocks.has(index) && !this.#blocks.has(index - 1);
-    const block = isAlone ? this.#lonePage(page, offset) : this.#block(index);
-    const base = isAlone ? 0 : offset % BLOCK_BYTES;
+    const isRandomAccess = id !== this.#following && !this.#blocks.has(index) && !this.#blocks.has(index - 1);
+    const block = isRandomAccess ? this.#lonePage(page, offset) : this.#block(index);
+    const base = isRandomAccess ? 0 : offset % BLOCK_BYTES;
     const storedId = readUint64(block.view, base);
     if (storedId !== id) throw boltDamaged(this.path, id, `its header says that it is page ${storedId}`);
     const overflow = block.view.getUint32(base + 12, true);
@@ -98,12 +98,12 @@ export class BlockCache implements PageSource {
     if (byteLength > PAGE_RUN_BYTES_MAX) {
       throw boltDamaged(this.path, id, `its ${overflow} overflow pages are more than a value can need`);
     }
-    const inBlock = isAlone ? overflow === 0 : base + byteLength <= BLOCK_BYTES;
-    if (inBlock && (isAlone || !copy)) return page.attach(this.path, id, block, base, byteLength);
-    const own = page.own(byteLength);
-    if (inBlock) block.buffer.copy(own.buffer, 0, base, base + byteLength);
-    else this.read(own.buffer, byteLength, offset);
-    page.attach(this.path, id, own, 0, byteLength);
+    const inBlock = isRandomAccess ? overflow === 0 : base + byteLength <= BLOCK_BYTES;
+    if (inBlock && (isRandomAccess || !copy)) return page.attach(this.path, id, block, base, byteLength);
+    const ownBuffer = page.own(byteLength);
+    if (inBlock) block.buffer.copy(ownBuffer.buffer, 0, base, base + byteLength);
+    else this.read(ownBuffer.buffer, byteLength, offset);
+    page.attach(this.path, id, ownBuffer, 0, byteLength);
   }
 
   /** Reads exactly `length` bytes at `offset` into the beginning of `target`, bypassing the cache. */
@@ -137,9 +137,9 @@ export class BlockCache implements PageSource {
 
   /** Reads one page into the page's own memory, without its overflow. */
   #lonePage(page: Page, offset: number): Pick<Block, 'buffer' | 'view'> {
-    const own = page.own(this.pageSize);
-    this.read(own.buffer, this.pageSize, offset);
-    return own;
+    const ownBuffer = page.own(this.pageSize);
+    this.read(ownBuffer.buffer, this.pageSize, offset);
+    return ownBuffer;
   }
 
   #block(index: number): Block {

@@ -78,7 +78,6 @@ export class BoltFile implements Disposable {
     return this.#root;
   }
 
-  /** A top-level bucket. */
   bucket(name: string): Bucket | undefined {
     return this.#root.bucket(name);
   }

@@ -49,10 +49,7 @@ export class BoltWriter implements Disposable {
   readonly #descriptor: number;
   readonly #lower: LowerReader | undefined;
   readonly #pages: PageWriter;
-  /**
-   * The top-level buckets by name. Names are decoded as latin1, which preserves every byte. Each value is the bucket's entry in the root
-   * leaf.
-   */
+  /** The root leaf's entry for each top-level bucket, by name. Names are decoded as latin1, which preserves every byte. */
   readonly #root = new Map<string, Buffer>();
   readonly #unfinished = new Set<string>();
   #meta: BoltMeta;
@@ -225,10 +222,7 @@ export class BoltWriter implements Disposable {
     this.close();
   }
 
-  /**
-   * Writes all pages except the meta pages, and sets the file length. Returns the two meta pages to write, in order of their transaction
-   * ids.
-   */
+  /** Writes all pages except the meta pages, and sets the file length. Returns the two meta pages to write, the older one first. */
   #finishPages(): [BoltMeta, BoltMeta] {
     assert(this.#unfinished.size === 0, `unfinished right edges: ${[...this.#unfinished].join(', ')}`);
     const builder = new TreeBuilder(this.#pages);

@@ -125,7 +125,7 @@ class Check {
       }
       if (!this.#free.add(page)) throw this.#damaged(page, 'it is in the free list twice');
     });
-    for (let page = list.page; page < list.page + list.pageCount; page++) this.#see(page);
+    for (let page = list.page; page < list.page + list.pageCount; page++) this.#markReachable(page);
   }
 
   /**
@@ -138,7 +138,7 @@ class Check {
     for (let visit = pending.pop(); visit !== undefined; visit = pending.pop()) {
       this.#file.pages.load(visit.id, page, false);
       const pageCount = page.byteLength / this.#file.pageSize;
-      for (let id = visit.id; id < visit.id + pageCount; id++) this.#see(id);
+      for (let id = visit.id; id < visit.id + pageCount; id++) this.#markReachable(id);
       this.#checkKeys(page, visit);
       if (page.isLeaf) {
         this.#checkLeaf(page, visit);
@@ -150,7 +150,7 @@ class Check {
     }
   }
 
-  #see(id: number): void {
+  #markReachable(id: number): void {
     if (!this.#seen.add(id)) throw this.#damaged(id, 'it is referenced more than once');
     if (this.#free.has(id)) throw this.#damaged(id, 'it is referenced, but is also in the free list');
     if (id >= 2) this.#report.reachablePages++;

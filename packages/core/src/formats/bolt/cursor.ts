@@ -36,13 +36,13 @@ export class Cursor {
   first(): boolean {
     this.#loadRoot();
     this.#descend(() => 0);
-    return this.#settle();
+    return this.#updateValidity();
   }
 
   last(): boolean {
     this.#loadRoot();
     this.#descend((page) => page.count - 1);
-    return this.#settle();
+    return this.#updateValidity();
   }
 
   /** Moves to the first key that is >= `key`. */
@@ -50,10 +50,10 @@ export class Cursor {
     this.#loadRoot();
     this.#descend((page) => (page.isLeaf ? page.lowerBound(key) : page.childIndexFor(key)));
     const leaf = this.#pages[this.#depth]!;
-    if (this.#positions[this.#depth]! < leaf.count) return this.#settle();
+    if (this.#positions[this.#depth]! < leaf.count) return this.#updateValidity();
     // All keys of this leaf are smaller, so the result is the first key of the next leaf.
     this.#positions[this.#depth] = leaf.count - 1;
-    if (leaf.count === 0) return this.#settle();
+    if (leaf.count === 0) return this.#updateValidity();
     this.#valid = true;
     return this.next();
   }
@@ -74,12 +74,12 @@ export class Cursor {
       this.#positions[this.#depth] = position;
       return true;
     }
-    const before = Buffer.from(this.key);
+    const previousKey = Buffer.from(this.key);
     if (!this.#ascend(step)) return (this.#valid = false);
     this.#descend((page) => (step === 1 ? 0 : page.count - 1));
     // Check that the keys keep advancing. This also stops an endless walk through a damaged file whose pages refer to each other in a
     // circle.
-    const order = this.#pages[this.#depth]!.compareKey(this.#positions[this.#depth]!, before) * step;
+    const order = this.#pages[this.#depth]!.compareKey(this.#positions[this.#depth]!, previousKey) * step;
     if (order <= 0) {
       throw boltDamaged(
         this.#source.path,
@@ -133,7 +133,7 @@ export class Cursor {
     this.#source.load(id, this.#pages[level], true);
   }
 
-  #settle(): boolean {
+  #updateValidity(): boolean {
     const position = this.#positions[this.#depth]!;
     return (this.#valid = position >= 0 && position < this.#pages[this.#depth]!.count);
   }

@@ -36,9 +36,7 @@ export const SNAPSHOT_TRAILER_BYTES = 32;
 
 const TWO_POW_32 = 0x1_0000_0000;
 
-/**
- * Reads a u64 as a double. Values above 2^53 lose precision, so callers must check the range. Valid page ids and offsets are far smaller.
- */
+/** Reads a u64 as a double. Values above 2^53 lose precision, so callers must check the range. Page ids and offsets are far smaller. */
 export function readUint64(view: DataView, offset: number): number {
   return view.getUint32(offset, true) + view.getUint32(offset + 4, true) * TWO_POW_32;
 }

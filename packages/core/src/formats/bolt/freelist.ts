@@ -33,18 +33,18 @@ export function readFreelist(pages: BlockCache, id: number, onFreePage: (page: n
   }
   const pageCount = view.getUint32(12, true) + 1;
   if (id + pageCount > pages.highWaterMark) throw boltDamaged(pages.path, id, 'the free list reaches outside the file');
-  const small = view.getUint16(10, true);
-  const large = small === COUNT_IN_FIRST_ENTRY;
-  const entryCount = large ? readUint64(view, PAGE_HEADER_BYTES) : small;
-  const first = PAGE_HEADER_BYTES + (large ? ENTRY_BYTES : 0);
-  if (first + entryCount * ENTRY_BYTES > pageCount * pages.pageSize) {
+  const headerCount = view.getUint16(10, true);
+  const isCountInFirstEntry = headerCount === COUNT_IN_FIRST_ENTRY;
+  const entryCount = isCountInFirstEntry ? readUint64(view, PAGE_HEADER_BYTES) : headerCount;
+  const entriesOffset = PAGE_HEADER_BYTES + (isCountInFirstEntry ? ENTRY_BYTES : 0);
+  if (entriesOffset + entryCount * ENTRY_BYTES > pageCount * pages.pageSize) {
     throw boltDamaged(pages.path, id, `${entryCount} free pages do not fit into the list`);
   }
   const chunk = Buffer.alloc(ENTRIES_PER_READ * ENTRY_BYTES);
   const chunkView = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
   for (let entry = 0; entry < entryCount; entry += ENTRIES_PER_READ) {
     const count = Math.min(ENTRIES_PER_READ, entryCount - entry);
-    pages.read(chunk, count * ENTRY_BYTES, start + first + entry * ENTRY_BYTES);
+    pages.read(chunk, count * ENTRY_BYTES, start + entriesOffset + entry * ENTRY_BYTES);
     for (let index = 0; index < count; index++) onFreePage(readUint64(chunkView, index * ENTRY_BYTES));
   }
   return { page: id, pageCount, entryCount };

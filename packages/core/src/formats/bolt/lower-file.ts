@@ -6,10 +6,7 @@ import type { SingleRuns } from '../../base/run-checksums.ts';
 /** Maximum size of one read while a checksum is verified. */
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 
-/**
- * A read-only database file (the "lower" file) that supplies the first pages of another file (the "upper" file), as in an overlay file
- * system. `BoltWriter` never changes existing pages, so the upper file needs to hold only its own meta pages and the appended pages.
- */
+/** The lower file of an overlay. `BoltWriter` never changes existing pages, so the overlay holds only meta pages and appended pages. */
 export interface LowerFile {
   path: string;
   /** Every page below this offset is read from the lower file. */

@@ -22,9 +22,7 @@ export interface BoltMeta {
   /** The root page of the root bucket, which holds the top-level buckets. */
   rootPage: number;
   rootSequence: bigint;
-  /**
-   * The page of the free list. It is undefined if the list is not stored, as with etcd on Linux. bbolt then finds the free pages itself.
-   */
+  /** The page of the free list, or undefined if the list is not stored, as with etcd on Linux. bbolt then finds the free pages itself. */
   freelistPage: number | undefined;
   /** Pages with this id or a higher one are not part of the database, even if the file is longer. */
   highWaterMark: number;
@@ -103,14 +101,14 @@ function decodeMeta(bytes: Buffer): BoltMeta | undefined {
   const body = bytes.subarray(PAGE_HEADER_BYTES);
   const view = new DataView(body.buffer, body.byteOffset, body.length);
   const pageSize = view.getUint32(8, true);
-  const possible =
+  const isValid =
     view.getUint32(0, true) === MAGIC &&
     view.getUint32(4, true) === VERSION &&
     view.getBigUint64(CHECKSUM_OFFSET, true) === fnv1a64(body.subarray(0, CHECKSUM_OFFSET)) &&
     pageSize >= PAGE_SIZE_MIN &&
     pageSize <= PAGE_SIZE_MAX &&
     (pageSize & (pageSize - 1)) === 0;
-  if (!possible) return undefined;
+  if (!isValid) return undefined;
   const freelist = view.getBigUint64(32, true);
   return {
     pageSize,

@@ -143,10 +143,7 @@ export class Page implements LeafView {
     return low;
   }
 
-  /**
-   * Returns the index of the child page that can hold `key`. That is the last child whose key is <= `key`, or the first child if there is
-   * none.
-   */
+  /** Returns the index of the child page that can hold `key`: the last child whose key is <= `key`, or else the first child. */
   childIndexFor(key: Uint8Array): number {
     const index = this.lowerBound(key);
     if (index < this.count && this.compareKey(index, key) === 0) return index;

@@ -148,9 +148,9 @@ function takeSpineApart(
     const level = spine.length - 1 - index;
     keys.forEach((key, child) => builder.addChild(level, key, children[child]!));
   });
-  const whole = page.count > 0 && (dropFrom === undefined || page.compareKey(page.count - 1, dropFrom) < 0);
+  const keepsWholeLeaf = page.count > 0 && (dropFrom === undefined || page.compareKey(page.count - 1, dropFrom) < 0);
   // A leaf with overflow pages holds large values, so reuse it in place instead of copying it.
-  if (whole && page.byteLength > pages.pageSize) builder.addChild(0, Buffer.from(page.key(0)), page.id);
+  if (keepsWholeLeaf && page.byteLength > pages.pageSize) builder.addChild(0, Buffer.from(page.key(0)), page.id);
   else takeEntries(page, builder, dropFrom);
 }
 

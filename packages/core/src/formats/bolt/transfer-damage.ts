@@ -10,7 +10,7 @@ const HEAD_BYTES = 8 * 1024 * 1024;
  * intact binary data, only one line feed in 256 follows a carriage return.
  */
 const LINE_ENDS_MIN = 8;
-const AGAIN = {
+const COPY_AGAIN_REMEDY = {
   en: 'Nothing can be restored from this file. Copy or save the snapshot again, or use another copy.',
   zh: '该文件无法用于恢复。请重新复制或保存快照，或使用另一份副本。',
 };
@@ -22,7 +22,7 @@ const AGAIN = {
  */
 export function transferDamage(path: string, name = path): EtcdOpsError | undefined {
   const { size } = statSync(path);
-  const damaged = (reason: string, remedy = AGAIN): EtcdOpsError =>
+  const damaged = (reason: string, remedy = COPY_AGAIN_REMEDY): EtcdOpsError =>
     new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', { message: `${name} ${reason}`, remedy, facts: { path: name } });
   if (size === 0) return damaged('is empty: the snapshot was never written into it');
   const descriptor = openSync(path, 'r');
@@ -35,6 +35,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
         zh: '请重新保存快照，并把文件名作为参数传入，不要重定向输出。',
       });
     }
+    // A size of whole pages plus the trailer shows that no bytes were inserted.
     if (size % 512 !== TRAILER_BYTES && hasOnlyCrlf(read)) {
       return damaged(
         'was copied as text: each byte 0A in it became 0D 0A. FTP in text mode and `autocrlf` of git cause this damage',
@@ -44,10 +45,11 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
         },
       );
     }
-    const pages = pageBytes(descriptor, path);
-    if (pages === undefined || size === pages || size >= pages + TRAILER_BYTES) return undefined;
-    const whole = pages + TRAILER_BYTES;
-    return damaged(`is truncated: it has ${size} bytes, but the whole snapshot had ${whole}`);
+    const databaseBytes = pageBytes(descriptor, path);
+    if (databaseBytes === undefined || size === databaseBytes || size >= databaseBytes + TRAILER_BYTES)
+      return undefined;
+    const expectedBytes = databaseBytes + TRAILER_BYTES;
+    return damaged(`is truncated: it has ${size} bytes, but the whole snapshot had ${expectedBytes}`);
   } finally {
     closeSync(descriptor);
   }

@@ -136,10 +136,10 @@ export class TreeBuilder {
     if (this.#leaf.count > 0) this.#writeLeaf();
     for (let level = 0; level <= TREE_DEPTH_MAX; level++) {
       const waiting = this.#level(level);
-      const above = this.#levels.slice(level + 1).some((higher) => higher.pages.length > 0);
-      if (waiting.pages.length === 0 && above) continue;
+      const hasPagesAbove = this.#levels.slice(level + 1).some((higher) => higher.pages.length > 0);
+      if (waiting.pages.length === 0 && hasPagesAbove) continue;
       if (waiting.pages.length === 0) return this.#writeEmptyLeaf();
-      if (waiting.pages.length === 1 && !above) return waiting.pages[0]!;
+      if (waiting.pages.length === 1 && !hasPagesAbove) return waiting.pages[0]!;
       if (waiting.pages.length === 1) this.#takeBack(level);
       this.#writeFullBranch(level);
       this.#writeBranch(level, waiting.pages.length);
@@ -162,8 +162,8 @@ export class TreeBuilder {
    */
   #takeRun(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
     const leaf = this.#leaf;
-    const isWhole = leaf.used === 0 && (fillsLeaf || !this.#pages.fitsWindow(leaf.byteLength + end - start));
-    if (isWhole) return this.#writeLeaf(data, start, end);
+    const writesWithoutCopy = leaf.used === 0 && (fillsLeaf || !this.#pages.fitsWindow(leaf.byteLength + end - start));
+    if (writesWithoutCopy) return this.#writeLeaf(data, start, end);
     leaf.copyData(data, start, end);
     if (fillsLeaf) this.#writeLeaf();
   }
@@ -209,9 +209,7 @@ export class TreeBuilder {
     this.#writeBranch(level, waiting.pages.length - BRANCH_CHILDREN_MIN);
   }
 
-  /**
-   * Writes a branch page for the first `count` pages on `level` that have no parent yet. The new branch is added to the next higher level.
-   */
+  /** Writes a branch page for the first `count` pages on `level` that have no parent yet, and adds it to the next higher level. */
   #writeBranch(level: number, count: number): void {
     const waiting = this.#level(level);
     const keys = waiting.keys.splice(0, count);

@@ -3,9 +3,7 @@ import { promisify } from 'node:util';
 import { EtcdOpsError } from '../../base/errors.ts';
 
 const writeLater = promisify(write);
-/**
- * The maximum number of buffers that are kept for reuse. Callers write this many buffers before they wait for the writes with `settle(1)`.
- */
+/** The maximum number of buffers that are kept for reuse. Callers write this many before they wait for the writes with `settle(1)`. */
 const SPARES_MAX = 4;
 
 /** A buffer for pages that have not yet been written to the file. */

@@ -36,10 +36,7 @@ export function compressStream(codec: Codec, level?: number, chunkSize = COMPRES
 }
 
 export interface DecompressOptions {
-  /**
-   * The limit for the decompressed size, which protects against compression bombs. The stream fails with OBJECT_DAMAGED when it is
-   * exceeded.
-   */
+  /** The limit for the decompressed size, which protects against compression bombs. Above it, the stream fails with OBJECT_DAMAGED. */
   plainBytesMax: number;
 }
 

@@ -17,7 +17,7 @@ export function memorySource(buffer: Buffer): ByteSource {
   };
 }
 
-/** Reads a file through a reusable buffer of 1 MiB. The buffer grows only if a single record is larger. */
+/** Reads a file in windows of 1 MiB. A window is larger only if a single record is larger. */
 export function fileSource(path: string): ByteSource {
   const descriptor = openSync(path, 'r');
   const bytes = fstatSync(descriptor).size;

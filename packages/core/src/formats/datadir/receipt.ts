@@ -41,10 +41,7 @@ export async function readReceipt(dataDir: string): Promise<Receipt | undefined>
   return await readReceiptIn(join(dataDir, 'member'));
 }
 
-/**
- * Writes the receipt directly into `directory`. This is for a restore whose output is a single file: the receipt is stored next to that
- * file.
- */
+/** Writes the receipt directly into `directory`. A restore whose output is a single file stores the receipt next to that file. */
 export async function writeReceiptIn(directory: string, { id, result }: Receipt): Promise<void> {
   const text = JSON.stringify({ tool: 'etcd-ops', version: 1, id, result });
   await writeFileAtomic(join(directory, RECEIPT_NAME), Buffer.from(`${text}\n`));

@@ -35,10 +35,7 @@ export interface SalvagedWal {
   syncedCommit: number;
   /** Whether a restore created this log. If so, the database was not empty when the log began. */
   isRestored: boolean;
-  /**
-   * Whether the last record is followed only by the zeros that etcd preallocates. If so, there is no sign that records were lost at the
-   * end.
-   */
+  /** Whether the last record is followed only by the zeros that etcd preallocates. If so, there is no sign of lost records at the end. */
   hasCleanEnd: boolean;
 }
 
@@ -81,12 +78,12 @@ export async function salvageWal(segments: readonly WalSegment[], signal?: Abort
         if (yielder.due(FRAME_ALIGNMENT)) await yielder.turn();
         continue;
       }
-      const isProved = crc !== undefined && record.crc === (record.data ? crc32c(record.data, crc) >>> 0 : crc);
-      const isRead = isProved && log.add(record, { path, offset });
-      if (!isRead) log.interrupt();
+      const hasValidCrc = crc !== undefined && record.crc === (record.data ? crc32c(record.data, crc) >>> 0 : crc);
+      const isAccepted = hasValidCrc && log.add(record, { path, offset });
+      if (!isAccepted) log.interrupt();
       crc = record.crc;
       offset += record.bytes;
-      hasCleanEnd = isRead && offset < source.bytes;
+      hasCleanEnd = isAccepted && offset < source.bytes;
       if (yielder.due(record.bytes)) await yielder.turn();
     }
   }
@@ -153,16 +150,17 @@ class RunBuilder {
   #syncedCommit = 0;
   #isRestored = false;
   /** The commit index at the point where damage interrupted the sequence of entries. It is cleared when the next entry is added. */
-  #interruptedAt: number | undefined;
+  #commitAtInterruption: number | undefined;
 
   interrupt(): void {
-    this.#interruptedAt ??= this.#commit;
+    this.#commitAtInterruption ??= this.#commit;
   }
 
   /** Adds a record, and returns false if it is not a valid etcd record. */
   add({ type, data }: WalRecord, position: { path: string; offset: number }): boolean {
     if (type === WAL_RECORD_TYPES.crc) return true;
     try {
+      // Fields: Metadata {2: cluster id}, HardState {1: term, 3: commit}, Snapshot {1: index, 2: term}, Entry {1: type, 2: term, 3: index}.
       const message = new ProtoMessage(data ?? Buffer.alloc(0), [1, 2, 3, 4]);
       if (type === WAL_RECORD_TYPES.metadata) this.#clusterId ??= message.varint(2);
       else if (type === WAL_RECORD_TYPES.hardState) this.#addHardState(message.number(1), message.number(3));
@@ -215,21 +213,20 @@ class RunBuilder {
     const last = this.#last;
     this.#syncedCommit = this.#commit;
     if (last !== undefined && entry.index > last.index + 1) this.interrupt();
-    const isInterrupted = this.#interruptedAt !== undefined;
+    const isInterrupted = this.#commitAtInterruption !== undefined;
     // A leader never replaces its own entries, so no entry can have been lost between two consecutive entries of the same term.
     const isNext = entry.index - 1 === last?.index && entry.term === last.term;
     this.#seeTerm(entry.term);
-    this.#interruptedAt = undefined;
+    this.#commitAtInterruption = undefined;
     this.#dropAbove(entry.index - 1);
     if ((isNext || !isInterrupted) && this.#last?.index === entry.index - 1) this.#runs.at(-1)!.push(entry);
     else this.#runs.push([entry]);
   }
 
-  /**
-   * Handles a raft term seen in the log. A leader of a later term may have replaced uncommitted entries in the unreadable part of the log.
-   */
+  /** Handles a raft term in the log. A leader of a later term may have replaced uncommitted entries in the unreadable part. */
   #seeTerm(term: number): void {
-    if (this.#interruptedAt !== undefined && term > (this.#last?.term ?? term)) this.#dropAbove(this.#interruptedAt);
+    if (this.#commitAtInterruption !== undefined && term > (this.#last?.term ?? term))
+      this.#dropAbove(this.#commitAtInterruption);
   }
 
   #dropAbove(index: number): void {

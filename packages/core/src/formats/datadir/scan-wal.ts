@@ -197,6 +197,7 @@ class WalScan {
         return this.#identify({ memberId: metadata.varint(1), clusterId: metadata.varint(2) });
       }
       case WAL_RECORD_TYPES.entry: {
+        // raftpb.Entry {1: type, 2: term, 3: index, 4: data}
         const entry = new ProtoMessage(data, [1, 2, 3, 4]);
         const index = entry.number(3);
         this.#addEntry(index);

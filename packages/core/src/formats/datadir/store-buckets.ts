@@ -34,7 +34,7 @@ export interface StoreBucketsOptions {
 }
 
 /** The keys of the bucket `meta` that a restore sets. All other keys, such as the compact revisions, are kept. */
-const DECIDED_META_KEYS = ['consistent_index', 'term', 'confState'];
+const REWRITTEN_META_KEYS = ['consistent_index', 'term', 'confState'];
 
 /**
  * Gives a database the membership of a new cluster (etcd server/storage/schema). It rewrites the buckets `meta`, `members`,
@@ -67,12 +67,12 @@ export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
 function metaEntries(before: readonly BucketEntry[], membership: Membership, target: EtcdTarget): BucketEntry[] {
   // Drop `storageVersion` when restoring for etcd before 3.6. Those versions do not know the key, and would treat the file as prepared by a
   // newer etcd.
-  const dropped = minorOf(target) >= 6 ? DECIDED_META_KEYS : [...DECIDED_META_KEYS, 'storageVersion'];
+  const dropped = minorOf(target) >= 6 ? REWRITTEN_META_KEYS : [...REWRITTEN_META_KEYS, 'storageVersion'];
   const kept = before
     .filter(({ key }) => !dropped.includes(latin1(key)))
     // Lower `storageVersion` to the etcd version that will use the file. etcd 3.6 refuses to start from a file written by 3.7, although the
     // two formats differ only in this value.
-    .map((row) => (latin1(row.key) === 'storageVersion' ? notAbove(target, row) : row));
+    .map((row) => (latin1(row.key) === 'storageVersion' ? loweredToTarget(target, row) : row));
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
   if (target !== '3.4') {
     const voters = membership.members.map(({ id }) => id.toString()).join(',');
@@ -87,17 +87,17 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
  * cluster version were higher than its own, etcd would see a downgrade and refuse to start.
  */
 function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): BucketEntry[] {
-  return before.map((row) => (latin1(row.key) === 'clusterVersion' ? notAbove(target, row) : row));
+  return before.map((row) => (latin1(row.key) === 'clusterVersion' ? loweredToTarget(target, row) : row));
 }
 
 /**
  * Lowers a stored version, such as `3.7.0`, so that it does not exceed the target etcd version. Nothing is lowered if the target is the
  * latest version that etcd-ops knows.
  */
-function notAbove(target: EtcdTarget, { key, value }: BucketEntry): BucketEntry {
+function loweredToTarget(target: EtcdTarget, { key, value }: BucketEntry): BucketEntry {
   const [major = 0, minor = 0] = Buffer.from(value).toString('latin1').split('.').map(Number);
-  const above = target !== ETCD_TARGETS.at(-1) && major === 3 && minor > minorOf(target);
-  return { key, value: above ? Buffer.from(`${target}.0`) : value };
+  const isAboveTarget = target !== ETCD_TARGETS.at(-1) && major === 3 && minor > minorOf(target);
+  return { key, value: isAboveTarget ? Buffer.from(`${target}.0`) : value };
 }
 
 function minorOf(target: EtcdTarget): number {

@@ -45,7 +45,7 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
   const locations = decodeIndex(plain, footer.index.offset);
   assertTable(header, locations.length, footer.rowsBlocks, footer, footer.index.offset);
   let offset = DELTA_HEADER_BYTES;
-  let last = footer.firstRevision - 1;
+  let previousRevision = footer.firstRevision - 1;
   let rowCount = 0;
   for (const location of locations) {
     if (location.offset !== offset) {
@@ -53,7 +53,8 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
     }
     // A revision may be split over blocks, so a block may begin with the same revision that the previous block ended with.
     const follows =
-      location.firstRevision === last + 1 || (location.firstRevision === last && offset > DELTA_HEADER_BYTES);
+      location.firstRevision === previousRevision + 1 ||
+      (location.firstRevision === previousRevision && offset > DELTA_HEADER_BYTES);
     if (
       !follows ||
       location.lastRevision < location.firstRevision ||
@@ -61,20 +62,20 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
     ) {
       throw damagedDelta(
         footer.index.offset,
-        `rows ${location.firstRevision} to ${location.lastRevision} do not follow ${last}`,
+        `rows ${location.firstRevision} to ${location.lastRevision} do not follow ${previousRevision}`,
       );
     }
     offset += BLOCK_HEADER_BYTES + location.storedBytes + paddingAt(location.storedBytes);
-    last = location.lastRevision;
+    previousRevision = location.lastRevision;
     rowCount += location.rowCount;
   }
   if (offset !== rowsEnd(footer)) {
     throw damagedDelta(footer.index.offset, `the rows blocks end at ${offset} and not at ${rowsEnd(footer)}`);
   }
-  if (last !== footer.lastRevision || rowCount !== footer.rowCount) {
+  if (previousRevision !== footer.lastRevision || rowCount !== footer.rowCount) {
     throw damagedDelta(
       footer.index.offset,
-      `the index ends at revision ${last} with ${rowCount} rows, which does not match the footer`,
+      `the index ends at revision ${previousRevision} with ${rowCount} rows, which does not match the footer`,
     );
   }
   return locations;

@@ -29,8 +29,8 @@ export async function digestOfSpan(
   { from, to }: RevisionSpan,
   signal: AbortSignal | undefined,
 ): Promise<string> {
-  const bytes = createHash('sha256');
-  const borders = createHash('sha256');
+  const bytesHash = createHash('sha256');
+  const lengthsHash = createHash('sha256');
   for await (const block of reader.rowBlocks({ fromRevision: from, toRevision: to, signal })) {
     const { data, offsets } = block;
     const [first, end] = [block.firstRowAbove(from - 1), block.firstRowAbove(to)];
@@ -40,10 +40,10 @@ export async function digestOfSpan(
       // can consist of the same bytes and differ only in where the key ends.
       lengths[row - first] = (offsets[row + 1]! - offsets[row]!) * 2 + (block.isTombstone(row) ? 1 : 0);
     }
-    bytes.update(data.subarray(offsets[first], offsets[end]));
-    borders.update(lengths);
+    bytesHash.update(data.subarray(offsets[first], offsets[end]));
+    lengthsHash.update(lengths);
   }
-  return bytes.digest('hex') + borders.digest('hex');
+  return bytesHash.digest('hex') + lengthsHash.digest('hex');
 }
 
 /** Returns the first revision in a range at which two deltas have different changes, or undefined if they agree. */

@@ -33,9 +33,7 @@ import { RowSequence } from './row-sequence.ts';
 export interface FinishedDelta {
   bytes: Buffer;
   facts: DeltaFacts;
-  /**
-   * The hash of the delta's content. It is computed on first access, because it is needed only for encryption and for comparing two deltas.
-   */
+  /** The hash of the delta's content. It is computed on first access, because only encryption and comparing two deltas need it. */
   readonly contentSha256: string;
 }
 

@@ -168,18 +168,19 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number)
   if ((footer.timeCount === 0) !== (footer.lastObservedMs === 0)) {
     throw damagedDelta(base + 96, 'the observed times do not fit their block');
   }
-  assertTiles(footer, base);
+  assertBlocksContiguous(footer, base);
 }
 
 /** Checks that the blocks of a delta are contiguous and in order: rows, leases, times, index, and then the footer. */
-function assertTiles(footer: DeltaFooter, base: number): void {
+function assertBlocksContiguous(footer: DeltaFooter, base: number): void {
   let end = base;
   for (const name of ['index', 'times', 'leases'] as const) {
     const span = footer[name];
     if (span === undefined) continue;
     const paddedEnd = span.offset + span.length + paddingAt(span.length);
-    const possible = span.length > BLOCK_HEADER_BYTES && span.offset % BLOCK_ALIGNMENT_BYTES === 0 && paddedEnd === end;
-    if (!possible) {
+    const isValidSpan =
+      span.length > BLOCK_HEADER_BYTES && span.offset % BLOCK_ALIGNMENT_BYTES === 0 && paddedEnd === end;
+    if (!isValidSpan) {
       throw damagedDelta(
         base + SPANS[name][0],
         `the ${name} block cannot lie at ${span.offset} with ${span.length} bytes`,

@@ -12,9 +12,7 @@ export const DELTA_SHA256_BYTES = 32;
 /** The size of a delta's tail, which consists of the footer and the SHA-256. Reading a delta begins with these bytes. */
 export const DELTA_TAIL_BYTES = DELTA_FOOTER_BYTES + DELTA_SHA256_BYTES;
 export const BLOCK_HEADER_BYTES = 48;
-/**
- * Every block begins at an offset that is a multiple of this number. The numbers in an uncompressed block can therefore be read in place.
- */
+/** Every block begins at a multiple of this offset, so that the numbers in an uncompressed block can be read in place. */
 export const BLOCK_ALIGNMENT_BYTES = 8;
 export const INDEX_ENTRY_BYTES = 32;
 export const TIME_ENTRY_BYTES = 16;
@@ -44,15 +42,9 @@ export type BlockType = keyof typeof BLOCK_TYPES;
 
 export interface DeltaIdentity {
   clusterId: bigint;
-  /**
-   * The number of the cluster's timeline, counted from 1. A restore begins a new timeline, in which earlier revision numbers may be used
-   * again.
-   */
+  /** The number of the cluster's timeline, counted from 1. */
   timeline: number;
-  /**
-   * A random ID of the capture run that produced the delta, as 32 lower-case hex digits. The watcher service generates a new ID each time
-   * it opens the event stream.
-   */
+  /** The epoch of the watcher that captured the delta, as 32 lower-case hex digits. */
   epoch: string;
   /** Default: `none`. */
   codec?: Codec;

@@ -72,9 +72,7 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   return { codec, clusterId: bytes.readBigUInt64LE(16), timeline, epoch: bytes.toString('hex', 32, 48), firstRevision };
 }
 
-/**
- * Checks that the header field for an encryption key id is zero. The field is unused, because a delta is always encrypted as a whole file.
- */
+/** Checks that the header field for an encryption key id is zero. It is unused, because a delta is always encrypted as a whole file. */
 function assertNoKey(bytes: Buffer): void {
   const keyId = bytes.subarray(KEY_ID_OFFSET, KEY_ID_OFFSET + 16);
   if (keyId.every((byte) => byte === 0)) return;

@@ -54,9 +54,7 @@ export interface RowBlockRange {
   signal?: AbortSignal | undefined;
 }
 
-/**
- * The size of the first read, which fetches the end of the delta. It is usually enough for the footer, the index, the leases and the times.
- */
+/** The size of the first read, from the end of the delta. It usually covers the footer, the index, the leases and the times. */
 const TAIL_READ_BYTES = 64 * 1024;
 /** Adjacent blocks are downloaded together, up to this size. */
 const ROWS_READ_BYTES = 4 * 1024 * 1024;

@@ -18,10 +18,7 @@ export function encodeTimes(times: readonly ObservedTime[]): Buffer {
   return bytes;
 }
 
-/**
- * Decodes the times block. The revisions must strictly ascend, and the times must never decrease. `base` is the block's offset in the
- * delta.
- */
+/** Decodes the times block. Revisions must strictly ascend, and times must never decrease. `base` is the block's offset in the delta. */
 export function decodeTimes(bytes: Buffer, base: number): ObservedTime[] {
   if (bytes.length % TIME_ENTRY_BYTES !== 0) throw damagedDelta(base, 'the times block has a broken entry');
   const times: ObservedTime[] = [];

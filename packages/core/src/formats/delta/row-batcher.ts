@@ -69,9 +69,7 @@ export class RowBatcher {
     this.#data = Buffer.allocUnsafeSlow(bytes);
   }
 
-  /**
-   * Returns the index of the first row, from `row` on, that does not fit into the current block. An empty block accepts at least one row.
-   */
+  /** Returns the first row, from `row` on, that does not fit into the current block. An empty block accepts at least one row. */
   #fittingRows(block: RowBlock, row: number, toRow: number): number {
     const remainingBytes = ROWS_BLOCK_BYTES_TARGET - this.#plainBytes;
     const start = block.offsets[row]!;

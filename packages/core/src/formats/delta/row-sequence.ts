@@ -31,6 +31,7 @@ export class RowSequence {
     for (let row = fromRow; row < toRow; row++) {
       const offset = offsets[row]!;
       const rowMain = readMain(data, offset);
+      // The sub revision follows the 8 bytes of the main revision and a separator, and has the same encoding.
       const rowSub = readMain(data, offset + 9);
       if (rowMain === main && rowSub === sub + 1) {
         sub = rowSub;

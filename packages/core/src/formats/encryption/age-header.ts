@@ -79,6 +79,7 @@ export async function readClearFacts(header: Buffer): Promise<ClearFacts | undef
   const decrypter = new Decrypter();
   let body: Uint8Array | undefined;
   let parsed = false;
+  // This dummy identity only receives the parsed stanzas. It matches none, so `decryptHeader` always fails.
   decrypter.addIdentity({
     unwrapFileKey: (stanzas: AgeStanza[]) => {
       parsed = true;
@@ -130,7 +131,7 @@ function identityMissing(
     identities === undefined
       ? 'no private key (identity) was given'
       : `the given private keys belong to the public keys ${identities.fingerprints.join(', ')}`;
-  const find =
+  const keyFileHint =
     facts === undefined
       ? { en: '', zh: '' }
       : {
@@ -141,8 +142,8 @@ function identityMissing(
     message: `${name} is encrypted to ${to}, but ${given}`,
     facts: { encryptedTo: to },
     remedy: (say) => ({
-      en: `Specify the private key with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${find.en}`,
-      zh: `请用 --identity-file 指定密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${find.zh}`,
+      en: `Specify the private key with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${keyFileHint.en}`,
+      zh: `请用 --identity-file 指定密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${keyFileHint.zh}`,
     }),
   });
 }

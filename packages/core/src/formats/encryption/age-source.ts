@@ -29,10 +29,7 @@ export async function readSourceFacts(source: ByteSource): Promise<ClearFacts | 
   return await readClearFacts(head.subarray(0, headerBytes));
 }
 
-/**
- * Like `readSourceFacts`, but throws if an encrypted delta is not as long as its header says. This detects truncation without a decryption
- * key.
- */
+/** Like `readSourceFacts`, but throws if an encrypted delta is not as long as its header says. This detects truncation without a key. */
 export async function readFactsOfWhole(source: ByteSource): Promise<ClearFacts | undefined> {
   const { head, headerBytes } = await readHead(source);
   const facts = await readClearFacts(head.subarray(0, headerBytes));

@@ -30,7 +30,7 @@ export function decryptStage(name: string, identities: Identities | undefined): 
       const { fileKey } = await openAgeHeader(name, begin.subarray(0, headerBytes), identities);
       const payloadAt = headerBytes + AGE_NONCE_BYTES;
       const payload = new AgePayload(fileKey, begin.subarray(headerBytes, payloadAt));
-      const sealed = rest(begin.subarray(payloadAt), iterator);
+      const sealed = withFirstChunk(begin.subarray(payloadAt), iterator);
       yield* byBlocks(sealed, AGE_CHUNK_BYTES + AGE_TAG_BYTES, (block, index, last) => [
         payload.open(block, index, last),
       ]);
@@ -52,7 +52,7 @@ async function readBegin(iterator: AsyncIterator<Buffer>): Promise<{ begin: Buff
   }
 }
 
-async function* rest(first: Buffer, iterator: AsyncIterator<Buffer>): AsyncGenerator<Buffer> {
+async function* withFirstChunk(first: Buffer, iterator: AsyncIterator<Buffer>): AsyncGenerator<Buffer> {
   yield first;
   for (;;) {
     const next = await iterator.next();
@@ -64,15 +64,15 @@ async function* rest(first: Buffer, iterator: AsyncIterator<Buffer>): AsyncGener
 async function* byBlocks(
   source: AsyncIterable<Buffer>,
   blockBytes: number,
-  turn: (block: Buffer, index: number, last: boolean) => Buffer[],
+  transformBlock: (block: Buffer, index: number, last: boolean) => Buffer[],
 ): AsyncGenerator<Buffer, void, undefined> {
   const cutter = new BlockCutter(blockBytes);
   let index = 0;
   // Yield the output buffers separately, because concatenating them would make encryption a third more expensive.
   for await (const bytes of source) {
-    for (const block of cutter.add(bytes)) yield* turn(block, index++, false);
+    for (const block of cutter.add(bytes)) yield* transformBlock(block, index++, false);
   }
-  yield* turn(cutter.last(), index, true);
+  yield* transformBlock(cutter.last(), index, true);
 }
 
 /** Cuts a stream of bytes into blocks of one size. A block that may be the last is held back until more bytes arrive. */

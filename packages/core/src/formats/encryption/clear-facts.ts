@@ -5,10 +5,7 @@ import { FINGERPRINT, RECIPIENTS_MAX } from './recipients.ts';
 import { SEALED_DIGEST } from './sealed-digest.ts';
 import { lazily } from '../../base/lazily.ts';
 
-/**
- * The schema of a "sealed" digest, which is a digest that has been hashed again with salted scrypt. A reader can check whether it matches a
- * known digest. Using it to guess the encrypted content is expensive, because each guess needs one run of scrypt.
- */
+/** A sealed digest can be compared with a known digest, but guessing the content from it costs one run of scrypt for each guess. */
 const sealedField = lazily(() => z.string().regex(SEALED_DIGEST));
 
 /**

@@ -26,7 +26,7 @@ export function commandWords(text: string): [program: string, ...args: string[]]
 
 function splitWords(text: string): string[] {
   const words: string[] = [];
-  let isOpen = false;
+  let isInWord = false;
   for (let at = 0; at < text.length; at = PIECE.lastIndex) {
     PIECE.lastIndex = at;
     const { space, single, double, escaped, plain } = PIECE.exec(text)?.groups ?? unclosed();
@@ -37,12 +37,12 @@ function splitWords(text: string): string[] {
         NO_SHELL,
       );
     }
-    if (space !== undefined) isOpen = false;
+    if (space !== undefined) isInWord = false;
     // A backslash at the end of a line continues it.
     else if (escaped !== '\n') {
       const piece = single ?? double?.replaceAll(/\\(["\\$`])/g, '$1') ?? escaped ?? plain!;
-      words.push((isOpen ? words.pop()! : '') + piece);
-      isOpen = true;
+      words.push((isInWord ? words.pop()! : '') + piece);
+      isInWord = true;
     }
   }
   return words;

@@ -27,10 +27,10 @@ export function findIdentities(text: string): FoundIdentity[] {
 }
 
 function search(lines: readonly string[]): FoundIdentity[] {
-  let [line, end] = [0, 0];
+  let [line, lineEndOffset] = [0, 0];
   return Array.from(lines.join('').matchAll(IDENTITY), ({ index, 1: hybrid, 2: data }) => {
-    while (end <= index) {
-      end += lines[line++]!.length;
+    while (lineEndOffset <= index) {
+      lineEndOffset += lines[line++]!.length;
     }
     const characters = data!.replaceAll(/[OI1B]/g, (typed) => LOOK_ALIKES[typed]!);
     return { secret: `AGE-SECRET-KEY-${hybrid === undefined ? '' : 'PQ-'}1${characters}`, line };

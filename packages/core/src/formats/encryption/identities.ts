@@ -144,7 +144,7 @@ export class Identities {
     const id = hash('sha256', header, 'base64');
     const fileKey =
       this.#fileKeys.get(id) ?? (await (await this.#decrypter).decryptHeader(header).catch(() => undefined));
-    if (fileKey === undefined) return await this.#whyNot(header);
+    if (fileKey === undefined) return await this.#explainFailure(header);
     if (this.#fileKeys.size >= FILE_KEYS_MAX) this.#fileKeys.clear();
     this.#fileKeys.set(id, fileKey);
     return { fileKey };
@@ -154,20 +154,20 @@ export class Identities {
    * Finds out why decryption failed: either no private key matches, or the header is damaged. The library distinguishes these cases only in
    * its message text, so this method repeats the decryption to tell them apart.
    */
-  async #whyNot(header: Uint8Array): Promise<Unwrapped> {
+  async #explainFailure(header: Uint8Array): Promise<Unwrapped> {
     const decrypter = await this.#newDecrypter();
-    let missed = false;
+    let hasNoMatch = false;
     // The library calls this dummy identity last, and only if no real identity matches.
     decrypter.addIdentity({
       unwrapFileKey: () => {
-        missed = true;
+        hasNoMatch = true;
         return null;
       },
     });
     try {
       return { fileKey: await decrypter.decryptHeader(header) };
     } catch (error) {
-      if (missed) return 'no-identity';
+      if (hasNoMatch) return 'no-identity';
       throw error;
     }
   }
@@ -214,8 +214,8 @@ function describeLine(name: string, line: number): LocalizedText {
  * Throws the error for a key file that has no private key. The error says what the file contains instead, judging by the file's first
  * non-comment line.
  */
-function refuseKeyless(name: string, whole: string): never {
-  const lines = whole.split('\n').map(plainValue);
+function refuseKeyless(name: string, fileText: string): never {
+  const lines = fileText.split('\n').map(plainValue);
   const index = lines.findIndex((line) => line !== '' && !line.startsWith('#'));
   if (index < 0) {
     throw invalidKeys({ en: `${name} contains no private key (age identity)`, zh: `${name} 中没有密钥（identity）` });

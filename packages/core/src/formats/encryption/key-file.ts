@@ -4,9 +4,7 @@ import type { LocalizedText } from '../../base/localized-text.ts';
 import { decodeLines, NotTextError, readBounded, TEXT_REMEDY } from '../../base/text-file.ts';
 
 const FILE_BYTES_MAX = 256 * 1024;
-/**
- * Caches what was read from standard input or a `<(...)` pipe. A pipe can be read only once, but a command may need its key several times.
- */
+/** Caches what was read from standard input or a `<(...)` pipe, which can be read only once. A command may need its key several times. */
 const PIPED = new Map<string, ReturnType<typeof readBounded>>();
 
 /**

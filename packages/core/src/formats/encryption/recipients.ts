@@ -88,6 +88,7 @@ async function checkOne(text: string): Promise<void> {
       },
     );
   }
+  // A plugin's recipient begins with `age1<plugin>1`. A classic recipient has 62 characters.
   if (/^age1(?:tag|tagpq)1/.test(text) || (/^age1[a-z0-9-]+1/.test(text) && !isHybrid(text) && text.length !== 62)) {
     throw invalidKeys(
       {

@@ -31,10 +31,7 @@ export async function sealDigest(digest: string): Promise<string> {
   return `scrypt:${COST_LOG2}:${salt.toString('hex')}:${sealed.toString('hex')}`;
 }
 
-/**
- * Returns whether a recorded digest matches the plain digest `found`. The recorded digest may be sealed, and the comparison then takes
- * about 20 ms.
- */
+/** Returns whether a recorded digest matches the plain digest `found`. If the recorded digest is sealed, this takes about 20 ms. */
 export function digestFits(recorded: string, found: string): boolean {
   const [, costLog2, salt, sealed] = SEALED_DIGEST.exec(recorded) ?? [];
   if (costLog2 === undefined || salt === undefined || sealed === undefined) return recorded === found;

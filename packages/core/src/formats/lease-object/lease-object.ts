@@ -7,9 +7,7 @@ import { decodeBlock, encodeBlock } from '../delta/delta-block.ts';
 import { assertZero, BLOCK_HEADER_BYTES, readSafeUint64, writeSafeUint64 } from '../delta/delta-format.ts';
 import { decodeLeaseRecords, encodeLeaseRecords, LEASE_RECORD_BYTES, type LeaseRecord } from '../mvcc/lease-record.ts';
 
-/**
- * The format version of lease objects, which are backup objects that hold only lease TTLs. docs/internals/FORMAT.md has the byte layout.
- */
+/** The format version of lease objects. docs/internals/FORMAT.md has the byte layout. */
 const LEASE_OBJECT_VERSION = 1;
 const HEADER_BYTES = 64;
 const CRC_OFFSET = HEADER_BYTES - 4;
@@ -27,10 +25,7 @@ export const LEASE_OBJECT_BYTES_MAX =
 /** Minimum size: header and hash, and a block of one record that was compressed to almost nothing. */
 const LEASE_OBJECT_BYTES_MIN = HEADER_BYTES + BLOCK_HEADER_BYTES + SHA256_BYTES;
 
-/**
- * A small backup object that holds only lease TTLs. Lease TTLs are normally stored in a delta, but a delta needs at least one write to a
- * key. This object stores the TTLs that were read after `revision`, if no write followed.
- */
+/** Stores the lease TTLs that were read after `revision`, if no write followed. A delta, which normally has them, needs a write. */
 export interface LeaseObject {
   clusterId: bigint;
   timeline: number;

@@ -35,10 +35,7 @@ export async function copyOtherBuckets(
   }
 }
 
-/**
- * Copies a bucket entry by entry, with bounded memory. The copy is stored inline if bbolt would store it inline, and otherwise as a
- * separate tree.
- */
+/** Copies a bucket entry by entry, with bounded memory. The copy is inline if bbolt would store it inline, and otherwise a tree. */
 async function copyBucket(source: BoltFile, writer: BoltWriter, name: string, progress: PhaseProgress): Promise<void> {
   const small = smallBucket(source, name);
   if (small !== undefined) return writer.replaceBucket(name, small);

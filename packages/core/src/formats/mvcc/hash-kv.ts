@@ -12,10 +12,7 @@ import { findSupersededRows, type RevisionRange, type SupersededRows } from './s
 export interface HashKVOptions {
   /** The newest revision to include. If it is 0 or undefined, the file's current revision is used. */
   revision?: Revision | undefined;
-  /**
-   * Computes the hash as if etcd had been compacted at this revision. -1 means never compacted. The default is the file's own compact
-   * revision.
-   */
+  /** Computes the hash as if etcd had been compacted at this revision, or never for -1. The default is the file's compact revision. */
   compactRevision?: Revision | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -73,9 +70,9 @@ async function hashRows(
   let ordinal = 0;
   for (const leaf of bucket.leaves()) {
     const end = rowMain(leaf, leaf.count - 1) <= range.revision ? leaf.count : firstAbove(leaf, range.revision);
-    const compacted = superseded === undefined ? 0 : Math.min(end, firstAbove(leaf, range.compactRevision));
+    const compactedEntries = superseded === undefined ? 0 : Math.min(end, firstAbove(leaf, range.compactRevision));
     let runStart = 0;
-    for (let entry = 0; entry < compacted; entry++) {
+    for (let entry = 0; entry < compactedEntries; entry++) {
       if (!isFiltered(leaf, entry, ordinal++, range, superseded!)) continue;
       hash = hashEntries(leaf, runStart, entry, hash);
       runStart = entry + 1;
@@ -101,10 +98,7 @@ function isFiltered(
   return isTombstoneRow(leaf, entry) && rowMain(leaf, entry) === range.compactRevision;
 }
 
-/**
- * Adds the keys and values of the entries [from, to) of a leaf to a hash. The entries are contiguous in a page, so they are hashed
- * together.
- */
+/** Adds the keys and values of the entries [from, to) of a leaf to a hash. Contiguous entries are hashed together. */
 export function hashEntries(leaf: LeafView, from: number, to: number, hash: number): number {
   if (leaf.contiguous) return from < to ? crc32c(leaf.run(from, to), hash) : hash;
   for (let entry = from; entry < to; entry++) hash = crc32c(leaf.value(entry), crc32c(leaf.key(entry), hash));

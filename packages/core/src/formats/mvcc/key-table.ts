@@ -96,14 +96,14 @@ export class KeyHash {
     }
     let rest = 0;
     for (; index < end; index++) rest = (rest << 8) | bytes[index]!;
-    a = finish(Math.imul(a ^ rest, 0x9e37_79b1));
-    b = finish(Math.imul((b << 13) | (b >>> 19), 0x85eb_ca77) ^ rest);
+    a = avalanche(Math.imul(a ^ rest, 0x9e37_79b1));
+    b = avalanche(Math.imul((b << 13) | (b >>> 19), 0x85eb_ca77) ^ rest);
     this.low = (a ^ Math.imul(b, 0x27d4_eb2f)) >>> 0;
     this.high = (b ^ (a >>> 7)) >>> 0;
   }
 }
 
-function finish(value: number): number {
+function avalanche(value: number): number {
   value = Math.imul(value ^ (value >>> 16), 0x21f0_aaad);
   value = Math.imul(value ^ (value >>> 15), 0x735a_2d97);
   return value ^ (value >>> 15);

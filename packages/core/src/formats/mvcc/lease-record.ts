@@ -1,6 +1,5 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/** Bytes of one encoded lease record. */
 export const LEASE_RECORD_BYTES = 32;
 
 /**
@@ -10,9 +9,7 @@ export const LEASE_RECORD_BYTES = 32;
 export const LEASE_SOURCES = ['unknown', 'ttl', 'file', 'gone'] as const;
 export type LeaseSource = (typeof LEASE_SOURCES)[number];
 
-/**
- * The TTL of one lease, and when it was read. Granting a lease causes no watch event, so leases are recorded separately from key changes.
- */
+/** The TTL of one lease, and when it was read. A grant causes no watch event, so leases are recorded separately from key changes. */
 export interface LeaseRecord {
   id: bigint;
   /** The granted TTL in seconds; 0 when unknown or gone. */

@@ -8,9 +8,7 @@ export const LEASE_BUCKET = 'lease';
 export interface StoredLease {
   /** The granted TTL. */
   ttlSeconds: number;
-  /**
-   * The lease's remaining time at its last checkpoint. It is 0 if the lease has no checkpoint, and etcd then counts down from the full TTL.
-   */
+  /** The remaining time at the lease's last checkpoint. It is 0 without a checkpoint, and etcd then counts down from the full TTL. */
   remainingTtlSeconds: number;
 }
 

@@ -19,31 +19,31 @@ export async function leasesOfLiveKeys(
 ): Promise<Set<bigint>> {
   const yielder = new Yielder({ signal: options.signal });
   yielder.throwIfCancelled();
-  // The table holds only 32-bit values, so it maps each key to an index into `leases`. `numbers` maps each lease id back to its index.
+  // The table holds only 32-bit values, so it maps each key to an index into `leases`. `indexOfLease` is the reverse mapping.
   const leases: bigint[] = [0n];
-  const numbers = new Map<bigint, number>([[0n, NO_LEASE]]);
-  const leaseNumbers = new KeyTable();
+  const indexOfLease = new Map<bigint, number>([[0n, NO_LEASE]]);
+  const leaseIndexOfKey = new KeyTable();
   const hash = new KeyHash();
   scan: for (const leaf of file.bucket(ROW_BUCKET)?.leaves() ?? []) {
     for (let entry = 0; entry < leaf.count; entry++) {
       if (rowMain(leaf, entry) > revision) break scan;
       const lease = isTombstoneRow(leaf, entry) ? 0n : leaseOfRow(leaf, entry);
       // Keys that never had a lease need no place in the table.
-      if (lease === 0n && leaseNumbers.size === 0) continue;
+      if (lease === 0n && leaseIndexOfKey.size === 0) continue;
       hashUserKey(leaf, entry, hash);
-      const slot = leaseNumbers.find(hash);
+      const slot = leaseIndexOfKey.find(hash);
       if (lease === 0n && slot === -1) continue;
-      let number = numbers.get(lease);
-      if (number === undefined) {
-        number = leases.push(lease) - 1;
-        numbers.set(lease, number);
+      let leaseIndex = indexOfLease.get(lease);
+      if (leaseIndex === undefined) {
+        leaseIndex = leases.push(lease) - 1;
+        indexOfLease.set(lease, leaseIndex);
       }
-      if (slot === -1) leaseNumbers.insert(hash, number);
-      else leaseNumbers.set(slot, number);
+      if (slot === -1) leaseIndexOfKey.insert(hash, leaseIndex);
+      else leaseIndexOfKey.set(slot, leaseIndex);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
   }
   const alive = new Set<bigint>();
-  for (const number of leaseNumbers.values()) if (number !== NO_LEASE) alive.add(leases[number]!);
+  for (const leaseIndex of leaseIndexOfKey.values()) if (leaseIndex !== NO_LEASE) alive.add(leases[leaseIndex]!);
   return alive;
 }

@@ -193,6 +193,7 @@ export class LiveRows {
 function unitsOf(keyBytes: number): number {
   const units = HEADER_UNITS + Math.ceil(keyBytes / UNIT_BYTES);
   if (units <= EXACT_UNITS_MAX) return units;
+  // The step is an eighth of the highest power of two in `units`.
   const step = 1 << (28 - Math.clz32(units));
   return Math.ceil(units / step) * step;
 }

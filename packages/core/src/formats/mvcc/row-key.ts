@@ -37,6 +37,7 @@ export function requireRowsInOrder(leaf: LeafView): void {
   let previous = 0;
   let previousBytes = 0;
   for (let entry = 0; entry < leaf.count; entry++) {
+    // This call throws if the entry is not a row.
     rowMain(leaf, entry);
     const offset = leaf.keyOffset(entry);
     const bytes = leaf.keyLength(entry);

@@ -79,12 +79,12 @@ export async function finishKilledSnapshot(target: string, id: string): Promise<
 
 /** Removes the temporary directory in which a killed restore process was building the snapshot file. */
 async function removeLeftovers(path: string, id: string): Promise<void> {
-  const left = await StagedDirectory.leftAt(path);
-  if (left === undefined) return;
+  const leftover = await StagedDirectory.leftAt(path);
+  if (leftover === undefined) return;
   try {
-    await left.takeOver(id);
-    await left.close();
+    await leftover.takeOver(id);
+    await leftover.close();
   } finally {
-    left.leave();
+    leftover.leave();
   }
 }

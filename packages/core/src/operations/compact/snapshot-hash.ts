@@ -16,9 +16,7 @@ export interface HashCheck {
   settle(): Promise<void>;
 }
 
-/**
- * Starts to verify a snapshot's hash on another thread. An error or a cancellation is not reported until the result's `settle` is called.
- */
+/** Starts to verify a snapshot's hash on another thread. An error or a cancellation is reported only by the result's `settle`. */
 export function checkSnapshotHash(source: BoltFile, signal: AbortSignal | undefined): HashCheck {
   const hashing = hashInWorker({ path: source.path, bytes: source.fileBytes }, signal);
   hashing.catch(() => undefined);
@@ -33,10 +31,7 @@ export function checkSnapshotHash(source: BoltFile, signal: AbortSignal | undefi
   };
 }
 
-/**
- * Appends the SHA-256 of a file to it, as etcd does with a snapshot, and syncs the file to disk. Returns the SHA-256 of the whole new file in
- * hex.
- */
+/** Appends a file's SHA-256 to it, as etcd does with a snapshot, and syncs it. Returns the SHA-256 of the whole new file in hex. */
 export async function appendSnapshotHash(path: string, progress: PhaseProgress): Promise<string> {
   const file = await open(path, 'r+');
   try {

@@ -120,20 +120,20 @@ function ignoreSizeLimit(error: unknown): undefined {
 
 async function copyStream(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
   const { target, signal } = options;
-  let problem: unknown;
+  let sourceError: unknown;
   const watched = async function* (): AsyncGenerator<Buffer> {
     try {
       yield* checkedBytes(item, options);
     } catch (error) {
       // The error is saved here, because the target store may wrap it in its own error.
-      problem = error;
+      sourceError = error;
       throw error;
     }
   };
   try {
     await target.putStream(item.key, watched(), { bytesMax: Math.max(item.bytes, 1), signal });
   } catch (error) {
-    throw problem ?? error;
+    throw sourceError ?? error;
   }
   return true;
 }
@@ -186,9 +186,9 @@ class ObjectChecksum {
       this.#tail = Buffer.from(joined.subarray(joined.length - DELTA_SHA256_BYTES));
       return;
     }
-    const over = Math.max(0, joined.length - DELTA_SHA256_BYTES);
-    this.#hash.update(joined.subarray(0, over));
-    this.#tail = Buffer.from(joined.subarray(over));
+    const hashableBytes = Math.max(0, joined.length - DELTA_SHA256_BYTES);
+    this.#hash.update(joined.subarray(0, hashableBytes));
+    this.#tail = Buffer.from(joined.subarray(hashableBytes));
   }
 
   /** @throws ObjectProblem */

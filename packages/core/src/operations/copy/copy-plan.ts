@@ -67,10 +67,10 @@ export interface CopyPlanOptions {
 export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const planner = new CopyPlanner(sides);
   const usable = without(sides.source.inventory, options.unusable ?? new Set());
-  const isEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
+  const isTargetEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
   // Even if the source's only full snapshot is damaged, its deltas are worth copying. They may continue backups that the target already
   // has.
-  const takesDeltas = !isEmpty && options.scope.kind === 'all';
+  const takesDeltas = !isTargetEmpty && options.scope.kind === 'all';
   if (
     !sides.source.inventory.timelines.some(
       ({ fulls, deltas }) => fulls.length > 0 || (takesDeltas && deltas.length > 0),
@@ -87,12 +87,12 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const documents = documentsOf(sides, timelines, options);
   // In an empty target, first write the timeline records. If two copy operations start at the same time, only one of them can create these
   // records.
-  const first = isEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
-  planner.addStage(first.map((key) => ({ kind: 'document', key })));
+  const timelineRecordsFirst = isTargetEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
+  planner.addStage(timelineRecordsFirst.map((key) => ({ kind: 'document', key })));
   for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
   const summaries = timelines.flatMap((one) => summariesOfRestorable(usable.summaries, one.timeline, rangesOf(one)));
   planner.addStage(summaries.map(({ key }) => ({ kind: 'summary', key })));
-  const others = documents.filter((key) => !first.includes(key));
+  const others = documents.filter((key) => !timelineRecordsFirst.includes(key));
   planner.addStage(others.map((key) => ({ kind: 'document', key })));
   return { ...planner.finish(), timelines };
 }
@@ -105,9 +105,12 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
 function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
   const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
     timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
-  const [inputs, there] = [lastInputs(deltasIn(source)), deltasIn(target.inventory)];
+  const [inputs, deltasInTarget] = [lastInputs(deltasIn(source)), deltasIn(target.inventory)];
   return deltas
-    .filter((delta) => inputs.has(delta) && !target.objects.has(delta.key) && there.some((one) => contains(delta, one)))
+    .filter(
+      (delta) =>
+        inputs.has(delta) && !target.objects.has(delta.key) && deltasInTarget.some((one) => contains(delta, one)),
+    )
     .map((delta) => inputs.get(delta)!);
 }
 
@@ -187,32 +190,32 @@ class CopyPlanner {
   addFull({ key, bytes, manifest }: FullEntry): void {
     const { source, target } = this.#sides;
     const sha256 = manifest.storedSha256;
-    const record = manifestKey(key);
+    const manifestObjectKey = manifestKey(key);
     const ofManifest: CopyItem = {
       kind: 'manifest',
-      key: record,
-      bytes: source.objects.get(record)?.bytes ?? 0,
+      key: manifestObjectKey,
+      bytes: source.objects.get(manifestObjectKey)?.bytes ?? 0,
       sha256,
     };
-    const found = this.#targetFulls.get(key);
-    const isThere = target.objects.has(key);
-    if (target.objects.has(record) && !isThere) {
+    const targetFull = this.#targetFulls.get(key);
+    const hasFullInTarget = target.objects.has(key);
+    if (target.objects.has(manifestObjectKey) && !hasFullInTarget) {
       // The target has the snapshot's manifest, but has lost the snapshot itself. Copy the manifest first, because copying it checks that
       // both stores have the same manifest.
       this.#add([ofManifest]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }
-    if (isThere && target.objects.get(key)!.bytes !== bytes) {
+    if (hasFullInTarget && target.objects.get(key)!.bytes !== bytes) {
       return this.#add([{ kind: 'full', key, bytes, differs: true }]);
     }
-    if (target.objects.has(record) && found?.manifest.storedSha256 !== sha256) {
+    if (target.objects.has(manifestObjectKey) && targetFull?.manifest.storedSha256 !== sha256) {
       return this.#add([{ ...ofManifest, differs: true }]);
     }
-    if (found !== undefined) {
+    if (targetFull !== undefined) {
       this.#countPresent(bytes);
       return this.#countPresent(ofManifest.bytes);
     }
-    this.#add([{ kind: 'full', key, bytes, sha256, ...(isThere ? { isInDoubt: true } : {}) }]);
+    this.#add([{ kind: 'full', key, bytes, sha256, ...(hasFullInTarget ? { isInDoubt: true } : {}) }]);
     this.#add([ofManifest]);
   }
 
@@ -221,9 +224,9 @@ class CopyPlanner {
     const missing: CopyItem[] = [];
     for (const { kind, key } of items) {
       const { bytes } = source.objects.get(key) ?? { bytes: 0 };
-      const there = target.objects.get(key);
-      if (there === undefined) missing.push({ kind, key, bytes });
-      else if (there.bytes === bytes || mayDiffer(key)) this.#countPresent(bytes);
+      const targetCopy = target.objects.get(key);
+      if (targetCopy === undefined) missing.push({ kind, key, bytes });
+      else if (targetCopy.bytes === bytes || mayDiffer(key)) this.#countPresent(bytes);
       else missing.push({ kind, key, bytes, differs: true });
     }
     this.#add(missing);

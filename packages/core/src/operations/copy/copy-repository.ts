@@ -93,15 +93,11 @@ export interface CopyReport {
   differing: string[];
   /** The full snapshots that were not copied because their upload to the source is still running or was interrupted. */
   incomplete: IncompleteEntry[];
-  /**
-   * The objects that garbage collection deleted from the source during the copy. They were deleted even though the copy had written a hold.
-   */
+  /** The objects that garbage collection deleted from the source during the copy, despite the copy's hold. */
   gone: string[];
   /** The number of files in the source that other programs wrote. They are not copied. */
   foreign: number;
-  /**
-   * Warnings about the metadata records in the target. For the scope `newest`, this also warns if the newest revisions are not restorable.
-   */
+  /** Warnings about the target's metadata records. For the scope `newest`, also a warning if the newest revisions are not restorable. */
   warnings: Warning[];
   /**
    * The reason why the copy could not write a hold to the source. Without a hold, the objects being read are protected only by the delay
@@ -159,7 +155,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   const promise = promiseOfCopy(sides, plan);
   if (promise !== undefined) await writePromise(target, sides.target.inventory, promise, clock.now());
   await renewClusterRecord(sides, options).catch((error: unknown) => {
-    // A target that forbids overwriting or reading objects can still receive backups, so these errors are ignored.
+    // A target that forbids overwriting or reading objects can still receive backups, so these errors cause only a warning.
     if (!isEtcdOpsError(error, 'STORE_DENIED') && !isEtcdOpsError(error, 'STORE_REFUSED')) throw error;
     warnings.push(new Warning('recordNotRenewed', { problem: describeError(error) }));
   });
@@ -182,9 +178,9 @@ function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
  * delta. If that larger delta is damaged, the new plan copies the small deltas instead.
  */
 async function copyAroundDamage(run: CopyRun, sides: CopySides, planning: CopyPlanOptions): Promise<void> {
-  let known = 0;
-  for (await run.run(); run.leftBehind.size > known; await run.runMore(planCopy(sides, planning))) {
-    known = run.leftBehind.size;
+  let failuresPlannedFor = 0;
+  for (await run.run(); run.leftBehind.size > failuresPlannedFor; await run.runMore(planCopy(sides, planning))) {
+    failuresPlannedFor = run.leftBehind.size;
     planning = { ...planning, unusable: deltasOf(run.leftBehind) };
   }
 }
@@ -317,16 +313,16 @@ class CopyRun {
     try {
       // Check whether an earlier verification recorded this object as damaged. The copy cannot verify an encrypted delta itself, because it
       // has no decryption key.
-      const known = this.#options.doubts.find(({ key, isDamaged }) => isDamaged && key === item.key);
-      if (known !== undefined && item.kind === 'delta' && item.key.endsWith('.age')) {
-        throw damagedObject(item.key, known.reason);
+      const recordedDamage = this.#options.doubts.find(({ key, isDamaged }) => isDamaged && key === item.key);
+      if (recordedDamage !== undefined && item.kind === 'delta' && item.key.endsWith('.age')) {
+        throw damagedObject(item.key, recordedDamage.reason);
       }
-      const made = await copyObject(item, options).catch(async (error: unknown) => {
+      const isCreated = await copyObject(item, options).catch(async (error: unknown) => {
         const isTaken = isEtcdOpsError(error, 'STORE_EXISTS');
         if (isTaken && (await isLateRecordOfSameHistory(item.key, this.#options.sides, this.#options))) return false;
         throw error;
       });
-      const counted = made ? this.#report.copied : this.#report.present;
+      const counted = isCreated ? this.#report.copied : this.#report.present;
       counted.objects++;
       counted.bytes += item.bytes;
     } catch (error) {
