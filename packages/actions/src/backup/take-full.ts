@@ -22,11 +22,11 @@ interface Waiting {
   signal: AbortSignal;
 }
 
-const PAUSE_MS = 500;
+const POLL_MS = 500;
 /**
  * How long to wait for the upload of the changes that precede the full snapshot. Changes that are not uploaded by then are still in etcd.
  */
-const STORED_MS_MAX = 30_000;
+const UPLOAD_WAIT_MS_MAX = 30_000;
 
 /**
  * Requests a full snapshot from the services of a fleet. A snapshot that was already running is not accepted as the result, because it may
@@ -66,7 +66,7 @@ export async function takeFull(
         }),
       });
     }
-    await pause(PAUSE_MS, signal);
+    await pause(POLL_MS, signal);
   }
 }
 
@@ -81,16 +81,16 @@ export async function storedByServices(
   signal: AbortSignal,
 ): Promise<number | undefined> {
   if (snapshots.deltaPeriodMs === 0) return undefined;
-  const deadline = performance.now() + STORED_MS_MAX;
+  const deadline = performance.now() + UPLOAD_WAIT_MS_MAX;
   for (;;) {
     const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
-    const stored = clusters[0]?.position?.revision ?? 0;
-    if (stored >= revision || performance.now() > deadline) return stored;
-    await request(bus, { cluster, kind: 'delta' }).catch((error: unknown) => {
+    const storedRevision = clusters[0]?.position?.revision ?? 0;
+    if (storedRevision >= revision || performance.now() > deadline) return storedRevision;
+    await requestSnapshot(bus, { cluster, kind: 'delta' }).catch((error: unknown) => {
       // If no change has been captured, there is nothing to upload yet.
       if (!isEtcdOpsError(error, 'NOTHING_TO_DO')) throw error;
     });
-    await pause(PAUSE_MS, signal);
+    await pause(POLL_MS, signal);
   }
 }
 
@@ -112,34 +112,34 @@ async function requireStore(bus: Bus, cluster: string): Promise<void> {
  */
 export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
   try {
-    if (isRecovery()) return await request(bus, { cluster, kind: 'full', urgent: true });
+    if (isRecovery()) return await requestSnapshot(bus, { cluster, kind: 'full', urgent: true });
   } catch (error) {
     if (!isEtcdOpsError(error, 'USAGE')) throw error;
   }
-  return await request(bus, { cluster, kind: 'full' });
+  return await requestSnapshot(bus, { cluster, kind: 'full' });
 }
 
-async function request(bus: Bus, body: SnapshotRequest): Promise<SnapshotAnswer> {
+async function requestSnapshot(bus: Bus, body: SnapshotRequest): Promise<SnapshotAnswer> {
   return await callApi(bus, 'snapshot', body, { answer: snapshotAnswerSchema });
 }
 
 /** Returns the failure that the worker recorded, with the worker's error code and advice. */
 export function asFailure(cluster: string, recorded: Partial<Failure>): EtcdOpsError {
-  return relay(recorded, `No full snapshot of ${cluster} was stored: `);
+  return relayedError(recorded, `No full snapshot of ${cluster} was stored: `);
 }
 
 /** Notifies the waiting user that an attempt at the full snapshot has failed. A command prints each distinct notice once. */
 export function tellFailedAttempt(failure: Failure): void {
-  const { en, zh } = failureLine(relay(failure));
+  const { en, zh } = failureLine(relayedError(failure));
   channel('etcd-ops:notice').publish({
     en: `an attempt at the full snapshot has failed (${failure.code}): ${en}`,
     zh: `全量备份的一次尝试失败（${failure.code}）：${zh}`,
   });
 }
 
-function relay({ code = '', message, remedy, facts = {} }: Partial<Failure>, lead = ''): EtcdOpsError {
+function relayedError({ code = '', message, remedy, facts = {} }: Partial<Failure>, messagePrefix = ''): EtcdOpsError {
   return EtcdOpsError.relayed(Object.hasOwn(ERROR_CODES, code) ? (code as ErrorCode) : 'ETCD_FAILED', {
-    message: `${lead}${message ?? 'no reason is recorded'}`,
+    message: `${messagePrefix}${message ?? 'no reason is recorded'}`,
     facts,
     ...(remedy !== undefined && { remedy }),
   });

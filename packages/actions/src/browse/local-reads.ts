@@ -142,9 +142,9 @@ export class LocalReads implements Reads {
 
   async history(cluster: string, { key, timeline, before, limit }: HistoryQuery): Promise<History> {
     const source = this.#source(cluster);
-    const shown = timeline ?? (await source.timeline()).newest?.timeline ?? 0;
-    const entries = source.history(keyBytes(key), shown);
-    return await describeHistory(entries, { timeline: shown, before, limit });
+    const shownTimeline = timeline ?? (await source.timeline()).newest?.timeline ?? 0;
+    const entries = source.history(keyBytes(key), shownTimeline);
+    return await describeHistory(entries, { timeline: shownTimeline, before, limit });
   }
 
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
@@ -157,7 +157,7 @@ export class LocalReads implements Reads {
       routine: routine === 'show',
       ...(namespace !== undefined && { namespace: [namespace] }),
     };
-    return await listDeleted(request, await ownRepository(this.#source(cluster)), {});
+    return await listDeleted(request, await requireOwnRepository(this.#source(cluster)), {});
   }
 
   async planAgainstBackup(momentRef: MomentRef, body: PlanRequest): Promise<UndeleteSummary> {
@@ -200,7 +200,7 @@ export class LocalReads implements Reads {
           revision === moment.facts.revision
             ? moment
             : await this.#openScoped(source, momentId({ revision, timeline }), resources),
-        repository: async (isForSearch) => await (isForSearch ? ownRepository(source) : source.repository?.()),
+        repository: async (isForSearch) => await (isForSearch ? requireOwnRepository(source) : source.repository?.()),
       };
       return await use({ backups, flags: source.flags });
     });
@@ -288,7 +288,7 @@ export class LocalReads implements Reads {
 }
 
 /** @throws EtcdOpsError USAGE for a snapshot file or another tool's backups, in which the console cannot search for deletions. */
-async function ownRepository(source: ClusterSource): Promise<BackupRepository> {
+async function requireOwnRepository(source: ClusterSource): Promise<BackupRepository> {
   const repository = await source.repository?.();
   if (repository !== undefined) return repository;
   throw new EtcdOpsError('USAGE', {

@@ -85,9 +85,7 @@ export interface CheckRequest {
    */
   deletions: boolean;
   limits: AgeLimits;
-  /** Requests the status report from the services. */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport>;
-  /** Returns the health problems of this host. */
   findHostProblems: (facts: HealthFacts & Pick<StoreReading, 'backups' | 'lease'>) => Promise<HealthProblem[]>;
   signal: AbortSignal;
   /** The results of the caller's own checks. */
@@ -117,8 +115,8 @@ const NO_ENDPOINTS = {
  */
 export async function checkCluster(request: CheckRequest): Promise<CheckResult> {
   const { store, cluster, limits, signal } = request;
-  const recorded = request.etcd && (await tryReadRecordedCluster(store, cluster));
-  const asked = request.etcd && (await readEtcdFacts(request.etcd, recorded, signal));
+  const recordedCluster = request.etcd && (await tryReadRecordedCluster(store, cluster));
+  const asked = request.etcd && (await readEtcdFacts(request.etcd, recordedCluster, signal));
   const stored = await readStore(request);
   const { backups, lease } = stored;
   // With --store-as-of, the bucket is read as it was in the past, which cannot be compared with the running etcd or the daemon.
@@ -134,7 +132,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
       : judgeHealth({ report }, { nowMs: Date.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
   const { endpoints = [], clusterId } = asked?.cluster.facts ?? {};
   const isOtherCluster =
-    recorded !== undefined && endpoints.some(({ status }) => status) && clusterId !== recorded.clusterId;
+    recordedCluster !== undefined && endpoints.some(({ status }) => status) && clusterId !== recordedCluster.clusterId;
   const attempt = { ...request.etcdAccess, endpoints, isOtherCluster };
   const missing = asked && judgeAccess(attempt, { lease, hasReportedOutage });
   const members = missing === undefined ? asked?.cluster : undefined;
@@ -151,7 +149,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   ];
   // If the services sent no report, their state is read from the records that they have written to the store.
   const needsRecords = report === undefined && isStoreCurrent;
-  const ofHost = isStoreCurrent ? await request.findHostProblems({ report, members, backups, lease }) : [];
+  const hostProblems = isStoreCurrent ? await request.findHostProblems({ report, members, backups, lease }) : [];
   const facts = {
     report,
     members,
@@ -160,17 +158,17 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
     writerHead,
     alertedOutage,
     recovery: isStoreCurrent ? await readHostRecovery(cluster, Date.now()) : undefined,
-    found: [...((needsRecords && remote.found) || []), ...ofHost],
+    found: [...((needsRecords && remote.found) || []), ...hostProblems],
   };
   const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
   // `check` also serves repositories of one-off backups, which need no daemon.
-  const ofAbsence = needsRecords
+  const absenceProblems = needsRecords
     ? judgeAbsence(services?.absent ?? { state: 'none' }, [lease], { acceptsUnused: true }).problems
     : [];
-  const ofServices = services?.problems.length ? services.problems : ofAbsence;
+  const serviceProblems = services?.problems.length ? services.problems : absenceProblems;
   return {
     findings,
-    problems: mostUrgentFirst([...problems, ...ofServices, ...probeProblems(findings, problems)]),
+    problems: mostUrgentFirst([...problems, ...serviceProblems, ...probeProblems(findings, problems)]),
     invariants,
     unconfigured: unconfigured(facts),
     lacksKey: request.identities === undefined && !(backups instanceof EtcdOpsError) && backups.sealed !== undefined,
@@ -202,8 +200,8 @@ async function checkCopies(request: CheckRequest, { backups, inventory }: StoreR
 async function readStore(request: CheckRequest): Promise<StoreReading> {
   const { cluster, store, storeSpec: spec, identities, probe, fullProbe, signal } = request;
   const probed = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
-  const unread = (error: EtcdOpsError): StoreReading => ({ probed, backups: error, lease: { state: 'unknown' } });
-  if (probed.list !== true) return unread(probed.list);
+  const unreadable = (error: EtcdOpsError): StoreReading => ({ probed, backups: error, lease: { state: 'unknown' } });
+  if (probed.list !== true) return unreadable(probed.list);
   const read = await orError(async () => {
     const [inventory, proofs] = await Promise.all([
       readInventory(store, cluster, { signal }),
@@ -214,7 +212,7 @@ async function readStore(request: CheckRequest): Promise<StoreReading> {
     const { writers, lease } = await readLease(store, inventory, { clockAheadMs: request.clockAheadMs, signal });
     return { probed, inventory, backups, writers, lease };
   });
-  return read instanceof EtcdOpsError ? unread(read) : read;
+  return read instanceof EtcdOpsError ? unreadable(read) : read;
 }
 
 async function checkStore(
@@ -225,8 +223,8 @@ async function checkStore(
   if (probed.list !== true) return [...judgeStore(probed), unknownBackups()];
   const nowMs = Date.now();
   const isRead = !(backups instanceof EtcdOpsError);
-  // A check that skips etcd or the test write by itself must not pass without having seen the backups.
-  const unread = isEtcdUnseen || isWorkstation ? unreadableBackups : unknownBackups;
+  // If etcd or the test write may be skipped although the user did not ask for that, unreadable backups must fail the check.
+  const judgeUnreadBackups = isEtcdUnseen || isWorkstation ? unreadableBackups : unknownBackups;
   const bucket = probed.bucket instanceof Error ? undefined : probed.bucket;
   const scope = { cluster, nowMs, sinceMs: changes?.sinceMs, bucket, signal };
   const records = deletions ? await readRetentionRecords(store, cluster, { signal }) : undefined;
@@ -236,7 +234,7 @@ async function checkStore(
       isReader: isWorkstation,
       newestFullBytes: isRead ? backups.newestFull?.bytes : undefined,
     }),
-    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [unread(backups)]),
+    ...(isRead ? judgeBackups(backups, { nowMs, limits, ...ofEtcd }) : [judgeUnreadBackups(backups)]),
     ...(changes === undefined ? [] : judgeChanges(await readVersionsView(store, scope))),
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),

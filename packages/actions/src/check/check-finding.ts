@@ -6,12 +6,10 @@ import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 export const CHECK_LEVELS = ['ok', 'skip', 'warn', 'fail'] as const;
 export type CheckLevel = (typeof CHECK_LEVELS)[number];
 
-/** The result of one check. */
 export interface CheckFinding {
   level: CheckLevel;
   /** The id in the form `<area>.<thing>`. Ids do not change between releases. */
   id: string;
-  /** The name of the checked item. */
   what: LocalizedText;
   /** What the check found, without a full stop. */
   why: LocalizedText;

@@ -103,22 +103,25 @@ async function judgeCopy(
   if (damage !== undefined) return warn({ ...ABOUT, why: at(damage.why), remedy: repair(name), code: damage.code! });
 
   const due = first && newestStoredBefore(first.inventory, nowMs - copyLimitMs(periodMs));
-  const end = restorableRanges(inventory).at(-1);
-  if (end === undefined) {
+  const copied = restorableRanges(inventory).at(-1);
+  if (copied === undefined) {
     const isFirstCopyPending = receipts !== undefined && (due ?? receipts.sent ?? receipts.received) === undefined;
     return isFirstCopyPending
       ? skip({ ...ABOUT, why: at({ en: 'the first copy has not been made yet', zh: '尚未进行首次复制' }) })
       : warn({ ...ABOUT, why: at({ en: 'contains no backups', zh: '其中没有备份' }), remedy: COPY, code: 'NO_BACKUP' });
   }
-  if (due !== undefined && (due.timeline - end.timeline || due.revision - end.to) > 0) {
-    const [has, needs] = [revisionOfTimeline(end.to, end.timeline), revisionOfTimeline(due.revision, due.timeline)];
+  if (due !== undefined && (due.timeline - copied.timeline || due.revision - copied.to) > 0) {
+    const [has, needs] = [
+      revisionOfTimeline(copied.to, copied.timeline),
+      revisionOfTimeline(due.revision, due.timeline),
+    ];
     const why = at({
       en: `the copy ends at revision ${has.en}, but revision ${needs.en} should have been copied by now`,
       zh: `止于 revision ${has.zh}，而 revision ${needs.zh}本应已复制`,
     });
     return warn({ ...ABOUT, why, remedy: COPY, code: 'BACKUP_STALE' });
   }
-  const revision = formatCount(end.to);
+  const revision = formatCount(copied.to);
   return ok({
     ...ABOUT,
     why: at({ en: `has backups up to revision ${revision}`, zh: `备份直到 revision ${revision}` }),

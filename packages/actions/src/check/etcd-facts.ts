@@ -23,15 +23,15 @@ export async function readEtcdFacts(
   const connectTimeoutMs = Math.min(given.connectTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
   const access: EtcdAccess = { ...given, recorded, connectTimeoutMs, requestTimeoutMs: timeoutMs };
   using reader = new MemberReader(access, { timeoutMs: Math.min(timeoutMs, connectTimeoutMs) });
-  const found = await orError(async () => await reader.observe({ signal, hash: 'auto' }));
-  if (isEtcdOpsError(found, 'CONFIG_INVALID')) throw found;
-  const seen = isEtcdOpsError(found) ? unusable(access, found) : found;
-  const heads = [...seen.endpoints, ...seen.members].flatMap(({ readRevision }) => readRevision ?? []);
-  const answering = seen.endpoints.filter(({ status }) => status !== undefined);
+  const factsOrError = await orError(async () => await reader.observe({ signal, hash: 'auto' }));
+  if (isEtcdOpsError(factsOrError, 'CONFIG_INVALID')) throw factsOrError;
+  const observed = isEtcdOpsError(factsOrError) ? unusable(access, factsOrError) : factsOrError;
+  const readRevisions = [...observed.endpoints, ...observed.members].flatMap(({ readRevision }) => readRevision ?? []);
+  const answering = observed.endpoints.filter(({ status }) => status !== undefined);
   const [namespaced, rights, clocks] = await Promise.all([
     Promise.all(answering.map(async ({ endpoint }) => await findNamespace(endpoint, access, signal))),
-    seen.failure !== undefined && heads.length === 0
-      ? seen.failure
+    observed.failure !== undefined && readRevisions.length === 0
+      ? observed.failure
       : orError(async () => {
           const endpoints = answering.length === 0 ? access.endpoints : answering.map(({ endpoint }) => endpoint);
           await using cluster = await EtcdCluster.connect({ ...access, endpoints }, { signal });
@@ -41,7 +41,7 @@ export async function readEtcdFacts(
       answering.map(async ({ endpoint }) => ({ endpoint, aheadMs: await measureClockSkew(endpoint, access.tls) })),
     ),
   ]);
-  return { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
+  return { cluster: assessCluster(observed), rights, clocks, namespaced: namespaced.flat() };
 }
 
 /**
@@ -81,8 +81,8 @@ async function measureClockSkew(endpoint: string, tls: EtcdTlsAccess | undefined
     if (Number.isNaN(serverMs)) return undefined;
     // `Date` is truncated to seconds, so add half a second; compare with the midpoint between request and response.
     const aheadMs = serverMs + 500 - (answeredMs - tookMs / 2);
-    const doubtMs = 500 + tookMs / 2;
-    return Math.sign(aheadMs) * Math.max(0, Math.abs(aheadMs) - doubtMs);
+    const uncertaintyMs = 500 + tookMs / 2;
+    return Math.sign(aheadMs) * Math.max(0, Math.abs(aheadMs) - uncertaintyMs);
   } catch {
     return undefined;
   }

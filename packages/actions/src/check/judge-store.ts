@@ -120,7 +120,7 @@ function judgeProbe(probe: ProbeFacts, { isReader = false }: StoreFacts): CheckF
       why: { en: 'an object can be written', zh: '可以写入对象' },
     }),
     ...(read === undefined ? [] : [judgeRead(read)]),
-    ...(list === undefined ? [] : [judgeSeen(list)]),
+    ...(list === undefined ? [] : [judgeListing(list)]),
     ...(conditional === undefined ? [] : [judgeConditional(conditional)]),
     ...(multipart === undefined ? [] : [judgeMultipart(multipart)]),
     ...(remove === undefined ? [] : [judgeRemove(remove, { key, isLocked })]),
@@ -148,7 +148,7 @@ function judgeMultipart(multipart: NonNullable<ProbeFacts['multipart']>): CheckF
   return failure({ ...about, why: { en: 'a large object cannot be stored', zh: '无法存入大对象' } }, multipart);
 }
 
-function judgeSeen(list: boolean | EtcdOpsError): CheckFinding {
+function judgeListing(list: boolean | EtcdOpsError): CheckFinding {
   const about = { id: 'store.consistent', what: { en: 'consistent list', zh: '列表一致性' } };
   if (list === true) {
     return ok({ ...about, why: { en: 'a new object is listed immediately', zh: '写入后立即出现在列表中' } });
@@ -352,8 +352,8 @@ function judgeLock({
  */
 function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckFinding[] {
   const about = { id: 'store.lifecycle', what: { en: 'lifecycle rules', zh: '生命周期规则' } };
-  const meeting = rules.filter((rule) => prefix.startsWith(rule.prefix) || rule.prefix.startsWith(prefix));
-  const findings = meeting.flatMap((rule): CheckFinding[] => {
+  const applicable = rules.filter((rule) => prefix.startsWith(rule.prefix) || rule.prefix.startsWith(prefix));
+  const findings = applicable.flatMap((rule): CheckFinding[] => {
     const name = `rule ${JSON.stringify(rule.id)}${rule.prefix === '' ? '' : ` for ${rule.prefix}`}${sizesOf(rule)}`;
     const expires = timeOf(rule.expireAfterDays, rule.expireByDate);
     if (expires !== undefined) {

@@ -38,9 +38,9 @@ export async function readStoreFacts(
 ): Promise<Omit<StoreFacts, 'newestFullBytes'>> {
   const { cluster, spec, probe, signal } = options;
   const facts = { description: store.description, prefix: keyPrefix(spec) + clusterPrefix(cluster) };
-  const old = await orError(async () => await listOldProbes(store, cluster, signal));
-  if (!Array.isArray(old)) return { ...facts, list: old };
-  const hasLockedProbe = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
+  const oldProbes = await orError(async () => await listOldProbes(store, cluster, signal));
+  if (!Array.isArray(oldProbes)) return { ...facts, list: oldProbes };
+  const hasLockedProbe = probe && (await removeOldProbes(store, oldProbes)) && options.fullProbe !== true;
   // In a bucket, the test objects get their own key prefix, which is cheap to list. A local store gets no such prefix, because an empty
   // directory would be left behind.
   const key = probePrefix(cluster) + randomBytes(8).toString('hex') + (spec.provider === 'Local' ? '' : '/object');

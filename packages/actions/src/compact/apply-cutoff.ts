@@ -51,7 +51,7 @@ export async function applyCutoff(
     // Check two things before deleting. First, the newest state must be restorable. Second, the deltas before and after the cutoff must
     // belong to the same history. If the history diverged there, deleting the earlier deltas would remove the evidence.
     await planRestoreFrom(store, inventory, { kind: 'latest' }, { identities, signal });
-    await requireAgreement(cutoff, inventory, context);
+    await requireNoDivergence(cutoff, inventory, context);
     if (rebuild.length + trim.length === 0) {
       await keepHostFiles(collection, context);
       const report = await applyCollection(collection, { ...context, graceMs: 0 });
@@ -103,12 +103,12 @@ async function keepHostFiles({ inventory, plan }: CutoffCollection, { store }: C
   );
   for (const { full, files } of newest.values()) {
     if (!removed.has(full.key)) continue;
-    const heir = staying.find((one) => fulls.indexOf(one) > fulls.indexOf(full)) ?? staying.at(-1)!;
-    await carryHostFiles(store, { ...full, hostFiles: [files] }, heir.key);
+    const nextKept = staying.find((one) => fulls.indexOf(one) > fulls.indexOf(full)) ?? staying.at(-1)!;
+    await carryHostFiles(store, { ...full, hostFiles: [files] }, nextKept.key);
   }
 }
 
-async function requireAgreement(
+async function requireNoDivergence(
   { timeline, revision }: Cutoff,
   { timelines }: Inventory,
   context: CutoffContext,

@@ -59,8 +59,7 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
 }
 
 /**
- * Builds the database for an interim full snapshot. Such a snapshot is built only so that restores have fewer deltas to apply. The database
- * is compacted during the restore, so no second copy is written to disk.
+ * Builds the database for an interim full snapshot. It is compacted during the restore, so no second copy is written to disk.
  * @throws EtcdOpsError of restore; BOLT_DAMAGED.
  */
 export async function buildInterim(options: BuildOptions): Promise<Omit<BuiltStore, 'report'>> {

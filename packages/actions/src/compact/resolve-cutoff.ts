@@ -36,8 +36,11 @@ export async function resolveCutoff(
     if (target.kind !== 'time') return state;
     const untimed = warnings.find((one): one is Warning<'timeUncertain'> => one.id === 'timeUncertain');
     // A catch-up is recognised by its timestamps or by a new epoch. Each finds revisions that the other misses, so the later end counts.
-    const isTimed = untimed === undefined || untimed.facts.isCatchUp === true;
-    const last = Math.max(untimed?.facts.last ?? revision, isTimed ? await endOfCatchUp(backups, state, signal) : 0);
+    const mayBeCatchUp = untimed === undefined || untimed.facts.isCatchUp === true;
+    const last = Math.max(
+      untimed?.facts.last ?? revision,
+      mayBeCatchUp ? await endOfCatchUp(backups, state, signal) : 0,
+    );
     const { timeMs } = target;
     return { ...state, timeMs, reachedByMs: timeMs, ...(last > revision && { uncertainTo: last }) };
   } catch (error) {

@@ -5,9 +5,7 @@ import { storeFull } from './store-full.ts';
 
 export interface StoreCompactedOptions extends BuildOptions {
   packing: Packing;
-  /**
-   * Whether the full snapshot's only purpose is to reduce the number of deltas that a restore must apply. See `interim` in the manifest.
-   */
+  /** See `interim` in the manifest. */
   isInterim?: boolean;
   /** A time at which the cluster is known to have had this state. The caller sets it if the source backups may have later timestamps. */
   reachedByMs?: number | undefined;
@@ -29,10 +27,7 @@ export async function storeCompacted(options: StoreCompactedOptions): Promise<Co
   return { ...stored, plan: built.plan, report: built.report };
 }
 
-/**
- * Works like `storeCompacted`, but writes less to disk. It builds an interim full snapshot, which only saves restores from applying many
- * deltas.
- */
+/** Works like `storeCompacted`, but builds an interim full snapshot, which needs fewer writes to disk. */
 export async function storeInterim(options: StoreCompactedOptions): Promise<Pick<CompactedFull, 'key' | 'manifest'>> {
   return await buildAndStore({ ...options, isInterim: true }, buildInterim);
 }

@@ -2,7 +2,6 @@ import { describeError } from '@etcd-ops/core';
 import type { EtcdAlarm, EtcdCluster, MemberDisk, MemberStatus } from '@etcd-ops/etcd-client';
 import { assessCluster, MemberReader, type ReaderOptions } from '@etcd-ops/health/members';
 
-/** The information about a member that a defragmentation needs. */
 export interface MemberView {
   id: bigint;
   name: string;

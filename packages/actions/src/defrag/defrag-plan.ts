@@ -42,14 +42,14 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
   if (problems.length > 0) return { kind: 'refuse', reasons: problems };
 
   const isFull = hasNoSpace(view);
-  const open = view.members.filter((member) => !done.has(member.id));
-  const fragmented = open.filter((member) => skipReason(member, isFull, limits) === undefined);
+  const remaining = view.members.filter((member) => !done.has(member.id));
+  const fragmented = remaining.filter((member) => skipReason(member, isFull, limits) === undefined);
   const unmeasurablePath = ({ disk }: MemberView): string | undefined =>
     limits.skipsUnmeasurableDisks === true && disk?.kind === 'unmeasurable' ? disk.path : undefined;
-  const wanted = fragmented.filter(
+  const eligible = fragmented.filter(
     (member) => (findDiskShortage(member, view) ?? unmeasurablePath(member)) === undefined,
   );
-  if (wanted.length === 0) {
+  if (eligible.length === 0) {
     const skipped = fragmented.flatMap((member) => findDiskShortage(member, view) ?? []);
     if (skipped.length > 0) return { kind: 'no-room', skipped };
     const [local] = fragmented;
@@ -57,14 +57,14 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',
-      left: open.map((member) => ({ member, reason: skipReason(member, isFull, limits) ?? '' })),
+      left: remaining.map((member) => ({ member, reason: skipReason(member, isFull, limits) ?? '' })),
     };
   }
-  const follower = wanted.find((member) => member.status?.isLeader === false);
+  const follower = eligible.find((member) => member.status?.isLeader === false);
   if (follower !== undefined) return { kind: 'defragment', member: follower, reclaimBytes: reclaimableBytes(follower) };
-  const leader = wanted[0]!;
-  const heir = chooseNextLeader(view, leader);
-  if (heir !== undefined) return { kind: 'move-leader', from: leader, to: heir };
+  const leader = eligible[0]!;
+  const nextLeader = chooseNextLeader(view, leader);
+  if (nextLeader !== undefined) return { kind: 'move-leader', from: leader, to: nextLeader };
   return { kind: 'defragment', member: leader, reclaimBytes: reclaimableBytes(leader) };
 }
 
@@ -99,7 +99,6 @@ export function reclaimableBytes({ status }: Partial<Pick<MemberView, 'status'>>
   return status === undefined ? 0 : Math.max(0, status.dbBytes - status.dbInUseBytes);
 }
 
-/** Returns a member's name and endpoint for messages. */
 export function shown({ id, name, endpoint }: MemberView): string {
   return [name === '' ? `member ${id.toString(16)}` : name, ...(endpoint === undefined ? [] : [`at ${endpoint}`])].join(
     ' ',

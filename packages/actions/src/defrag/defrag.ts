@@ -97,9 +97,9 @@ class DefragRun {
       if (view === undefined) throw this.#refused(problems);
       const step = nextDefragStep(await this.#withDisks(view), this.#done, this.#options.limits);
       const hasWork = step.kind !== 'refuse' && step.kind !== 'finished';
-      if (hasWork && this.#isOver()) {
-        const open = view.members.filter(({ id }) => !this.#done.has(id));
-        this.#results.push(...open.map((member) => leftAlone(member, 'the time window is over')));
+      if (hasWork && this.#isPastDeadline()) {
+        const remaining = view.members.filter(({ id }) => !this.#done.has(id));
+        this.#results.push(...remaining.map((member) => leftAlone(member, 'the time window is over')));
         return this.#report(view);
       }
       // Wait for a running snapshot. The snapshot may use up disk space, so the next step is chosen again after the wait.
@@ -165,7 +165,7 @@ class DefragRun {
     await clock.sleep(Math.max(SNAPSHOT_POLL_MS, waitedMs / 10), signal);
   }
 
-  #isOver(): boolean {
+  #isPastDeadline(): boolean {
     const { clock, startBeforeMs } = this.#options;
     return startBeforeMs !== undefined && clock.now() >= startBeforeMs;
   }

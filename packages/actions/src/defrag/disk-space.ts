@@ -46,7 +46,7 @@ export function skippedForDiskSpace(skipped: readonly DiskShortage[], soFar: str
   const { measured, neededBytes, freeBytes, path, isGuess } = skipped[0]!;
   const needed = formatBytes(neededBytes);
   const free = formatBytes(freeBytes);
-  const doubt = isGuess
+  const guessNote = isGuess
     ? {
         en: " (that path is a guess, because etcd's data directory is not known)",
         zh: '（这只是推测，因为不知道 etcd 的数据目录）',
@@ -54,8 +54,8 @@ export function skippedForDiskSpace(skipped: readonly DiskShortage[], soFar: str
     : { en: '', zh: '' };
   return new EtcdOpsError('DEFRAG_REFUSED', {
     message: {
-      en: `The defragmentation skipped ${names.join(', ')}: it needs ${needed} of disk space for each member, and the host of ${measured} has ${free} free at ${path}${doubt.en}; ${soFar}`,
-      zh: `碎片整理跳过了 ${names.join('、')}：每个成员需要 ${needed} 磁盘空间，而 ${measured} 的主机在 ${path} 只剩 ${free}${doubt.zh}`,
+      en: `The defragmentation skipped ${names.join(', ')}: it needs ${needed} of disk space for each member, and the host of ${measured} has ${free} free at ${path}${guessNote.en}; ${soFar}`,
+      zh: `碎片整理跳过了 ${names.join('、')}：每个成员需要 ${needed} 磁盘空间，而 ${measured} 的主机在 ${path} 只剩 ${free}${guessNote.zh}`,
     },
     remedy: (say) => ({
       en: `Free up disk space on that host, and check the other hosts, whose disks cannot be measured from here. Then run ${say.command('recover', 'space')}. If you know that a second copy of the database fits, run ${say.command('recover', 'space', '--skip-disk-check')}; a member whose disk fills up may crash.`,

@@ -37,6 +37,7 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   const head = await cluster?.head();
   const list = async () => {
     const repository = (await backups.repository(true))!;
+    // A limit of 0 lists all deletions.
     return { repository, ...(await listDeleted({ ...request, limit: 0 }, repository, { encryption, signal })) };
   };
   let found = await list();
@@ -57,8 +58,8 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   if (found.deletions.length === 0) throw noneSince(found.since);
   // Skip the deletions whose keys exist again, because those keys may have been changed on purpose since. If all deletions are skipped, use
   // the newest one anyway. The user then gets a report that the deleted keys exist again.
-  const open = found.deletions.filter(({ state }) => state !== 'back');
-  return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
+  const stillDeleted = found.deletions.filter(({ state }) => state !== 'back');
+  return (stillDeleted.length === 0 ? found.deletions.slice(0, 1) : stillDeleted).map(({ id }) => id);
 }
 
 const NAME_THEM: Remedy = (say) => ({

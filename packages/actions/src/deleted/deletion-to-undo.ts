@@ -77,24 +77,24 @@ async function findById(
   opened: AsyncDisposableStack,
 ): Promise<FoundById> {
   const id = request.deletion!.trim().toLowerCase();
-  const part = partOfAccidentId(id);
-  if (revisionOfId(part ?? id) === undefined) throw unknownId(id);
+  const accidentPartId = partOfAccidentId(id);
+  if (revisionOfId(accidentPartId ?? id) === undefined) throw unknownId(id);
   const repository = (await context.backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const { signal } = context;
-  const given = givenRegistries(request);
-  const options = { identities, signal, timeline: request.timeline, registryPrefixes: given };
-  const located = await findDeletionById(store, inventory, part ?? id, options);
+  const requestedRegistries = givenRegistries(request);
+  const options = { identities, signal, timeline: request.timeline, registryPrefixes: requestedRegistries };
+  const located = await findDeletionById(store, inventory, accidentPartId ?? id, options);
   if (located === undefined) {
-    const pin = inventory.retention?.pins.find(({ record }) => record.deletion === (part ?? id));
+    const pin = inventory.retention?.pins.find(({ record }) => record.deletion === (accidentPartId ?? id));
     throw pin === undefined ? unknownId(id) : onlyPinnedError(id, pin.record.revision);
   }
   const { timeline } = located;
-  const deletion = part === undefined ? located.deletion : joinParts(located.accident);
+  const deletion = accidentPartId === undefined ? located.deletion : joinParts(located.accident);
   const history = opened.use(new BackupHistory(store, inventory, { timeline, identities, signal }));
   const own = [...new Set(deletion.removals.flatMap(({ registry }) => registry ?? []))];
   const isOpenShift = own.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
-  const registryPrefixes = own.length === 0 ? given : isOpenShift ? OPENSHIFT_PREFIXES : own;
+  const registryPrefixes = own.length === 0 ? requestedRegistries : isOpenShift ? OPENSHIFT_PREFIXES : own;
   const among = { deletions: [deletion], registries: own };
   const isSelected =
     (await selectedAmong(request, among, { ...context, repository, timeline }))?.isSelected ?? (() => true);
@@ -103,16 +103,16 @@ async function findById(
   const keys = new Set(deletion.members.map(({ key }) => key));
   // All objects of a deleted namespace or CRD belong to the deletion, even if the backups do not show their removal yet.
   const [namespaces, definitions] = [rootNames(deletion, 'Namespace'), rootNames(deletion, 'CustomResourceDefinition')];
-  const isContent = (key: string): boolean => {
+  const isInNamespaceOrCrd = (key: string): boolean => {
     const object = locateIn(key, registryPrefixes);
     return namespaces.has(object?.namespace ?? '') || definitions.has(`${object?.plural}.${object?.group}`);
   };
   const hasNamespaceOrCrd = namespaces.size + definitions.size > 0;
   const isWanted = (key: string): boolean =>
-    (keys.has(key) || (hasNamespaceOrCrd && isContent(key))) && isSelected(key);
+    (keys.has(key) || (hasNamespaceOrCrd && isInNamespaceOrCrd(key))) && isSelected(key);
   const range = rangeOfPrefix(commonFolder([...keys]));
-  const single = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
-  const ranges = hasNamespaceOrCrd ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : single();
+  const keyRanges = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
+  const ranges = hasNamespaceOrCrd ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : keyRanges();
   const members = (await withLastValues(deletion, history, range)).filter(({ key }) => isWanted(key));
   const target =
     what === 'keys' || what === 'key'

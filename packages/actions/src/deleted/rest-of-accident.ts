@@ -41,7 +41,7 @@ export async function readAccidents(
   const { repository, history, located } = found;
   const hasObjects = [...keys.values()].some(({ location }) => location !== undefined);
   if (!hasObjects || repository.isImitated === true) return located === undefined ? [] : [located];
-  const known = located === undefined ? await locate(found, repository, context) : [located];
+  const known = located === undefined ? await locateAccidents(found, repository, context) : [located];
   const isAfterBackups = newestOfEach(found).some(({ revision }) => revision >= history.newest);
   const mayBeIncomplete = isAfterBackups || (known[0] !== undefined && (await mayHaveMoreParts(known[0], history)));
   if (!mayBeIncomplete || context.cluster === undefined) return known;
@@ -53,7 +53,7 @@ export async function readAccidents(
   if (live.size === needed.size) return known;
   const { revision } = await context.cluster.head();
   if (revision <= history.newest || !(await backupsReach(revision, found, context))) return known;
-  return await locate(found, (await context.backups.repository(true))!, context);
+  return await locateAccidents(found, (await context.backups.repository(true))!, context);
 }
 
 export function removalsIn({ accident }: LocatedDeletion): LocatedDeletion['deletion']['removals'] {
@@ -64,7 +64,7 @@ function newestOfEach({ byTarget }: FoundDeletions): Deletion[] {
   return [...byTarget.values()].map(({ newest }) => newest).toSorted((left, right) => right.revision - left.revision);
 }
 
-async function locate(
+async function locateAccidents(
   found: FoundDeletions,
   { store, inventory, identities }: FoundDeletions['repository'],
   { signal }: SearchContext,
@@ -92,23 +92,25 @@ export function describeAccidents(
   keys: readonly DecodedKey[],
   { deletion = '' }: UndeleteRequest,
 ): NonNullable<UndeleteResult['accidents']> {
-  const read = new Set(keys.map(({ key }) => key.toString('latin1')));
-  const named = new Set(deletion.split(',').map((id) => partOfAccidentId(id.trim().toLowerCase())));
-  const isWhole = (one: LocatedDeletion): boolean =>
-    named.has(one.deletion.id) || (named.size === 1 && !named.has(undefined));
+  const readKeys = new Set(keys.map(({ key }) => key.toString('latin1')));
+  // An id of a single deletion, and the empty id of a request without `deletion`, both add undefined to this set.
+  const namedAccidents = new Set(deletion.split(',').map((id) => partOfAccidentId(id.trim().toLowerCase())));
+  const isWholeAccident = (one: LocatedDeletion): boolean =>
+    namedAccidents.has(one.deletion.id) || (namedAccidents.size === 1 && !namedAccidents.has(undefined));
   const described = located.flatMap((one) => {
     const { accident, isCutOff } = one;
-    const left = removalsIn(one).filter(
+    const stillDeleted = removalsIn(one).filter(
       ({ removal: { key, object }, recreated }) =>
-        !read.has(key) && recreated === undefined && object?.isRoutine !== true,
+        !readKeys.has(key) && recreated === undefined && object?.isRoutine !== true,
     );
     const id = accidentId(accident[0].id);
     const facts = { id, parts: accident.length };
-    if (isWhole(one)) return accident.length > 1 || isCutOff ? [{ ...facts, ...(isCutOff && { isCutOff }) }] : [];
-    const own = new Set(one.deletion.removals);
-    const other = left.find((removal) => !own.has(removal));
+    if (isWholeAccident(one))
+      return accident.length > 1 || isCutOff ? [{ ...facts, ...(isCutOff && { isCutOff }) }] : [];
+    const ownRemovals = new Set(one.deletion.removals);
+    const other = stillDeleted.find((removal) => !ownRemovals.has(removal));
     if (other === undefined) return [];
-    return [{ ...facts, left: { keys: left.length, firstKey: latin1KeyText(other.root.key) } }];
+    return [{ ...facts, left: { keys: stillDeleted.length, firstKey: latin1KeyText(other.root.key) } }];
   });
   return [...new Map(described.map((one) => [one.id, one])).values()];
 }

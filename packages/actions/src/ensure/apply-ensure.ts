@@ -45,11 +45,11 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   // Remove an empty `member` directory, which etcd leaves behind if it is stopped during its first start.
   if (plan.state.kind === 'missing') await rmdir(join(dataDir, 'member')).catch(() => undefined);
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
-  const old = await skimLog(join(dataDir, 'member'), walDir, context.signal);
+  const oldLog = await skimLog(join(dataDir, 'member'), walDir, context.signal);
   const moved = plan.moveAside ? await moveBoth({ dataDir, walDir, stamp }) : [];
   try {
-    const { report, freshness } = await restore(plan, old.term, context);
-    report.warnings.push(...v2Warnings(old.v2Keys, { dataDir: moved[0]?.to ?? dataDir, walDir: moved[1]?.to }));
+    const { report, freshness } = await restore(plan, oldLog.term, context);
+    report.warnings.push(...v2Warnings(oldLog.v2Keys, { dataDir: moved[0]?.to ?? dataDir, walDir: moved[1]?.to }));
     await giveMembersTo(owner, plan.members.members, parents);
     const planned = plan.warnings.filter((warning) => warning instanceof Warning);
     const notes = plan.salvaged?.notes ?? [];
@@ -97,7 +97,6 @@ function ownerOf(dataDir: string): Owner | undefined {
   return facts === undefined || facts.uid === 0 ? undefined : { uid: facts.uid, gid: facts.gid };
 }
 
-/** Converts the outcome of `ensure` to its JSON result. */
 export function ensureResult(ensured: Ensured): EnsureResult {
   const { action, dataDir, state, movedTo, report, freshness, warnings } = ensured;
   const { reason, origin, salvaged, newest } = ensured.action === 'restored' ? ensured : {};
@@ -150,8 +149,8 @@ async function moveBoth(paths: { dataDir: string; walDir: string | undefined; st
   const { dataDir, walDir, stamp } = paths;
   const moved: MovedAside[] = [];
   try {
-    if (hasEntries(dataDir)) moved.push(await moveAside(dataDir, { what: 'member', stamp }));
-    if (walDir !== undefined && hasEntries(walDir)) moved.push(await moveAside(walDir, { what: 'wal', stamp }));
+    if (exists(dataDir)) moved.push(await moveAside(dataDir, { what: 'member', stamp }));
+    if (walDir !== undefined && exists(walDir)) moved.push(await moveAside(walDir, { what: 'wal', stamp }));
     return moved;
   } catch (error) {
     for (const one of moved.toReversed()) await one.undo();
@@ -159,6 +158,6 @@ async function moveBoth(paths: { dataDir: string; walDir: string | undefined; st
   }
 }
 
-function hasEntries(path: string): boolean {
+function exists(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false }) !== undefined;
 }

@@ -32,5 +32,4 @@ export const ensureRequestSchema = z.object({
   changes: z.custom<WantedChanges>().default({}).describe('the same as in a restore request, where they are validated'),
 });
 export type EnsureRequest = z.input<typeof ensureRequestSchema>;
-/** A request with its defaults filled in. */
 export type SettledEnsureRequest = z.output<typeof ensureRequestSchema>;

@@ -43,13 +43,15 @@ export function whyForeign(
     );
   // Only consider timelines that began before the most recent daemon started writing to the repository. If that daemon added to an existing
   // timeline instead of starting its own, it is backing up the same cluster from a new host.
-  const begun = record.firstTimeline ?? timeline;
-  const own = writers.find((one) => one.writer !== newest.writer && one.record.timeline < begun && fitsBetter(one));
-  if (own !== undefined) {
-    return `the backups of this host's cluster are in timeline ${own.record.timeline}, and another daemon has since started timeline ${timeline} (a separate backup history)`;
+  const firstTimeline = record.firstTimeline ?? timeline;
+  const ownWriter = writers.find(
+    (one) => one.writer !== newest.writer && one.record.timeline < firstTimeline && fitsBetter(one),
+  );
+  if (ownWriter !== undefined) {
+    return `the backups of this host's cluster are in timeline ${ownWriter.record.timeline}, and another daemon has since started timeline ${timeline} (a separate backup history)`;
   }
-  const isAtWork = record.state === 'writes' && nowMs - newest.modifiedAtMs <= record.ttlMs;
-  if (isAtWork && record.host !== host && record.endpoints.every(isLoopback)) {
+  const isStillWriting = record.state === 'writes' && nowMs - newest.modifiedAtMs <= record.ttlMs;
+  if (isStillWriting && record.host !== host && record.endpoints.every(isLoopback)) {
     return `that cluster is still running, and the daemon on ${record.host} is backing it up`;
   }
   return undefined;

@@ -62,15 +62,15 @@ export async function refuseAlone(
       live.length === 0
         ? 'the other members do not answer, and their data may still exist'
         : `other members answer at ${live.join(', ')}`;
-    const first = found === 'missing' ? FIRST_START : RECOVER_FROM_DIRECTORIES;
+    const firstAdvice = found === 'missing' ? FIRST_START : RECOVER_FROM_DIRECTORIES;
     throw new EtcdOpsError('MEMBER_ALONE', {
       message: `${path}: ${reason}. This member cannot be restored on its own, because ${others}`,
-      remedy: { en: first.en + REPLACE_OR_ALL.en, zh: first.zh + REPLACE_OR_ALL.zh },
+      remedy: { en: firstAdvice.en + REPLACE_OR_ALL.en, zh: firstAdvice.zh + REPLACE_OR_ALL.zh },
       facts: { path },
     });
   }
   if ((options.revision ?? options.snapshot) !== undefined) return;
-  const now =
+  const newestHint =
     newest === undefined
       ? ''
       : `. For the newest backup, give --revision ${newest.revision} --timeline ${newest.timeline}`;
@@ -80,7 +80,7 @@ export async function refuseAlone(
       zh: `不能单独恢复 ${path}：备份仍在增长，各成员会得到不同的 revision`,
     },
     remedy: {
-      en: `Specify the same revision for all members${now}. When all members have started, remove --all-members-lost and the flags that select the revision.`,
+      en: `Specify the same revision for all members${newestHint}. When all members have started, remove --all-members-lost and the flags that select the revision.`,
       zh: `请为所有成员指定同一个 revision${newest === undefined ? '' : `：目前最新的是 --revision ${newest.revision} --timeline ${newest.timeline}`}。所有成员启动后，请去掉这两个参数。`,
     },
     facts: { path },

@@ -269,9 +269,10 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   if (salvaged?.state !== undefined) {
     const { revision } = salvaged.state;
     // Keep the warnings about changes that the daemon captured from etcd, but that are neither in the backups nor in the data directory.
-    const beyond = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
-    if (beyond.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
-    return { ...wanted, salvaged, warnings: [...notes, ...beyond] };
+    const unrestorableWarnings = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
+    // The plan is discarded. This call only throws NEWEST_NOT_RESTORABLE, unless the request allows an older state.
+    if (unrestorableWarnings.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
+    return { ...wanted, salvaged, warnings: [...notes, ...unrestorableWarnings] };
   }
   if (newest === undefined) throw nothingToRestore(wanted, notes);
   // If the backups end before the newest revision that the daemon captured, refuse the restore unless the request allows this.
@@ -308,10 +309,10 @@ async function hasDiverged(
 ): Promise<boolean> {
   const { revision } = facts;
   using file = BoltFile.open(join(dataDir, 'member', 'snap', 'db'));
-  const own = digestOfRevision(file, revision);
-  if (own === null) return false;
+  const ownRows = digestOfRevision(file, revision);
+  if (ownRows === null) return false;
   const { store, inventory, newest, identities } = backup;
   const { timeline } = newest;
   const stored = await backedUpDigest(store, inventory, { revision, timeline, identities, signal });
-  return stored !== undefined && stored !== own.digest;
+  return stored !== undefined && stored !== ownRows.digest;
 }

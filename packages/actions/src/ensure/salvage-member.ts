@@ -28,23 +28,23 @@ export async function salvageMember(
   newest: RestorePlan | undefined,
 ): Promise<SalvagedMember> {
   const { dataDir } = paths;
-  const first = await states.salvage(paths);
-  const end = newest && { revision: newest.revision, users: newest.full.manifest };
+  const firstAttempt = await states.salvage(paths);
+  const backupsEnd = newest && { revision: newest.revision, users: newest.full.manifest };
   const state =
-    first.state !== undefined && isNewerThanBackups(first.state, end)
-      ? await states.withoutDoubtfulDatabase(first.state)
-      : first.state;
-  const salvage = state?.salvage ?? first.salvage;
+    firstAttempt.state !== undefined && isNewerThanBackups(firstAttempt.state, backupsEnd)
+      ? await states.withoutDoubtfulDatabase(firstAttempt.state)
+      : firstAttempt.state;
+  const salvage = state?.salvage ?? firstAttempt.salvage;
   const notes = describeSalvage(dataDir, salvage);
   if (state === undefined) {
     return { salvage, state, notes: [DIRECTORY_TEXTS.notUsed(dataDir, DIRECTORY_TEXTS.nothingProved), ...notes] };
   }
-  const isNewer = isNewerThanBackups(state, end);
+  const isNewer = isNewerThanBackups(state, backupsEnd);
   const doubt = isNewer ? await states.doubtAbout(state) : undefined;
   if (doubt !== undefined) {
     return { salvage, state: undefined, notes: [...notes, DIRECTORY_TEXTS.notUsed(dataDir, doubt)] };
   }
-  return { salvage, state: isNewer ? state : undefined, notes: [...notes, ...describeChoice(state, end)] };
+  return { salvage, state: isNewer ? state : undefined, notes: [...notes, ...describeChoice(state, backupsEnd)] };
 }
 
 /**

@@ -59,11 +59,11 @@ export async function buildData(
     (action === 'quorum' || undoes !== undefined ? await planNewestDisk(plan, scratch, opened, context) : undefined) ??
     plan.restore!;
   const { timeline, revision } = restore.plan;
-  const seen = Math.max(revision, liveRevision, site.record?.raisedTo ?? 0);
-  const safe = inventory
-    ? planSafeBump(inventory, { revision: seen, nowMs: Date.now() }).revision
-    : seen + BUMP_OF_FILES;
-  const raisedTo = Math.max(safe, restore.bumped?.revision ?? 0);
+  const highestSeen = Math.max(revision, liveRevision, site.record?.raisedTo ?? 0);
+  const safeRevision = inventory
+    ? planSafeBump(inventory, { revision: highestSeen, nowMs: Date.now() }).revision
+    : highestSeen + BUMP_OF_FILES;
+  const raisedTo = Math.max(safeRevision, restore.bumped?.revision ?? 0);
   // During an etcd upgrade, the cluster version is the lowest version among the members.
   const [target] = hosts.flatMap(({ disk }) => targetOfVersion(disk.version ?? '') ?? []).toSorted();
   const dataDir = join(scratch, 'new');
@@ -137,11 +137,11 @@ async function planNewestDisk(
       (all, host) => all.replaceAll(copyOf(host, plan, scratch), () => `${host.name}:${host.dataDir}`),
       text,
     );
-  const named = ({ en, zh }: LocalizedText): LocalizedText => ({ en: onHosts(en), zh: onHosts(zh) });
+  const withHostPaths = ({ en, zh }: LocalizedText): LocalizedText => ({ en: onHosts(en), zh: onHosts(zh) });
   const choice = await orError(() => chooseNewestState(search, opened, context));
   if (isEtcdOpsError(choice)) {
     if (!(choice instanceof AdvisedError)) throw choice;
-    const message = named(choice.details.message);
+    const message = withHostPaths(choice.details.message);
     if (choice.code !== 'DATA_DIR_BROKEN' || restore === undefined || fromDataDirs.length > 0) {
       throw new AdvisedError(choice.code, { ...choice.details, message });
     }
@@ -151,7 +151,7 @@ async function planNewestDisk(
   // Show the notes that explain which data directory was chosen. The last note compares that directory with the backups. It is omitted when
   // an earlier recovery is being reverted, because the backups are not used then.
   for (const note of choice.notes.slice(0, record.undoes && -1)) {
-    await context.onProgress({ kind: 'note', text: named(note) });
+    await context.onProgress({ kind: 'note', text: withHostPaths(note) });
   }
   return choice.restore;
 }

@@ -137,8 +137,8 @@ export async function runScript(shell: HostShell, script: string, options: Scrip
 
 /** Waits for the first output of a script that keeps running. */
 export async function firstOutput({ stdout, ended }: StartedScript): Promise<string> {
-  const said = new Promise<string>((resolve) => stdout.once('data', (part) => resolve(String(part))));
-  const first = await Promise.race([said, ended]);
+  const firstChunk = new Promise<string>((resolve) => stdout.once('data', (part) => resolve(String(part))));
+  const first = await Promise.race([firstChunk, ended]);
   if (first instanceof Error) throw first;
   return first ?? '';
 }
@@ -173,7 +173,7 @@ async function textOf(stream: Readable): Promise<string> {
 }
 
 function failureOf({ label }: HostShell, status: number | null, errors: string): EtcdOpsError {
-  const said = errors
+  const lastErrors = errors
     .split(OUTPUT_MARKER)
     .at(-1)!
     .trim()
@@ -181,11 +181,11 @@ function failureOf({ label }: HostShell, status: number | null, errors: string):
     .slice(-3)
     .join('; ')
     .replaceAll(/\p{Cc}/gu, ' ');
-  const isCut = status === SSH_FAILED || status === null;
-  const silent = isCut
+  const isConnectionLost = status === SSH_FAILED || status === null;
+  const fallback = isConnectionLost
     ? { en: 'the connection was lost', zh: '连接中断' }
     : { en: `exit code ${status}`, zh: `退出码 ${status}` };
-  return new EtcdOpsError(isCut ? 'HOST_UNREACHABLE' : 'HOST_FAILED', {
-    message: { en: `${label}: ${said || silent.en}`, zh: `${label}：${said || silent.zh}` },
+  return new EtcdOpsError(isConnectionLost ? 'HOST_UNREACHABLE' : 'HOST_FAILED', {
+    message: { en: `${label}: ${lastErrors || fallback.en}`, zh: `${label}：${lastErrors || fallback.zh}` },
   });
 }

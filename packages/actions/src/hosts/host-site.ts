@@ -87,11 +87,11 @@ export class HostSite implements AsyncDisposable {
 
   /** Finds the host of a member. A member without peer URLs is matched by its name, which may also be the hostname of its machine. */
   async locate(member: MemberSpec): Promise<HostProbe> {
-    const isIt = (host: MemberHost): boolean =>
+    const runsMember = (host: MemberHost): boolean =>
       member.peerUrls.length === 0 ? host.name === member.name : isSameMember(host, member);
     const isByName = member.peerUrls.length === 0;
     const machines = this.hosts.filter(({ facts }) => isByName && facts.hostname === member.name);
-    const known = this.hosts.find(isIt) ?? (machines.length === 1 ? machines[0] : undefined);
+    const known = this.hosts.find(runsMember) ?? (machines.length === 1 ? machines[0] : undefined);
     if (known !== undefined) return { host: known };
     const { shell, name } = this.hosts[0]!;
     const named = this.#named.find((one) => one.member === member.name)?.destination;
@@ -103,14 +103,14 @@ export class HostSite implements AsyncDisposable {
     for (const destination of named ? [named] : destinationsOf(member, { destination: shell.label, name })) {
       visit = await this.#visit(destination, member.peerUrls);
       if ('host' in visit && this.hosts.includes(visit.host)) {
-        if (isByName || isIt(visit.host)) return visit;
+        if (isByName || runsMember(visit.host)) return visit;
         // The member's name matched a hostname, but that machine runs a different member. Continue with the next candidate.
         continue;
       }
       if (!('failure' in visit) || visit.failure.code !== 'HOST_UNREACHABLE') break;
     }
     if (!('host' in visit)) return visit;
-    if (isIt(visit.host)) {
+    if (runsMember(visit.host)) {
       this.hosts.push(visit.host);
       return visit;
     }
@@ -129,11 +129,11 @@ export class HostSite implements AsyncDisposable {
   async locateAll(members: () => readonly MemberSpec[]): Promise<{ member: MemberSpec; visit: HostProbe }[]> {
     const sought: { member: MemberSpec; visit: HostProbe }[] = [];
     for (;;) {
-      const open = members()
+      const unsought = members()
         .filter((one, index, all) => all.findIndex((other) => isSameMember(one, other)) === index)
         .filter((one) => !sought.some(({ member }) => isSameMember(member, one)));
-      if (open.length === 0) return sought.filter(({ visit }) => !('host' in visit));
-      sought.push(...(await onEach(open, async (member) => ({ member, visit: await this.locate(member) }))));
+      if (unsought.length === 0) return sought.filter(({ visit }) => !('host' in visit));
+      sought.push(...(await onEach(unsought, async (member) => ({ member, visit: await this.locate(member) }))));
     }
   }
 

@@ -86,24 +86,24 @@ export function joinSettings(
   return { text, config: config?.toString() };
 }
 
-function manifestWith(text: string, words: readonly string[], without: readonly string[]): string {
+function manifestWith(text: string, words: readonly string[], unsetVariables: readonly string[]): string {
   type Container = { command?: string[]; args?: string[]; env?: { name: string }[] | undefined };
   const pod = parseManifest(text) as { spec: { containers: Container[] } };
   const etcd = pod.spec.containers.find(
     ({ command, args }) => posix.basename((command ?? args)?.[0] ?? '') === 'etcd',
   )!;
   etcd.args = [...(etcd.args ?? []), ...words];
-  etcd.env = etcd.env?.filter(({ name }) => !without.includes(name));
+  etcd.env = etcd.env?.filter(({ name }) => !unsetVariables.includes(name));
   return `${JOIN_MARK}\n${stringify(pod, { version: '1.1', directives: false })}`;
 }
 
-function dropInWith(words: readonly string[], without: readonly string[]): string {
+function dropInWith(words: readonly string[], unsetVariables: readonly string[]): string {
   const command = words.map((word) => JSON.stringify(word).replaceAll(/[$%]/g, '$&$&')).join(' ');
   return `[Unit]
 ConditionPathExists=
 [Service]
 TimeoutStartSec=infinity
-UnsetEnvironment=${without.join(' ')}
+UnsetEnvironment=${unsetVariables.join(' ')}
 ExecStart=
 ExecStart=${command}
 `;

@@ -14,7 +14,6 @@ import type { HostsContext } from './hosts-request.ts';
 import type { HostDisk } from './inspect/read-disk.ts';
 import type { MemberHost } from './member-host.ts';
 
-/** The information about the cluster that is recorded in the backups. */
 export interface KnownBackups {
   /**
    * The backups, or the error from opening them. The error is thrown only when the backups are needed. A recovery can therefore be finished
@@ -79,14 +78,14 @@ export function refuseOtherCluster(
   record: HostRecord | undefined,
 ): void {
   if (ids.length === 0) return;
-  const ofRecord =
+  const idsInRecord =
     record === undefined
       ? []
       : [previousClusterId(record), previousClusterId(record.undoes ?? {}), newClusterId(record)];
-  const isRelated = record?.step !== 'done' || ofRecord.some((id) => id !== undefined && ids.includes(id));
+  const isRelated = record?.step !== 'done' || idsInRecord.some((id) => id !== undefined && ids.includes(id));
   for (const { disk, shell, dataDir } of hosts) {
     const id = disk.identity?.clusterId;
-    if (id === undefined || ids.includes(id) || (isRelated && ofRecord.includes(id))) continue;
+    if (id === undefined || ids.includes(id) || (isRelated && idsInRecord.includes(id))) continue;
     const [found, wanted] = [id, ids.at(-1)!].map((one) => one.toString(16));
     throw new EtcdOpsError('DATA_DIR_FOREIGN', {
       message: {

@@ -209,7 +209,7 @@ export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError
  * @throws EtcdOpsError HOST_FAILED for a duplicate of etcd's manifest, which would keep etcd running.
  */
 export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
-  const copiesOf = (programs: RegExp): EtcdOpsError[] =>
+  const duplicateErrors = (programs: RegExp): EtcdOpsError[] =>
     hosts.flatMap(({ shell, facts }) => {
       const paths = findDuplicateManifests(facts.services, programs);
       const text = {
@@ -218,11 +218,11 @@ export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
       };
       return paths.length === 0 ? [] : failedOn(shell, text);
     });
-  const failures = copiesOf(/^etcd$/);
+  const failures = duplicateErrors(/^etcd$/);
   if (failures.length > 0) {
     throw combineFailures(failures);
   }
-  return copiesOf(/^kube-(?:apiserver|controller-manager|scheduler)$/).map((one) => failureTexts(one).message);
+  return duplicateErrors(/^kube-(?:apiserver|controller-manager|scheduler)$/).map((one) => failureTexts(one).message);
 }
 
 function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {

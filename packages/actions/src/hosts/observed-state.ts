@@ -11,9 +11,7 @@ import type { KnownBackups } from './known-backups.ts';
 import { probeLeader, type MemberHost } from './member-host.ts';
 import type { StandIns } from './stand-ins.ts';
 
-/**
- * The state that `etcd-ops recover --ssh` has found on the hosts (`site`) and in the backups (`known`). The plan is based on this state.
- */
+/** The state that `etcd-ops recover --ssh` has found on the hosts (`site`) and in the backups (`known`). */
 export interface ObservedState {
   request: RebuildRequest;
   site: HostSite;
@@ -58,13 +56,13 @@ export async function fetchStatuses(site: HostSite, signal: AbortSignal): Promis
  */
 export async function probeQuorum({ site: { hosts }, absent, statuses }: ObservedState): Promise<boolean> {
   const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;
-  const lists = Map.groupBy(
+  const hostsByMemberList = Map.groupBy(
     hosts.filter(({ running }) => running !== undefined),
     ({ running }) => [running!.clusterId, ...running!.members.map(({ id }) => id)].join(),
   );
-  const isLed = async (host: MemberHost): Promise<boolean> => {
+  const hasLeader = async (host: MemberHost): Promise<boolean> => {
     const status = statuses.find(({ memberId }) => memberId === host.disk.identity?.memberId);
     return status === undefined ? await probeLeader(host) : status.leaderId !== 0n;
   };
-  return isMajority((await onEach([...lists.values()].find(isMajority) ?? [], isLed)).filter(Boolean));
+  return isMajority((await onEach([...hostsByMemberList.values()].find(isMajority) ?? [], hasLeader)).filter(Boolean));
 }

@@ -61,7 +61,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
   await site.enter([...given, ...(known.recorded?.members ?? [])], new BlankHosts(known, request, context));
   const absent = await findHosts(site, known, request, context.confirmStopped);
-  const ofManifests = checkManifests(site.hosts);
+  const manifestWarnings = checkManifests(site.hosts);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));
   const statuses = await fetchStatuses(site, context.signal);
   const liveRevision = statuses.length === 0 ? undefined : Math.max(...statuses.map(({ revision }) => revision));
@@ -93,7 +93,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
     .filter((step) => hasKubernetes || !step.endsWith('-kubernetes'))
     .filter((step) => hosts.some(({ restoredFiles }) => restoredFiles) || step !== 'restore-files')
     .filter((step) => planned.record.hadDaemon || step !== 'await-backups');
-  const notes = [...(planned.notes ?? []), ...ofManifests];
+  const notes = [...(planned.notes ?? []), ...manifestWarnings];
   const kept = opened.move();
   return {
     ...observed,
@@ -172,8 +172,8 @@ async function planRecovery(
   const { action } = request;
   const { hosts, record: earlier } = site;
   const isContinued = shouldResume(judgeUnfinished(observed, Date.now()), request);
-  const rest = isContinued ? planResume(observed) : undefined;
-  if (rest !== undefined) return rest;
+  const resumed = isContinued ? planResume(observed) : undefined;
+  if (resumed !== undefined) return resumed;
   const withData = hosts.filter((host) => !standIns.hosts.includes(host) || !isUnused(host, statuses));
   if (request.allowOtherCluster !== true) {
     refuseOtherCluster(withData, known.clusterIds, earlier);
@@ -202,7 +202,8 @@ async function planRecovery(
   );
   // An earlier recovery may have created a cluster that no client ever used. In that case, `recover undo` must revert both recoveries, and
   // return to the data from before the earlier one.
-  const open = earlier !== undefined && earlier.action !== 'undo' && !wasInUse(observed, earlier) ? earlier : undefined;
+  const unusedRecovery =
+    earlier !== undefined && earlier.action !== 'undo' && !wasInUse(observed, earlier) ? earlier : undefined;
   const lost = [...absent.values(), ...standIns.replaced];
   const hasDaemon = await findDaemon(
     known.writers,
@@ -216,7 +217,11 @@ async function planRecovery(
     wish: [...request.targetFlags],
     step: 'build',
     token,
-    keptAs: open !== undefined && (hasSwapped(open.step) || open.keptAs !== open.token) ? open.keptAs : token,
+    keptAs:
+      unusedRecovery !== undefined &&
+      (hasSwapped(unusedRecovery.step) || unusedRecovery.keptAs !== unusedRecovery.token)
+        ? unusedRecovery.keptAs
+        : token,
     previousId: idOfDisks(observed, restore)?.toString(16),
     members,
     absent: [...absent.values()].filter(
@@ -225,7 +230,7 @@ async function planRecovery(
     state: action === 'cluster' ? { timeline: restore!.plan.timeline, revision: restore!.plan.revision } : undefined,
     liveRevision: observed.liveRevision,
     cluster: known.inventory?.cluster,
-    hadDaemon: (hasDaemon || open?.hadDaemon === true) && context.storeAsOfMs === undefined,
+    hadDaemon: (hasDaemon || unusedRecovery?.hadDaemon === true) && context.storeAsOfMs === undefined,
     storeAsOf: context.storeAsOfMs === undefined ? undefined : new Date(context.storeAsOfMs).toISOString(),
   };
   const notes = restore?.plan.full.manifest.authEnabled === true ? await requireUser(observed, context) : [];
@@ -250,11 +255,11 @@ async function planBackups(
   } = observed;
   const { signal, onRestoreProgress: onProgress } = context;
   if (isEtcdOpsError(backups)) throw backups;
-  const pinned = isContinued && request.wanted.to.kind === 'time' ? site.record?.state : undefined;
+  const resumedState = isContinued && request.wanted.to.kind === 'time' ? site.record?.state : undefined;
   const wanted = {
     ...request.wanted,
     clearAlarms: true,
-    ...(pinned && { to: { kind: 'revision' as const, ...pinned } }),
+    ...(resumedState && { to: { kind: 'revision' as const, ...resumedState } }),
   };
   const plan = () => planClusterRestore(wanted, { backups, signal, onProgress, isPreview: request.isPreview });
   const planned = await orError(plan);
@@ -279,13 +284,13 @@ function idOfDisks(
   restore: PlannedRestore | undefined,
 ): bigint | undefined {
   const onDisks = hosts.flatMap(({ disk }) => disk.identity?.clusterId ?? []);
-  const recovered = record && currentClusterId(record);
-  const isInPlace = recovered !== undefined && (onDisks.includes(recovered) || record?.step === 'swap');
-  if (isInPlace && !known.clusterIds.includes(recovered)) return recovered;
+  const recoveredId = record && currentClusterId(record);
+  const isRecoveredOnDisks = recoveredId !== undefined && (onDisks.includes(recoveredId) || record?.step === 'swap');
+  if (isRecoveredOnDisks && !known.clusterIds.includes(recoveredId)) return recoveredId;
   const timelines = known.inventory?.timelines.filter(({ timeline }) => timeline === restore?.plan.timeline) ?? [];
   const ofBackups = clusterIdsOf({ timelines }).at(-1);
-  if (ofBackups !== undefined && (onDisks.includes(ofBackups) || !isInPlace)) return ofBackups;
-  return isInPlace ? recovered : new Set(onDisks).size === 1 ? onDisks[0] : undefined;
+  if (ofBackups !== undefined && (onDisks.includes(ofBackups) || !isRecoveredOnDisks)) return ofBackups;
+  return isRecoveredOnDisks ? recoveredId : new Set(onDisks).size === 1 ? onDisks[0] : undefined;
 }
 
 /**
@@ -303,12 +308,12 @@ async function refuseFullDisks(
   restoredBytes: number,
   context: HostsContext,
 ): Promise<void> {
-  const copies = request.action === 'cluster' ? [] : site.hosts.map(({ disk }) => disk.usedBytes);
-  const bytes = Math.max(restoredBytes, ...copies);
+  const copySizes = request.action === 'cluster' ? [] : site.hosts.map(({ disk }) => disk.usedBytes);
+  const bytes = Math.max(restoredBytes, ...copySizes);
   for (const host of site.hosts) refuseFullHost(host, bytes + WAL_START_BYTES);
   await using scratch = await makeScratch(context.tempDir);
   const { freeBytes } = await readDiskSpace(scratch.path);
-  const needed = copies.reduce((sum, one) => sum + one, bytes);
+  const needed = copySizes.reduce((sum, one) => sum + one, bytes);
   if (freeBytes >= needed) return;
   throw new EtcdOpsError('DISK_FAILED', {
     message: describeDiskShortage(dirname(scratch.path), needed, freeBytes),

@@ -36,13 +36,13 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
   const en = `The command recover ${action} was interrupted at the step ${record.step}${time}`;
   const zh = `recover ${action} 在步骤 ${record.step}${time} 被中断`;
   const isSwapped = hasSwapped(record.step);
-  const isRepeated = action === request.action && record.wish.join('\0') === request.targetFlags.join('\0');
+  const isSameCommand = action === request.action && record.wish.join('\0') === request.targetFlags.join('\0');
   const isUnchanged = isHalted(observed) || (isRecent(record, nowMs) && !mayHaveWritten(observed, record));
-  if (!isRepeated || request.restart === true) {
+  if (!isSameCommand || request.restart === true) {
     const hasStarted =
       hasServed(record) || record.step === 'await-members' || (record.step === 'start-etcd' && !isHalted(observed));
-    const isMixed = (isSwapped || record.action === 'undo') && !hasStarted;
-    if (!isMixed && request.resume !== true) return { kind: 'none' };
+    const mayHaveMixedData = (isSwapped || record.action === 'undo') && !hasStarted;
+    if (!mayHaveMixedData && request.resume !== true) return { kind: 'none' };
     throw new AdvisedError('RECOVERY_RUNNING', {
       message: { en, zh },
       wayOut: {
@@ -70,12 +70,12 @@ export function planResume({ site: { record, hosts } }: ObservedState): StepPlan
   if (record === undefined || record.step === 'done' || !hasSwapped(record.step)) return undefined;
   const hasNewData = ({ disk }: MemberHost): boolean =>
     disk.identity?.clusterId === newClusterId(record) || disk.entries.includes(record.token);
-  const isWhole = record.members.every((member) =>
+  const allHaveNewData = record.members.every((member) =>
     hosts.some((host) => isSameMember(host, member) && hasNewData(host)),
   );
   const own = hosts.filter((host) => hasNewData(host) && host.running !== undefined);
   const isLostAgain = record.action === 'quorum' && hasServed(record) && 2 * own.length <= record.members.length;
-  return isWhole && !isLostAgain
+  return allHaveNewData && !isLostAgain
     ? { record, steps: stepsLeft(record.action, record.step), isContinued: true }
     : undefined;
 }

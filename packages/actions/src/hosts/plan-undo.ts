@@ -29,10 +29,10 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   }
   if (record.action === 'undo') return { record, steps: stepsLeft('undo', record.step as StepName), isContinued: true };
   const { undoes } = record;
-  const rest = shouldResume({ kind: undoes ? 'interrupted' : 'none' }, observed.request)
+  const resumed = shouldResume({ kind: undoes ? 'interrupted' : 'none' }, observed.request)
     ? planResume(observed)
     : undefined;
-  if (rest !== undefined) return rest;
+  if (resumed !== undefined) return resumed;
   const undo = { ...record, action: 'undo' as const, wish: [] };
   // No data was replaced yet, so the services only have to be started again.
   if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
@@ -40,22 +40,22 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
   }
   // List the members with which the recovered cluster started, to detect members that joined afterwards. The list includes the hosts that
   // an unfinished `recover undo` has left out.
-  const own = [...record.members, ...(undoes ? record.absent : [])];
-  const isOwn = (host: MemberHost): boolean => own.some((member) => isSameMember(host, member));
+  const founders = [...record.members, ...(undoes ? record.absent : [])];
+  const isFounder = (host: MemberHost): boolean => founders.some((member) => isSameMember(host, member));
   const joined = hosts.find(
     (host) =>
-      !isOwn(host) && host.disk.identity?.clusterId === (undoes ? currentClusterId(record) : newClusterId(record)),
+      !isFounder(host) && host.disk.identity?.clusterId === (undoes ? currentClusterId(record) : newClusterId(record)),
   );
-  const kept = `member.lost-${(undoes ?? record).keptAs}`;
-  const isKept = record.step === 'swap' || hosts.some(({ disk }) => disk.entries.includes(kept));
+  const keptFolder = `member.lost-${(undoes ?? record).keptAs}`;
+  const isKept = record.step === 'swap' || hosts.some(({ disk }) => disk.entries.includes(keptFolder));
   if (joined === undefined && isKept) {
-    if (undoes !== undefined) return planRaisingUndo(record, undoes, hosts);
+    if (undoes !== undefined) return planUndoWithBump(record, undoes, hosts);
     const putBack = { record: undo, steps: stepsLeft('undo'), isContinued: false };
     if (!isKubernetes || !wasInUse(observed, record)) return putBack;
     // Do not bump the revision if members were left out of the recovery. A bump needs a restore, which changes the cluster id. The members
     // that were left out could then not rejoin.
     return record.absent.length === 0
-      ? planRaisingUndo(record, { keptAs: record.keptAs, previousId: record.previousId }, hosts)
+      ? planUndoWithBump(record, { keptAs: record.keptAs, previousId: record.previousId }, hosts)
       : { ...putBack, notes: [describeFallingRevision(record)] };
   }
   throw new EtcdOpsError('USAGE', {
@@ -65,8 +65,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
           zh: `${joined.name} 已在此后加入，因此无法撤销该恢复`,
         }
       : {
-          en: `None of the hosts has the old data from before the recovery (${kept})`,
-          zh: `没有任何主机保留旧数据（${kept}）`,
+          en: `None of the hosts has the old data from before the recovery (${keptFolder})`,
+          zh: `没有任何主机保留旧数据（${keptFolder}）`,
         },
     remedy: {
       en: 'To restore an earlier point in time from the backups, run `etcd-ops recover cluster --time`.',
@@ -80,7 +80,7 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
  * old data is not moved back unchanged, but restored into a new cluster with a bumped revision. As in a recovery, members whose hosts are
  * off are left out of the new cluster.
  */
-function planRaisingUndo(
+function planUndoWithBump(
   earlier: HostRecord,
   undoes: NonNullable<HostRecord['undoes']>,
   hosts: readonly MemberHost[],

@@ -98,15 +98,15 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     ...cluster.members,
     ...targets.map((one) => ({ ...one, clientUrls: one.host ? [] : kubeadmClientUrls(one) })),
   ]);
-  const found = { request, site, targets, sound };
+  const replacement = { request, site, targets, sound };
   const isDeferred =
-    cluster.members.some((member) => isPlaceholderLearner(member, othersAbsent(found))) ||
+    cluster.members.some((member) => isPlaceholderLearner(member, othersAbsent(replacement))) ||
     targets.some(({ host }) => host !== undefined && isJoining(host, cluster));
-  const planned = isDeferred ? undefined : await orError(() => planChanges(found, context));
+  const planned = isDeferred ? undefined : await orError(() => planChanges(replacement, context));
   // If an earlier run was interrupted after it promoted the new member to a voter, only the cleanup remains to be done.
-  const hasRemains =
-    sound.some(({ disk }) => disk.hasSnapshot) || othersAbsent(found).length < (site.record?.absent.length ?? 0);
-  if (isEtcdOpsError(planned) && !(planned.code === 'NOTHING_TO_DO' && hasRemains)) throw planned;
+  const needsCleanup =
+    sound.some(({ disk }) => disk.hasSnapshot) || othersAbsent(replacement).length < (site.record?.absent.length ?? 0);
+  if (isEtcdOpsError(planned) && !(planned.code === 'NOTHING_TO_DO' && needsCleanup)) throw planned;
   const changes = isEtcdOpsError(planned) ? undefined : planned;
   const members = targets.map(({ name }) => name);
   const result = changes?.result ?? {
@@ -118,7 +118,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     alsoRemoved: [],
   };
   const kept = opened.move();
-  return { ...found, changes, result, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return { ...replacement, changes, result, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 /** Runs `recover member`, including its steps on the hosts. After any failure, repeating the request resumes the work. */
@@ -156,22 +156,22 @@ async function findTarget(
   { recorded }: KnownBackups,
   request: ReplaceRequest,
 ): Promise<Target> {
-  const all: (MemberSpec & { id?: bigint })[] = [
+  const knownMembers: (MemberSpec & { id?: bigint })[] = [
     ...site.hosts.flatMap(({ running }) => running?.members ?? []),
     ...(site.record?.absent ?? []),
     ...(recorded?.members ?? []),
     ...(recorded?.former.toReversed() ?? []),
   ];
-  const listed = all.find(({ name, id, peerUrls }) => [name, id?.toString(16), ...peerUrls].includes(word));
+  const listed = knownMembers.find(({ name, id, peerUrls }) => [name, id?.toString(16), ...peerUrls].includes(word));
   const name =
-    listed?.name || (all.find((one) => one.name !== '' && listed && isSameMember(one, listed))?.name ?? word);
+    listed?.name || (knownMembers.find((one) => one.name !== '' && listed && isSameMember(one, listed))?.name ?? word);
   // A host that the user has specified may have a new address.
   const ofHost = site.hosts.find((host) => host.name === name)?.peerUrls;
   const peerUrls = urlsOf(word, request.peerUrls) ?? ofHost ?? listed?.peerUrls ?? [];
   const visit = await site.locate({ name, peerUrls });
   if ('host' in visit) return { name: visit.host.name, peerUrls: visit.host.peerUrls, host: visit.host };
   if (peerUrls.length === 0) {
-    const names = [...new Set(all.map((one) => one.name).filter(Boolean))];
+    const names = [...new Set(knownMembers.map((one) => one.name).filter(Boolean))];
     throw new EtcdOpsError('USAGE', {
       message: {
         en: `There is no member ${word}; the members are ${names.join(', ')}`,
@@ -196,8 +196,9 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   const running = hosts.filter((host) => host.running !== undefined);
   const others = running.filter((host) => !targets.some((target) => target.host === host));
   const recovered = record && currentClusterId(record);
-  const isInUse = recovered !== undefined && hosts.some(({ disk }) => disk.identity?.clusterId === recovered);
-  const id = isInUse && record!.absent.length > 0 ? recovered : others[0]?.running!.clusterId;
+  const isRecoveredOnDisks =
+    recovered !== undefined && hosts.some(({ disk }) => disk.identity?.clusterId === recovered);
+  const id = isRecoveredOnDisks && record!.absent.length > 0 ? recovered : others[0]?.running!.clusterId;
   const sound = others.filter((host) => host.running!.clusterId === id);
   if (sound.length > 0) return sound;
   const words = ['recover', 'quorum', '--ssh', ssh.join(',')];
@@ -236,30 +237,30 @@ function kubeadmClientUrls({ peerUrls }: MemberSpec): string[] {
   return peerUrls.map((url) => url.replace(/:\d+$/, ':2379'));
 }
 
-async function planChanges(found: Replacement, context: HostsContext): Promise<MemberRecoveryPlan> {
+async function planChanges(replacement: Replacement, context: HostsContext): Promise<MemberRecoveryPlan> {
   const {
     targets,
     request: { timeoutMs, hash, stopped = [] },
-  } = found;
+  } = replacement;
   const members = targets.map(({ name }) => name);
   const peerUrls = targets.flatMap((one) => one.peerUrls.map((url) => `${one.name}=${url}`));
   const clientUrls = targets.flatMap(({ name, host }) =>
-    host ? [`${name}=${found.site.accessTo([host]).endpoints[0]}`] : [],
+    host ? [`${name}=${replacement.site.accessTo([host]).endpoints[0]}`] : [],
   );
   return await planMemberRecovery(
     { members, peerUrls, clientUrls, timeoutMs, hash, stopped: [...stopped] },
-    memberContext(found, context),
+    memberContext(replacement, context),
   );
 }
 
-function memberContext(found: Replacement, context: HostsContext): MemberRecoveryContext {
-  const { site, sound, targets, request } = found;
+function memberContext(replacement: Replacement, context: HostsContext): MemberRecoveryContext {
+  const { site, sound, targets, request } = replacement;
   const { clusterId } = sound[0]!.running!;
   const comparable = site.hosts.filter(({ running }) => running?.clusterId === clusterId && running.members.length > 1);
   return {
     ...context,
     access: site.accessTo([...new Set([...sound, ...comparable])]),
-    takeFull: (wanted) => keepSnapshot(found, wanted, context.signal),
+    takeFull: (wanted) => keepSnapshot(replacement, wanted, context.signal),
     async onProgress(event) {
       if (event.kind !== 'start') return await context.onProgress(event);
       const target = targets.find((one) => isSameMember(one, { peerUrls: event.start.advertisePeerUrls }))!;
@@ -283,7 +284,7 @@ function memberContext(found: Replacement, context: HostsContext): MemberRecover
   };
 }
 
-const KEEP = `umask 077; mkdir -p "$root${RECORD_FOLDER}"; file=$root${SNAPSHOT_FILE}
+const SAVE_SNAPSHOT = `umask 077; mkdir -p "$root${RECORD_FOLDER}"; file=$root${SNAPSHOT_FILE}
 [ "$(df -Pk "$root${RECORD_FOLDER}" | awk 'NR == 2 { print $4 }')" -gt "$kib" ] || { echo "not enough disk space for $file" >&2; exit 1; }
 cat >"$file"; sync "$file"`;
 
@@ -301,6 +302,6 @@ async function keepSnapshot(
   using member = new EtcdMember((endpoints ?? access.endpoints)[0]!, access);
   const { revision, dbBytes } = await member.status({ signal });
   const values = { kib: Math.ceil((dbBytes + WAL_START_BYTES) / 1024) };
-  await runScript(shell, KEEP, { values, input: member.snapshot({ signal }), signal });
+  await runScript(shell, SAVE_SNAPSHOT, { values, input: member.snapshot({ signal }), signal });
   return { key: SNAPSHOT_FILE, revision, location: `${shell.label}:${SNAPSHOT_FILE}`, captured: undefined };
 }

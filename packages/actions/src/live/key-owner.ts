@@ -7,7 +7,7 @@ import { OtherRegistries } from './other-registries.ts';
 /** The usual `--etcd-prefix` values of API servers: the default, and the two that OpenShift uses. */
 const REGISTRIES = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 /** How long to cache whether a cluster contains Kubernetes data. */
-const KNOWN_MS = 60_000;
+const CACHE_MS = 60_000;
 
 /**
  * Determines which keys belong to Kubernetes API servers, so that the console can refuse to write them. API servers cache, validate and
@@ -16,7 +16,7 @@ const KNOWN_MS = 60_000;
 export class KeyOwners {
   readonly #etcd: LiveEtcd;
   readonly #others: OtherRegistries;
-  #found: { atMs: number; registries: Promise<string[]> } | undefined;
+  #cached: { atMs: number; registries: Promise<string[]> } | undefined;
 
   constructor(etcd: LiveEtcd) {
     this.#etcd = etcd;
@@ -29,12 +29,12 @@ export class KeyOwners {
    */
   async registries(): Promise<string[]> {
     const nowMs = monotonicMs();
-    if (this.#found === undefined || nowMs - this.#found.atMs > KNOWN_MS) {
+    if (this.#cached === undefined || nowMs - this.#cached.atMs > CACHE_MS) {
       const registries = this.#findRegistries();
-      this.#found = { atMs: nowMs, registries };
-      registries.catch(() => (this.#found = undefined));
+      this.#cached = { atMs: nowMs, registries };
+      registries.catch(() => (this.#cached = undefined));
     }
-    return await this.#found.registries;
+    return await this.#cached.registries;
   }
 
   /** Returns how to change the object with kubectl; undefined if the key does not belong to an API server. */

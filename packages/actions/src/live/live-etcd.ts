@@ -35,7 +35,6 @@ export class LiveEtcd implements AsyncDisposable {
     this.user = (options.read.auth ?? options.read.maintenanceAuth)?.username;
   }
 
-  /** Returns the connection settings that are used for reads. */
   get access(): EtcdAccess {
     return this.#options.read;
   }
@@ -69,7 +68,7 @@ export class LiveEtcd implements AsyncDisposable {
     return Number(header.revision);
   }
 
-  /** Reads one key, and returns the cluster's revision with it. */
+  /** Reads one key at the revision `at`, where 0 means the newest, and returns the cluster's revision with it. */
   async read(key: Buffer, at = 0): Promise<{ pair: KeyValue | undefined; revision: number }> {
     const { kvs, header } = await this.call(
       'Range',

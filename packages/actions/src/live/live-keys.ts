@@ -25,7 +25,6 @@ import { liveUsage } from './live-usage.ts';
 
 const VERSIONS_MAX = 100;
 
-/** Reads the keys of a running cluster. */
 export class LiveKeys {
   readonly #etcd: LiveEtcd;
   readonly #owners: KeyOwners;
@@ -89,9 +88,9 @@ export class LiveKeys {
   /** Returns the value of a key. The content of a Secret is included only if `reveals` is true. */
   async value({ key, revision }: LiveValueQuery, { reveals }: { reveals: boolean }): Promise<LiveValue> {
     const bytes = keyBytes(key);
-    const { pair, revision: read } = await this.#etcd.read(bytes, revision);
+    const { pair, revision: clusterRevision } = await this.#etcd.read(bytes, revision);
     const owner = await this.#owners.ownerOf(bytes);
-    const facts = { revision: read, ...(owner === undefined ? {} : { owner }) };
+    const facts = { revision: clusterRevision, ...(owner === undefined ? {} : { owner }) };
     if (pair === undefined) return { ...facts, isHidden: false };
     const { shown } = readValue(pair);
     if (reveals || !(isSecretKey(bytes) || shown.kind === 'Secret')) {

@@ -57,7 +57,7 @@ export class LeaseAdmin {
     );
     const found: LiveLeases['leases'] = [];
     for (const { ID } of leases.slice(0, LEASES_MAX)) {
-      const { TTL, grantedTTL, keys } = await this.#facts(ID);
+      const { TTL, grantedTTL, keys } = await this.#timeToLive(ID);
       // The lease expired after it was listed.
       if (Number(TTL) < 0) continue;
       const examples = keys.slice(0, EXAMPLES_MAX).map(keyText);
@@ -86,7 +86,7 @@ export class LeaseAdmin {
       await this.#renew(ID);
       return { id: action.id };
     }
-    const { TTL, keys } = await this.#facts(ID);
+    const { TTL, keys } = await this.#timeToLive(ID);
     // An expired lease is not treated as an error here, because etcd reports that error itself when the lease is revoked.
     const hasEnded = Number(TTL) < 0;
     if (action.keys !== undefined && action.keys !== keys.length && !hasEnded) {
@@ -103,7 +103,7 @@ export class LeaseAdmin {
     return { id: action.id };
   }
 
-  async #facts(ID: string): Promise<{ TTL: string; grantedTTL: string; keys: Buffer[] }> {
+  async #timeToLive(ID: string): Promise<{ TTL: string; grantedTTL: string; keys: Buffer[] }> {
     return await this.#etcd.call(
       'LeaseTimeToLive',
       async ({ leaseClient }, options) => await leaseClient.leaseTimeToLive({ ID, keys: true }, options),

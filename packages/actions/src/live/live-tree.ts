@@ -7,7 +7,6 @@ const READ_OF_FOLDER_MAX = 5_000;
 /** After this time, a page is returned with the folders found so far. */
 const PAGE_MS_MAX = 2_500;
 
-/** The read operations that are needed to list one level of the key tree. */
 export interface CountableKeys {
   keys(range: KeyRange): AsyncIterable<{ key: Buffer }>;
   count(range: KeyRange): Promise<number>;

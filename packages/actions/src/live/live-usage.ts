@@ -30,14 +30,14 @@ export interface MeasurableKeys {
  */
 export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
   const { groups, rest } = await countKeys(moment, level);
-  const ofRest = await readSizes(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
-  let valuesRead = ofRest.length;
-  let bytesRead = sumOf(ofRest);
+  const restSizes = await readSizes(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
+  let valuesRead = restSizes.length;
+  let bytesRead = sumOf(restSizes);
   /** Returns the mean size of the values read so far. It is the estimate for parts whose values are not read. */
   const mean = (): number => bytesRead / Math.max(1, valuesRead);
   const total = { keys: rest.keys, bytes: Math.round(mean() * rest.keys) };
   const parts: Usage['parts'] = [];
-  let isEstimated = ofRest.length < rest.keys;
+  let isEstimated = restSizes.length < rest.keys;
   for (const [index, group] of groups.entries()) {
     const { count } = group.sample;
     const valuesLeft = VALUES_READ_MAX - valuesRead;
@@ -47,10 +47,10 @@ export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit
       moment,
       chosen.map(({ key }) => key),
     );
-    const read = sumOf(sizes);
+    const groupBytesRead = sumOf(sizes);
     valuesRead += sizes.length;
-    bytesRead += read;
-    const bytes = Math.round((sizes.length === 0 ? mean() : read / sizes.length) * count);
+    bytesRead += groupBytesRead;
+    const bytes = Math.round((sizes.length === 0 ? mean() : groupBytesRead / sizes.length) * count);
     isEstimated ||= chosen.length < count;
     total.keys += count;
     total.bytes += bytes;
@@ -58,9 +58,9 @@ export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit
       parts.push(...chosen.map(({ part }, at) => ({ ...part.describe(), keys: 1, bytes: sizes[at]! })));
     } else parts.push({ ...group.part.describe(), keys: count, bytes });
   }
-  const all = groups.reduce((sum, { part, sample }) => sum + (part.isKey ? sample.count : 1), rest.folders);
+  const partCount = groups.reduce((sum, { part, sample }) => sum + (part.isKey ? sample.count : 1), rest.folders);
   const shown = parts.toSorted((left, right) => right.bytes - left.bytes).slice(0, limit);
-  return { path: level.path, total, parts: shown, more: all - shown.length, isEstimated };
+  return { path: level.path, total, parts: shown, more: partCount - shown.length, isEstimated };
 }
 
 interface Group {

@@ -11,9 +11,8 @@ type Action = z.output<typeof userActionSchema>;
 type Auth = Etcd3['auth'];
 
 const NEEDS = 'the root role';
-const NO_END = Buffer.alloc(1);
+const ZERO_BYTE = Buffer.alloc(1);
 
-/** Users, roles and permissions of a running cluster. */
 export class UserAdmin {
   readonly #etcd: LiveEtcd;
 
@@ -87,18 +86,18 @@ async function applyTo(auth: Auth, action: Action, options: CallOptions): Promis
   }
 }
 
-/** Converts a permission to etcd's key range. An open range ends with one zero byte, and a single key has an empty `range_end`. */
+/** Converts a permission to etcd's key range. A zero byte marks an open start or end, and a single key has an empty `range_end`. */
 function rangeOf({ key, kind, end }: Pick<LivePermission, 'key' | 'kind' | 'end'>): { key: Buffer; range_end: Buffer } {
   const bytes = keyBytes(key);
-  const from = bytes.length === 0 ? NO_END : bytes;
+  const from = bytes.length === 0 ? ZERO_BYTE : bytes;
   if (kind === 'key') return { key: from, range_end: Buffer.alloc(0) };
-  if (kind === 'range') return { key: from, range_end: end === '' ? NO_END : keyBytes(end) };
-  return { key: from, range_end: Buffer.from(prefixRange(bytes).to ?? NO_END) };
+  if (kind === 'range') return { key: from, range_end: end === '' ? ZERO_BYTE : keyBytes(end) };
+  return { key: from, range_end: Buffer.from(prefixRange(bytes).to ?? ZERO_BYTE) };
 }
 
 function permissionOf({ permType: access, key, range_end: end }: IPermission): LivePermission {
   if (end.length === 0) return { access, key: keyText(key), kind: 'key', end: '' };
-  if (key.equals(NO_END) && end.equals(NO_END)) return { access, key: '', kind: 'prefix', end: '' };
-  if (end.equals(prefixRange(key).to ?? NO_END)) return { access, key: keyText(key), kind: 'prefix', end: '' };
-  return { access, key: keyText(key), kind: 'range', end: end.equals(NO_END) ? '' : keyText(end) };
+  if (key.equals(ZERO_BYTE) && end.equals(ZERO_BYTE)) return { access, key: '', kind: 'prefix', end: '' };
+  if (end.equals(prefixRange(key).to ?? ZERO_BYTE)) return { access, key: keyText(key), kind: 'prefix', end: '' };
+  return { access, key: keyText(key), kind: 'range', end: end.equals(ZERO_BYTE) ? '' : keyText(end) };
 }

@@ -7,7 +7,7 @@ import type { ChangesEvent, WatchStart } from './live.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 /** Maximum number of changes to queue for a slow reader. Further changes are counted, but dropped. */
-const WAITING_MAX = 2_000;
+const QUEUED_MAX = 2_000;
 const TEXT_MAX = 300;
 
 type Change = LiveChanges['changes'][number];
@@ -106,7 +106,7 @@ class ChangeQueue {
     // pending.
     this.#revision = Number(last.kv.mod_revision);
     for (const event of events) {
-      if (this.#changes.length < WAITING_MAX) this.#changes.push(changeOf(event));
+      if (this.#changes.length < QUEUED_MAX) this.#changes.push(changeOf(event));
       else this.#lost++;
     }
     this.#wake.abort();

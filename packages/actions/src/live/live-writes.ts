@@ -61,10 +61,10 @@ export class LiveWrites {
       { writes: true, needs: 'write access to these keys' },
     );
     if (!answer.succeeded) {
-      const found = answer.responses.map(({ response_range: range }) => Number(range.kvs[0]?.mod_revision ?? 0));
+      const modRevisions = answer.responses.map(({ response_range: range }) => Number(range.kvs[0]?.mod_revision ?? 0));
       return {
         outcome: 'changed',
-        keys: changes.filter(({ expect }, index) => found[index] !== expect).map(({ key }) => key),
+        keys: changes.filter(({ expect }, index) => modRevisions[index] !== expect).map(({ key }) => key),
       };
     }
     const revision = Number(answer.header.revision);

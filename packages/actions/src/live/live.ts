@@ -8,7 +8,6 @@ import type { Restorers } from '../reads/restorers.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
-/** The public members of a class. */
 type PublicOf<Class> = Pick<Class, keyof Class>;
 
 export interface WatchStart {

@@ -4,9 +4,8 @@ import type { LiveEtcd } from './live-etcd.ts';
 import { liveTree } from './live-tree.ts';
 
 const SLASH = 0x2f;
-/** How long the answer for one prefix is cached. */
-const KNOWN_MS = 60_000;
-const KNOWN_MAX = 1_000;
+const CACHE_MS = 60_000;
+const CACHED_MAX = 1_000;
 /** The maximum number of path segments in an API server's `--etcd-prefix`. Prefixes are seldom deeper than `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
 /** Maximum number of folders to search below a prefix. */
@@ -19,7 +18,7 @@ const SEARCH_MS_MAX = 1_000;
  */
 export class OtherRegistries {
   readonly #etcd: Pick<LiveEtcd, 'read' | 'moment'>;
-  readonly #known = new Map<string, { atMs: number; isRegistry: Promise<boolean> }>();
+  readonly #cache = new Map<string, { atMs: number; isRegistry: Promise<boolean> }>();
 
   constructor(etcd: Pick<LiveEtcd, 'read' | 'moment'>) {
     this.#etcd = etcd;
@@ -29,7 +28,7 @@ export class OtherRegistries {
   async above(key: string): Promise<string | undefined> {
     if (!key.startsWith('/')) return undefined;
     const names = key.split('/', DEPTH_MAX + 2).slice(0, -1);
-    return await this.#first(names.map((_name, index) => names.slice(0, index + 1).join('/')));
+    return await this.#firstRegistry(names.map((_name, index) => names.slice(0, index + 1).join('/')));
   }
 
   /** Searches the first few sub-prefixes of `prefix` for the data of an API server, and returns that server's prefix. */
@@ -40,22 +39,22 @@ export class OtherRegistries {
     const folders = items.flatMap(({ node }) =>
       node === undefined ? [] : [Buffer.from(node, 'base64url').toString('latin1').slice(0, -1)],
     );
-    return await this.#first(folders.filter((folder) => folder.startsWith('/')));
+    return await this.#firstRegistry(folders.filter((folder) => folder.startsWith('/')));
   }
 
-  async #first(folders: readonly string[]): Promise<string | undefined> {
+  async #firstRegistry(folders: readonly string[]): Promise<string | undefined> {
     const found = await Promise.all(folders.map(async (folder) => await this.#isRegistry(folder)));
     return folders.find((_folder, index) => found[index]);
   }
 
   async #isRegistry(folder: string): Promise<boolean> {
     const nowMs = monotonicMs();
-    const known = this.#known.get(folder);
-    if (known !== undefined && nowMs - known.atMs < KNOWN_MS) return await known.isRegistry;
-    if (this.#known.size >= KNOWN_MAX) this.#known.clear();
+    const known = this.#cache.get(folder);
+    if (known !== undefined && nowMs - known.atMs < CACHE_MS) return await known.isRegistry;
+    if (this.#cache.size >= CACHED_MAX) this.#cache.clear();
     const isRegistry = this.#hasNamespace(folder);
-    this.#known.set(folder, { atMs: nowMs, isRegistry });
-    isRegistry.catch(() => this.#known.delete(folder));
+    this.#cache.set(folder, { atMs: nowMs, isRegistry });
+    isRegistry.catch(() => this.#cache.delete(folder));
     return await isRegistry;
   }
 

@@ -36,6 +36,7 @@ const NAME_MS_MAX = 30_000;
 export async function planMemberChange(given: MemberChangeRequest, context: MemberContext): Promise<MemberChangePlan> {
   const request = memberChangeRequestSchema.parse(given);
   const { change } = request;
+  // The result is discarded: this call rejects an invalid name or peer URL before etcd is contacted.
   if (change.kind === 'add') newMember(change.name, change.peerUrls);
   using session = new ClusterSession(context);
   let cluster = await session.assess();

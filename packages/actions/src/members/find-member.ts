@@ -53,12 +53,12 @@ export function unknownMember(members: readonly MemberInfo[], word: string, hint
   const names = members.map(memberName);
   // Do not suggest a name that differs from the given name only in digits. Otherwise, a user who runs `remove etcd02` twice would be
   // advised to remove etcd01.
-  const letters = (name: string): string => name.replaceAll(/\d+/g, '0');
+  const withoutNumbers = (name: string): string => name.replaceAll(/\d+/g, '0');
   const nearest = nearestName(
     word,
-    names.filter((name) => letters(name) !== letters(word)),
+    names.filter((name) => withoutNumbers(name) !== withoutNumbers(word)),
   );
-  const first = (say: Surface): LocalizedText =>
+  const mainAdvice = (say: Surface): LocalizedText =>
     nearest === undefined
       ? {
           en: `Specify a member by its name, id or peer URL, as shown by ${say.command('members')}.`,
@@ -70,6 +70,6 @@ export function unknownMember(members: readonly MemberInfo[], word: string, hint
       en: `There is no member ${word}; the members are ${names.join(', ')}`,
       zh: `没有成员 ${word}；现有成员：${names.join('、')}`,
     },
-    remedy: (say) => ({ en: `${first(say).en} ${hint.en}`.trimEnd(), zh: `${first(say).zh}${hint.zh}` }),
+    remedy: (say) => ({ en: `${mainAdvice(say).en} ${hint.en}`.trimEnd(), zh: `${mainAdvice(say).zh}${hint.zh}` }),
   });
 }

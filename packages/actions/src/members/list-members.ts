@@ -52,11 +52,11 @@ export async function listMembers(
   options: ReaderOptions & ObserveOptions,
 ): Promise<ListedCluster[]> {
   const listed: ListedCluster[] = [];
-  const open = clusters.entries();
-  const reader = async (): Promise<void> => {
-    for (const [index, cluster] of open) listed[index] = await listCluster(cluster, options);
+  const sharedQueue = clusters.entries();
+  const worker = async (): Promise<void> => {
+    for (const [index, cluster] of sharedQueue) listed[index] = await listCluster(cluster, options);
   };
-  await Promise.all(Array.from({ length: CLUSTERS_MAX }, reader));
+  await Promise.all(Array.from({ length: CLUSTERS_MAX }, worker));
   return listed;
 }
 
@@ -143,8 +143,8 @@ function failureOfCluster(
     const wayOut = wayOutOf(assessment, 'split');
     return named(new AdvisedError('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags));
   }
-  const refused = accessFailureOf(assessment);
-  if (refused !== undefined) return named(refused);
+  const accessFailure = accessFailureOf(assessment);
+  if (accessFailure !== undefined) return named(accessFailure);
   const { quorum, equal, members } = assessment;
   const name = cluster === undefined ? 'The cluster' : `The cluster ${cluster}`;
   if (quorum.value !== 'yes') {

@@ -44,7 +44,6 @@ export interface TakenFull {
 export interface MemberContext {
   access: EtcdAccess;
   signal: AbortSignal;
-  /** Stores a full snapshot. */
   takeFull: (wanted: WantedFull) => Promise<TakenFull>;
   /** Reports progress. The action waits for this callback before it continues. */
   onProgress: (event: MemberEvent) => void | Promise<void>;
@@ -65,12 +64,13 @@ export class ClusterSession implements Disposable {
    */
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
-    const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
+    const responding =
+      known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
     // Drop the endpoints that belong to another cluster. Otherwise their responses would be mistaken for a split brain.
     const foreign = known?.facts.endpoints.filter(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER') ?? [];
     const given = access.endpoints.filter((url) => !foreign.some(({ endpoint }) => endpoint === url));
     this.context = context;
-    this.reader = new MemberReader({ ...access, endpoints: [...given, ...found] }, { quotas: new QuotaCache() });
+    this.reader = new MemberReader({ ...access, endpoints: [...given, ...responding] }, { quotas: new QuotaCache() });
   }
 
   [Symbol.dispose](): void {

@@ -36,7 +36,6 @@ export const memberChangeRequestSchema = z.object({
   ...joinShape,
 });
 export type MemberChangeRequest = z.input<typeof memberChangeRequestSchema>;
-/** A request with its defaults filled in. */
 export type SettledChangeRequest = z.output<typeof memberChangeRequestSchema>;
 export type Change = SettledChangeRequest['change'];
 export type JoinOptions = Pick<SettledChangeRequest, keyof typeof joinShape>;

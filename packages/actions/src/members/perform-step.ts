@@ -38,9 +38,9 @@ export async function performStep(
   timeoutMs: number,
 ): Promise<Assessment> {
   const { signal, onProgress } = session.context;
-  const client = session.reader.clientOf(actorOf(step, cluster));
+  const client = session.reader.clientOf(chooseRecipient(step, cluster));
   const startedMs = performance.now();
-  for (let reported = ''; ; await pause(PAUSE_MS, signal)) {
+  for (let reportedMessage = ''; ; await pause(PAUSE_MS, signal)) {
     try {
       await perform(step, client, signal);
       break;
@@ -55,16 +55,16 @@ export async function performStep(
         : undefined;
       if (learner !== undefined) throw learnerLimitError(learner, cluster);
       const isUnhealthy = UNHEALTHY.test(error.message);
-      const patienceMs = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;
-      if (performance.now() - startedMs >= patienceMs) {
+      const retryMsMax = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;
+      if (performance.now() - startedMs >= retryMsMax) {
         const lost = isUnhealthy && step.kind === 'add-learner' ? disconnectedVoters(await session.assess()) : [];
         throw lost.length > 0 ? notAddable(lost, error) : error;
       }
       const zh = isUnhealthy
         ? 'etcd 暂不接受变更：健康且连接稳定的成员不足'
         : 'learner 尚未追上 leader，etcd 暂不允许提升';
-      if (error.message !== reported) await session.tell('waiting', { en: error.message, zh });
-      reported = error.message;
+      if (error.message !== reportedMessage) await session.tell('waiting', { en: error.message, zh });
+      reportedMessage = error.message;
     }
   }
   const after = await pollCluster(EFFECT_MS_MAX, signal, async () => {
@@ -117,14 +117,14 @@ export function memberAt({ members }: Assessment, peerUrls: readonly string[]): 
 }
 
 /** Chooses the member to send the request to: the leader or another healthy voter, but preferably not the member that is changed. */
-function actorOf(step: ChangeStep, { members }: Assessment): AssessedMember {
+function chooseRecipient(step: ChangeStep, { members }: Assessment): AssessedMember {
   if (step.kind === 'move-leader') return step.from;
   const subject = 'member' in step ? step.member.id : undefined;
-  const able = members.filter((member) => member.id !== subject && !member.isLearner && isHealthy(member));
+  const healthyVoters = members.filter((member) => member.id !== subject && !member.isLearner && isHealthy(member));
   // If no other member responds, the request goes to the member that is being changed.
   return (
-    able.find(({ status }) => status?.isLeader === true) ??
-    able[0] ??
+    healthyVoters.find(({ status }) => status?.isLeader === true) ??
+    healthyVoters[0] ??
     members.find(({ status }) => status !== undefined) ??
     members[0]!
   );

@@ -48,8 +48,8 @@ export function hasFix({ members }: Assessment, fix: Fix): boolean {
   return members.every(({ status }) => {
     if (status === undefined) return true;
     const [, minor = 0, patch = 0] = status.version.split(/[.-]/, 3).map(Number);
-    const first = fix[minor];
-    return first === undefined ? Object.keys(fix).every((line) => Number(line) < minor) : patch >= first;
+    const fixedPatch = fix[minor];
+    return fixedPatch === undefined ? Object.keys(fix).every((line) => Number(line) < minor) : patch >= fixedPatch;
   });
 }
 
@@ -366,13 +366,13 @@ function weigh(cluster: Assessment, change: { voters: number; healthy: number },
     zh: spare < 0 ? '不足法定人数' : spare === 0 ? '达到法定人数，但没有余量' : `还可容忍 ${spare} 个成员故障`,
   };
   const isKnown = !members.some((member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member));
-  const said = {
+  const description = {
     en: `${votes.voters} voting members, ${before} ${isKnown ? '' : 'known to be '}healthy: ${what.en} leaves ${healthy} of ${voters}, ${result.en}`,
     zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后，${voters} 个投票成员中有 ${healthy} 个健康，${result.zh}`,
   };
-  if (spare >= 0) return said;
+  if (spare >= 0) return description;
   throw refused(
-    said,
+    description,
     wayOutOf(cluster, 'access', 'member-lost', 'member-cut-off', 'member-behind', 'member-unreachable'),
   );
 }

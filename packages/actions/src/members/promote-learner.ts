@@ -42,24 +42,24 @@ export async function promoteLearner(
   options: PromoteOptions,
 ): Promise<Assessment> {
   const { signal } = session.context;
-  const find = ({ members }: Assessment): AssessedMember => requireMember(members, id.toString(16));
+  const findLearner = ({ members }: Assessment): AssessedMember => requireMember(members, id.toString(16));
   const isCompared = options.hash !== 'never';
   let cluster = await session.assess();
-  if (find(cluster).isLearner) {
-    if (isCompared) cluster = await compareLearner(find, session, options);
-    await performStep({ kind: 'promote', member: find(cluster) }, cluster, session, options.timeoutMs);
+  if (findLearner(cluster).isLearner) {
+    if (isCompared) cluster = await compareLearner(findLearner, session, options);
+    await performStep({ kind: 'promote', member: findLearner(cluster) }, cluster, session, options.timeoutMs);
   }
-  let isSound = find(cluster).sound.value === 'yes';
+  let isSound = findLearner(cluster).sound.value === 'yes';
   await pollCluster(EFFECT_MS_MAX, signal, async () => {
     cluster = await session.assess();
     // Do not wait for a member whose client URL cannot be reached from here, because it would never respond.
-    return find(cluster).state === 'healthy' || find(cluster).endpoint === undefined ? true : undefined;
+    return findLearner(cluster).state === 'healthy' || findLearner(cluster).endpoint === undefined ? true : undefined;
   });
   if (isCompared && !isSound) cluster = await session.assess('always');
-  const member = find(cluster);
+  const member = findLearner(cluster);
   const { word, sound, state } = member;
   if (sound.value === 'no' || (!isSound && cluster.equal.value === 'no' && cluster.majority.length === 0)) {
-    throw differs(member);
+    throw differsError(member);
   }
   if (state === 'lost' || state === 'cut-off') {
     const message = {
@@ -83,46 +83,46 @@ export async function promoteLearner(
 
 /** Waits until the learner reaches the revision at which the other members are hashed. Returns the assessment with the comparison. */
 async function compareLearner(
-  find: (cluster: Assessment) => AssessedMember,
+  findLearner: (cluster: Assessment) => AssessedMember,
   session: ClusterSession,
   { timeoutMs, isSourceSound = false }: PromoteOptions,
 ): Promise<Assessment> {
   const deadline = performance.now() + timeoutMs;
-  for (let count = 0, isTold = false; ; isTold = true) {
+  for (let inconclusiveCount = 0, isWaitReported = false; ; isWaitReported = true) {
     const startedMs = performance.now();
-    const isCopying = ['behind', 'cut-off'].includes(find(await session.assess()).state);
+    const isCopying = ['behind', 'cut-off'].includes(findLearner(await session.assess()).state);
     const cluster = await session.assess(isCopying ? 'never' : 'always');
     requireChangeable(cluster);
-    const learner = find(cluster);
+    const learner = findLearner(cluster);
     const { word, sound, hash, hashFailure, lag, state } = learner;
     if (sound.value === 'yes') return cluster;
-    if (sound.value === 'no') throw differs(learner);
+    if (sound.value === 'no') throw differsError(learner);
     if (state === 'lost') {
       throw refused({ en: `${word} is lost`, zh: `${word} 已丢失` }, wayOutOf(cluster, 'member-lost'));
     }
     const denied = cluster.members.map((member) => member.hashFailure).find(isAccessFailure);
     if (denied !== undefined) throw denied;
     const voters = cluster.members.filter(({ isLearner }) => !isLearner);
-    if (!isCopying && !voters.some((voter) => voter.sound.value === 'yes') && ++count >= COMPARISONS_MAX) {
+    if (!isCopying && !voters.some((voter) => voter.sound.value === 'yes') && ++inconclusiveCount >= COMPARISONS_MAX) {
       throw uncompared(learner, cluster);
     }
     if (!isCopying && hash === undefined && (hashFailure === undefined || hashFailure.code === 'ETCD_UNREACHABLE')) {
       // The learner's hash cannot be read, because its peer URL is unreachable from here. The learner copied its data from a leader, so
       // that data is correct if all voters agree. The learner is compared after its promotion instead.
       if (isSourceSound || cluster.equal.value === 'yes') return cluster;
-      if (cluster.equal.value === 'no' || ++count >= COMPARISONS_MAX) throw uncompared(learner, cluster);
+      if (cluster.equal.value === 'no' || ++inconclusiveCount >= COMPARISONS_MAX) throw uncompared(learner, cluster);
     }
-    if ((lag === 0 && ++count >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
+    if ((lag === 0 && ++inconclusiveCount >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
       throw uncompared(learner, cluster);
     }
-    if (!isTold) {
+    if (!isWaitReported) {
       await session.tell('waiting', { en: `${word} is copying the data from the leader`, zh: `${word} 正在同步数据` });
     }
     await pause(Math.max(500, isCopying ? 0 : REST_FACTOR * (performance.now() - startedMs)), session.context.signal);
   }
 }
 
-function differs({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
+function differsError({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
   return new AdvisedError('PROOF_FAILED', {
     message: {
       en: `${word} holds different data than the other members${isLearner ? ', and is not promoted' : ''}: ${sound.reason.en}`,
@@ -180,8 +180,8 @@ async function shrinkJoined(member: AssessedMember, { members }: Assessment, ses
       { signal, timeoutMs: DEFRAG_TIMEOUT_MS },
     );
     // The member may have raised a NOSPACE alarm while it was still copying the data.
-    const own = (await session.assess()).facts.alarms.filter(({ memberId }) => memberId === id);
-    await disarm(client, 'NOSPACE', own, { signal });
+    const ownAlarms = (await session.assess()).facts.alarms.filter(({ memberId }) => memberId === id);
+    await disarm(client, 'NOSPACE', ownAlarms, { signal });
   }
   const { room } = await session.assess();
   if (room.value !== 'no') return;

@@ -22,16 +22,16 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
     return void (await target.load());
   }
   const deadline = monotonicMs() + waitMs;
-  let moved = { revision: target.checkpointRevision, atMs: monotonicMs(), isJudged: false };
+  let lastAdvance = { revision: target.checkpointRevision, atMs: monotonicMs(), isJudged: false };
   while (target.requests.promotedMs === undefined) {
     const nowMs = monotonicMs();
-    if (target.checkpointRevision !== moved.revision) {
-      moved = { revision: target.checkpointRevision, atMs: nowMs, isJudged: false };
+    if (target.checkpointRevision !== lastAdvance.revision) {
+      lastAdvance = { revision: target.checkpointRevision, atMs: nowMs, isJudged: false };
     }
     const isOverdue = nowMs >= deadline;
-    if (nowMs - moved.atMs >= UNATTENDED_MS && (!moved.isJudged || isOverdue)) {
-      moved.isJudged = true;
-      if (await promoteInPlace(context, { isOverdue })) return;
+    if (nowMs - lastAdvance.atMs >= UNATTENDED_MS && (!lastAdvance.isJudged || isOverdue)) {
+      lastAdvance.isJudged = true;
+      if (await promoteWithoutMirror(context, { isOverdue })) return;
     }
     if (isOverdue) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
@@ -50,22 +50,23 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
  * is done only after --wait has expired: the target must still be compared with the source (`mustCompare`), or the next revision is only
  * partly written (`part`).
  */
-async function promoteInPlace(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
+async function promoteWithoutMirror(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;
   const { checkpoint, requests } = target;
   if (checkpoint === undefined || checkpoint.copying === true) return false;
   const head = requests.promoteAt === 'latest' ? await source.liveHead(checkpoint) : undefined;
-  const end = head === undefined ? requests : { ...requests, promoteAt: head.revision, promoteTimeline: head.timeline };
-  const isWhole = checkpoint.mustCompare !== true && checkpoint.part === undefined;
-  if (!hasReachedEnd(end, checkpoint) || !(isWhole || isOverdue)) {
+  const goal =
+    head === undefined ? requests : { ...requests, promoteAt: head.revision, promoteTimeline: head.timeline };
+  const isConsistent = checkpoint.mustCompare !== true && checkpoint.part === undefined;
+  if (!hasReachedEnd(goal, checkpoint) || !(isConsistent || isOverdue)) {
     if (!isOverdue) onProgress?.(waiting(checkpoint.revision));
     return false;
   }
   const promoted = { ...requests, promotedMs: systemClock.now() };
   if ((await target.writeRequests(promoted, { isAtCheckpoint: true })) !== 'done') return false;
   onProgress?.({
-    en: `no mirror process responded, so mirroring ends and the target cluster is promoted as it is: keys whose lease has expired are missing${isWhole ? '' : ', and other keys may differ from the source'}`,
-    zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isWhole ? '' : '，其他 key 也可能与源不一致'}`,
+    en: `no mirror process responded, so mirroring ends and the target cluster is promoted as it is: keys whose lease has expired are missing${isConsistent ? '' : ', and other keys may differ from the source'}`,
+    zh: `没有镜像进程响应，目标已按现状提升：租约已过期的 key 不在其中${isConsistent ? '' : '，其他 key 也可能与源不一致'}`,
   });
   return true;
 }

@@ -39,8 +39,8 @@ export async function compareMirror(context: MirrorContext): Promise<MirrorCompa
   // Lease ids differ between the clusters, so the mirror records which target lease stands for each source lease.
   const stored = await readLeaseRecords(keys, name, targetRevision);
   const records = new Map(stored.map((lease) => [lease.source, lease.id]));
-  const isSameLease = (lease: bigint, there: bigint): boolean =>
-    there === (lease === 0n || mode === 'none' ? 0n : records.get(lease));
+  const isSameLease = (lease: bigint, targetLease: bigint): boolean =>
+    targetLease === (lease === 0n || mode === 'none' ? 0n : records.get(lease));
   const comparison: MirrorComparison = { revision, compared: 0, differences: [] };
   const onKey = (): void => void comparison.compared++;
   const mapping = new KeyMapping(prefix, toPrefix);

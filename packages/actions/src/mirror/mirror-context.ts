@@ -65,7 +65,6 @@ export interface MirrorContext {
   onProgress?: ((note: LocalizedText) => void) | undefined;
 }
 
-/** A mirror together with its checkpoint and the operator's requests. */
 export interface LoadedMirror extends MirrorContext {
   target: MirrorTarget;
   /** The mirror's state was read at this revision of the target. */
@@ -84,7 +83,6 @@ export async function listMirrors(keys: EtcdKeys): Promise<string[]> {
   return names;
 }
 
-/** Reads a mirror's checkpoint and requests from the target cluster. */
 export async function loadMirror(context: MirrorContext): Promise<LoadedMirror> {
   const { keys, name, signal } = context;
   const target = new MirrorTarget(keys, { name, signal, deadlineMs: TARGET_DEADLINE_MS });

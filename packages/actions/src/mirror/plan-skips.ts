@@ -67,13 +67,13 @@ export async function planSkips(
  * Builds the request to skip one revision. It first checks that the mirror has yet to replay that revision.
  * @throws EtcdOpsError USAGE
  */
-export function skipOfRevision({ revision, timeline: named }: NamedRevision, range: ReplayRange): Skip {
+export function skipOfRevision({ revision, timeline: namedTimeline }: NamedRevision, range: ReplayRange): Skip {
   const { checkpoint, timelines } = range;
   const own = checkpoint.source.timeline;
   const newest = newestTimeline(range);
   const stored = timelines?.find(({ timeline }) => timeline === newest);
   const isOnNewest = newest === own || stored === undefined || hasBegun(stored, revision - 1);
-  const skip = { revision, timeline: named ?? (isOnNewest ? newest : own) };
+  const skip = { revision, timeline: namedTimeline ?? (isOnNewest ? newest : own) };
   requireAhead(skip, checkpoint);
   if (skip.timeline > newest) throw noTimeline(skip.timeline, newest);
   if (skip.timeline < newest) throw forked(own, newest);

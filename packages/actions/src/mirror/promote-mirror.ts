@@ -106,26 +106,26 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
     });
   }
   const backups = requireBackups(mirror);
-  let end: string | undefined;
+  let backupsEnd: string | undefined;
   const probe = async (): Promise<ResolvedMoment | undefined> => {
     const resolved = await backups.resolve({ kind: 'time', timeMs });
     if (!(await mayLackChanges(resolved, mirror))) return resolved;
-    if (end === undefined) {
+    if (backupsEnd === undefined) {
       onProgress?.({
         en: 'the backups end before the requested time; waiting for newer backups',
         zh: '备份尚未到达该时间，正在等待',
       });
     }
-    end = `${resolved.plan.revision}@${resolved.plan.timeline}`;
+    backupsEnd = `${resolved.plan.revision}@${resolved.plan.timeline}`;
     return undefined;
   };
   const reached = await pollUntil(probe, { everyMs: STORED_POLL_MS, timeoutMs: waitMs, signal });
   if (reached !== undefined) return reached;
   const time = new Date(timeMs).toISOString();
   throw new EtcdOpsError('TIME_NOT_RESTORABLE', {
-    message: `The mirror is not promoted: the backups end at revision ${end}, and changes from before ${time} may be missing`,
-    facts: { ofMirror: 'time-not-stored', end, time },
-    remedy: `Fix the problems that \`etcd-ops status\` reports, and repeat this command. To promote without those changes, run \`etcd-ops mirror promote ${end}\`.`,
+    message: `The mirror is not promoted: the backups end at revision ${backupsEnd}, and changes from before ${time} may be missing`,
+    facts: { ofMirror: 'time-not-stored', end: backupsEnd, time },
+    remedy: `Fix the problems that \`etcd-ops status\` reports, and repeat this command. To promote without those changes, run \`etcd-ops mirror promote ${backupsEnd}\`.`,
   });
 }
 

@@ -32,13 +32,13 @@ function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | und
 
 /** Warns if the revision to skip is already partly written. A revision that is too large for one transaction is written in parts. */
 function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): LocalizedText | undefined {
-  const begun = revision + 1;
-  const isOther =
-    'revision' in skip && (skip.revision !== begun || (skip.timeline ?? source.timeline) !== source.timeline);
-  if (part === undefined || isOther) return undefined;
+  const partialRevision = revision + 1;
+  const skipsOtherRevision =
+    'revision' in skip && (skip.revision !== partialRevision || (skip.timeline ?? source.timeline) !== source.timeline);
+  if (part === undefined || skipsOtherRevision) return undefined;
   return {
-    en: `the target cluster already had a part of revision ${begun}, and only the rest can be skipped; undo the copied part in the source cluster (for deletions, with \`etcd-ops undelete\`), and the mirror will copy the result`,
-    zh: `目标此前已写入 revision ${begun} 的一部分，只能跳过其余部分；已写入的部分请在源上撤销（删除用 \`etcd-ops undelete\`）：镜像随后会跟上`,
+    en: `the target cluster already had a part of revision ${partialRevision}, and only the rest can be skipped; undo the copied part in the source cluster (for deletions, with \`etcd-ops undelete\`), and the mirror will copy the result`,
+    zh: `目标此前已写入 revision ${partialRevision} 的一部分，只能跳过其余部分；已写入的部分请在源上撤销（删除用 \`etcd-ops undelete\`）：镜像随后会跟上`,
   };
 }
 

@@ -43,8 +43,8 @@ export async function momentDoubts(
   if (to.kind === 'revision' || to.kind === 'snapshot') return [];
   const { inventory } = backups;
   const records = given ?? (await readWriterRecords(backups, signal));
-  const isPast = to.kind === 'time' && to.timeMs <= unchangedUntilMs(found, records);
-  const doubts: Warning[] = unstoredWarnings(backups, isPast ? undefined : records, nowMs).filter(({ facts }) =>
+  const isTimeCovered = to.kind === 'time' && to.timeMs <= unchangedUntilMs(found, records);
+  const doubts: Warning[] = unstoredWarnings(backups, isTimeCovered ? undefined : records, nowMs).filter(({ facts }) =>
     dependsOnLater(to, found, facts),
   );
   if (to.kind === 'latest') doubts.push(...formerEndWarnings(inventory, found.timeline, records, nowMs));
@@ -72,12 +72,12 @@ function unchangedUntilMs({ timeline, revision, latestObservedMs = 0 }: State, {
  */
 function deletionWarnings({ retention }: Inventory, found: State, nowMs: number): Warning[] {
   const pins = retention?.pins ?? [];
-  const open = alarmPins(pins, nowMs)
+  const activeAlarmPins = alarmPins(pins, nowMs)
     .filter(({ at }) => (found.latestObservedMs ?? nowMs) - Date.parse(at) < DELETION_ALARM_MS)
     .map(({ pin }) => pins.find(({ record }) => record.id === pin)!.record)
     .filter(({ timeline, revision }) => timeline === found.timeline && revision < found.revision)
     .toSorted((left, right) => left.revision - right.revision);
-  if (open.length === 0) return [];
-  const { createdAt: time, timeline, revision } = open[0]!;
+  if (activeAlarmPins.length === 0) return [];
+  const { createdAt: time, timeline, revision } = activeAlarmPins[0]!;
   return [new Warning('afterDeletion', { time, timeline, revision })];
 }

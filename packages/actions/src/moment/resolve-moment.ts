@@ -62,9 +62,9 @@ export async function resolveMoment(
     return { ...settled, backups, plan: { ...plan, warnings: [...doubts, ...plan.warnings] } };
   } catch (error) {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
-    const end = restorableRanges(inventory).at(-1);
+    const newestRange = restorableRanges(inventory).at(-1);
     // If the requested revision is before the end of the backups, changes that are missing after that end do not explain the error.
-    const isEarlier = to.kind === 'revision' && to.revision <= (end?.to ?? 0);
+    const isEarlier = to.kind === 'revision' && to.revision <= (newestRange?.to ?? 0);
     const records = isEarlier ? undefined : await readRecords();
     throw explainByUnstored(error, warningsAtStage(unstoredWarnings(backups, records, options.nowMs), options.stage));
   }

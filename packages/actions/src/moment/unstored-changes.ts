@@ -12,7 +12,7 @@ import type { WantedMoment } from '../restore/restore-request.ts';
 import { compareWithEnd, findResponses, newestAbove, type WriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 
-type Lack = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
+type MissingChangesWarning = Warning<'changesNotStored' | 'writerUnreachable' | 'writerSilent' | 'writerWithoutEtcd'>;
 
 /**
  * Warns about recent changes that are known or likely to be missing from the backups. The evidence is the writer records, and the
@@ -23,34 +23,35 @@ export function unstoredWarnings(
   { inventory, unstored }: Pick<ListedBackups, 'inventory' | 'unstored'>,
   records: WriterRecords = { writers: [], standbys: [] },
   nowMs = Date.now(),
-): Lack[] {
+): MissingChangesWarning[] {
   const range = restorableRanges(inventory).at(-1);
   if (range === undefined) return [];
   const { timeline, to: revision } = range;
-  const { reached: recorded, hosts, last } = compareWithEnd(records, range, nowMs);
+  const { reached: reachedPerRecords, hosts, last: lastWriter } = compareWithEnd(records, range, nowMs);
   const end = { ...describeEnd(range), hosts };
-  const isOutdated = unstored?.leftAt !== undefined && last !== undefined && last.seen.at > unstored.leftAt;
-  const flush = isOutdated ? undefined : unstored;
-  const { reached: reported, unreachable, captured, isPaused = false, reason = '' } = flush ?? {};
+  const isFlushOutdated =
+    unstored?.leftAt !== undefined && lastWriter !== undefined && lastWriter.seen.at > unstored.leftAt;
+  const flush = isFlushOutdated ? undefined : unstored;
+  const { reached: reachedPerFlush, unreachable, captured, isPaused = false, reason = '' } = flush ?? {};
   const isCapturedAhead = captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0;
   // If a later revision was captured, use it instead of the revision that etcd last reported, because the capture is more recent.
   const knownTo = !isCapturedAhead ? revision : captured.timeline === timeline ? captured.revision - 1 : Infinity;
-  const isBehind = newestAbove(knownTo, [reported, recorded]) !== undefined;
+  const isBehind = newestAbove(knownTo, [reachedPerFlush, reachedPerRecords]) !== undefined;
   const reached = isBehind ? findSeenAfterEnd({ inventory, unstored: flush }, range, records) : undefined;
-  const hasFailed = flush !== undefined && unreachable === undefined && captured === undefined;
-  const lacks: Lack[] = [];
-  if (reached !== undefined || isCapturedAhead || isPaused || hasFailed) {
+  const hasFlushFailed = flush !== undefined && unreachable === undefined && captured === undefined;
+  const lacks: MissingChangesWarning[] = [];
+  if (reached !== undefined || isCapturedAhead || isPaused || hasFlushFailed) {
     const known = { ...(captured && { captured }), ...(reached && { reached }), ...(isPaused && { isPaused }) };
     lacks.push(new Warning('changesNotStored', { ...end, ...known, reason: unreachable === undefined ? reason : '' }));
   }
   if (unreachable !== undefined) {
-    const heard = last && { heard: last.heard };
+    const heard = lastWriter && { heard: lastWriter.heard };
     lacks.push(
       new Warning('writerUnreachable', { ...end, ...heard, cluster: inventory.cluster, place: unreachable, reason }),
     );
   }
-  if (lacks.length > 0 || last === undefined) return lacks;
-  const { state, heard, seen } = last;
+  if (lacks.length > 0 || lastWriter === undefined) return lacks;
+  const { state, heard, seen } = lastWriter;
   if (state === 'silent') return [new Warning('writerSilent', { ...end, heard })];
   if (state === 'restarted') return [new Warning('writerWithoutEtcd', { ...end, heard: { ...heard, at: seen.at } })];
   return [];
@@ -64,7 +65,7 @@ export function formerEndWarnings(
   timeline: number,
   { writers }: WriterRecords,
   nowMs: number,
-): Lack[] {
+): MissingChangesWarning[] {
   const ranges = restorableRanges(inventory);
   const range = ranges.findLast((one) => one.timeline === timeline);
   if (range === undefined || range === ranges.at(-1)) return [];

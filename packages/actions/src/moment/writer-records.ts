@@ -66,20 +66,20 @@ export async function readWriterRecords(
  */
 export function compareWithEnd({ writers, standbys }: WriterRecords, end: RestorableRange, nowMs: number): AfterEnd {
   const ofTimeline = writersOfTimeline(writers, end.timeline);
-  const [last] = ofTimeline;
-  if (last === undefined) return { hosts: [] };
-  const { record, seen, heard } = last;
-  const state = stateOf(last, nowMs);
-  const limitMs = storingMs(record.deltaPeriodMs ?? DELTA_PERIOD_MS);
-  const isDue = state !== 'running' || nowMs - last.heardMs + last.silentMs > limitMs;
-  const ofStandbys = seenAfter(last, standbys).filter(
-    ({ at }) => state !== 'running' || nowMs - Date.parse(at) > limitMs,
+  const [lastWriter] = ofTimeline;
+  if (lastWriter === undefined) return { hosts: [] };
+  const { record, seen, heard } = lastWriter;
+  const state = stateOf(lastWriter, nowMs);
+  const uploadDelayMsMax = storingMs(record.deltaPeriodMs ?? DELTA_PERIOD_MS);
+  const isUploadOverdue = state !== 'running' || nowMs - lastWriter.heardMs + lastWriter.silentMs > uploadDelayMsMax;
+  const ofStandbys = seenByStandbysAfter(lastWriter, standbys).filter(
+    ({ at }) => state !== 'running' || nowMs - Date.parse(at) > uploadDelayMsMax,
   );
-  const reached = newestAbove(end.to, [isDue ? seen : undefined, ...ofStandbys, record.due]);
+  const reached = newestAbove(end.to, [isUploadOverdue ? seen : undefined, ...ofStandbys, record.due]);
   const hosts = ofTimeline
     .filter(
       (one) =>
-        one === last ||
+        one === lastWriter ||
         one.seen.revision > end.to ||
         (stateOf(one, nowMs) === 'silent' && one.heardMs + one.record.ttlMs > (end.toTimeMs ?? 0)),
     )
@@ -90,10 +90,10 @@ export function compareWithEnd({ writers, standbys }: WriterRecords, end: Restor
 
 /** Returns the responses from etcd that `compareWithEnd` considers, whether or not the upload of their revisions is due. */
 export function findResponses({ writers, standbys }: WriterRecords, timeline: number): SeenRevision[] {
-  const [last] = writersOfTimeline(writers, timeline);
-  if (last === undefined) return [];
-  const { due } = last.record;
-  return [last.seen, ...seenAfter(last, standbys), ...(due ? [due] : [])];
+  const [lastWriter] = writersOfTimeline(writers, timeline);
+  if (lastWriter === undefined) return [];
+  const { due } = lastWriter.record;
+  return [lastWriter.seen, ...seenByStandbysAfter(lastWriter, standbys), ...(due ? [due] : [])];
 }
 
 /** Returns the response with the highest revision above `revision`. Of several such responses, it returns the latest. */
@@ -111,10 +111,10 @@ export function newestAbove(
  * response from etcd, and such a renewal does not count.
  */
 export function findLastSeen({ writers, standbys }: WriterRecords, timeline: number): SeenRevision | undefined {
-  const [last] = writersOfTimeline(writers, timeline);
+  const [lastWriter] = writersOfTimeline(writers, timeline);
   // A standby daemon does not know which timeline its revisions belong to, so its record is used only for the newest timeline.
   const isNewest = writers.every(({ record }) => record.timeline <= timeline);
-  return last && (seenAfter(last, isNewest ? standbys : [])[0] ?? last.seen);
+  return lastWriter && (seenByStandbysAfter(lastWriter, isNewest ? standbys : [])[0] ?? lastWriter.seen);
 }
 
 /** Returns the daemons that have written a timeline, sorted so that the daemon with the most recent response from etcd comes first. */
@@ -127,7 +127,7 @@ function writersOfTimeline(writers: readonly WriterEntry[], timeline: number): W
 }
 
 /** Returns the revisions of the same cluster that standbys saw after the active daemon's last response from etcd, newest first. */
-function seenAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[]): SeenRevision[] {
+function seenByStandbysAfter({ record, seenMs }: Writer, standbys: readonly StandbyRecord[]): SeenRevision[] {
   return standbys
     .flatMap((standby) => standby.seen ?? [])
     .filter(({ clusterId, at }) => clusterId === record.clusterId && Date.parse(at) > seenMs)

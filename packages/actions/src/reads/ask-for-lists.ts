@@ -52,7 +52,7 @@ export async function askForHistory(
       } = one;
       const key = keyBytes(one.key);
       const value = decodeValue(one.value) ?? Buffer.alloc(0);
-      const reached = time ?? before;
+      const reachedAt = time ?? before;
       yield {
         revision,
         timeline: one.timeline,
@@ -64,7 +64,7 @@ export async function askForHistory(
           ...(fields && { fields }),
           ...(moreFields !== undefined && { moreFields }),
         },
-        reachedMs: reached === undefined ? undefined : Date.parse(reached),
+        reachedMs: reachedAt === undefined ? undefined : Date.parse(reachedAt),
         put:
           one.change === 'delete'
             ? undefined

@@ -27,7 +27,7 @@ export async function askForMoment(
   const { facts } = (await askForKeys({ ...point, key: keyText(FIRST_KEY) }, { ...context, onHint })).moment;
   const { revision, timeline = 1 } = facts;
   const { destination } = point;
-  const settled = { ...(destination !== undefined && { destination }), revision, timeline };
+  const fixedPoint = { ...(destination !== undefined && { destination }), revision, timeline };
 
   async function* batches<Item extends { key: Uint8Array }>(
     { from = FIRST_KEY, to }: KeyRange,
@@ -36,7 +36,7 @@ export async function askForMoment(
   ): AsyncGenerator<Item, void, undefined> {
     const end = to === undefined ? { fromKey: true } : { end: keyText(to) };
     for (let next = from; ;) {
-      const request = { ...settled, ...end, key: keyText(next), keysOnly, limit: BATCH_KEYS };
+      const request = { ...fixedPoint, ...end, key: keyText(next), keysOnly, limit: BATCH_KEYS };
       const { moment } = await askForKeys(request, { ...context, onHint: undefined });
       const items: Item[] = [];
       for await (const item of read(moment)) items.push(item);

@@ -34,9 +34,9 @@ type Compared = ReadResult & { compared: Comparison };
 export async function readDiff(request: DiffReadRequest, context: ReadContext): Promise<DiffResult> {
   if ('restorers' in context) return await (await import('./ask-for-lists.ts')).askForDiff(request, context);
   const { backups } = context;
-  const served = context.api && new (await import('./served-side.ts')).ServedSide(context.api, request, context);
+  const servedSide = context.api && new (await import('./served-side.ts')).ServedSide(context.api, request, context);
   const openLive: OpenLive = async (openOther) =>
-    await (served === undefined ? context.cluster!.moment() : served.open(await openOther()));
+    await (servedSide === undefined ? context.cluster!.moment() : servedSide.open(await openOther()));
   const { compared, explainMissing } = await ('file' in backups
     ? compareInFile(request, openLive, context)
     : compareInRepository(request, { backups, openLive }, context));
@@ -50,17 +50,16 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
   return {
     before,
     after,
-    changes: served?.known(changes) ?? changes,
+    changes: servedSide?.known(changes) ?? changes,
     explainMissing,
-    assertComplete: served && (() => served.assertComplete()),
+    assertComplete: servedSide && (() => servedSide.assertComplete()),
     readValues: request.values === true ? readValues : undefined,
   };
 }
 
 /**
- * Returns whether a diff compares two complete states, instead of only reading the deltas between them. Deltas show which keys were
- * written, but not whether a key ended up with its old value. Complete states are compared if the request has `values`, or if one side is a
- * named backup or the running cluster.
+ * Returns whether a diff reads the values of the written keys, to leave out those that ended up with their old value. It does so if the
+ * request has `values` or one side is a named backup, but never if one side is the running cluster.
  */
 function comparesValues({ from, to, values }: DiffReadRequest): boolean {
   const kinds = [from.kind, to.kind];
@@ -113,7 +112,7 @@ async function compareInRepository(
   context: LocalReadContext,
 ): Promise<Compared> {
   const { from, to, timeline, allowOlder } = request;
-  const values = comparesValues(request);
+  const needsValues = comparesValues(request);
   const { signal, progress, onWarnings } = context;
   const repository = await backups.repository();
   const { store, inventory, identities } = repository;
@@ -138,7 +137,7 @@ async function compareInRepository(
   };
   const { selection, explainMissing } = await selectInBoth(request, [() => open(after), () => open(before)], context);
   const onBytes = (done: number, total: number): void => progress?.update('deltas', done, total);
-  const states = { store, inventory, identities, signal, selection, values, before, after, open, onBytes };
+  const states = { store, inventory, identities, signal, selection, values: needsValues, before, after, open, onBytes };
   try {
     const compared =
       to.kind === 'latest' && from.kind !== 'live' && timeline === undefined

@@ -16,8 +16,8 @@ export async function readKeys(request: KeysReadRequest, context: ReadContext): 
     const present = await context.cluster!.moment();
     return point.revision === undefined ? present : present.at(point.revision);
   };
-  const { moment: whole, selection, explainMissing } = await selectAtMoment(request, open, context);
-  const moment = selectedMoment(whole, selection);
+  const { moment: unfiltered, selection, explainMissing } = await selectAtMoment(request, open, context);
+  const moment = selectedMoment(unfiltered, selection);
   return { moment, count: () => countKeys(moment), explainMissing };
 }
 

@@ -4,8 +4,8 @@ import type { BackupWord, UsageReadRequest } from './read-requests.ts';
 import type { UsageResult } from './read-results.ts';
 import { selectAtMoment } from './select-for-read.ts';
 
-const DEPTH = 2;
-const LIMIT = 20;
+const DEPTH_DEFAULT = 2;
+const LIMIT_DEFAULT = 20;
 
 /**
  * Measures the space that the selected keys use, by prefix. With `since`, it also measures them at that earlier point in time.
@@ -13,7 +13,7 @@ const LIMIT = 20;
  */
 export async function readUsage(request: UsageReadRequest, context: ReadContext): Promise<UsageResult> {
   if ('restorers' in context) return await (await import('./ask-for-lists.ts')).askForUsage(request, context);
-  const { since, timeline, depth = DEPTH, limit = LIMIT } = request;
+  const { since, timeline, depth = DEPTH_DEFAULT, limit = LIMIT_DEFAULT } = request;
   const { backups } = context;
   const { moment, selection, explainMissing } = await selectAtMoment(request, backups.open, context);
   const earlier =
@@ -34,9 +34,9 @@ async function openEarlier(
 ): Promise<Moment> {
   if (word.kind === 'snapshot') return await backups.open({ snapshot: word.key });
   const { compactRevision, revision: measured, timeline } = moment.facts;
-  const named = word.timeline === undefined ? {} : { timeline: word.timeline };
-  if (word.kind === 'time') return await backups.open({ ...named, time: new Date(word.timeMs).toISOString() });
-  const own = { ...(timeline !== undefined && { timeline }), ...named };
+  const namedTimeline = word.timeline === undefined ? {} : { timeline: word.timeline };
+  if (word.kind === 'time') return await backups.open({ ...namedTimeline, time: new Date(word.timeMs).toISOString() });
+  const own = { ...(timeline !== undefined && { timeline }), ...namedTimeline };
   if (word.kind === 'latest') return await backups.open(own);
   const { revision } = word;
   if (own.timeline === timeline && compactRevision <= revision && revision <= measured) return moment.at(revision);

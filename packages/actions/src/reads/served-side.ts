@@ -51,7 +51,7 @@ export class ServedSide {
     for await (const change of changes) {
       const [served, name] = [this.#served!, change.key.toString('latin1')];
       if (served.shows(name)) yield change;
-      else if (!served.isObject(name) && !isOwnKey(name, served.root) && this.#plainKeys.count++ === 0) {
+      else if (!served.isObject(name) && !isInternalKey(name, served.root) && this.#plainKeys.count++ === 0) {
         this.#plainKeys.first = keyText(change.key);
       }
     }
@@ -114,7 +114,7 @@ export class ServedSide {
 }
 
 /** Returns whether a key is internal to the API servers, such as their heartbeats and address allocations. */
-function isOwnKey(name: string, root: string): boolean {
+function isInternalKey(name: string, root: string): boolean {
   const location = locateObject(name, root);
   return isProtectedKey(name) || name === `${root}/health` || (location !== undefined && isVolatile(location));
 }

@@ -27,13 +27,13 @@ export async function compareWithBackups(
   hashAt: (revision: number) => Promise<HashKVResult>,
   { signal, tempDir }: Omit<BackupsContext, 'openBackups'>,
 ): Promise<Omit<Fact, 'atMs'>> {
-  const end = backups?.kind === 'repository' ? restorableRanges(backups.inventory).at(-1)?.to : undefined;
-  if (backups?.kind !== 'repository' || end === undefined) {
+  const backupsEnd = backups?.kind === 'repository' ? restorableRanges(backups.inventory).at(-1)?.to : undefined;
+  if (backups?.kind !== 'repository' || backupsEnd === undefined) {
     return { value: 'unknown', reason: { en: 'there is no backup', zh: '没有备份' } };
   }
   const { store, inventory, identities } = backups;
   const found = await orError(async () => {
-    const { hash, revision, compactRevision } = await hashAt(end);
+    const { hash, revision, compactRevision } = await hashAt(backupsEnd);
     await using scratch = await makeScratch(tempDir);
     const { proofs } = await verifyRepository({
       store,
@@ -51,8 +51,8 @@ export async function compareWithBackups(
   if (isEtcdOpsError(found) || found === undefined || found.outcome === 'unusable') {
     const why = (isEtcdOpsError(found) ? found.message : found?.reason) ?? 'the backups cannot be read on this machine';
     const reason = {
-      en: `its data cannot be compared with the backups at revision ${end}: ${why}`,
-      zh: `无法在 revision ${end} 与备份比较（${why}）`,
+      en: `its data cannot be compared with the backups at revision ${backupsEnd}: ${why}`,
+      zh: `无法在 revision ${backupsEnd} 与备份比较（${why}）`,
     };
     return { value: 'unknown', reason };
   }
@@ -60,15 +60,15 @@ export async function compareWithBackups(
     ? {
         value: 'yes',
         reason: {
-          en: `its data matches the backups up to revision ${end}`,
-          zh: `截至 revision ${end}，其数据与备份相同`,
+          en: `its data matches the backups up to revision ${backupsEnd}`,
+          zh: `截至 revision ${backupsEnd}，其数据与备份相同`,
         },
       }
     : {
         value: 'no',
         reason: {
-          en: `its data differs from the backups at revision ${end}`,
-          zh: `在 revision ${end}，其数据与备份不同`,
+          en: `its data differs from the backups at revision ${backupsEnd}`,
+          zh: `在 revision ${backupsEnd}，其数据与备份不同`,
         },
       };
 }

@@ -129,7 +129,7 @@ export class DirectoryStates implements AsyncDisposable {
    */
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
     const { value, reason } = await this.#compare(state);
-    const isAlarmed = restsOnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
+    const isAlarmed = usesOwnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
     return value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
   }
 
@@ -143,9 +143,9 @@ export class DirectoryStates implements AsyncDisposable {
    * state unchanged.
    */
   async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
-    if (!restsOnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
-    const { state: proved } = await this.salvage(state, true);
-    return proved !== undefined && (await this.doubtAbout(proved)) === undefined ? proved : state;
+    if (!usesOwnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
+    const { state: rebuilt } = await this.salvage(state, true);
+    return rebuilt !== undefined && (await this.doubtAbout(rebuilt)) === undefined ? rebuilt : state;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -199,15 +199,15 @@ export function isNewerThanBackups(state: DirectoryState, end: BackupsEnd | unde
  * increases with every auth change except `auth enable`.
  */
 export function hasNewerUsers({ info }: Pick<DirectoryState, 'info'>, { users }: BackupsEnd): boolean {
-  const lead = Number(info.authRevision) - Math.max(users.authRevision ?? 1, 1);
-  return lead > 0 || (lead === 0 && info.authEnabled && users.authEnabled !== true);
+  const authRevisionsAhead = Number(info.authRevision) - Math.max(users.authRevision ?? 1, 1);
+  return authRevisionsAhead > 0 || (authRevisionsAhead === 0 && info.authEnabled && users.authEnabled !== true);
 }
 
 function upTo(last: number, inventory: Inventory): Inventory {
   return { ...inventory, timelines: inventory.timelines.filter(({ timeline }) => timeline <= last) };
 }
 
-function restsOnDatabase({ salvage }: DirectoryState): boolean {
+function usesOwnDatabase({ salvage }: DirectoryState): boolean {
   const kind = salvage?.state?.source.kind;
   return kind !== 'log' && kind !== 'backup' && kind !== 'deltas';
 }

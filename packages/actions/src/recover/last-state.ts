@@ -53,15 +53,15 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     const wayOut = wayOutOf(cluster, ...MEMBER_PROBLEMS, 'corrupt-alarm', 'no-space');
     throw new AdvisedError('NOTHING_TO_DO', { message, wayOut });
   }
-  const refused = accessFailureOf(cluster);
-  if (refused !== undefined) throw refused;
+  const accessFailure = accessFailureOf(cluster);
+  if (accessFailure !== undefined) throw accessFailure;
   if (isUndecided || (isCorrupt && majority.length < 2)) {
     const en =
       'the last state of the running members is not backed up, because none of them is known to have intact data';
     return { cluster, backup: { en, zh: '无法确定哪个存活成员的数据完好，因此不备份其最后状态' } };
   }
-  const asked = equal.value === 'no' ? majority : [...members, ...(members.length === 0 ? facts.endpoints : [])];
-  const endpoints = asked.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!]));
+  const candidates = equal.value === 'no' ? majority : [...members, ...(members.length === 0 ? facts.endpoints : [])];
+  const endpoints = candidates.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!]));
   return { cluster, backup: { endpoints, allowStale: true, isWithoutUser } };
 }
 
@@ -114,7 +114,7 @@ async function askOldMembers(
     );
   const cluster = await read(access);
   if (!isEtcdOpsError(cluster, 'ETCD_NO_LOGIN')) return { cluster, isWithoutUser: false };
-  const again = access.tls?.certFile === undefined ? cluster : await read(withoutUser(access));
-  if (again instanceof EtcdOpsError) throw cluster;
-  return { cluster: again, isWithoutUser: true };
+  const retried = access.tls?.certFile === undefined ? cluster : await read(withoutUser(access));
+  if (retried instanceof EtcdOpsError) throw cluster;
+  return { cluster: retried, isWithoutUser: true };
 }

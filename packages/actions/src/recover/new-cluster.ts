@@ -81,7 +81,7 @@ async function probeClientUrls(
 ): Promise<NewClusterState | EtcdOpsError> {
   const facts = await orError(async () => await readMembers(access, { signal, hash: 'never', quotas: false }));
   if (isEtcdOpsError(facts)) {
-    if (facts.code === 'ETCD_WRONG_CLUSTER') throw besideOld(facts);
+    if (facts.code === 'ETCD_WRONG_CLUSTER') throw oldMemberBesideError(facts);
   } else if (facts.clusterId !== clusterId) {
     return 'absent';
   } else if (assessCluster(facts).quorum.value === 'yes') {
@@ -108,7 +108,7 @@ async function probePeerUrls(
   if (running.length === 0) return 'absent';
   const answers = await Promise.all(running.map(async (url) => await readPeerCluster(url, tls)));
   const known = answers.filter((answer) => answer !== undefined);
-  if (known.length === 0) throw ofUnknownCluster(running);
+  if (known.length === 0) throw unknownClusterError(running);
   if (known.some((one) => one.clusterId !== clusterId)) return 'absent';
   return known.some(({ hadQuorum }) => hadQuorum) ? 'over' : 'starting';
 }
@@ -140,20 +140,20 @@ export async function compareNewMembers(
     assessCluster(await readMembers(access, { signal, hash, quotas: false }));
   try {
     let missing: string[] = [];
-    const end = await pollCluster<true | EtcdOpsError>(timeoutMs, signal, async () => {
+    const outcome = await pollCluster<true | EtcdOpsError>(timeoutMs, signal, async () => {
       const cluster = await read('never');
       const { members, facts, quorum } = cluster;
       if (facts.clusterId !== clusterId) return oldMembersRunningError(members);
-      const old = facts.endpoints.find(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER');
-      if (old !== undefined) return old.failure;
+      const oldEndpoint = facts.endpoints.find(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER');
+      if (oldEndpoint !== undefined) return oldEndpoint.failure;
       // A member that has started and is connected to its peers counts as running, even if its client URL is unreachable from this machine.
       missing = members
         .filter((member) => !hasVote(member) || (member.status === undefined && member.clientUrls.length === 0))
         .map(({ word }) => word);
       return accessFailureOf(cluster) ?? (missing.length === 0 && quorum.value === 'yes' ? true : undefined);
     });
-    if (end === undefined) throw notStarted(missing, timeoutMs);
-    if (end !== true) throw end;
+    if (outcome === undefined) throw notStarted(missing, timeoutMs);
+    if (outcome !== true) throw outcome;
     const cluster = await read('always');
     const { value, reason } = cluster.equal;
     if (value !== 'no') return cluster;
@@ -165,7 +165,7 @@ export async function compareNewMembers(
       wayOut: wayOutOf(cluster, 'member-differs', 'members-differ'),
     });
   } catch (error) {
-    throw isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER') ? besideOld(error) : error;
+    throw isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER') ? oldMemberBesideError(error) : error;
   }
 }
 
@@ -183,7 +183,7 @@ function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError
   });
 }
 
-function besideOld(cause: EtcdOpsError): EtcdOpsError {
+function oldMemberBesideError(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
       en: `An old member is running alongside the new cluster: ${cause.message}`,
@@ -196,7 +196,7 @@ function besideOld(cause: EtcdOpsError): EtcdOpsError {
   });
 }
 
-function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
+function unknownClusterError(peerUrls: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
       en: `An etcd is running at ${peerUrls.join(', ')}, but does not respond to clients, so it is unknown whether it belongs to the old or the new cluster`,

@@ -55,11 +55,11 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
       }
       return { notes: [...notes, ...lostBeyond(newest?.revision), ...describeChoice(candidate, newest)] };
     }
-    const proved = await states.withoutDoubtfulDatabase(candidate);
+    const rebuilt = await states.withoutDoubtfulDatabase(candidate);
     const doubt = await states.doubtAbout(candidate);
-    if (proved !== candidate) {
-      notes.push(TEXTS.notUsed(candidate.database, doubt!), ...describeSalvage(proved.dataDir, proved.salvage!));
-      candidates.push(...[proved, ...candidates.splice(tried).slice(1)].sort(newestFirst));
+    if (rebuilt !== candidate) {
+      notes.push(TEXTS.notUsed(candidate.database, doubt!), ...describeSalvage(rebuilt.dataDir, rebuilt.salvage!));
+      candidates.push(...[rebuilt, ...candidates.splice(tried).slice(1)].sort(newestFirst));
       continue;
     }
     if (doubt !== undefined) doubted ??= candidate;
@@ -186,17 +186,17 @@ async function isBackedByMost(
   const [agreeing, differing]: [DirectoryState[], DirectoryState[]] = [[candidate], []];
   // A database that is older than the backups cannot be compared with the backups directly. But if it differs from a candidate that matches
   // the backups, then the candidate is the correct one.
-  const settledTo = newest !== undefined && (await states.isConfirmed(candidate)) ? newest.revision : 0;
+  const confirmedTo = newest !== undefined && (await states.isConfirmed(candidate)) ? newest.revision : 0;
   for (const other of all.filter((one) => one !== candidate)) {
     const isEqual = await areEqual(candidate, other, signal);
     if (isEqual === true) agreeing.push(other);
-    if (isEqual !== false || other.info.revision <= settledTo) continue;
+    if (isEqual !== false || other.info.revision <= confirmedTo) continue;
     if ((await states.doubtAbout(other)) === undefined) differing.push(other);
   }
   const isNamed = (side: readonly DirectoryState[]): number => Number(side.some((one) => named.has(one.dataDir)));
-  const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
-  if (lead === 0) throw undecided(candidate, differing);
-  return lead > 0;
+  const votesAhead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
+  if (votesAhead === 0) throw undecided(candidate, differing);
+  return votesAhead > 0;
 }
 
 /**

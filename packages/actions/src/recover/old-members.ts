@@ -99,14 +99,16 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   const silent = all.filter((member) => having('silent', member.peerUrls).some((url) => !isDeclaredStopped(url)));
   // For the hosts of known members, only the peer URLs are considered.
   const hosts = new Set(peerUrls.map(hostOf));
-  const hidden = having('silent', endpoints).filter((url) => oldMembers.length === 0 && !hosts.has(hostOf(url)));
-  const off = [...new Set([...stopped, ...silent.map(({ name }) => name), ...hidden])];
+  const silentEndpoints = having('silent', endpoints).filter(
+    (url) => oldMembers.length === 0 && !hosts.has(hostOf(url)),
+  );
+  const assumedStopped = [...new Set([...stopped, ...silent.map(({ name }) => name), ...silentEndpoints])];
   const again = (more: readonly string[] = []): string[] => [
     'recover',
     'quorum',
     '--initial-cluster',
     initialClusterOf(members),
-    ...(off.length + more.length === 0 ? [] : ['--stopped', [...off, ...more].join(',')]),
+    ...(assumedStopped.length + more.length === 0 ? [] : ['--stopped', [...assumedStopped, ...more].join(',')]),
     ...(old.clientUrls === undefined ? [] : ['--client-urls', old.clientUrls.join(',')]),
   ];
   const refuse = (message: LocalizedText, step: LocalizedText, words = again()): EtcdOpsError =>
@@ -119,14 +121,14 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
       facts: { isStep: 1 },
       cause: old.unsaved,
     });
-  const stop = stopAll(
+  const stopAdvice = stopAllAdvice(
     old,
-    off.filter((word) => !stopped.includes(word)),
+    assumedStopped.filter((word) => !stopped.includes(word)),
   );
-  if (running.length + hanging.length > 0) return refuse(stillRuns([...running, ...hanging], old), stop);
+  if (running.length + hanging.length > 0) return refuse(stillRuns([...running, ...hanging], old), stopAdvice);
   const unconfirmed = [
     ...silent.filter(({ name }) => !stopped.includes(name)).map((one) => `${one.name} (${one.peerUrls.join(', ')})`),
-    ...hidden.filter((url) => !isDeclaredStopped(url)),
+    ...silentEndpoints.filter((url) => !isDeclaredStopped(url)),
   ];
   if (unconfirmed.length > 0) {
     const addresses = [...new Set(unconfirmed)].join(', ');
@@ -134,19 +136,19 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
       en: `No response from ${addresses}: either the host is down, or etcd is still running there behind a firewall`,
       zh: `${addresses} 没有响应：主机已停机，或防火墙隐藏了仍在运行的 etcd`,
     };
-    return refuse(message, stop);
+    return refuse(message, stopAdvice);
   }
-  const open = having('listens', endpoints).filter((url) => !isDeclaredStopped(url));
-  if (open.length === 0) return undefined;
+  const stillListening = having('listens', endpoints).filter((url) => !isDeclaredStopped(url));
+  if (stillListening.length === 0) return undefined;
   const message = {
-    en: `${open.join(', ')} accepts connections but does not respond: it may be an old member that hangs and could resume`,
-    zh: `${open.join('、')} 接受连接但没有响应：那里可能有卡住的旧成员，它可能恢复运行`,
+    en: `${stillListening.join(', ')} accepts connections but does not respond: it may be an old member that hangs and could resume`,
+    zh: `${stillListening.join('、')} 接受连接但没有响应：那里可能有卡住的旧成员，它可能恢复运行`,
   };
   const step = {
     en: 'Stop etcd at that address, or make sure that it is only a proxy or load balancer with no running member behind it.',
     zh: '请停止那里的 etcd，或确认那里只是没有后端成员的代理或负载均衡器。',
   };
-  return refuse(message, step, again(open));
+  return refuse(message, step, again(stillListening));
 }
 
 function stillRuns(urls: readonly string[], { unsaved }: OldCluster): LocalizedText {
@@ -162,7 +164,7 @@ function stillRuns(urls: readonly string[], { unsaved }: OldCluster): LocalizedT
       };
 }
 
-function stopAll({ mayHaveQuorum }: OldCluster, silent: readonly string[]): LocalizedText {
+function stopAllAdvice({ mayHaveQuorum }: OldCluster, silent: readonly string[]): LocalizedText {
   const off =
     silent.length === 0
       ? { en: '', zh: '' }

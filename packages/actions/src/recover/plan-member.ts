@@ -109,6 +109,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
       rejoins.flatMap(({ peerUrls }) => peerUrls),
     );
   }
+  // The plan is discarded. The call throws if no possible leader is known to have the majority's data.
   if (rejoins.some(({ steps }) => steps.includes('start'))) planMajorityLeader(cluster);
   const removed = rejoins.flatMap(({ member, steps }) => (steps.includes('remove') ? [member!] : []));
   const others = isAdded ? othersToRemove(cluster, removed, wanted) : [];
@@ -184,11 +185,11 @@ function planRejoin(cluster: Assessment, word: string, wanted: Wanted): Rejoin {
     const clientUrls = urlsOf(word, wanted.clientUrls) ?? (removed && keptClientUrls(removed, members));
     return { name: word, peerUrls: given, clientUrls, member, steps: ['add', 'start', 'promote'], why };
   }
-  const old = addressOf(cluster, member);
-  const name = member.name === '' && !word.includes('://') && word !== member.id.toString(16) ? word : old.name;
-  const peerUrls = given ?? old.peerUrls;
+  const listed = addressOf(cluster, member);
+  const name = member.name === '' && !word.includes('://') && word !== member.id.toString(16) ? word : listed.name;
+  const peerUrls = given ?? listed.peerUrls;
   const isMoved = !peerUrls.some((url) => findMember([member], url) !== undefined);
-  const clientUrls = urlsOf(word, wanted.clientUrls) ?? (isMoved ? undefined : old.clientUrls);
+  const clientUrls = urlsOf(word, wanted.clientUrls) ?? (isMoved ? undefined : listed.clientUrls);
   return { name, peerUrls, clientUrls, member, ...stepsOf(cluster, member, { name, isMoved, wanted }) };
 }
 
@@ -268,14 +269,16 @@ function notKnownLost({ word, isConnected }: AssessedMember): EtcdOpsError {
 
 /** Returns the other lost voting members, if etcd would refuse to add a learner while they are in the member list. */
 function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[], wanted: Wanted): AssessedMember[] {
-  const left = cluster.members.filter((member) => !member.isLearner && !removed.includes(member));
-  const isEnough = left.filter(hasVote).length >= votesNeeded(left.length + 1);
+  const remaining = cluster.members.filter((member) => !member.isLearner && !removed.includes(member));
+  const isEnough = remaining.filter(hasVote).length >= votesNeeded(remaining.length + 1);
   if (hasFix(cluster, ADDS_WITH_QUORUM) && isEnough) return [];
-  const known = left.filter(
+  const known = remaining.filter(
     (member) => disconnectedVoters(cluster).includes(member) || isDeclaredStopped(member, wanted),
   );
-  const open = left.find((member) => member.state === 'unreachable' && !hasVote(member) && !known.includes(member));
-  if (open !== undefined) throw isAccessFailure(open.failure) ? open.failure : notKnownLost(open);
+  const uncertain = remaining.find(
+    (member) => member.state === 'unreachable' && !hasVote(member) && !known.includes(member),
+  );
+  if (uncertain !== undefined) throw isAccessFailure(uncertain.failure) ? uncertain.failure : notKnownLost(uncertain);
   return known;
 }
 

@@ -62,7 +62,6 @@ interface Rebuild {
   isContinued: boolean;
 }
 
-/** The information about the new cluster that is needed to write its start files. */
 export interface NewMembers {
   members: readonly MemberSpec[];
   /** `name=url` for each member, as the user gave it or as in the old cluster. Undefined unless the URLs of all members are known. */
@@ -74,9 +73,7 @@ export interface NewMembers {
 export type QuorumStep =
   /** The data is restored, and members of the new cluster are running. */
   | { kind: 'compare'; record: QuorumRecord }
-  /**
-   * Old members may still be running. This step backs up their last state, and then throws `obstacle`, which asks the user to stop them.
-   */
+  /** Old members may still be running. This step backs up their last state, and throws `obstacle`, which asks the user to stop them. */
   | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
   /** A restorer service on each member's host restores the data. `pools` gives, for each member, that service's pool. */
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
@@ -117,17 +114,17 @@ async function nextStep(
 ): Promise<QuorumStep & { newMembers?: NewMembers }> {
   const { access, signal, stateDir } = context;
   const record = request.isPreview ? undefined : await readRecord(stateDir);
-  const found =
+  const newClusterState =
     record?.startRevision === undefined ? undefined : await findNewCluster(newClusterOf(record), access, signal);
   // `over` means that the new cluster was in service and lost its quorum again. The restored data is then stale, so nothing is resumed.
-  const kind = record === undefined || found === 'over' ? 'none' : 'interrupted';
+  const kind = record === undefined || newClusterState === 'over' ? 'none' : 'interrupted';
   const earlier = !request.isPreview && shouldResume({ kind }, request) ? record : undefined;
-  if (earlier !== undefined && (found === 'running' || found === 'starting')) {
+  if (earlier !== undefined && (newClusterState === 'running' || newClusterState === 'starting')) {
     return { kind: 'compare', record: earlier };
   }
-  const last = await readLastState(access, signal);
-  if (context.isStoreAsOf === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
-  if ('en' in last.backup) notes.push(last.backup);
+  const lastState = await readLastState(access, signal);
+  if (context.isStoreAsOf === true && !('en' in lastState.backup)) lastState.backup = NOT_INTO_THE_PAST;
+  if ('en' in lastState.backup) notes.push(lastState.backup);
   // If the backups cannot be opened, keep the error instead of throwing it. A fleet's restorer service may be able to reach the store even
   // if this host cannot.
   const backups = await orError(context.openBackups);
@@ -136,19 +133,19 @@ async function nextStep(
   }
   const { old, clusterId, newMembers } = await inspectOldCluster(
     request,
-    last,
+    lastState,
     isEtcdOpsError(backups) ? undefined : backups,
     context,
   );
   if (!request.isPreview) {
     const obstacle = obstacleOf(old, await askOldAddresses(old, { clusterId, tls: access.tls }));
     if (obstacle !== undefined) {
-      const wanted = 'en' in last.backup ? undefined : last.backup;
-      const isSameCluster = !isEtcdOpsError(last.cluster) && last.cluster.facts.clusterId === clusterId;
+      const wanted = 'en' in lastState.backup ? undefined : lastState.backup;
+      const isSameCluster = !isEtcdOpsError(lastState.cluster) && lastState.cluster.facts.clusterId === clusterId;
       const isCompared = wanted !== undefined && isSameCluster && !isEtcdOpsError(backups);
       // Check that the rebuild is possible before the user is asked to stop a surviving member. A failure is not thrown yet, so that the
       // member's last state is still backed up.
-      const lack = await orError(async () => {
+      const rebuildError = await orError(async () => {
         const hosts = await orError(async () => await planOnHosts(request, old.members, [], context));
         if (isEtcdOpsError(hosts, 'USAGE')) throw hosts;
         if (hosts === undefined) await checkRebuild(request, backups, context);
@@ -157,7 +154,7 @@ async function nextStep(
         kind: 'stop-first',
         newMembers,
         backup: isCompared ? await withoutDamaged(wanted, backups, notes, context) : wanted,
-        obstacle: isEtcdOpsError(lack) ? lack : obstacle,
+        obstacle: isEtcdOpsError(rebuildError) ? rebuildError : obstacle,
       };
     }
   }
@@ -190,21 +187,24 @@ async function inspectOldCluster(
   // Include the members that the backups list as former members, because they may start again. A member is listed as former, for example,
   // if it was off while another member continued alone.
   const former = record?.former ?? [];
-  const open = await findListeningAddresses(
+  const listening = await findListeningAddresses(
     urlsFromHere(
       former.flatMap(({ peerUrls }) => peerUrls),
       access.endpoints,
     ),
   );
-  const isForgotten = clientUrls === undefined && known?.join() !== ofRecord?.join();
+  const differsFromRecord = clientUrls === undefined && known?.join() !== ofRecord?.join();
   return {
     newMembers: { members, clientUrls: clientUrls ?? known, isBegun: (await readRecord(stateDir)) !== undefined },
     // An imported backup has the cluster id 0 if the real id was unknown.
     clusterId: id === undefined || id === '0' ? undefined : BigInt(`0x${id}`),
     old: {
       members,
-      clientUrls: isForgotten && known?.some((url) => !url.endsWith(':2379')) === true ? known : undefined,
-      oldMembers: [...specsOf(listed), ...former.filter(({ peerUrls }) => peerUrls.some((url) => open.includes(url)))],
+      clientUrls: differsFromRecord && known?.some((url) => !url.endsWith(':2379')) === true ? known : undefined,
+      oldMembers: [
+        ...specsOf(listed),
+        ...former.filter(({ peerUrls }) => peerUrls.some((url) => listening.includes(url))),
+      ],
       endpoints: access.endpoints,
       answering: answering.flatMap((one) =>
         one.status === undefined ? [] : 'peerUrls' in one ? one.peerUrls : [one.endpoint],
@@ -328,9 +328,9 @@ async function planNewest(
   const older = async () => planRestore(inventory, wanted.to, { allowOlder: true });
   const restorable = isEtcdOpsError(planned) ? await orError(older) : planned?.plan;
   const usable = isEtcdOpsError(restorable) ? undefined : restorable;
-  const end = ofRestorers ?? usable;
+  const backupsEnd = ofRestorers ?? usable;
   const full = usable?.full ?? inventory.timelines.at(-1)?.fulls.at(-1);
-  const isEarlier = (request.timeline ?? Infinity) < (inventory.timelines.at(-1)?.timeline ?? 0);
+  const isOlderTimeline = (request.timeline ?? Infinity) < (inventory.timelines.at(-1)?.timeline ?? 0);
   const memberPaths = (path: string): string[] =>
     [...old.members, ...old.oldMembers].map(({ name }) => pathForMember(path, name));
   const { restore, notes: more } = await chooseNewestState(
@@ -338,12 +338,12 @@ async function planNewest(
       named: request.fromDataDirs.flatMap(memberPaths),
       // The members' usual data directories belong to the cluster's newest timeline. Their revisions cannot be compared with an earlier
       // timeline.
-      usual: isEarlier ? [] : memberPaths(request.startDataDir ?? DATA_DIR),
+      usual: isOlderTimeline ? [] : memberPaths(request.startDataDir ?? DATA_DIR),
       backups,
       timeline: request.timeline,
       ofBackups,
       wanted,
-      newest: end && { revision: end.revision, users: full?.manifest ?? {}, clusterId },
+      newest: backupsEnd && { revision: backupsEnd.revision, users: full?.manifest ?? {}, clusterId },
     },
     opened,
     context,
@@ -431,8 +431,8 @@ function recordFor(
   const initialCluster = initialClusterOf(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
     // If the interrupted run restored from a data directory, the host scripts may have moved that directory aside since.
-    const lead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
-    const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && lead > 0;
+    const revisionsAhead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
+    const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && revisionsAhead > 0;
     const isSame =
       earlier.timeline === wanted.timeline &&
       earlier.revision === wanted.revision &&

@@ -48,13 +48,13 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   const isBelowThreshold = shareOf(fullest) < QUOTA_SHARE_HIGH;
   const freeBytes = Math.max(...members.map((member) => (member.isLearner ? 0 : reclaimableBytes(member))));
   const gainMin = isBelowThreshold && !defragment ? WORTH_A_PAUSE : ANY_GAIN;
-  const isDefragmented = !isBelowThreshold || (!isAlarmed && members.some((member) => gains(member, gainMin)));
+  const willDefragment = !isBelowThreshold || (!isAlarmed && members.some((member) => gains(member, gainMin)));
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
   // Defragmentation requires all members to be healthy. If no defragmentation is planned, only an unreachable member is a problem, because
   // it may be running with a full database.
-  const away = members.filter(({ state }) => (isDefragmented ? state !== 'healthy' : state === 'unreachable'));
-  if (away.length > 0) {
-    const words = away.map(({ word }) => word);
+  const unhealthy = members.filter(({ state }) => (willDefragment ? state !== 'healthy' : state === 'unreachable'));
+  if (unhealthy.length > 0) {
+    const words = unhealthy.map(({ word }) => word);
     const message = {
       en: `No member can be defragmented while ${words.join(', ')} does not respond`,
       zh: `${words.join('、')} 无响应期间，不能对任何成员做碎片整理`,
@@ -63,15 +63,15 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
       accessFailureOf(cluster) ?? new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} })
     );
   }
-  if (!isDefragmented && !isAlarmed) throw nothingToDo(why, freeBytes, obstacle);
-  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (isDefragmented && equal.value === 'no')) {
+  if (!willDefragment && !isAlarmed) throw nothingToDo(why, freeBytes, obstacle);
+  if (alarms.some(({ kind }) => kind === 'CORRUPT') || (willDefragment && equal.value === 'no')) {
     const message = {
       en: 'No space is freed, because the members may have different data',
       zh: '各成员的数据可能不一致，此时不释放空间',
     };
     throw new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
   }
-  if (!isDefragmented) return { steps: ['disarm', 'prove'], why, diskNeeded: [], gainMin };
+  if (!willDefragment) return { steps: ['disarm', 'prove'], why, diskNeeded: [], gainMin };
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
   if (isBelowThreshold) {
     const gain = formatBytes(freeBytes);

@@ -25,9 +25,7 @@ const recordSchema = z.object({
   /** The restore requests that were sent to the restorer services. */
   requested: z
     .object({
-      /**
-       * The revision bump. It is stored so that a repeated request uses the same bump, because all members must start with identical data.
-       */
+      /** It is stored so that a repeated request uses the same bump, because all members must start with identical data. */
       bump: z.object({ by: z.number(), revision: z.number() }).optional(),
       attempt: z.number(),
       /** The ids of the restore jobs, in the order of the members. Absent until all requests are accepted. */

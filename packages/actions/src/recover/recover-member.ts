@@ -173,13 +173,13 @@ class MemberRun {
     const { rejoins, alsoRemoved } = this.#plan;
     const removed = [...rejoins.filter(({ steps }) => steps.includes('remove')), ...alsoRemoved];
     // A lost member may have become reachable again while the backup was taken.
-    const back = lost.find(
+    const returned = lost.find(
       ({ member }) => this.#find(member!.id)?.state === 'healthy' || this.#find(member!.id)?.isConnected,
     );
-    if (back !== undefined) {
+    if (returned !== undefined) {
       const message = {
-        en: `${back.name} responds again, so no member was removed`,
-        zh: `${back.name} 已恢复响应，因此未移除任何成员`,
+        en: `${returned.name} responds again, so no member was removed`,
+        zh: `${returned.name} 已恢复响应，因此未移除任何成员`,
       };
       if (removed.length === 1) throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: {} });
       throw refused(message, {
@@ -297,8 +297,8 @@ class MemberRun {
     const { signal } = this.#context;
     await pollCluster(EQUAL_MS_MAX, signal, async () => {
       this.#cluster = await this.#session.assess('always');
-      const isHopeless = this.#cluster.members.some(({ state, isLearner }) => state === 'lost' && !isLearner);
-      return this.#cluster.equal.value === 'unknown' && !isHopeless ? undefined : true;
+      const hasLostVoter = this.#cluster.members.some(({ state, isLearner }) => state === 'lost' && !isLearner);
+      return this.#cluster.equal.value === 'unknown' && !hasLostVoter ? undefined : true;
     });
     const { equal, facts, members } = this.#cluster;
     if (equal.value !== 'yes') throw stillCorrupt(this.#cluster);

@@ -39,7 +39,6 @@ export const memberRecoveryRequestSchema = z.object({
   ...joinShape,
 });
 export type MemberRecoveryRequest = z.input<typeof memberRecoveryRequestSchema>;
-/** The request after parsing, with its defaults filled in. */
 export type SettledMemberRequest = z.output<typeof memberRecoveryRequestSchema>;
 
 /** Options of `recover quorum`, which builds a new cluster after the majority of the members is lost. */

@@ -26,9 +26,7 @@ export interface SpacePlan extends SpaceSteps {
 
 /** etcd's default `--max-request-bytes`. With less space than this below the quota, one write can trigger the alarm again. */
 const REQUEST_BYTES_MAX = 1.5 * 1024 * 1024;
-/**
- * If a member's database is this many times larger than another member's, the member was defragmented before its compaction had finished.
- */
+/** A member whose database is this many times larger than another member's was defragmented before its compaction had finished. */
 const UNEVEN_RATIO = 1.25;
 const ROUNDS_MAX = 3;
 
@@ -83,12 +81,12 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
 async function compact(session: ClusterSession, revision: number): Promise<void> {
   const { members } = await session.assess();
   const voters = members.filter(({ status }) => status?.isLearner === false);
-  const asked = [...voters, ...voters];
-  for (const [index, member] of asked.entries()) {
-    const next = revision - (asked.length - 1 - index);
+  const recipients = [...voters, ...voters];
+  for (const [index, member] of recipients.entries()) {
+    const compactAt = revision - (recipients.length - 1 - index);
     try {
-      if (next > 0) {
-        await session.reader.clientOf(member).compact(next, { physical: true, signal: session.context.signal });
+      if (compactAt > 0) {
+        await session.reader.clientOf(member).compact(compactAt, { physical: true, signal: session.context.signal });
       }
     } catch (error) {
       if (!isEtcdOpsError(error, 'ETCD_COMPACTED')) throw error;

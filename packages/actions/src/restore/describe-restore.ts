@@ -13,7 +13,6 @@ import type { PlannedRestore } from './plan-restore.ts';
 import type { RestorePlanDocument, RestoreResultDocument, warningsShape } from './restore-result.ts';
 import type { ForecastRestore } from './forecast-restore.ts';
 
-/** Converts a restore plan to its JSON document. */
 export function describeRestorePlan(planned: ForecastRestore, members: MemberPlan['members']): RestorePlanDocument {
   const { plan, origin, freshness, beforeDelete, bumped, safeBump } = planned;
   return {

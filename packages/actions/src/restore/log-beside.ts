@@ -31,13 +31,13 @@ export async function readLogBeside(
 ): Promise<LogBeside> {
   const snapDir = dirname(databasePath);
   const walDir = join(dirname(snapDir), 'wal');
-  const without = (why: Warning): LogBeside => ({ walDir, delta: undefined, notes: [why] });
+  const withoutLog = (why: Warning): LogBeside => ({ walDir, delta: undefined, notes: [why] });
   if (basename(snapDir) !== 'snap' || statSync(walDir, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    return without(new Warning('logMissing', {}));
+    return withoutLog(new Warning('logMissing', {}));
   }
   try {
     const segments = listWalSegments(walDir);
-    if (segments.length === 0) return without(new Warning('logEmpty', { walDir }));
+    if (segments.length === 0) return withoutLog(new Warning('logEmpty', { walDir }));
     using file = BoltFile.open(databasePath);
     const { delta, entries, revision, authChanges, doubts } = await replayLog(file, segments, signal, etcdVersion);
     const notes: Warning[] = [];
@@ -54,6 +54,6 @@ export async function readLogBeside(
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
-    return without(new Warning('logUnusable', { problem: describeError(error) }));
+    return withoutLog(new Warning('logUnusable', { problem: describeError(error) }));
   }
 }

@@ -24,13 +24,13 @@ export function otherMembersWarnings(
   }: { name?: string | undefined; allMembers?: boolean | undefined; startFiles?: string | undefined },
   format: FormatOptions,
 ): Warning[] {
-  const [restored, peers] = [memberList(initialCluster), memberList(recorded)];
-  if (recorded.length === 0 || restored === peers) return [];
+  const [restored, recordedPeers] = [memberList(initialCluster), memberList(recorded)];
+  if (recorded.length === 0 || restored === recordedPeers) return [];
   const own = recorded.length === 1 ? recorded[0] : recorded.find((member) => member.name === name);
   const which = allMembers === true || own === undefined ? { allMembers: true } : { name: own.name };
   const clients = memberList(recorded.map((member) => ({ name: member.name, peerUrls: member.clientUrls })));
   const ofFiles = startFiles === undefined || clients === '' ? {} : { clientUrls: clients };
-  const flags = format({ ...which, initialCluster: peers, ...ofFiles });
+  const flags = format({ ...which, initialCluster: recordedPeers, ...ofFiles });
   return [new Warning('otherMembers', { restored, recorded: recorded.map((member) => member.name).join(', '), flags })];
 }
 
@@ -49,9 +49,9 @@ export function sameRevisionWarnings(
   const { to, target } = wanted;
   const { leases, ...others } = pickChanges(wanted);
   const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
-  const ask = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
-  if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask })];
+  const flags = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
+  if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask: flags })];
   // No warning is needed if the request specifies a revision or a backup name. Any other point in time may resolve to a different revision
   // for each member, because new backups may arrive between the restores.
-  return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask })];
+  return to.kind === 'revision' || to.kind === 'snapshot' ? [] : [new Warning('sameRevisionForOthers', { ask: flags })];
 }

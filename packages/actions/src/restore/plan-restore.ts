@@ -37,9 +37,7 @@ import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-re
 import type { EngineJob, RunOptions } from './run-engine.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
-/**
- * The snapshot and deltas that a restore will read, from an etcd-ops repository, from another tool's backups (`foreign`), or from a file.
- */
+/** The snapshot and deltas that a restore will read, from an etcd-ops repository, another tool's backups (`foreign`) or a file. */
 interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisposable {
   plan: RestorePlan;
   beforeDelete: BeforeDelete | undefined;
@@ -47,9 +45,7 @@ interface RestoreSource extends Pick<EngineJob, 'input' | 'captured'>, AsyncDisp
   origin?: BackupOrigin;
   /** How up to date the backups of the restored history are. It is absent for a file. */
   freshness?: BackupFreshness;
-  /**
-   * The voting members as last recorded for the restored timeline. If none are recorded, these are the cluster's current voting members.
-   */
+  /** The voting members as last recorded for the restored timeline or, if none are recorded, the cluster's current voting members. */
   recordedMembers?: RecordedMember[] | undefined;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
@@ -99,10 +95,10 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
   const by = safeBump?.by ?? changes.bumpRevision;
   const users = Object.keys(wanted.passwordHashes ?? {});
-  const kept = users.length === 0 ? [] : [new Warning('passwordsKept', { users })];
+  const passwordWarnings = users.length === 0 ? [] : [new Warning('passwordsKept', { users })];
   return {
     ...found,
-    plan: { ...found.plan, warnings: [...found.plan.warnings, ...kept] },
+    plan: { ...found.plan, warnings: [...found.plan.warnings, ...passwordWarnings] },
     wanted,
     changes,
     safeBump,
@@ -111,7 +107,6 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
   };
 }
 
-/** Returns a copy of a planned restore or forecast, with additional warnings. */
 export function withWarnings<Planned extends { plan: RestorePlan }>(
   planned: Planned,
   warnings: readonly Warning[],
@@ -132,13 +127,13 @@ async function planFromRepository(
   const { writers } = daemons;
   const resolving = { allowOlder, records: daemons, stage: 'planned' as const, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
-  const hidden =
+  const hiddenWarnings =
     to.kind === 'latest'
       ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
       : [];
   const records = writers.map(({ record }) => record);
-  const users = laterAuthChange(found.full, inventory, records);
-  const warnings = [...formerNameLines(inventory), ...found.warnings, ...hidden, ...users];
+  const userWarnings = laterAuthChange(found.full, inventory, records);
+  const warnings = [...formerNameLines(inventory), ...found.warnings, ...hiddenWarnings, ...userWarnings];
   const plan = { ...found, warnings };
   const recorded =
     recordedCluster(writers.filter(({ record }) => record.timeline === plan.timeline)) ?? recordedCluster(writers);
@@ -155,7 +150,7 @@ async function planFromRepository(
     checkOptions: (options) => void checkRestoreOptions({ ...options, store, plan }),
     checkIdentity: () => requireIdentity(store, plan, { identities, signal }),
     input: { kind: 'repository', store, inventory, identities, plan: found, chosenBy: restoreTo.kind },
-    [Symbol.asyncDispose]: nothing,
+    [Symbol.asyncDispose]: disposeNothing,
   };
 }
 
@@ -176,10 +171,10 @@ async function planFromForeign(
       plan: { ...plan, warnings: [...plan.warnings, new Warning('plannedByNames', {})] },
       beforeDelete: undefined,
       freshness: measureFreshness({ inventory: captured }, plan),
-      [Symbol.asyncDispose]: nothing,
+      [Symbol.asyncDispose]: disposeNothing,
     };
   }
-  const warned = to.kind === 'latest' ? planRestore(captured, to, { allowOlder }).warnings : [];
+  const latestWarnings = to.kind === 'latest' ? planRestore(captured, to, { allowOlder }).warnings : [];
   const scope = isBeforeDelete(to) ? { kind: 'timeline' as const, timeline: to.timeline } : to;
   const adopted = await adoptRepository(source, repository, { scope, tempDir, onProgress, signal });
   try {
@@ -187,7 +182,7 @@ async function planFromForeign(
     const target = isBeforeDelete(to) ? to : adopted.target;
     const { restoreTo, beforeDelete, plan: found } = await resolveMoment({ store, inventory }, target, { signal });
     const bypassed = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
-    const plan = { ...found, warnings: distinctWarnings(warned, bypassed, found.warnings) };
+    const plan = { ...found, warnings: distinctWarnings(latestWarnings, bypassed, found.warnings) };
     return {
       plan,
       beforeDelete,
@@ -271,4 +266,4 @@ export async function beforeDeleteInFile(
   return (await settleMoment(store, inventory, to, { signal: options.signal })).beforeDelete;
 }
 
-async function nothing(): Promise<void> {}
+async function disposeNothing(): Promise<void> {}

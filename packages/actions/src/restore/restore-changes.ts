@@ -179,9 +179,7 @@ function prefixes(
   return { onlyPrefix: onlyPrefix.map(keyBytes) };
 }
 
-/**
- * Reads a quota as etcd does: 0 is the default, and a negative value is unlimited. Source: etcd server/storage/quota.go, NewBackendQuota.
- */
+/** Reads a quota as etcd does (NewBackendQuota in server/storage/quota.go): 0 is the default, and a negative value is unlimited. */
 function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBackendBytes'> {
   if (bytes === undefined) return {};
   return { quotaBackendBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };

@@ -14,14 +14,11 @@ export type WantedMoment =
   | RestoreTask['to']
   | { kind: 'before-delete-objects'; objects: Partial<SelectionWords>; timeline?: number };
 
-/**
- * What to restore, and what to change in the restored data. The fields come from `restoreTaskSchema`, which all restore interfaces share.
- */
+/** What to restore, and what to change in the data. The fields come from `restoreTaskSchema`, which all restore interfaces share. */
 export type WantedRestore = { to: WantedMoment } & {
   [Name in keyof Options]?: Options[Name] | undefined;
 } & WantedChanges;
 
-/** The backups that a restore reads. */
 export type RestoreBackups =
   | ({ kind: 'repository' } & ListedBackups)
   /** The repository of another tool. The needed part is converted in `tempDir`. */

@@ -87,7 +87,6 @@ export const restorePlanSchema = z.object({
 });
 export type RestorePlanDocument = z.infer<typeof restorePlanSchema>;
 
-/** The JSON output of a finished restore. */
 export const restoreResultSchema = z.object({
   ...stateShape,
   compactRevision: z.int(),

@@ -23,6 +23,7 @@ import {
 import { readLogBeside, type LogBeside } from './log-beside.ts';
 import type { RestoreContext } from './restore-request.ts';
 
+/** The size of the SHA-256 that etcd appends to a snapshot. The database before it is a multiple of 512 bytes. */
 const TRAILER_BYTES = 32;
 /** The name that plans and reports show instead of a cluster name when a file is restored. */
 export const FILE_CLUSTER = 'file';

@@ -59,8 +59,8 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, saved, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
-  const isKnown = !('served' in cluster) || cluster.served.refusalsAmong(request).length === 0;
-  if (saved.keys.length + live.size === 0 && unfinished === undefined && isKnown) {
+  const isFullyListed = !('served' in cluster) || cluster.served.refusalsAmong(request).length === 0;
+  if (saved.keys.length + live.size === 0 && unfinished === undefined && isFullyListed) {
     throw namingOtherRegistries(await nothingSelected(request, saved, context), saved);
   }
   const { keep = [], release, kind, keys } = request;
@@ -145,17 +145,17 @@ async function describeChanges(
       ...(waitsFor.length === 0 ? {} : { waitsFor }),
     };
   };
-  const unwritten = new Map(removals.map((one) => [one.key, one]));
+  const undescribed = new Map(removals.map((one) => [one.key, one]));
   const changes: RollbackChange[] = [];
-  let shown = 0;
+  let diffCount = 0;
   for (const step of steps) {
     const { key, action, isOrphaned, lease, today } = step;
     if (action === 'delete') {
-      changes.push(describeRemoval(unwritten.get(key)!));
-      unwritten.delete(key);
+      changes.push(describeRemoval(undescribed.get(key)!));
+      undescribed.delete(key);
       continue;
     }
-    const diff = action === 'revert' && shown++ < diffs ? await diffOfStep(step, encryption) : undefined;
+    const diff = action === 'revert' && diffCount++ < diffs ? await diffOfStep(step, encryption) : undefined;
     changes.push({
       ...describeKey(step),
       action,
@@ -165,7 +165,7 @@ async function describeChanges(
       ...(diff === undefined ? {} : { diff }),
     });
   }
-  return changes.concat([...unwritten.values()].map(describeRemoval));
+  return changes.concat([...undescribed.values()].map(describeRemoval));
 }
 
 /**

@@ -21,9 +21,7 @@ export interface RollbackSides {
   live: Map<string, LiveKey>;
   /** The cluster's id and revision. They are read before the keys, so that every later change has a higher revision. */
   head: { clusterId: string } & SeenRevision;
-  /**
-   * True if this cluster is being backed up to the repository. Its current state can then be pinned, so that the rollback can be undone.
-   */
+  /** True if this cluster is backed up to the repository. Its current state can then be pinned, so that the rollback can be undone. */
   isPinnable: boolean;
   /** The pins that an interrupted run of this request has left. This run rolls back to the revision that these pins record. */
   unfinished: RollbackPins | undefined;
@@ -32,8 +30,8 @@ export interface RollbackSides {
 }
 
 /**
- * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, the variable `followed` says
- * up to which revision the running cluster is backed up. It is undefined if the backups are a file or belong to another cluster.
+ * Reads the selected keys from the backups at the target revision, and from the running cluster. In this file, `backedUpTo` is undefined if
+ * the backups are a file or belong to another cluster.
  */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
@@ -41,20 +39,20 @@ export async function readRollback(request: RollbackRequest, context: LocalRollb
   const repository = await backups.repository(false);
   const end = repository && endOfBackups(repository);
   const ids = repository === undefined ? [] : clusterIdsOf(repository, end?.timeline);
-  const isFollowed = 'served' in cluster ? ids.length > 0 && !cluster.isOther : ids.includes(head.clusterId);
-  const followed = isFollowed ? end : undefined;
-  const unfinished = followed && (await unfinishedRollback(request, repository!));
-  const facts = { head, isPinnable: followed !== undefined, unfinished };
+  const isBackedUp = 'served' in cluster ? ids.length > 0 && !cluster.isOther : ids.includes(head.clusterId);
+  const backedUpTo = isBackedUp ? end : undefined;
+  const unfinished = backedUpTo && (await unfinishedRollback(request, repository!));
+  const facts = { head, isPinnable: backedUpTo !== undefined, unfinished };
 
   if (request.lastChange === true) {
-    if (followed === undefined) throw noHistory();
-    return { ...facts, ...(await readLastChange(request, followed, unfinished?.target.revision, context)) };
+    if (backedUpTo === undefined) throw noHistory();
+    return { ...facts, ...(await readLastChange(request, backedUpTo, unfinished?.target.revision, context)) };
   }
   const point = unfinished && { revision: unfinished.target.revision, timeline: unfinished.target.timeline };
   const moment = await (point === undefined
-    ? openNamed(request, followed, head.revision, context)
+    ? openNamed(request, backedUpTo, head.revision, context)
     : backups.open(point));
-  return { ...facts, ...(await readAt(moment, request, followed, context)) };
+  return { ...facts, ...(await readAt(moment, request, backedUpTo, context)) };
 }
 
 type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
@@ -66,16 +64,16 @@ type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
  */
 async function readLastChange(
   request: RollbackRequest,
-  followed: BackupsEnd,
+  backedUpTo: BackupsEnd,
   begun: number | undefined,
   context: LocalRollbackContext,
 ): Promise<Keys> {
   const { backups } = context;
-  const { timeline } = followed;
+  const { timeline } = backedUpTo;
   let newest: Promise<Moment> | undefined;
   const scope = await selectScope(
     request,
-    () => (newest ??= backups.open({ revision: followed.revision, timeline })),
+    () => (newest ??= backups.open({ revision: backedUpTo.revision, timeline })),
     context,
   );
   const revision = begun ?? (await beforeLastChange(scope, request, context));
@@ -88,7 +86,7 @@ async function readLastChange(
   if (saved === undefined) await awaitBackups(revision!, request, context);
   const keys =
     saved === undefined
-      ? await readAt(await backups.open({ revision: revision!, timeline }), request, followed, context)
+      ? await readAt(await backups.open({ revision: revision!, timeline }), request, backedUpTo, context)
       : { scope, saved, live: await readLive(scope, context), unknown: [] };
   // Check that the key has not changed during the wait for the backups. Otherwise the rollback would undo that new change too.
   if (begun === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
@@ -100,11 +98,11 @@ async function readLastChange(
 async function readAt(
   moment: Moment,
   request: RollbackRequest,
-  followed: BackupsEnd | undefined,
+  backedUpTo: BackupsEnd | undefined,
   context: LocalRollbackContext,
 ): Promise<Keys> {
   const selected = await selectScope(request, async () => moment, context);
-  const isSameHistory = followed !== undefined && followed.timeline === moment.facts.timeline;
+  const isSameHistory = backedUpTo !== undefined && backedUpTo.timeline === moment.facts.timeline;
   const { scope: found, unknown } = await withReleases(selected, request, { ...context, moment, isSameHistory });
   const live = await readLive(found, context);
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
@@ -119,16 +117,16 @@ async function readAt(
  */
 async function openNamed(
   request: RollbackRequest,
-  followed: BackupsEnd | undefined,
+  backedUpTo: BackupsEnd | undefined,
   head: number,
   context: LocalRollbackContext,
 ): Promise<Moment> {
   const { revision, time, timeline } = request;
   const isBehind =
-    followed !== undefined && followed.revision < head && (timeline ?? followed.timeline) === followed.timeline;
+    backedUpTo !== undefined && backedUpTo.revision < head && (timeline ?? backedUpTo.timeline) === backedUpTo.timeline;
   if (isBehind && revision !== undefined && revision <= head) await awaitBackups(revision, request, context);
   const moment = await context.backups.open(request);
-  if (!isBehind || time === undefined || !followed.hasDeltas || moment.facts.revision < followed.revision) {
+  if (!isBehind || time === undefined || !backedUpTo.hasDeltas || moment.facts.revision < backedUpTo.revision) {
     return moment;
   }
   await awaitBackups(head, request, context);

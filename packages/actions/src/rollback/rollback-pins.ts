@@ -72,6 +72,7 @@ export async function unfinishedRollback(
   const target = pins.findLast(
     ({ id, until = '' }) => id.endsWith(`-${tags.target}`) && Date.parse(until) > Date.now(),
   );
+  // The regular expression matches the last part of the id, which is the tag.
   const present = pins.find(({ id }) => id === target?.id.replace(/(?<![^-])[^-]+$/, tags.present));
   return target && present && { target, present };
 }
@@ -152,8 +153,9 @@ async function backedUpPresent(
   };
   const known = endOfBackups((await backups.repository(true))!);
   const newest = { revision: known.revision, timeline: known.timeline };
-  const mayHave = known.revision < head.revision && [...live.values()].every((revision) => revision <= known.revision);
-  if (mayHave && (await has(newest, live))) return newest;
+  const mayBeCurrent =
+    known.revision < head.revision && [...live.values()].every((revision) => revision <= known.revision);
+  if (mayBeCurrent && (await has(newest, live))) return newest;
   const end = await awaitBackups(head.revision, request, context);
   if (end.revision < head.revision) throw notBackedUp(end.revision, head.revision);
   const point = { revision: end.restorableFrom(head.revision), timeline: end.timeline };

@@ -44,7 +44,6 @@ export function waitMsOf({ waitSeconds = WAIT_SECONDS }: RollbackRequest): numbe
   return waitSeconds * 1_000;
 }
 
-/** Returns the fields that say which keys are rolled back. */
 export function selectionFieldsOf(request: RollbackRequest): RollbackRequest {
   return Object.fromEntries(
     SELECTION_FIELDS.flatMap((name) => (request[name] === undefined ? [] : [[name, request[name]]])),

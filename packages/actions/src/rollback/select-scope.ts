@@ -22,6 +22,7 @@ export async function selectScope(
   context: LocalRollbackContext,
 ): Promise<SelectedScope> {
   const { cluster, encryption } = context;
+  // The timeline is not needed to look up names and labels, so 0 is passed for it.
   const live = momentSource(async () => await cluster.moment((await cluster.head()).revision, 0));
   const selected = await resolveSearchSelection(request, async () => await findRegistries(await open()), {
     sources: { moments: [momentSource(open), live] },
@@ -57,6 +58,7 @@ export function withLiveRegistries(
   const found = [...registryPrefixes];
   for (const [name, { value }] of live) {
     const [, root, namespace] = (name.includes('/namespaces/') && NAMESPACE_KEY.exec(name)) || [];
+    // Every Kubernetes cluster has the namespace `default`, so its key identifies the prefix of an API server.
     if (root === undefined || namespace !== 'default' || !isStoredNamespace(value)) continue;
     if (!found.some((known) => `${root}/`.startsWith(`${known}/`))) found.push(root);
   }

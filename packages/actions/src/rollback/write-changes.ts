@@ -171,10 +171,10 @@ export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request
       }),
     });
   }
-  const open = result.confirm?.filter((word) => request.allowDelete?.includes(word) !== true) ?? [];
-  if (open.length === 0) return;
-  const [first] = result.changes.filter(({ guard }) => guard === open[0]);
-  const words = open.join(',');
+  const unconfirmed = result.confirm?.filter((word) => request.allowDelete?.includes(word) !== true) ?? [];
+  if (unconfirmed.length === 0) return;
+  const [first] = result.changes.filter(({ guard }) => guard === unconfirmed[0]);
+  const words = unconfirmed.join(',');
   throw new EtcdOpsError('USAGE', {
     message: {
       en: `Deleting ${first!.key} needs a separate confirmation; nothing was written`,

@@ -42,12 +42,12 @@ export class NamedKeys {
   private constructor(named: readonly Named[], selected: SelectedKeys, prefix: string | undefined) {
     const unseen = new Set(named);
     const { ranges, isSelected } = selected;
-    const watching = (key: string): boolean => {
+    const selectAndMarkSeen = (key: string): boolean => {
       if (!isSelected!(key)) return false;
       for (const one of unseen) if (one.selection.isSelected!(key)) unseen.delete(one);
       return true;
     };
-    this.selection = { ranges, isSelected: isSelected && watching };
+    this.selection = { ranges, isSelected: isSelected && selectAndMarkSeen };
     this.#unseen = unseen;
     this.#prefix = prefix;
     this.#objects = selected.objects;

@@ -28,7 +28,7 @@ const CLUSTER_WIDE_SETTINGS = [
 
 /** Bootstrap flags of the old member. They are dropped, because the new member would start a separate cluster with them. */
 const BOOTSTRAP = /^(?:force-new-cluster|discovery.*|proxy.*)$/;
-const OWN_ADDRESSES = ['listen-metrics-urls', 'listen-client-http-urls'];
+const HOST_BOUND_FLAGS = ['listen-metrics-urls', 'listen-client-http-urls'];
 const ANY_HOST = /^\w+:\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
 
 /**
@@ -118,7 +118,7 @@ function applyMemberConfig(
     if (MEMBER_FLAGS.has(name)) return false;
     if (section !== undefined) return ownTls[section];
     const isElsewhere =
-      OWN_ADDRESSES.includes(name) && !isSameHost && !value.split(',').every((url) => ANY_HOST.test(url));
+      HOST_BOUND_FLAGS.includes(name) && !isSameHost && !value.split(',').every((url) => ANY_HOST.test(url));
     if (isElsewhere) leftOut.push(name);
     return !isElsewhere;
   });

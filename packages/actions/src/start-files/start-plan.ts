@@ -44,9 +44,9 @@ export function planStart(
   const initialCluster = input.initialCluster
     .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
     .join(',');
-  const { learned = {}, assumed = { dataDir: false, clientUrls: options.clientUrls === undefined } } = input;
+  const { learned = {}, assumed: isDefault = { dataDir: false, clientUrls: options.clientUrls === undefined } } = input;
   const certificates = (options.cacert ?? options.cert ?? options.key) !== undefined;
-  const given = { dataDir: !assumed.dataDir, clientUrls: !assumed.clientUrls, certificates };
+  const setByUser = { dataDir: !isDefault.dataDir, clientUrls: !isDefault.clientUrls, certificates };
   return input.members.map(({ spec, dataDir, walDir }) => {
     const advertiseClientUrls = clientUrls.get(spec.name)!;
     const planned: PlannedStart = {
@@ -65,15 +65,16 @@ export function planStart(
       owner: options.owner,
       state: input.state ?? 'new',
     };
-    const start = carrySettings(planned, { learned, config: readConfigOfMember(spec.name, options), given });
-    const isDefault = (file: string): boolean => ![options.cacert, options.cert, options.key].includes(file);
+    const start = carrySettings(planned, { learned, config: readConfigOfMember(spec.name, options), given: setByUser });
+    const isKubeadmPath = (file: string): boolean => ![options.cacert, options.cert, options.key].includes(file);
     const files = [start.clientTls, start.peerTls].flatMap((tls) =>
       tls ? [tls.caFile, tls.certFile, tls.keyFile] : [],
     );
     const assumptions = {
-      certificates: files.some(isDefault) ? KUBEADM_PKI : undefined,
-      dataDir: assumed.dataDir && start.dataDir === dataDir && start.sources.file === undefined,
-      clientUrls: assumed.clientUrls && start.advertiseClientUrls === advertiseClientUrls,
+      certificates: files.some(isKubeadmPath) ? KUBEADM_PKI : undefined,
+      dataDir: isDefault.dataDir && start.dataDir === dataDir && start.sources.file === undefined,
+      // The comparison is by identity: `carrySettings` replaces this array only with URLs from the member's configuration.
+      clientUrls: isDefault.clientUrls && start.advertiseClientUrls === advertiseClientUrls,
     };
     return { ...start, assumptions };
   });
@@ -93,9 +94,9 @@ function readConfigOfMember(
 
 function clientUrlsOf(members: readonly MemberSpec[], given: string | undefined): Map<string, string[]> {
   const urls = new Map<string, string[]>();
-  const said = new Map(given === undefined ? [] : parseClientUrls(given).map((one) => [one.name, one.peerUrls]));
+  const givenUrls = new Map(given === undefined ? [] : parseClientUrls(given).map((one) => [one.name, one.peerUrls]));
   for (const { name, peerUrls } of members) {
-    const own = said.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
+    const own = givenUrls.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
     if (own === undefined) {
       throw usage((say) => ({
         en: `${say.option('client-urls')} has no URL for ${name}`,
@@ -141,8 +142,8 @@ function listenable(url: string): string {
 /** Adds the loopback address for health checks and etcdctl on the node itself. */
 function withLoopback(urls: readonly string[]): string[] {
   const first = new URL(urls[0]!);
-  const isThere = urls.some((url) => /\/\/(?:localhost|127\.|0\.0\.0\.0|\[::)/.test(url));
-  return isThere || !first.protocol.startsWith('http')
+  const hasLoopback = urls.some((url) => /\/\/(?:localhost|127\.|0\.0\.0\.0|\[::)/.test(url));
+  return hasLoopback || !first.protocol.startsWith('http')
     ? [...urls]
     : [...urls, `${first.protocol}//127.0.0.1:${first.port}`];
 }

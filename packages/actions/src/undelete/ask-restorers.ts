@@ -106,7 +106,7 @@ export async function askRestorers<Page extends SharedPage>(
       message: 'The response of the restorer service contains no undelete plan',
     });
   }
-  const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...own } = answer;
+  const { present = 0, leftOut, changedMeanwhile, registryPrefixes: named, ...others } = answer;
   // Version 0.2 of the restorer service uses the key prefixes from the request, and does not return them.
   const registryPrefixes = named ?? request.registryPrefix ?? [REGISTRY_PREFIX];
   // A response contains only the keys. The kind, namespace and name of each object are derived from its key.
@@ -117,7 +117,7 @@ export async function askRestorers<Page extends SharedPage>(
   const fields = {
     revision: moment.revision,
     timeline: moment.timeline,
-    ...own,
+    ...others,
     registryPrefixes,
     present,
     leftOut: leftOut.map(withObject),

@@ -33,7 +33,7 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
   const isNamed = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
   if (isNamed) return await readSavedKeys(request, context);
   if (!(await hasOnlySnapshots(context))) {
-    return (await awaitLoss(request, context)) ?? (await readSavedKeys(request, context));
+    return (await awaitDeletion(request, context)) ?? (await readSavedKeys(request, context));
   }
   const end = await readNewestState(request, context);
   if (end !== undefined && (await predatesLoss(end, request, context))) return end;
@@ -53,7 +53,7 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
  * erased.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE if no new backups of this cluster arrive.
  */
-async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
+async function awaitDeletion(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
   const { api, backups, encryption, isCopy = false, skipsWait = false } = context;
   if (api === undefined || isCopy || request.timeline !== undefined) return undefined;
   for (let waits = 0; waits < WAITS_MAX; waits++) {

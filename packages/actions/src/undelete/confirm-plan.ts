@@ -50,8 +50,8 @@ export async function stepsOfBusyKeys<Step extends GuardedKey>(
   code: IncompleteCode = 'UNDELETE_INCOMPLETE',
 ): Promise<Step[]> {
   if (plan.confirmation.slice(0, HASH_DIGITS) !== confirmation.slice(0, HASH_DIGITS)) throw planOutdated(code);
-  const seen = Number.parseInt(confirmation.slice(HASH_DIGITS), 16);
-  const changed = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > seen);
+  const approvedRevision = Number.parseInt(confirmation.slice(HASH_DIGITS), 16);
+  const changed = plan.steps.filter(({ expectedModRevision }) => expectedModRevision > approvedRevision);
   for (const step of changed) {
     if (!(await keepsChanging(step, plan.result.revision, cluster))) throw planOutdated(code);
   }

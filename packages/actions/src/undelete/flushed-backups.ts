@@ -29,29 +29,29 @@ export function flushedBackups(
     const repository = unstored && (await backups.repository(false));
     return repository && (await readWarnings(repository, unstored));
   };
-  let told: Promise<void> | undefined;
-  const tell = async (warnings: Warning[] | Promise<Warning[]>): Promise<void> => {
+  let warned: Promise<void> | undefined;
+  const warnAll = async (warnings: Warning[] | Promise<Warning[]>): Promise<void> => {
     for (const warning of await warnings) warn?.(warning);
   };
-  let missing: ReturnType<typeof findMissing> | undefined;
+  let missingWarnings: ReturnType<typeof findMissing> | undefined;
   return {
     ...backups,
     flush: flushNow,
     async open(point) {
-      const warnings = (await (missing ??= findMissing())) ?? [];
+      const warnings = (await (missingWarnings ??= findMissing())) ?? [];
       const opened = await backups.open(point).catch((error: unknown) => {
         throw explainByUnstored(error, warnings);
       });
       const { timeline, revision } = opened.facts;
       const isNewest = warnings.some(({ facts }) => facts.timeline === timeline && facts.revision === revision);
-      if (isNewest) await (told ??= tell(warnings));
+      if (isNewest) await (warned ??= warnAll(warnings));
       return opened;
     },
     async repository(isForSearch) {
-      const known = await (missing ??= findMissing());
+      const known = await (missingWarnings ??= findMissing());
       const repository = await backups.repository(isForSearch);
       if (isForSearch && repository !== undefined && warn !== undefined) {
-        await (told ??= tell(known ?? readWarnings(repository)));
+        await (warned ??= warnAll(known ?? readWarnings(repository)));
       }
       return repository;
     },

@@ -30,8 +30,8 @@ export async function readLaterChanges(
   const { store, inventory, identities } = repository;
   const { timeline } = saved.moment.facts;
   await using newest = new BackupHistory(store, inventory, { identities, signal });
-  await using own = new BackupHistory(store, inventory, { timeline, identities, signal });
-  const history = newest.timelineOf(since) === own.timelineOf(since) ? newest : own;
+  await using ofSaved = new BackupHistory(store, inventory, { timeline, identities, signal });
+  const history = newest.timelineOf(since) === ofSaved.timelineOf(since) ? newest : ofSaved;
   for (const segment of history.segments().toReversed()) {
     if (segment.to > since && !isDone()) await segment.changes(range, onChange);
   }

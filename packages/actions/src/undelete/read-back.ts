@@ -40,8 +40,8 @@ export async function readBack(
   const endsMs = monotonicMs() + SETTLE_MS_MAX;
   const gone = new Set<UndeleteStep>();
   const changedAgain: { key: string }[] = [];
-  for (let known = -1; known < gone.size;) {
-    known = gone.size;
+  for (let goneBefore = -1; goneBefore < gone.size;) {
+    goneBefore = gone.size;
     if (hasObjects) await systemClock.sleep(SETTLED_MS, signal);
     const read = () => store.read(steps.map(({ key }) => key));
     const live = await retry(read, { signal, deadlineMs: RETRY_DEADLINE_MS });
@@ -72,9 +72,9 @@ async function explainVanished(
   const live = await cluster.store.read(
     [...new Set(gone.flatMap(namespaceAndCrdKeysOf))].map((key) => Buffer.from(key, 'latin1')),
   );
-  const written = new Set(gone.map(({ key }) => key.toString('latin1')));
+  const goneKeys = new Set(gone.map(({ key }) => key.toString('latin1')));
   const isGoing = (key: string): boolean =>
-    written.has(key) || (live.has(key) && hasDeletionTimestamp(live.get(key)!.value));
+    goneKeys.has(key) || (live.has(key) && hasDeletionTimestamp(live.get(key)!.value));
   return gone.map((step) => {
     const container = namespaceAndCrdKeysOf(step).find(isGoing);
     const owners = step.object === undefined ? [] : ownersOf(encryption?.open(step.key, step.value) ?? step.value);

@@ -78,20 +78,20 @@ export interface ReadKeysContext extends SearchContext {
  */
 export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
-  const isListed = (request.deletion ?? request.since) !== undefined;
-  if (!isListed && namesMoment(request)) return await readNamedMoment(request, context);
+  const namesDeletions = (request.deletion ?? request.since) !== undefined;
+  if (!namesDeletions && namesMoment(request)) return await readNamedMoment(request, context);
   const explain = async (error: unknown): Promise<never> => {
     if (!isEtcdOpsError(error, 'USAGE')) throw error;
     throw namingOtherRegistries(error, await registriesBeside(request, context));
   };
-  const ids = isListed ? await deletionIds(request, context).catch(explain) : [];
+  const ids = namesDeletions ? await deletionIds(request, context).catch(explain) : [];
   const parts: DeletedKeys[] = [];
-  for (const one of isListed ? ids.map((deletion) => ({ ...request, deletion })) : [request]) {
+  for (const one of namesDeletions ? ids.map((deletion) => ({ ...request, deletion })) : [request]) {
     parts.push(await readBeforeDeletions(one, context, opened));
   }
   const { located: _, ...saved } = parts.length === 1 ? parts[0]! : joined(parts);
-  const isGathered = request.since !== undefined || ids.some((id) => partOfAccidentId(id) !== undefined);
-  const keys = isGathered ? withoutProvisionedVolumes(saved.keys) : saved.keys;
+  const isGroup = request.since !== undefined || ids.some((id) => partOfAccidentId(id) !== undefined);
+  const keys = isGroup ? withoutProvisionedVolumes(saved.keys) : saved.keys;
   const accidents = describeAccidents(
     parts.flatMap(({ located }) => located),
     keys,

@@ -29,42 +29,42 @@ export async function describeHistory(
   entries: AsyncIterable<HistoryEntry>,
   { timeline, before = Infinity, limit = VERSIONS_DEFAULT }: HistoryPage,
 ): Promise<History> {
-  const kept: HistoryEntry[] = [];
+  const pageAndPredecessor: HistoryEntry[] = [];
   let count = 0;
   for await (const entry of entries) {
     if (entry.revision >= before) break;
     count++;
-    if (kept.push(entry) > limit + 1) kept.shift();
+    if (pageAndPredecessor.push(entry) > limit + 1) pageAndPredecessor.shift();
   }
   const versions: History['versions'] = [];
-  let previous: JsonValue | undefined;
+  let previousFields: JsonValue | undefined;
   let isSecret = false;
-  let earlierUid: string | undefined;
-  for (const { revision, put, storedBytes, reachedMs, isTimeClose, timeline: earlier } of kept) {
+  let previousUid: string | undefined;
+  for (const { revision, put, storedBytes, reachedMs, isTimeClose, timeline: entryTimeline } of pageAndPredecessor) {
     const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put);
     isSecret ||= shown?.kind === 'Secret';
     const isChange = put !== undefined && put.createRevision !== revision;
-    const [old, object] = [
-      isChange ? objectOf(previous) : undefined,
+    const [previousObject, object] = [
+      isChange ? objectOf(previousFields) : undefined,
       shown?.kind === undefined ? undefined : objectOf(fields),
     ];
     const managers =
-      object === undefined || (isChange && old === undefined)
+      object === undefined || (isChange && previousObject === undefined)
         ? []
-        : managersOf(old, object, { reachedMs, isTimeClose, earlierUid });
-    if (object !== undefined) earlierUid = uidOf(object);
+        : managersOf(previousObject, object, { reachedMs, isTimeClose, earlierUid: previousUid });
+    if (object !== undefined) previousUid = uidOf(object);
     // `changedFields` omits the values of a Secret, so all fields are compared instead. Showing the values is safe, because a user needs
     // permission to read a Secret in order to view its history.
-    const comparesAllFields = old === undefined || object === undefined || isSecret;
+    const comparesAllFields = previousObject === undefined || object === undefined || isSecret;
     const changes =
-      !isChange || previous === undefined
+      !isChange || previousFields === undefined
         ? []
         : comparesAllFields
-          ? fieldChanges(previous, fields)
-          : changedFields(old, object);
+          ? fieldChanges(previousFields, fields)
+          : changedFields(previousObject, object);
     versions.push({
       revision,
-      timeline: earlier ?? timeline,
+      timeline: entryTimeline ?? timeline,
       isTimeClose,
       ...isoTime(reachedMs),
       action: put === undefined ? 'deleted' : isChange ? 'changed' : 'created',
@@ -72,7 +72,7 @@ export async function describeHistory(
       changes: changes.slice(0, CHANGES_SHOWN),
       ...(managers.length === 0 ? {} : { managers }),
     });
-    previous = fields;
+    previousFields = fields;
   }
   const page = versions.slice(-limit).toReversed();
   return { versions: page, older: count - page.length, ...(isSecret ? { isSecret } : {}) };

@@ -49,14 +49,14 @@ export async function keyTree(
   then: Moment,
   { prefix, separator = SLASH, after, limit, now }: TreeOptions,
 ): Promise<TreePage> {
-  const whole = prefixRange(prefix);
-  const from = after === undefined ? whole.from : (endOfChild(after, separator) ?? whole.to);
+  const folderRange = prefixRange(prefix);
+  const from = after === undefined ? folderRange.from : (endOfChild(after, separator) ?? folderRange.to);
   if (from === undefined) return { items: [] };
   const children = new Map<string, Child>();
   /** The key or folder prefix at which the next page begins. */
-  let end = whole.to;
+  let pageEnd = folderRange.to;
   /** Finds or adds the child that contains a key. Returns undefined if the page would then have more than `max` children. */
-  const childWith = (key: Buffer, max: number): Child | undefined => {
+  const findOrAddChild = (key: Buffer, max: number): Child | undefined => {
     const name = startOf(key, prefix.length, separator).start.toString('latin1');
     const known = children.get(name);
     if (known !== undefined || children.size === max) return known;
@@ -64,10 +64,10 @@ export async function keyTree(
     children.set(name, child);
     return child;
   };
-  for await (const { key } of then.keys({ from, to: whole.to })) {
-    const child = childWith(key, limit);
+  for await (const { key } of then.keys({ from, to: folderRange.to })) {
+    const child = findOrAddChild(key, limit);
     if (child === undefined) {
-      end = Buffer.from(startOf(key, prefix.length, separator).start);
+      pageEnd = Buffer.from(startOf(key, prefix.length, separator).start);
       break;
     }
     child.keys++;
@@ -75,22 +75,22 @@ export async function keyTree(
   if (now !== undefined) {
     // Keys that exist only in the later state can add any number of folders and keys to this page. At most `limit` of those are added.
     const max = children.size + limit;
-    for await (const [key, change] of countedChanges(then, now, { from, to: end })) {
-      const child = childWith(key, max);
+    for await (const [key, change] of countedChanges(then, now, { from, to: pageEnd })) {
+      const child = findOrAddChild(key, max);
       if (child === undefined) {
-        end = Buffer.from(startOf(key, prefix.length, separator).start);
+        pageEnd = Buffer.from(startOf(key, prefix.length, separator).start);
         break;
       }
       child[change]++;
     }
   }
   const sorted = [...children.values()]
-    .filter(({ start }) => end === undefined || Buffer.compare(start, end) < 0)
+    .filter(({ start }) => pageEnd === undefined || Buffer.compare(start, pageEnd) < 0)
     .toSorted((left, right) => Buffer.compare(left.start, right.start));
-  const last = end === whole.to ? undefined : sorted.at(-1);
+  const nextPageAfter = pageEnd === folderRange.to ? undefined : sorted.at(-1);
   return {
     items: sorted.map((child) => itemOf(child, prefix.length)),
-    ...(last === undefined ? {} : { next: last.start.toString('base64url') }),
+    ...(nextPageAfter === undefined ? {} : { next: nextPageAfter.start.toString('base64url') }),
   };
 }
 

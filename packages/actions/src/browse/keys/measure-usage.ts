@@ -36,6 +36,7 @@ export async function measureUsage(
       return;
     }
     // There may be millions of folders. To save memory, a folder's total is ranked and dropped as soon as the next folder begins.
+    // That is possible only if the keys of each entry are consecutive (`isInOrder`), unlike those of a namespace.
     if (level.isInOrder && !sums.has(part)) rankSums();
     const sum = sums.get(part) ?? emptySum();
     addTo(sum, item);

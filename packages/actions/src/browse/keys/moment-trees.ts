@@ -36,9 +36,9 @@ export class MomentTrees {
     }
     const prefix = Buffer.from(node, 'base64url');
     const read: ReadPage = async (then, now) => await keyTree(then, { now, limit, after, separator, prefix });
-    const question = JSON.stringify([name, node, separator, limit, wanted.after]);
-    if (counts !== 'if-quick' || this.#pages.has(question)) {
-      return await this.#pages.to(question, async () => await read(...moments));
+    const cacheKey = JSON.stringify([name, node, separator, limit, wanted.after]);
+    if (counts !== 'if-quick' || this.#pages.has(cacheKey)) {
+      return await this.#pages.to(cacheKey, async () => await read(...moments));
     }
     return await quickTree(moments, read, { endOfFolder: (key) => endOfFolder(key, prefix.length, separator) });
   }

@@ -18,9 +18,9 @@ interface Opened extends OpenProgress {
 }
 
 /** Maximum number of open states. Each has two open files. */
-const KEPT = 8;
+const OPEN_STATES_MAX = 8;
 /** How long a request waits for a state to open before it returns the progress instead. */
-const SOON_MS = 100;
+const OPEN_WAIT_MS = 100;
 
 /**
  * An LRU cache of open states. A state (`Moment`) is a cluster's keyspace at one point in time, restored from the backups, with an id such
@@ -43,7 +43,7 @@ export class OpenedMoments implements AsyncDisposable {
     try {
       // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the error is kept, and the next
       // call throws it. Without the kept error, the next call would start opening the state again and never report the failure.
-      await withTimeout(opened.moment, SOON_MS);
+      await withTimeout(opened.moment, OPEN_WAIT_MS);
     } catch (error) {
       this.#opened.delete(opened.name);
       throw error;
@@ -109,9 +109,9 @@ export class OpenedMoments implements AsyncDisposable {
     const onProgress = (_phase: string, bytesDone: number, bytesTotal: number): void => {
       Object.assign(entry, { bytesDone, bytesTotal });
     };
-    const before = this.#queue;
+    const previousOpening = this.#queue;
     const open = async (): Promise<StoredMoment> => {
-      await before;
+      await previousOpening;
       if (signal.aborted) throw cancelled();
       const moment = await source.open(parseMomentId(id), { cache: this.#cache, signal, onProgress });
       entry.isOpen = true;
@@ -124,7 +124,7 @@ export class OpenedMoments implements AsyncDisposable {
 
   async #closeOld(): Promise<void> {
     for (const [name, { isOpen, hasFailed, readers, moment }] of this.#opened) {
-      if (this.#opened.size <= KEPT) return;
+      if (this.#opened.size <= OPEN_STATES_MAX) return;
       if (!(isOpen || hasFailed) || readers > 0) continue;
       this.#opened.delete(name);
       if (isOpen) await (await moment)[Symbol.asyncDispose]();

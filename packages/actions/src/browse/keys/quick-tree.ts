@@ -36,9 +36,9 @@ export async function quickTree(
   const page = await readBy(async function* (entries, range) {
     let rest: KeyRange | undefined = range;
     while (rest !== undefined) {
-      const found = entries(rest);
+      const restEntries = entries(rest);
       rest = undefined;
-      for await (const entry of found) {
+      for await (const entry of restEntries) {
         yield entry;
         const from = endOfFolder(Buffer.from(entry.key));
         if (from === undefined) continue;

@@ -64,12 +64,12 @@ async function deepestFolder(moment: Pick<Moment, 'keys'>, from: Buffer): Promis
     return undefined;
   };
   for (let prefix = from; ;) {
-    const whole = prefixRange(prefix);
-    const first = await firstOf(whole);
+    const folderRange = prefixRange(prefix);
+    const first = await firstOf(folderRange);
     const child = first === undefined ? undefined : childOf(first, prefix.length);
     if (child?.isFolder !== true) return prefix;
     const behind = prefixRange(child.start).to;
-    if (behind !== undefined && (await firstOf({ from: behind, to: whole.to })) !== undefined) return prefix;
+    if (behind !== undefined && (await firstOf({ from: behind, to: folderRange.to })) !== undefined) return prefix;
     prefix = child.start;
   }
 }
@@ -119,16 +119,16 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
       const { kindPrefix, namespace = '' } = location;
       const names = by === 'kind' ? [kindPrefix, namespace] : [namespace, kindPrefix];
       if (first !== undefined && names[0] !== first) return undefined;
-      const own = names[first === undefined ? 0 : 1]!;
-      const known = parts.get(own);
+      const partName = names[first === undefined ? 0 : 1]!;
+      const known = parts.get(partName);
       if (known !== undefined) return known;
-      const isKind = own === kindPrefix;
+      const isKind = partName === kindPrefix;
       const describe = (): PartName => ({
-        name: isKind ? kindName(own) : own,
-        node: JSON.stringify(first === undefined ? [own] : [first, own]),
+        name: isKind ? kindName(partName) : partName,
+        node: JSON.stringify(first === undefined ? [partName] : [first, partName]),
       });
       const part = { isKey: false, describe };
-      parts.set(own, part);
+      parts.set(partName, part);
       return part;
     }),
   };

@@ -46,7 +46,6 @@ export interface SnapshotWriter {
 /** The backups of one cluster as the console reads them, from a repository or a file. */
 export interface ClusterSource {
   readonly facts: Cluster;
-  /** Writes states as snapshot files. */
   readonly snapshots?: {
     plan(state: StateId, safeBump: boolean): Promise<SnapshotPlan>;
     write(path: string, state: StateId, options: SnapshotOptions): Promise<{ bytes: number }>;

@@ -49,12 +49,12 @@ export async function countActivity(
   const timelines = inventory.timelines
     .map((timeline) => ({ timeline, spans: spansOf(timeline.deltas, fromMs, toMs) }))
     .filter(({ spans }) => spans.length > 0);
-  const all = timelines.flatMap(({ spans }) => spans);
+  const allSpans = timelines.flatMap(({ spans }) => spans);
   const isEstimated =
-    all.reduce((sum, span) => sum + span.delta.bytes * shareIn(span, fromMs, toMs), 0) > READ_BYTES_MAX;
+    allSpans.reduce((sum, span) => sum + span.delta.bytes * shareIn(span, fromMs, toMs), 0) > READ_BYTES_MAX;
   const cached = { ...source, store: withReadCache(source.store, READS) };
-  if (isEstimated) for (const span of all) estimate(span, counts);
-  else for await (const tallies of DELTA_COUNTS.of(all, counts, cached)) count(tallies, counts);
+  if (isEstimated) for (const span of allSpans) estimate(span, counts);
+  else for await (const tallies of DELTA_COUNTS.of(allSpans, counts, cached)) count(tallies, counts);
   // Deletions are read from the stored deletion summaries. Where no summary exists, the deltas themselves are read.
   const affordable = timelines.filter(
     ({ timeline, spans }) => !isEstimated || unsummarizedBytes(inventory, timeline, spans) <= READ_BYTES_MAX,
@@ -74,17 +74,17 @@ export async function countActivity(
  */
 function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): Span[] {
   const spans: Span[] = [];
-  let before: DeltaEntry | undefined;
+  let previousDelta: DeltaEntry | undefined;
   const widestFirst = (left: DeltaEntry, right: DeltaEntry): number =>
     left.first - right.first || right.last - left.last || right.lastObservedMs - left.lastObservedMs;
   for (const delta of deltas.toSorted(widestFirst)) {
-    if (before !== undefined && delta.last <= before.last) continue;
-    if (before !== undefined && before.lastObservedMs > toMs) break;
-    const beginsMs = Math.min(before?.lastObservedMs ?? Infinity, delta.lastObservedMs);
+    if (previousDelta !== undefined && delta.last <= previousDelta.last) continue;
+    if (previousDelta !== undefined && previousDelta.lastObservedMs > toMs) break;
+    const beginsMs = Math.min(previousDelta?.lastObservedMs ?? Infinity, delta.lastObservedMs);
     if (delta.lastObservedMs >= fromMs) {
-      spans.push({ delta, after: Math.max(delta.first - 1, before?.last ?? 0), beginsMs });
+      spans.push({ delta, after: Math.max(delta.first - 1, previousDelta?.last ?? 0), beginsMs });
     }
-    before = delta;
+    previousDelta = delta;
   }
   return spans;
 }

@@ -1,10 +1,7 @@
 import { fetchDeltas, type DeltaEntry, type DeltaReader, type Identities, type ObjectStore } from '@etcd-ops/core';
 import { RecentlyUsed } from './recently-used.ts';
 
-/**
- * The maximum number of cached tallies. This many take about 20 MB. A busy cluster produces at most 50 tallies per second, so the cache
- * covers an hour.
- */
+/** This many cached tallies take about 20 MB. A busy cluster produces at most 50 tallies per second, so the cache covers an hour. */
 const TALLIES_MAX = 250_000;
 
 /** The number of changes that were captured at the same time. */

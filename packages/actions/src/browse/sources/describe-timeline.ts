@@ -16,7 +16,6 @@ import {
 import type { Point, Timeline } from '../schemas/timeline.ts';
 import { isoTime } from './cluster-source.ts';
 
-/** The retention policy, which determines when old backups are deleted. */
 export interface Retention {
   policy: RetentionPolicy;
   orphanGraceMs: number;

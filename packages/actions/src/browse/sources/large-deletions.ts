@@ -42,7 +42,7 @@ export async function largeDeletions(
   { fromMs, toMs }: { fromMs: number; toMs: number },
   reading: Reading,
 ): Promise<Burst[]> {
-  const found: { deletion: ListedDeletion; timeline: Timeline }[] = [];
+  const inSpan: { deletion: ListedDeletion; timeline: Timeline }[] = [];
   for (const timeline of timelines) {
     const wanted = { timeline: upTo(timeline, toMs + LOOK_AHEAD_MS), identities: reading.identities, sinceMs: fromMs };
     const { deletions } = await deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
@@ -51,19 +51,19 @@ export async function largeDeletions(
       throw error;
     });
     for (const deletion of deletions) {
-      if (deletion.time !== undefined && deletion.time.ms < toMs) found.push({ deletion, timeline });
+      if (deletion.time !== undefined && deletion.time.ms < toMs) inSpan.push({ deletion, timeline });
     }
   }
   const isLarge = ({ removals }: ListedDeletion): boolean =>
     removals.length >= KEYS_MIN || isContainer(removals[0]!.root.object?.location);
-  const largest = found
-    .filter(({ deletion }) => found.length <= FEW_DELETIONS || isLarge(deletion))
+  const largest = inSpan
+    .filter(({ deletion }) => inSpan.length <= FEW_DELETIONS || isLarge(deletion))
     .toSorted((left, right) => right.deletion.removals.length - left.deletion.removals.length)
     .slice(0, LABELS_MAX);
   return await Promise.all(
     largest.map(async ({ deletion, timeline }): Promise<Burst> => {
       const beganMs = deletion.time!.ms;
-      const endedMs = (await seenMs(timeline, deletion.lastRevision, reading)) ?? beganMs;
+      const endedMs = (await readObservedMs(timeline, deletion.lastRevision, reading)) ?? beganMs;
       return {
         time: new Date(beganMs).toISOString(),
         seconds: Math.max(0, endedMs - beganMs) / 1_000,
@@ -94,22 +94,27 @@ function upTo(timeline: Timeline, timeMs: number): Timeline {
  */
 function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
   const { root } = removals[0]!;
-  const { kind, name, namespace: own } = root.object?.location ?? {};
-  const all = [...new Set(removals.map(({ removal }) => removal.key))];
-  const under = latin1KeyText(commonFolder(all));
-  const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : own;
+  const { kind, name, namespace: rootNamespace } = root.object?.location ?? {};
+  const removedKeys = [...new Set(removals.map(({ removal }) => removal.key))];
+  const under = latin1KeyText(commonFolder(removedKeys));
+  const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : rootNamespace;
   // Controllers recreate an object's dependents, so restoring the root objects is enough. The exception is a namespace or CRD, whose
   // contents must be restored too.
-  const keys = isContainer(root.object?.location) ? all : [...new Set(removals.map((one) => one.root.key))];
-  const isFolder = root.object === undefined && under !== '';
-  const isWide =
-    kind === 'Namespace' || keys.length > (namespace !== undefined || isFolder ? NAMED_KEYS_MAX : SELECTED_KEYS_MAX);
+  const keysToRestore = isContainer(root.object?.location)
+    ? removedKeys
+    : [...new Set(removals.map((one) => one.root.key))];
+  const isPlainFolder = root.object === undefined && under !== '';
+  // Without a common namespace or folder, a prefix could select unrelated keys, so as many keys as possible are named one by one.
+  const isWholeScope =
+    kind === 'Namespace' ||
+    keysToRestore.length > (namespace !== undefined || isPlainFolder ? NAMED_KEYS_MAX : SELECTED_KEYS_MAX);
   const wide: Selection = namespace === undefined ? { prefix: under } : { namespace };
-  const named: Selection = keys.length === 1 ? { key: latin1KeyText(keys[0]!) } : { keys: keys.map(latin1KeyText) };
-  return { under, ...(namespace === undefined ? {} : { namespace }), select: isWide ? wide : named };
+  const named: Selection =
+    keysToRestore.length === 1 ? { key: latin1KeyText(keysToRestore[0]!) } : { keys: keysToRestore.map(latin1KeyText) };
+  return { under, ...(namespace === undefined ? {} : { namespace }), select: isWholeScope ? wide : named };
 }
 
-async function seenMs(
+async function readObservedMs(
   { deltas }: Timeline,
   revision: number,
   { store, identities }: Reading,

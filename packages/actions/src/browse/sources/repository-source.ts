@@ -57,12 +57,12 @@ export interface RepositorySourceOptions {
  * The maximum age of the store's cached listing when a user makes a request. The limit is short, so that the listing is current. It is
  * still long enough for all requests from one page of the console to share one listing.
  */
-const ASKED: ListingAges = { others: 2_000 };
+const READ_AGES: ListingAges = { others: 2_000 };
 /**
  * The maximum age of the store's cached listing for the console's time axis and activity chart, which a browser may poll all day. Most
  * limits match the intervals at which the restorer service lists the store anyway.
  */
-const POLLED: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
+const POLL_AGES: ListingAges = { delta: 65_000, pin: 120_000, full: 120_000, others: 11 * 60_000 };
 /**
  * The maximum number of pins whose exact time is looked up. Each lookup costs one read from the store. The newest pins are looked up. Each
  * remaining pin is shown with the end time of the delta that contains its revision.
@@ -78,8 +78,7 @@ export class RepositorySource implements ClusterSource {
   readonly flags: readonly string[];
   readonly snapshots?: NonNullable<ClusterSource['snapshots']>;
   readonly #options: RepositorySourceOptions;
-  /** Caches the time of each revision. */
-  readonly #times = new Map<string, { time?: string }>();
+  readonly #timeByMomentId = new Map<string, { time?: string }>();
 
   constructor(options: RepositorySourceOptions) {
     this.#options = options;
@@ -103,7 +102,7 @@ export class RepositorySource implements ClusterSource {
   }
 
   async timeline(): Promise<Timeline> {
-    const [inventory, proofs] = await Promise.all([this.#inventory(POLLED), this.#proofs()]);
+    const [inventory, proofs] = await Promise.all([this.#inventory(POLL_AGES), this.#proofs()]);
     const timeline = describeTimeline(inventory, proofs, this.#options.retention);
     const { storeFlags } = this.#options;
     if (storeFlags !== undefined) {
@@ -117,7 +116,7 @@ export class RepositorySource implements ClusterSource {
 
   async activity(query: ActivityQuery): Promise<Activity> {
     const { store, identities } = this.#options;
-    return await this.#withInventory(POLLED, (inventory) => countActivity(inventory, query, { store, identities }));
+    return await this.#withInventory(POLL_AGES, (inventory) => countActivity(inventory, query, { store, identities }));
   }
 
   async findMoment(query: FindMomentQuery): Promise<Moment> {
@@ -126,13 +125,13 @@ export class RepositorySource implements ClusterSource {
     // The console often asks for a revision that it has already shown, so the cached listing is tried first.
     if (flush === undefined || to.kind === 'revision') {
       try {
-        return await this.#withInventory(ASKED, (inventory) => this.#findIn(inventory, to));
+        return await this.#withInventory(READ_AGES, (inventory) => this.#findIn(inventory, to));
       } catch (error) {
         if (flush === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
       }
     }
     const unstored = await flush({ upTo: to, timeoutMs: READ_FLUSH_MS });
-    return await this.#withInventory({ ...ASKED, delta: 0, pin: 0 }, (inventory) =>
+    return await this.#withInventory({ ...READ_AGES, delta: 0, pin: 0 }, (inventory) =>
       this.#findIn(inventory, to, unstored),
     );
   }
@@ -169,11 +168,11 @@ export class RepositorySource implements ClusterSource {
   /** Returns the time that the console shows for a revision, or an empty object if the time cannot be read. */
   async #timeOf({ revision, timeline }: StateId, inventory: Inventory): Promise<{ time?: string }> {
     const id = momentId({ revision, timeline });
-    if (!this.#times.has(id)) {
+    if (!this.#timeByMomentId.has(id)) {
       const moment = await this.#findIn(inventory, { kind: 'revision', revision, timeline }).catch(() => undefined);
-      if (moment?.id === id && moment.time !== undefined) this.#times.set(id, { time: moment.time });
+      if (moment?.id === id && moment.time !== undefined) this.#timeByMomentId.set(id, { time: moment.time });
     }
-    return this.#times.get(id) ?? {};
+    return this.#timeByMomentId.get(id) ?? {};
   }
 
   async #snapshotSource() {
@@ -183,10 +182,10 @@ export class RepositorySource implements ClusterSource {
 
   async #proofs(): Promise<Proofs> {
     const { name, isTranslated } = this.#options;
-    return isTranslated ? NO_PROOFS : await readProofs(await this.#listed(POLLED), name, { readsOpenEdges: true });
+    return isTranslated ? NO_PROOFS : await readProofs(await this.#listed(POLL_AGES), name, { readsOpenEdges: true });
   }
 
-  async #inventory(ages = ASKED): Promise<Inventory> {
+  async #inventory(ages = READ_AGES): Promise<Inventory> {
     return await (this.#options.readInventory?.() ?? readInventory(await this.#listed(ages), this.#options.name));
   }
 
@@ -205,7 +204,8 @@ export class RepositorySource implements ClusterSource {
 
   async #listed(ages: ListingAges): Promise<ObjectStore> {
     const cache = listingCacheOf(this.#options.store, this.#options.name);
-    return await cache.view(cache.isCheap && ages === POLLED ? ASKED : ages);
+    // A small or local repository is cheap to list, so polling gets a current listing too.
+    return await cache.view(cache.isCheap && ages === POLL_AGES ? READ_AGES : ages);
   }
 }
 

@@ -36,10 +36,10 @@ interface Entry {
 }
 
 /** Number of finished snapshot files to keep. Each is as large as the database. */
-const KEPT = 2;
+const FILES_KEPT = 2;
 const KEPT_MS = 3_600_000;
 /** How long a request waits for the file before it returns the progress. */
-const SOON_MS = 100;
+const WRITE_WAIT_MS = 100;
 
 /**
  * Writes past states as standard etcd snapshot files, one at a time, and keeps the newest files for a while so that they can be downloaded.
@@ -67,7 +67,7 @@ export class SnapshotFiles implements AsyncDisposable {
     const name = snapshotCacheKey(wanted);
     const entry = this.#files.get(name) ?? this.#begin(name, wanted);
     try {
-      await withTimeout(entry.file, SOON_MS);
+      await withTimeout(entry.file, WRITE_WAIT_MS);
     } catch (error) {
       this.#files.delete(name);
       throw error;
@@ -99,9 +99,9 @@ export class SnapshotFiles implements AsyncDisposable {
 
   #begin(name: string, { source, moment, safeBump }: WantedSnapshot): Entry {
     const progress = { phase: 'wait', bytesDone: 0, bytesTotal: 0 };
-    const before = this.#queue;
+    const previousWrite = this.#queue;
     const write = async (): Promise<SnapshotFile> => {
-      await before;
+      await previousWrite;
       // The temporary directory is created inside the on-disk cache of restored states. If this process is killed, the cache deletes the
       // leftover files when it next opens a state.
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
@@ -127,7 +127,7 @@ export class SnapshotFiles implements AsyncDisposable {
 
   #expire(name: string, entry: Entry): void {
     const ready = [...this.#files].filter(([, one]) => one.ready !== undefined);
-    for (const [older, one] of ready.slice(0, Math.max(0, ready.length - KEPT))) this.#remove(older, one);
+    for (const [older, one] of ready.slice(0, Math.max(0, ready.length - FILES_KEPT))) this.#remove(older, one);
     entry.expiry = setTimeout(() => this.#remove(name, entry), KEPT_MS).unref();
   }
 

@@ -67,14 +67,14 @@ export class BlankHosts {
     const entries = backups.inventory.timelines
       .flatMap(({ fulls }) => fulls.flatMap(({ hostFiles = [] }) => hostFiles))
       .filter(({ changedAtMs }) => changedAtMs !== undefined);
-    const own = entries.filter(({ host }) => host === hostname);
+    const ofThisHost = entries.filter(({ host }) => host === hostname);
     if (entries.length > 0 && this.#request.action !== 'cluster') {
       return { blank: shell, why: ONLY_CLUSTER };
     }
-    if (own.length === 0) {
+    if (ofThisHost.length === 0) {
       return { blank: shell, ...(entries.length > 0 && { why: otherHostname(hostname, entries) }) };
     }
-    const filePlan = await this.#fetchFilePlan(backups, own, shell);
+    const filePlan = await this.#fetchFilePlan(backups, ofThisHost, shell);
     if (filePlan === undefined) {
       return { blank: shell, why: NO_STATIC_PODS };
     }
@@ -160,11 +160,11 @@ async function requirePrepared(
     throw failedOn(shell, { en: 'kubelet.service is not installed', zh: '未安装 kubelet.service' });
   }
   const addresses: string[] = found.get('addresses')?.match(/(?:\d+\.){3}\d+/g) ?? [];
-  const lost = etcd?.listenPeerUrls.map(hostOfUrl).find((one) => isIPv4(one) && !addresses.includes(one));
-  if (lost !== undefined && addresses.length > 0) {
+  const missingAddress = etcd?.listenPeerUrls.map(hostOfUrl).find((one) => isIPv4(one) && !addresses.includes(one));
+  if (missingAddress !== undefined && addresses.length > 0) {
     throw failedOn(shell, {
-      en: `the backed-up certificates and manifests of ${hostname} are for the address ${lost}, which this host does not have`,
-      zh: `${hostname} 的证书与清单对应地址 ${lost}，而该主机没有这个地址`,
+      en: `the backed-up certificates and manifests of ${hostname} are for the address ${missingAddress}, which this host does not have`,
+      zh: `${hostname} 的证书与清单对应地址 ${missingAddress}，而该主机没有这个地址`,
     });
   }
   const paths = lacking.map((path) => (shell.root ?? '') + path);

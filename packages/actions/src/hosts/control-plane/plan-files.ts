@@ -72,21 +72,21 @@ const LINKS_MAX = 8;
  * @param root The directory that contains the host's system directories. Paths in the manifests include it too.
  */
 export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
-  const all = new Map(stored.map((file) => [`/${file.path.toString()}`, file]));
-  const textOf = (path: string): string => all.get(path)?.content?.toString() ?? '';
-  const pods = [...all.keys()]
+  const filesByPath = new Map(stored.map((file) => [`/${file.path.toString()}`, file]));
+  const textOf = (path: string): string => filesByPath.get(path)?.content?.toString() ?? '';
+  const pods = [...filesByPath.keys()]
     .filter((path) => posix.dirname(path) === MANIFESTS)
     .flatMap((path) => readManifest(path, textOf(path)));
   const inRoot = (path: string): string => (path.startsWith(`${root}/`) ? path.slice(root.length) : path);
   const named = new Set(namedPaths(pods, (path) => textOf(inRoot(path))).map(inRoot));
   const isExpected = (path: string): boolean =>
-    all.has(path) &&
+    filesByPath.has(path) &&
     !UNSAFE_NAME.test(path) &&
     (knownLocation(path) !== undefined ||
-      (all.get(path)!.type === 'file' && named.has(path) && DATA_FILE.test(path) && !SYSTEM_FOLDER.test(path)));
+      (filesByPath.get(path)!.type === 'file' && named.has(path) && DATA_FILE.test(path) && !SYSTEM_FOLDER.test(path)));
   /** Follows the symbolic links in the archive, as long as each link is itself written to the host. */
   const follow = (path: string, depth = 0): string | undefined => {
-    const link = [...all].find(([name, { type }]) => type === 'symlink' && `${path}/`.startsWith(`${name}/`));
+    const link = [...filesByPath].find(([name, { type }]) => type === 'symlink' && `${path}/`.startsWith(`${name}/`));
     if (link === undefined) {
       return isExpected(path) ? path : undefined;
     }
@@ -99,9 +99,9 @@ export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
     follow(path) !== undefined && (type !== 'symlink' || !path.startsWith(MANIFESTS));
   // A uid may belong to another user on a new host. Owners are kept only if the manifests run the control plane under non-root uids.
   const keepsOwners = pods.some((pod) => isControlPlane(pod) && Number(pod.user ?? 0) > 0);
-  const runs = (path: string, is: (pod: HostService) => boolean): boolean =>
+  const isManifestOf = (path: string, is: (pod: HostService) => boolean): boolean =>
     pods.some((pod) => pod.id === path && is(pod));
-  const files = [...all]
+  const files = [...filesByPath]
     .filter(([path, file]) => isAllowed(path, file))
     .map(([path, file]) => ({
       path,
@@ -113,16 +113,16 @@ export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
       uid: keepsOwners ? file.uid : 0,
       gid: keepsOwners ? file.gid : 0,
       knownDirectory: knownLocation(path),
-      isParked: runs(path, isControlPlane),
+      isParked: isManifestOf(path, isControlPlane),
     }));
   const rank = ({ path, isParked }: PlannedFile): number =>
-    Number(isParked) + Number(runs(path, (pod) => programOf(pod) === 'etcd'));
+    Number(isParked) + Number(isManifestOf(path, (pod) => programOf(pod) === 'etcd'));
   const required = new Set(pathsInFlags(pods).flatMap(({ path, isRequired }) => (isRequired ? inRoot(path) : [])));
   const credentials = pathsInFlags(pods).filter(({ flag, isRequired }) => isRequired && CREDENTIAL_FLAGS.test(flag));
-  const readable = [...all.keys(), ...required].filter((path) => follow(path) !== undefined);
+  const readable = [...filesByPath.keys(), ...required].filter((path) => follow(path) !== undefined);
   return {
     files: files.toSorted((left, right) => rank(left) - rank(right) || (left.path < right.path ? -1 : 1)),
-    skipped: [...all].flatMap(([path, file]) =>
+    skipped: [...filesByPath].flatMap(([path, file]) =>
       isAllowed(path, file) || file.type === 'directory' ? [] : `/${keyText(file.path)}`,
     ),
     lacking: [...required].filter((path) => follow(path) === undefined),

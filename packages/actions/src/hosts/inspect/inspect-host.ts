@@ -95,11 +95,11 @@ export async function findClientAccess(
 ): Promise<NonNullable<HostFacts['client']>> {
   const isSecure = (url: string): boolean => url.startsWith('https:');
   const { secure = [], plain = [] } = Object.groupBy(listenClientUrls, (url) => (isSecure(url) ? 'secure' : 'plain'));
-  const isFirst = secure[0] === listenClientUrls[0];
-  if (secure.length === 0 || !(isFirst || clientUrls.some(isSecure))) return { endpoints: plain };
+  const isFirstUrlSecure = secure[0] === listenClientUrls[0];
+  if (secure.length === 0 || !(isFirstUrlSecure || clientUrls.some(isSecure))) return { endpoints: plain };
   const tls = await findClientTls(shell, files, signal);
   const isUsable = (files.server.caFile === undefined ? tls.caFile : tls.certFile) !== undefined;
-  return isFirst || isUsable ? { endpoints: secure, tls } : { endpoints: plain };
+  return isFirstUrlSecure || isUsable ? { endpoints: secure, tls } : { endpoints: plain };
 }
 
 /**
@@ -151,17 +151,17 @@ export async function readEtcd(
     .filter(([name, value]) => name.startsWith('ETCD_') && value !== '')
     .map(([name, value]) => [name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), value] as const);
   const flags = new Map([...ofVariables, ...flagsOfWords(service.words)]);
-  const named = flags.get('config-file');
-  if (named === undefined) return settingsOf(service, flags, undefined);
+  const configFile = flags.get('config-file');
+  if (configFile === undefined) return settingsOf(service, flags, undefined);
   // With a configuration file, etcd ignores all flags and environment variables.
-  const [text = ''] = (await readHostFiles(shell, [service.onHost(named)], signal)).values();
+  const [text = ''] = (await readHostFiles(shell, [service.onHost(configFile)], signal)).values();
   const config = parseMemberConfig(text);
   if (config?.form === 'configuration') return settingsOf(service, config.flags, text);
   if (service.kind === 'process' || service.isIdle) return undefined;
   throw new EtcdOpsError('HOST_FAILED', {
     message: {
-      en: `${shell.label}: ${service.id} refers to ${named}, which cannot be read as an etcd configuration file`,
-      zh: `${shell.label}：${service.id} 指定的 ${named} 无法作为 etcd 的配置读取`,
+      en: `${shell.label}: ${service.id} refers to ${configFile}, which cannot be read as an etcd configuration file`,
+      zh: `${shell.label}：${service.id} 指定的 ${configFile} 无法作为 etcd 的配置读取`,
     },
   });
 }
@@ -192,13 +192,13 @@ function settingsOf(service: HostService, flags: Map<string, string>, configText
     walDir: service.onHost(flags.get('wal-dir') ?? `${dataDir}/member/wal`),
     peerUrls: urls('initial-advertise-peer-urls', 2380),
     clientUrls: urls('advertise-client-urls', 2379),
-    listenPeerUrls: fromItsHost(urls('listen-peer-urls', 2380)),
-    listenClientUrls: fromItsHost(urls('listen-client-urls', 2379)),
+    listenPeerUrls: localUrlsFirst(urls('listen-peer-urls', 2380)),
+    listenClientUrls: localUrlsFirst(urls('listen-client-urls', 2379)),
     tls: { server: tlsOf(''), peer: tlsOf('peer-') },
   };
 }
 
-function fromItsHost(listening: readonly string[]): string[] {
+function localUrlsFirst(listening: readonly string[]): string[] {
   const isRemote = (url: string): number => Number(!/\/\/(?:127\.|localhost:|\[::1\])/.test(url));
   return listening
     .map((url) => url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:'))

@@ -79,10 +79,10 @@ export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSi
     stopFiles === undefined ||
     stopFiles.etcd === stopFileOf(shell, etcd.service) ||
     members.some(({ peerUrls }) => peerUrls.some((url) => etcd.peerUrls.includes(url)));
-  const [last] = recordsOf('record');
-  const heads = [...parts('log').values()].map((hex) => Buffer.from(hex.replaceAll(/\s/g, ''), 'hex'));
+  const [lastRecord] = recordsOf('record');
+  const walHeaders = [...parts('log').values()].map((hex) => Buffer.from(hex.replaceAll(/\s/g, ''), 'hex'));
   return {
-    identity: heads.map(identityOfWal).find(Boolean),
+    identity: walHeaders.map(identityOfWal).find(Boolean),
     entries: fact('entries').split('\n'),
     usedBytes: Number(fact('used')) * 1024,
     freeBytes: Number(fact('free')) * 1024,
@@ -92,9 +92,9 @@ export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSi
     owner: fact('owner'),
     program: (['script', 'missing'] as const).find((one) => one === fact('program')) ?? 'binary',
     version: /: ?v?(3\.\d+\.\d+)/.exec(fact('program') || image)?.[1],
-    ...(last === undefined || isOwn(last)
-      ? { record: last }
-      : { record: newestRecord(recordsOf('earlier').filter(isOwn)), otherToken: last.token }),
+    ...(lastRecord === undefined || isOwn(lastRecord)
+      ? { record: lastRecord }
+      : { record: newestRecord(recordsOf('earlier').filter(isOwn)), otherToken: lastRecord.token }),
   };
 }
 

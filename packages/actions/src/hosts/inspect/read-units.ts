@@ -14,17 +14,17 @@ export const JOIN_FILE = 'zz-etcd-ops-join.conf';
  */
 export function readUnits(parts: Parts): HostService[] {
   const units = new Map<string, HostService>();
-  for (const [name, shown] of parts('unit')) {
-    const all = (key: string): string[] =>
-      shown.split('\n').flatMap((line) => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []));
-    const one = (key: string): string | undefined => all(key)[0] || undefined;
-    const id = one('Id') ?? name;
-    if (one('LoadState') !== 'loaded' || id.startsWith('etcd-ops')) continue;
-    const files = [...all('EnvironmentFiles'), ...all('EnvironmentFile')].map(
+  for (const [name, properties] of parts('unit')) {
+    const valuesOf = (key: string): string[] =>
+      properties.split('\n').flatMap((line) => (line.startsWith(`${key}=`) ? [line.slice(key.length + 1)] : []));
+    const firstValueOf = (key: string): string | undefined => valuesOf(key)[0] || undefined;
+    const id = firstValueOf('Id') ?? name;
+    if (firstValueOf('LoadState') !== 'loaded' || id.startsWith('etcd-ops')) continue;
+    const files = [...valuesOf('EnvironmentFiles'), ...valuesOf('EnvironmentFile')].map(
       (line) => parts('environment').get(line.replace(/ \(ignore_errors=\w+\)$/, '')) ?? '',
     );
     const variables = {
-      ...parseAssignments(one('Environment') ?? ''),
+      ...parseAssignments(firstValueOf('Environment') ?? ''),
       ...Object.fromEntries(files.flatMap(parseEnvironmentFile)),
     };
     const text = (parts('unit-text').get(name) ?? '')
@@ -32,7 +32,7 @@ export function readUnits(parts: Parts): HostService[] {
       .filter((file) => !file.split('\n', 1)[0]!.endsWith(JOIN_FILE))
       .join('');
     const isDisabled = text.includes(DISABLE_FILE);
-    const folder = one('WorkingDirectory')?.replace(/^[!-]/, '') ?? '/';
+    const folder = firstValueOf('WorkingDirectory')?.replace(/^[!-]/, '') ?? '/';
     units.set(id, {
       kind: 'unit',
       id,
@@ -40,9 +40,9 @@ export function readUnits(parts: Parts): HostService[] {
       variables,
       text,
       isDisabled,
-      isIdle: !isDisabled && one('ActiveState') === 'inactive' && one('UnitFileState') !== 'enabled',
-      user: one('User'),
-      group: one('Group'),
+      isIdle: !isDisabled && firstValueOf('ActiveState') === 'inactive' && firstValueOf('UnitFileState') !== 'enabled',
+      user: firstValueOf('User'),
+      group: firstValueOf('Group'),
       onHost: (path) => (path.startsWith('/') || folder.startsWith('/') ? posix.resolve(folder, path) : undefined),
     });
   }

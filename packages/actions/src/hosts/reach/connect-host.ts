@@ -14,7 +14,7 @@ type Connection = HostShell & AsyncDisposable;
  */
 export type Connect = (destination: string, signal: AbortSignal, template?: string) => Promise<Connection>;
 
-/** The ssh options that detect a dead host. They are needed because a host that loses power does not close its connections. */
+/** The options of every ssh call. The timeouts detect a dead host, because a host that loses power does not close its connections. */
 const ownOptions = (): string[] => [
   `ConnectTimeout=${stretched(15)}`,
   `ServerAliveInterval=${stretched(5)}`,

@@ -39,6 +39,7 @@ export function hostOfDestination(destination: string): string {
 
 /** Returns whether two destinations have the same user and port, or both specify neither. */
 export function hasSameLogin(left: string, right: string): boolean {
+  // Group 1 of `partsOf` contains the user, and group 3 the port.
   return [1, 3].every((part) => partsOf(left)?.[part] === partsOf(right)?.[part]);
 }
 

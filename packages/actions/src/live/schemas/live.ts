@@ -62,7 +62,6 @@ export const liveTimelineSchema = z.object({
 });
 export type LiveTimeline = z.infer<typeof liveTimelineSchema>;
 
-/** The bytes of a value. */
 const contentSchema = z.union([
   z.strictObject({ text: z.string() }),
   z.strictObject({ base64: z.base64() }),

@@ -87,8 +87,8 @@ async function keyWarnings(
   const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
   if (!isLater && !isPast) return [];
   const later = isLater ? replaced : ((await readNewest(planned, state, signal).catch(orElse(undefined))) ?? replaced);
-  const used = new Set([...(later?.forms.values() ?? []), later?.lastWrite?.form]);
-  const unused = [...needed].filter((form) => !used.has(form));
+  const formsInUse = new Set([...(later?.forms.values() ?? []), later?.lastWrite?.form]);
+  const unused = [...needed].filter((form) => !formsInUse.has(form));
   if (unused.length === 0) return [];
   return later?.isWhole === true && later.lastWrite !== undefined
     ? [new Warning('encryptionKeysMissing', { ...factsOf(unused), isCertain: false })]

@@ -12,7 +12,7 @@ export function isFilled({ id, dataDir }: InPlace): boolean {
 
 /**
  * Runs the first step of an in-place restore: `write` restores the member into a staging folder inside its data directory. The old data
- * stays untouched until `swapMember` replaces it with the staged data. The new files belong to `place.owner` if that is set, and otherwise
+ * stays untouched until `swapMember` replaces it with the staged data. The new files belong to `target.owner` if that is set, and otherwise
  * to the owner of the old files.
  */
 export async function fillMember<Result>(

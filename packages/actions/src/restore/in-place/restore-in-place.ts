@@ -132,22 +132,22 @@ function keptMembership(
   given: MemberPlan,
 ): Membership | undefined {
   const members = old.members ?? recorded;
-  const [own] = members;
+  const [ownMember] = members;
   // Check whether the backups list this member as part of the cluster. If the member lost its disk and restarted empty, its own data may
   // wrongly show a single-member cluster.
-  const isRecorded = recorded.some(({ peerUrls }) => peerUrls.some((url) => own?.peerUrls.includes(url)));
+  const isRecorded = recorded.some(({ peerUrls }) => peerUrls.some((url) => ownMember?.peerUrls.includes(url)));
   const several = [members, given.initialCluster, isRecorded ? recorded : []].find(({ length }) => length > 1);
   if (several !== undefined) {
     throw oneOfSeveral(old.dataDir, several);
   }
-  if (own === undefined) {
+  if (ownMember === undefined) {
     if (old.hasData) {
       throw unknownMembers(old.dataDir);
     }
     return undefined;
   }
   // etcd stores a member's name only after the member has started.
-  const member = { id: own.id, name: own.name || given.members[0]!.member, peerUrls: own.peerUrls };
+  const member = { id: ownMember.id, name: ownMember.name || given.members[0]!.member, peerUrls: ownMember.peerUrls };
   const backedUp = BigInt(`0x${plan.full.manifest.clusterId}`);
   const clusterId = old.clusterId ?? (backedUp || computeMembership([member], given.token).clusterId);
   return { clusterId, members: [member] };
@@ -158,12 +158,12 @@ function keptMembership(
  * earlier restore bumped the revision, and no backup was taken afterwards.
  */
 function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore, old: StoppedMember): number {
-  const reached = old.revision ?? 0;
-  if (bumped !== undefined && bumped.revision <= reached) {
+  const oldRevision = old.revision ?? 0;
+  if (bumped !== undefined && bumped.revision <= oldRevision) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `--bump-revision bumps the revision only to ${bumped.revision}, but clients have already seen revision ${reached}`,
-        zh: `--bump-revision 只把 revision 提升到 ${bumped.revision}，而客户端已见过 revision ${reached}`,
+        en: `--bump-revision bumps the revision only to ${bumped.revision}, but clients have already seen revision ${oldRevision}`,
+        zh: `--bump-revision 只把 revision 提升到 ${bumped.revision}，而客户端已见过 revision ${oldRevision}`,
       },
       remedy: {
         en: 'Omit --bump-revision and --mark-compacted. --replace bumps the revision far enough by itself.',
@@ -171,9 +171,9 @@ function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore
       },
     });
   }
-  const safe =
+  const safeRevision =
     captured === undefined ? revision + FILE_BUMP : planSafeBump(captured, { revision, nowMs: Date.now() }).revision;
-  return bumped?.revision ?? Math.max(safe, reached + UNCOMMITTED_REVISIONS_MAX);
+  return bumped?.revision ?? Math.max(safeRevision, oldRevision + UNCOMMITTED_REVISIONS_MAX);
 }
 
 function oldDataWarnings({ plan, captured, origin }: PlannedRestore, old: StoppedMember): Warning[] {

@@ -73,9 +73,7 @@ export async function openStoppedMember(
   return { dataDir, walDir, hasData, owner, inUse, ...facts, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/**
- * Refuses a path that is not a data directory. A restore into a mistyped path would succeed, and etcd would then start with its old data.
- */
+/** Refuses a path that is not a data directory. A restore into a mistyped path would succeed, and etcd would start with its old data. */
 function requireDataDirectory(dataDir: string): void {
   const names = statSync(dataDir, { throwIfNoEntry: false })?.isDirectory()
     ? readdirSync(dataDir).filter((name) => occupies(name) && !STAGED.test(name) && !ASIDE.test(name))

@@ -50,13 +50,14 @@ export function compareServed(
   return { manifest: withStatus ? { ...manifest, status: old['status'] ?? null } : manifest, takesOwners };
 }
 
-/** Compares two versions of a PersistentVolume. Only labels, annotations and owners are rolled back, because the spec describes a disk. */
+/** Compares two versions of a volume or claim. Only labels, annotations and owners are rolled back, because the spec describes a disk. */
 function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolean): ServedComparison {
   const former = formerPolicyOf(old) === undefined ? formerPolicyOf(current) : undefined;
-  const own = former === undefined ? current : objectIn(parseJson(withPolicies(jsonValue(current), returning(former))));
+  const unprotected =
+    former === undefined ? current : objectIn(parseJson(withPolicies(jsonValue(current), returning(former))));
   const manifest = cleanManifest(old);
-  if (!takesOwners && isAsManifest(own, manifest)) return 'present';
-  const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
+  if (!takesOwners && isAsManifest(unprotected, manifest)) return 'present';
+  const hasSameSpec = isAsManifest({ ...unprotected, metadata: manifest['metadata']! }, manifest);
   // Do not revert a volume that etcd-ops is currently protecting with the Retain policy. Reverting would remove the annotation in which
   // etcd-ops has recorded the volume's original reclaim policy.
   return hasSameSpec && former === undefined

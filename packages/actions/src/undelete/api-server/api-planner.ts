@@ -240,11 +240,11 @@ class ApiPlanner {
       this.#terminating.add(location.name);
       today = undefined;
     }
-    const isSame = today?.metadata.uid === oldUidOf(one);
-    if (!isSame && needsItsIdentity(source)) return this.#leaveOut(one, { reason: 'snapshot' });
+    const hasOldUid = today?.metadata.uid === oldUidOf(one);
+    if (!hasOldUid && needsItsIdentity(source)) return this.#leaveOut(one, { reason: 'snapshot' });
     if (today === undefined) return [{ ...one, today, volume: await this.#chooseVolume(one) }];
     this.#uids.set(oldUidOf(one), today.metadata.uid);
-    if (!isSame && location.kind === 'Node') return this.#considerNewNode(one, today);
+    if (!hasOldUid && location.kind === 'Node') return this.#considerNewNode(one, today);
     const compared = await this.#compare(one, today, isImplied);
     if (compared === 'present') this.#present.push(key);
     else if ('reason' in compared) this.#leaveOut(one, compared);

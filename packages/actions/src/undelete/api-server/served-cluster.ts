@@ -54,7 +54,7 @@ export class ServedCluster {
   readonly api: ObjectApi;
   readonly root: string;
   readonly #discovery: Discovery;
-  readonly #reach: ReadScope;
+  readonly #scope: ReadScope;
   /** Maps each key or prefix whose read was refused to the API server's error message. */
   readonly #refusals: Map<string, string>;
   /** Caches the listings by revision and prefix. */
@@ -77,7 +77,7 @@ export class ServedCluster {
     this.api = api;
     this.root = root;
     this.#discovery = discovery;
-    this.#reach = reach;
+    this.#scope = reach;
     this.#refusals = new Map(discovery.refusals);
   }
 
@@ -115,7 +115,7 @@ export class ServedCluster {
 
   /** Returns the current revision of etcd, which the API server reports in every list response. */
   async revision(): Promise<number> {
-    const namespace = this.#reach.namespaces?.[0] ?? 'default';
+    const namespace = this.#scope.namespaces?.[0] ?? 'default';
     let refusal: unknown;
     // Do not take the revision from a list of events. Events may be stored in a separate etcd, which has different revisions.
     for (const { apiVersion, plural, isNamespaced, kind } of this.#discovery.kinds) {
@@ -157,7 +157,7 @@ export class ServedCluster {
     const location = locateObject(name, this.root);
     const kind = location && this.#kindOf(location);
     if (kind === undefined || kind.isNamespaced !== (location!.namespace !== undefined)) return undefined;
-    const { namespace, name: own } = location!;
+    const { namespace, name: objectName } = location!;
     const listing = [kind.kindPrefix, `${kind.kindPrefix}${namespace}/`]
       .map((prefix) => this.#listings.get(`${revision} ${prefix}`))
       .find((one) => one !== undefined);
@@ -168,7 +168,7 @@ export class ServedCluster {
         return object && pairOf(kind, object);
       }
       // Only a list request can read at an exact revision.
-      const text = Buffer.from(own, 'latin1').toString();
+      const text = Buffer.from(objectName, 'latin1').toString();
       const fieldSelector = `metadata.name=${text.replaceAll(/[\\,=]/g, '\\$&')}`;
       return (await this.#readList(kind, namespace, revision, { fieldSelector })).get(name);
     });
@@ -243,7 +243,7 @@ export class ServedCluster {
     only: string | undefined,
     revision: number,
   ): Promise<ReadonlyMap<string, ServedPair>[]> {
-    const { namespaces, triesAll = false } = this.#reach;
+    const { namespaces, triesAll = false } = this.#scope;
     const wanted = !kind.isNamespaced ? undefined : only === undefined ? namespaces : [only];
     if (wanted === undefined || (triesAll && only === undefined)) {
       const whole = await this.#list(kind, undefined, revision);
@@ -297,7 +297,7 @@ export class ServedCluster {
           message: `${latin1KeyText(hidden)}: ${error.message}`,
         });
       }
-      if (this.#reach.isStrict === true) readRefused(error);
+      if (this.#scope.isStrict === true) readRefused(error);
       this.#refusals.set(hidden, refusalInPlan(error).message);
       return undefined;
     }
@@ -329,7 +329,7 @@ function covers(hidden: string, name: string): boolean {
   return hidden.endsWith('/') ? name.startsWith(hidden) : name === hidden;
 }
 
-/** Returns the end of the key range for a prefix that ends with a slash. */
+/** Returns the end of the key range for a prefix that ends with a slash. In ASCII, `0` follows `/`. */
 function endOf(prefix: string): string {
   return `${prefix.slice(0, -1)}0`;
 }
