@@ -27,7 +27,7 @@ type LeaseReading = Omit<LeaseRecords, 'inventory'> & { lease: Lease; clockAhead
 export async function readLease(
   store: ObjectStore,
   inventory: Pick<Inventory, 'cluster' | 'timelines' | 'writers' | 'standbys'>,
-  { clockAheadMs: assumedMs, signal }: LeaseOptions,
+  { clockAheadMs: assumedAheadMs, signal }: LeaseOptions,
 ): Promise<LeaseReading> {
   const { cluster } = inventory;
   const read = async (clockAheadMs: number, ofWriters: ListedWriter[], ofStandbys?: ListedWriter[]) => {
@@ -38,11 +38,12 @@ export async function readLease(
     ]);
     return { writers, standbys, clockAheadMs, lease: judgeLease({ inventory, writers, standbys }, nowMs) };
   };
-  const first = await read(assumedMs, inventory.writers ?? [], inventory.standbys ?? []);
+  const first = await read(assumedAheadMs, inventory.writers ?? [], inventory.standbys ?? []);
   // A copy has no writer records, and a past state of the bucket does not change.
   if (!isUnattended(first.lease) || inventory.writers === undefined || store.asOfMs !== undefined) return first;
   const bucket = await store.bucketFacts?.(signal && { signal }).catch(() => undefined);
-  const measuredMs = -(bucket?.clockAheadMs ?? 0);
-  const clockAheadMs = measuredMs > SKEW_MS_MAX ? assumedMs : Math.max(assumedMs, measuredMs);
+  // The store reports how far its own clock is ahead, so the sign is reversed.
+  const measuredAheadMs = -(bucket?.clockAheadMs ?? 0);
+  const clockAheadMs = measuredAheadMs > SKEW_MS_MAX ? assumedAheadMs : Math.max(assumedAheadMs, measuredAheadMs);
   return await read(clockAheadMs, await listWriters(store, cluster, { signal }));
 }

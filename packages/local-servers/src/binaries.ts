@@ -35,7 +35,7 @@ export interface Binary {
 /** The oldest supported etcd. An older version, such as the one in Ubuntu 22.04, is treated as not installed. */
 const OLDEST_ETCD = '3.4.0';
 
-const found = new Map<string, Binary[]>();
+const binariesCache = new Map<string, Binary[]>();
 
 /** Returns `$ETCD_OPS_TOOLS_DIR`, or else the `.tools` directory of the source tree. */
 export function toolsDirectory(): string {
@@ -50,7 +50,7 @@ export function toolsDirectory(): string {
 export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Binary[] {
   const directories = searchedDirectories(name, withBuilt);
   const cacheKey = `${name}\0${directories.join('\0')}`;
-  const known = found.get(cacheKey);
+  const known = binariesCache.get(cacheKey);
   if (known !== undefined) return known;
   const byVersion = new Map<string, Binary>();
   for (const directory of directories) {
@@ -60,7 +60,7 @@ export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Bina
     if (!byVersion.has(version)) byVersion.set(version, { path, version });
   }
   const binaries = [...byVersion.values()].toSorted((left, right) => compareVersions(left.version, right.version));
-  found.set(cacheKey, binaries);
+  binariesCache.set(cacheKey, binaries);
   return binaries;
 }
 
@@ -108,8 +108,8 @@ function searchedDirectories(name: BinaryName, withBuilt: boolean): string[] {
   const servers = join(toolsDirectory(), 'servers');
   const path = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
   // If the directory of downloaded servers is on PATH, as under `bin/test`, it takes precedence over the later PATH entries.
-  const isChosen = path.includes(servers) && existsSync(join(servers, name));
-  return [...suites, servers, ...built, ...(isChosen ? path.slice(0, path.indexOf(servers)) : path)];
+  const areServersOnPath = path.includes(servers) && existsSync(join(servers, name));
+  return [...suites, servers, ...built, ...(areServersOnPath ? path.slice(0, path.indexOf(servers)) : path)];
 }
 
 function listDirectory(path: string): string[] {

@@ -104,8 +104,8 @@ export class LocalEtcdMember {
     } catch (error) {
       const message = `etcd ${this.version} "${this.name}" is not ready:\n${this.log().slice(-4_000)}`;
       // If etcd does not start on existing data, the cause may be a faulty restore.
-      const mayBeOfData = this.#hadData && !this.log().includes('address already in use');
-      throw mayBeOfData ? new Error(message, { cause: error }) : new ServerStartError(message, { cause: error });
+      const mayBeCausedByData = this.#hadData && !this.log().includes('address already in use');
+      throw mayBeCausedByData ? new Error(message, { cause: error }) : new ServerStartError(message, { cause: error });
     }
   }
 

@@ -21,10 +21,7 @@ export interface EventuallyOptions {
  */
 type Decided<T> = [T] extends [void] ? unknown : undefined extends T ? 'return false instead of undefined' : unknown;
 
-/**
- * Calls `fn` until it neither throws nor returns `false`, and returns its result. After the timeout it throws with the last failure as
- * cause.
- */
+/** Calls `fn` until it neither throws nor returns `false`, and returns its result. A timeout throws, with the last failure as cause. */
 export async function eventually<T>(
   fn: (() => T | Promise<T>) & NoInfer<Decided<T>>,
   options: EventuallyOptions = {},
@@ -32,24 +29,24 @@ export async function eventually<T>(
   const { timeoutMs = 60_000, intervalMs } = options;
   const startedMs = performance.now();
   const deadline = startedMs + timeoutMs;
-  let last: unknown = new Error('it answered false');
+  let lastFailure: unknown = new Error('it answered false');
   for (;;) {
-    const begunMs = performance.now();
+    const attemptStartMs = performance.now();
     try {
       const answer = await fn();
       if (answer !== false) return answer as Exclude<T, false>;
-      last = new Error('it answered false');
+      lastFailure = new Error('it answered false');
     } catch (error) {
-      last = error;
+      lastFailure = error;
     }
     if (performance.now() >= deadline) {
-      const reason = last instanceof Error ? last.message : String(last);
-      throw new Error(`Not within ${timeoutMs} ms: ${reason}`, { cause: last });
+      const reason = lastFailure instanceof Error ? lastFailure.message : String(lastFailure);
+      throw new Error(`Not within ${timeoutMs} ms: ${reason}`, { cause: lastFailure });
     }
     // Pauses longer after a slow attempt, to leave CPU time for the process that is being waited for.
-    const attemptMs = performance.now() - begunMs;
-    const grownMs =
-      intervalMs === undefined && attemptMs > CHEAP_ATTEMPT_MS ? (begunMs - startedMs) * SHARE_OF_WAIT : 0;
-    await delay(Math.max(intervalMs ?? 20, Math.min(Math.max(attemptMs, grownMs), LONG_PAUSE_MS)));
+    const attemptMs = performance.now() - attemptStartMs;
+    const backoffMs =
+      intervalMs === undefined && attemptMs > CHEAP_ATTEMPT_MS ? (attemptStartMs - startedMs) * SHARE_OF_WAIT : 0;
+    await delay(Math.max(intervalMs ?? 20, Math.min(Math.max(attemptMs, backoffMs), LONG_PAUSE_MS)));
   }
 }

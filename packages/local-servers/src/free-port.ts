@@ -12,20 +12,17 @@ export const FIRST_PORT = 10_081;
 export const LAST_PORT = 15_999;
 
 /** The next port to try. The first port is random, so that different processes try different ports. */
-let next = randomInt(FIRST_PORT, LAST_PORT + 1);
+let nextPort = randomInt(FIRST_PORT, LAST_PORT + 1);
 
-/**
- * Returns `count` different free ports. The ports stay reserved until this process exits, so other processes that call this function do not
- * get them.
- */
+/** Returns `count` different free ports. They stay reserved until this process exits, so no other caller of this function gets them. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   for (let tries = 0; ports.length < count; tries++) {
     if (tries > LAST_PORT - FIRST_PORT) {
       throw new Error(`Could not find ${count} free ports from ${FIRST_PORT} to ${LAST_PORT}`);
     }
-    const port = next;
-    next = port === LAST_PORT ? FIRST_PORT : port + 1;
+    const port = nextPort;
+    nextPort = port === LAST_PORT ? FIRST_PORT : port + 1;
     if ((await reserve(port)) && (await isFree(port))) ports.push(port);
   }
   return ports;
@@ -46,7 +43,7 @@ async function reserve(port: number): Promise<boolean> {
     return true;
   } catch (error) {
     socket.close();
-    return refuseUnlessTaken(error);
+    return rethrowUnlessInUse(error);
   }
 }
 
@@ -55,14 +52,14 @@ async function isFree(port: number): Promise<boolean> {
   try {
     await once(server, 'listening');
   } catch (error) {
-    return refuseUnlessTaken(error);
+    return rethrowUnlessInUse(error);
   }
   server.close();
   await once(server, 'close');
   return true;
 }
 
-function refuseUnlessTaken(error: unknown): false {
+function rethrowUnlessInUse(error: unknown): false {
   if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') return false;
   throw error;
 }

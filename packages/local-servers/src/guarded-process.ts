@@ -94,10 +94,7 @@ export async function spawnGuarded(
   };
 }
 
-/**
- * Keeps the event loop running with a timer until `promise` settles. This is needed while waiting for an unreferenced child process to
- * exit.
- */
+/** Keeps the event loop running until `promise` settles, which is needed to wait for the exit of an unreferenced child process. */
 async function keepAliveUntil<T>(promise: Promise<T>): Promise<T> {
   const timer = setInterval(() => {}, 1_000);
   try {

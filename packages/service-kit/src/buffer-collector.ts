@@ -3,10 +3,7 @@ import { processMemory } from './process-memory.ts';
 const MIB = 1024 * 1024;
 
 export interface BufferCollectorOptions {
-  /**
-   * Runs a full garbage collection. This function exists only if Node was started with `--expose-gc`. Without it, the collector does
-   * nothing.
-   */
+  /** Runs a full garbage collection. The default exists only with `node --expose-gc`. Without it, the collector does nothing. */
   collect?: (() => unknown) | undefined;
   /** Runs a garbage collection of V8's young generation only. This is much cheaper than a full collection, and is tried first. */
   collectYoung?: () => unknown;

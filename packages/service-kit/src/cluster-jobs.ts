@@ -43,12 +43,15 @@ export async function runClusterJobs(options: ClusterJobsOptions): Promise<void>
   };
   const endings = new Set<Promise<void>>();
   const unsubscribe = registry.subscribe(({ kind, spec }) => {
-    const before = stop(spec.name);
-    endings.add(before);
-    void before.finally(() => endings.delete(before));
+    const previousJobEnded = stop(spec.name);
+    endings.add(previousJobEnded);
+    void previousJobEnded.finally(() => endings.delete(previousJobEnded));
     if (kind === 'removed' || signal.aborted || options.accepts?.(spec) === false) return;
     const controller = new AbortController();
-    jobs.set(spec.name, { stop: controller, ended: before.then(() => keepRunning(spec, controller.signal, options)) });
+    jobs.set(spec.name, {
+      stop: controller,
+      ended: previousJobEnded.then(() => keepRunning(spec, controller.signal, options)),
+    });
   });
   await whenAborted(signal);
   unsubscribe();

@@ -12,18 +12,13 @@ type Retention = ClusterSpec['retention'];
 const DAY_MS = 86_400_000;
 const PERIOD_MS = { hour: DAY_MS / 24, day: DAY_MS, week: 7 * DAY_MS, month: 30 * DAY_MS, year: 365 * DAY_MS };
 
-/**
- * Two backup schedules. The existing backups were taken with the schedule `before`, and future backups are taken with the schedule `now`.
- */
+/** The existing backups were taken with the schedule `before`, and future backups are taken with the schedule `now`. */
 export interface Schedules {
   before: ClusterSpec['snapshots'];
   now: ClusterSpec['snapshots'];
 }
 
-/**
- * What a retention rule keeps: one restorable state every `stepMs`, back to the age `reachMs`. A `stepMs` of 0 means that every revision is
- * kept.
- */
+/** What a rule keeps: one restorable state every `stepMs`, back to the age `reachMs`. A `stepMs` of 0 keeps every revision. */
 interface Span {
   stepMs: number;
   reachMs: number;
@@ -76,6 +71,7 @@ function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: 
   const intervalMs = intervalOf(schedules.before);
   // Use the shorter of the two snapshot intervals. With more frequent full snapshots, the same number of snapshots covers less time.
   const shorterIntervalMs = Math.min(intervalMs, intervalOf(schedules.now));
+  // An interval of 0 means that a schedule is unknown, so the policies cannot be compared.
   if (shorterIntervalMs === 0) return false;
   const hasDeltas = schedules.before.deltaPeriodMs > 0;
   const spansOf = ({ rules, windowMs, deltaRetention }: RetentionPolicy, ofRule: (rule: RetentionRule) => Span[]) => [
@@ -95,7 +91,7 @@ function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: 
  * a period and longest at its end. `bound` selects which of the two is returned.
  */
 function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | 'most'): Span[] {
-  const ofEach = (periodMs: number, count: number): Span => {
+  const spanOfPeriods = (periodMs: number, count: number): Span => {
     const stepMs = Math.max(periodMs, intervalMs);
     return { stepMs, reachMs: (count - (bound === 'least' && periodMs > intervalMs ? 2 : 1)) * stepMs };
   };
@@ -103,9 +99,9 @@ function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | '
     case 'always':
       return [{ stepMs: 0, reachMs: Infinity }];
     case 'last':
-      return [ofEach(intervalMs, rule.count)];
+      return [spanOfPeriods(intervalMs, rule.count)];
     case 'each':
-      return [ofEach(PERIOD_MS[rule.period], rule.count)];
+      return [spanOfPeriods(PERIOD_MS[rule.period], rule.count)];
     case 'within':
       return [{ stepMs: intervalMs, reachMs: rule.durationMs }];
     case 'exponential':

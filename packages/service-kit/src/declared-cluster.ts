@@ -23,10 +23,7 @@ export function backupOfCluster({ name, labels, managedBy }: ClusterSpec): Backu
   return { namespace, name: name.slice(namespace.length + 1) };
 }
 
-/**
- * Returns the name of the Secret that lets the restorer service write to an EtcdBackup's etcd. The Secret exists only while a task needs
- * it.
- */
+/** Names the Secret that lets the restorer service write to an EtcdBackup's etcd. The Secret exists only while a task needs it. */
 export function writerSecretOf({ namespace, name }: BackupName): BackupName {
   return { namespace, name: `etcd-ops-writer-${name}` };
 }

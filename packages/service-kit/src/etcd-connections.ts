@@ -21,9 +21,7 @@ interface Entry {
   idle: NodeJS.Timeout | undefined;
 }
 
-/**
- * Idle connections are closed after this time, so that a thousand clusters with daily snapshots do not keep a thousand connections open.
- */
+/** Idle connections are closed after this time, so that a thousand clusters with daily snapshots do not each keep one open. */
 const IDLE_MS = 60_000;
 /**
  * The pause between two checks of an etcd user's permissions. The checks are spread out because a watcher may start with a hundred clusters
@@ -184,9 +182,7 @@ export class EtcdConnections implements AsyncDisposable {
     return this.close();
   }
 
-  /**
-   * Logs a warning for each permission that the etcd user is missing. It runs in the background, once for each set of connection settings.
-   */
+  /** Warns of each permission that the etcd user is missing. It runs in the background, once for each set of connection settings. */
   async #warnOfMissingRights(connecting: Promise<EtcdCluster>, name: string, logger: Logger): Promise<void> {
     try {
       const cluster = await connecting;

@@ -76,9 +76,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
   return { host, port, url: `http://${shownHost}:${port}`, close, [Symbol.asyncDispose]: close };
 }
 
-/**
- * Writes the address to a file for the container image's health check. The image's entry point (deploy/etcd-ops.sh) sets the file's path.
- */
+/** Writes the address to a file for the container image's health check. The entry point (deploy/etcd-ops.sh) sets the file's path. */
 async function recordAddress(host: string, port: number, logger: HealthServerOptions['logger']): Promise<void> {
   const path = processEnvironment()['HEALTH_ADDRESS_FILE'];
   if (path === undefined) {
@@ -99,9 +97,9 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
       return sendHealth(response, options.services, () => true);
     case '/readyz':
     case '/healthz': {
-      const isAlone = new URLSearchParams(query).has('exclude', 'clusters');
+      const excludesClusters = new URLSearchParams(query).has('exclude', 'clusters');
       return sendHealth(response, options.services, ({ ready, readyWithoutClusters = ready }) =>
-        isAlone ? readyWithoutClusters : ready,
+        excludesClusters ? readyWithoutClusters : ready,
       );
     }
     case '/metrics':

@@ -3,10 +3,7 @@ import { processMemory } from './process-memory.ts';
 const MIB = 1024 * 1024;
 
 export interface HeapCollectorOptions {
-  /**
-   * Runs a full garbage collection. This function exists only if Node was started with `--expose-gc`. Without it, the collector does
-   * nothing.
-   */
+  /** Runs a full garbage collection. The default exists only with `node --expose-gc`. Without it, the collector does nothing. */
   collect?: (() => unknown) | undefined;
   /** Runs a garbage collection that also compacts the heap and returns memory to the system. It takes twice as long as `collect`. */
   compact?: () => unknown;
@@ -63,27 +60,27 @@ export function startHeapCollector(options: HeapCollectorOptions = {}): Disposab
   let baselineRss = -Infinity;
   let notBefore = 0;
   let compactedAt = -Infinity;
-  let hasCollectedSince = false;
+  let hasCollectedSinceCompaction = false;
   const timer = setInterval(() => {
     const { rss, heapTotal, heapUsed } = memory();
     baselineHeap = Math.min(baselineHeap, heapUsed);
     baselineRss = Math.min(baselineRss, rss);
     if (now() < notBefore) return;
     const isFragmented = heapTotal - heapUsed >= Math.max(emptyBytesMax, heapUsed / EMPTY_SHARE);
-    const pauses = (now() - compactedAt) / compactPauseMs;
-    const isOverdue = hasCollectedSince && pauses >= PAUSES_MAX;
+    const pausesSinceCompaction = (now() - compactedAt) / compactPauseMs;
+    const isOverdue = hasCollectedSinceCompaction && pausesSinceCompaction >= PAUSES_MAX;
     const hasGrown = rss - baselineRss >= residentGrowthBytesMax;
-    const isCompaction = pauses >= 1 && (isFragmented || hasGrown || isOverdue);
+    const isCompaction = pausesSinceCompaction >= 1 && (isFragmented || hasGrown || isOverdue);
     if (!isCompaction && heapUsed - baselineHeap < growthBytesMax) return;
     const begunMs = cpuMs();
     if (isCompaction) compact();
     else collect();
     notBefore = now() + (cpuMs() - begunMs) * (TIME_SHARE - 1);
-    const left = memory();
-    baselineHeap = left.heapUsed;
-    hasCollectedSince = !isCompaction;
+    const memoryAfter = memory();
+    baselineHeap = memoryAfter.heapUsed;
+    hasCollectedSinceCompaction = !isCompaction;
     if (!isCompaction) return;
-    baselineRss = left.rss;
+    baselineRss = memoryAfter.rss;
     compactedAt = now();
   }, pollMs);
   timer.unref();

@@ -41,7 +41,7 @@ const RECORD_BYTES_MAX = 1024 * 1024;
  * the previous task's result is not enough. Since that task, the user may have changed the settings and changed them back, and a task of
  * another kind may have recorded the temporary settings.
  */
-const compared = new Map<string, string>();
+const comparedFingerprints = new Map<string, string>();
 
 export interface KeepSpecOptions {
   store: ObjectStore;
@@ -89,22 +89,22 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
     logger,
     signal,
   } = options;
-  const kept = { spec: fingerprintOf(spec) };
-  const isCompared = compared.get(spec.name) === kept.spec;
-  if (isCompared && lastDone?.ok === true && readKeptSpec(lastDone.summary).spec === kept.spec) return kept;
-  compared.set(spec.name, kept.spec);
+  const keptSpec = { spec: fingerprintOf(spec) };
+  const isCompared = comparedFingerprints.get(spec.name) === keptSpec.spec;
+  if (isCompared && lastDone?.ok === true && readKeptSpec(lastDone.summary).spec === keptSpec.spec) return keptSpec;
+  comparedFingerprints.set(spec.name, keptSpec.spec);
   try {
     const source = bus && { ...(await readSpecSource(bus)), ...(!isOneOff && { isScheduled: true }) };
     if (bus !== undefined && (await hasOutdatedRetention(bus, spec))) return {};
     await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isWithoutLease, logger, signal });
-    return isStale ? {} : kept;
+    return isStale ? {} : keptSpec;
   } catch (error) {
     // The repository has no `cluster.json` yet. The first full snapshot or delta creates that file.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
     logger.warn('configuration-not-kept', { cluster: spec.name, error });
     // After a permanent error, report the configuration as stored, so that the write is not retried with every delta. For example, a
     // write-once (WORM) store never lets `cluster.json` be overwritten.
-    return isEtcdOpsError(error) && !error.retriable ? kept : {};
+    return isEtcdOpsError(error) && !error.retriable ? keptSpec : {};
   }
 }
 
@@ -136,10 +136,11 @@ export async function recordSpec(
   const { isStale = false, signal } = options;
   const key = clusterRecordKey(spec.name);
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
-  if ((isStale && record.spec !== undefined) || (await isOfOthers(store, record, options))) return;
+  if ((isStale && record.spec !== undefined) || (await belongsToOtherWriter(store, record, options))) return;
   const next = withSpec(record, spec, options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
+    // A failed write is ignored if the file already has this spec.
     if (!isDeepStrictEqual(record.spec, spec)) throw error;
   });
 }
@@ -170,14 +171,14 @@ export async function settleRetention(
     record !== undefined &&
     !dryRun &&
     !isDeepStrictEqual(next, record) &&
-    !(await isOfOthers(store, record, options))
+    !(await belongsToOtherWriter(store, record, options))
   ) {
     await orError(() => store.put(clusterRecordKey(spec.name), encodeClusterRecord(next), { signal }));
   }
   return retentionInForce(next, { retention, destination: destination?.name }, atMs);
 }
 
-async function isOfOthers(
+async function belongsToOtherWriter(
   store: ObjectStore,
   { cluster, specSource }: ClusterRecord,
   options: RecordOptions,

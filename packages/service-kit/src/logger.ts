@@ -74,6 +74,7 @@ function eventLogger(output: PinoLogger, warnings: RepeatedWarnings): Logger {
     (level: Exclude<keyof Logger, 'child'>): Log =>
     (event, fields) => {
       if (!output.isLevelEnabled(level)) return;
+      // `admit` returns undefined to suppress a warning, or else the number of repetitions that were suppressed before it.
       const repeated =
         level === 'warn' ? warnings.admit(event, { ...output.bindings(), ...fields }, performance.now()) : 0;
       if (repeated === undefined) return;

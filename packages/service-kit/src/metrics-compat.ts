@@ -99,16 +99,16 @@ class CompatPage {
     const { revision, timestamp, required, deltas, deltaRevisions } = this.#names;
     const ofKinds = (ourMetric: string): Sample[] => [
       // Export 0 while no value is known, as the Go etcd-ops and gardener's tool do.
-      ...Object.entries(KINDS).flatMap(([kind, said]) =>
+      ...Object.entries(KINDS).flatMap(([kind, compatKind]) =>
         this.#source.clusters.map((cluster) =>
-          this.#sample(cluster, { kind: said }, this.#find(ourMetric, { cluster, kind })[0]?.value ?? 0),
+          this.#sample(cluster, { kind: compatKind }, this.#find(ourMetric, { cluster, kind })[0]?.value ?? 0),
         ),
       ),
       ...this.#zeroPerCluster({ kind: CHUNK }),
     ];
     this.#write(revision, 'gauge', 'Revision of the newest snapshot of each kind.', ofKinds('last_revision'));
-    const made = ofKinds('last_success_timestamp_seconds');
-    this.#write(timestamp, 'gauge', 'When the newest snapshot of each kind was taken.', made);
+    const timestamps = ofKinds('last_success_timestamp_seconds');
+    this.#write(timestamp, 'gauge', 'When the newest snapshot of each kind was taken.', timestamps);
     this.#write(
       required,
       'gauge',
@@ -126,11 +126,11 @@ class CompatPage {
    */
   #required(): Sample[] {
     return this.#source.clusters.flatMap((cluster) => {
-      const one = (ourMetric: string, labels: LabelMap = {}): number =>
+      const valueOf = (ourMetric: string, labels: LabelMap = {}): number =>
         this.#find(ourMetric, { cluster, ...labels })[0]?.value ?? 0;
-      const head = one('watcher_head_revision');
-      const full = one('last_revision', { kind: 'full' });
-      const stored = { full, delta: Math.max(full, one('last_revision', { kind: 'delta' })) };
+      const head = valueOf('watcher_head_revision');
+      const full = valueOf('last_revision', { kind: 'full' });
+      const stored = { full, delta: Math.max(full, valueOf('last_revision', { kind: 'delta' })) };
       return [
         ...(['full', 'delta'] as const).map((kind) =>
           this.#sample(cluster, { kind: KINDS[kind] }, head > stored[kind] ? 1 : 0),
@@ -146,8 +146,8 @@ class CompatPage {
       const sum = (ourMetric: string, labels: LabelMap): number =>
         this.#find(ourMetric, { cluster, ...labels }).reduce((all, { value }) => all + value, 0);
       return [
-        ...Object.entries({ ...KINDS, chunk: CHUNK }).map(([kind, said]) =>
-          this.#sample(cluster, { kind: said, succeeded: 'true' }, sum('gc_removed_total', { kind })),
+        ...Object.entries({ ...KINDS, chunk: CHUNK }).map(([kind, compatKind]) =>
+          this.#sample(cluster, { kind: compatKind, succeeded: 'true' }, sum('gc_removed_total', { kind })),
         ),
         // Report every deletion that the store refused as a deletion of a full snapshot, because the kind of object is not recorded.
         this.#sample(cluster, { kind: KINDS.full, succeeded: 'false' }, sum('gc_refused_total', {})),
@@ -164,12 +164,12 @@ class CompatPage {
 
   #histograms(): void {
     const { duration, defrag, restoration } = this.#names;
-    const snapshots = Object.entries(KINDS).flatMap(([kind, said]) =>
-      this.#relabel('task_duration_seconds', { kind }, { kind: said, succeeded: 'true' }),
+    const snapshots = Object.entries(KINDS).flatMap(([kind, compatKind]) =>
+      this.#relabel('task_duration_seconds', { kind }, { kind: compatKind, succeeded: 'true' }),
     );
     this.#write(duration, 'histogram', 'Duration of stored snapshots.', snapshots);
-    const blocked = this.#relabel('defrag_duration_seconds', {}, { succeeded: 'true', endpoint: '' });
-    this.#write(defrag, 'histogram', 'Duration of defragmentations.', blocked);
+    const defrags = this.#relabel('defrag_duration_seconds', {}, { succeeded: 'true', endpoint: '' });
+    this.#write(defrag, 'histogram', 'Duration of defragmentations.', defrags);
     if (restoration === undefined) return;
     const restored = { restore: 'single_node', succeeded: 'true' };
     const restores = this.#relabel('task_duration_seconds', { kind: 'restore' }, restored);
@@ -193,9 +193,7 @@ class CompatPage {
     return this.#source.clusters.map((cluster) => this.#sample(cluster, labels, 0));
   }
 
-  /**
-   * Builds a sample. The sample gets the label `cluster` only if the process has several clusters, and the value belongs to one of them.
-   */
+  /** Builds a sample. It gets the label `cluster` only if the process has several clusters, and the value belongs to one of them. */
   #sample(cluster: string | undefined, labels: LabelMap, value: number): Sample {
     const isNamed = cluster !== undefined && this.#source.clusters.length > 1;
     return { suffix: '', labels: { ...labels, ...(isNamed ? { cluster } : {}) }, value };
@@ -204,8 +202,8 @@ class CompatPage {
   #write(name: string, type: 'counter' | 'gauge' | 'histogram', help: string, samples: Sample[]): void {
     this.#lines.push(`# HELP ${name} ${help}`, `# TYPE ${name} ${type}`);
     for (const { suffix, labels, value } of samples) {
-      const said = Object.entries(labels).map(([label, text]) => `${label}=${JSON.stringify(text)}`);
-      this.#lines.push(`${name}${suffix}${said.length === 0 ? '' : `{${said.join(',')}}`} ${value}`);
+      const labelPairs = Object.entries(labels).map(([label, text]) => `${label}=${JSON.stringify(text)}`);
+      this.#lines.push(`${name}${suffix}${labelPairs.length === 0 ? '' : `{${labelPairs.join(',')}}`} ${value}`);
     }
   }
 }

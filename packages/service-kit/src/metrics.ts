@@ -66,9 +66,7 @@ export interface MetricDescription {
 
 interface Registered extends Omit<MetricDescription, 'name'> {
   removeCluster(cluster: string): void;
-  /**
-   * The object that `counter`, `gauge` or `histogram` returned for this metric. Every service that requests the metric gets this object.
-   */
+  /** The object that `counter`, `gauge` or `histogram` returned. Every service that requests the metric gets this object. */
   facade: unknown;
 }
 
@@ -139,9 +137,7 @@ export class Metrics {
     });
   }
 
-  /**
-   * Creates all series of a cluster in advance. Without this call, each of the cluster's series is created when it gets its first value.
-   */
+  /** Creates all series of a cluster in advance. Without this call, each series is created when it gets its first value. */
   addCluster(cluster: string): void {
     this.#clusters.add(cluster);
     this.#removed.delete(cluster);
@@ -277,10 +273,7 @@ function hasCluster(labels: Labels): boolean {
   return Object.values(labels).includes('cluster');
 }
 
-/**
- * Returns all combinations of label values that match the values in `wanted`. If `wanted` names no cluster, the label `cluster` is left
- * out.
- */
+/** Returns all combinations of label values that match `wanted`. If `wanted` names no cluster, the label `cluster` is left out. */
 function combinations(labels: Labels, wanted: Partial<Record<string, string>> = {}): Record<string, string>[] {
   let rows: Record<string, string>[] = [{}];
   for (const [name, values] of Object.entries(labels)) {

@@ -22,15 +22,21 @@ export function withOffsiteFlags<Thrown>(
   const error = firstFailure(thrown);
   if (destination?.name !== OFFSITE || destination.replica !== true || !isEtcdOpsError(error)) return thrown;
   const { code, message, facts, cause, retriable } = error;
+  // Skip an error of another store, and an error that is already attributed to a store.
   if (facts['store'] !== storeLocationKey(destination.store) || facts['failedStore'] !== undefined) return thrown;
   const remedy = (say: Surface): LocalizedText => {
     // Replace the usual advice about credentials. It names environment variables and profiles that apply only to the primary store.
     if (code === 'STORE_CREDENTIALS') return GIVE_CREDENTIALS;
-    const given = failureTexts(error, say).remedy;
+    const originalRemedy = failureTexts(error, say).remedy;
     const renamed = inEachLanguage((language) =>
-      given[language].replaceAll(/--(?:store-(?=endpoint|region|cacert|addressing)|(?=bucket))/g, '--offsite-'),
+      originalRemedy[language].replaceAll(
+        /--(?:store-(?=endpoint|region|cacert|addressing)|(?=bucket))/g,
+        '--offsite-',
+      ),
     );
-    return renamed.en === given.en ? inEachLanguage((language) => given[language] + OWN_SETTINGS[language]) : renamed;
+    return renamed.en === originalRemedy.en
+      ? inEachLanguage((language) => originalRemedy[language] + OWN_SETTINGS[language])
+      : renamed;
   };
   return EtcdOpsError.relayed(code, {
     message,

@@ -69,9 +69,7 @@ interface Change {
   isEdit: boolean;
 }
 
-/**
- * The rules for a pending retention change when new settings arrive. The first matching rule decides whether it begins, stays or ends.
- */
+/** When new settings arrive, the first matching rule decides whether a pending retention change begins, stays or ends. */
 const CASES: Record<string, { applies: (change: Change) => boolean; effect: 'begins' | 'stays' | 'ends' | 'none' }> = {
   unchanged: {
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
@@ -117,12 +115,12 @@ export function findPendingRetentions(
   arrival: SpecArrival,
 ): PendingRetention[] {
   const { copied } = arrival;
-  const isBegunAnew = copied !== undefined && copied.createdAt !== record.createdAt;
-  return storesOf(spec).flatMap((own) => {
-    const { destination } = own;
-    const pending = findPendingChange(record, own, spec, arrival);
+  const isRecordRecreated = copied !== undefined && copied.createdAt !== record.createdAt;
+  return storesOf(spec).flatMap((retainedStore) => {
+    const { destination } = retainedStore;
+    const pending = findPendingChange(record, retainedStore, spec, arrival);
     if (destination === undefined) return pending ?? [];
-    const found = pending ?? (isBegunAnew ? findPendingChange(copied, own, spec, arrival) : undefined);
+    const found = pending ?? (isRecordRecreated ? findPendingChange(copied, retainedStore, spec, arrival) : undefined);
     return found === undefined ? [] : { ...found, destination };
   });
 }
@@ -162,6 +160,7 @@ function findPendingChange(
   }
 }
 
+/** Removes `isLonger`, which suppresses the warning about a pending retention change (see `reachesAsFar`). */
 function withWarning(pending: PendingChange): PendingChange {
   const { isLonger: _, ...rest } = pending;
   return rest;
@@ -218,10 +217,7 @@ export async function endPendingRetentions(
   return record !== released;
 }
 
-/**
- * Returns the cluster record with the confirmed retention changes marked as no longer pending. If there are none, it returns the same
- * object.
- */
+/** Returns the cluster record with the confirmed retention changes marked as ended, or the same object if there are none. */
 function withoutPendingChanges(record: ClusterRecord, confirmed: readonly PendingRetention[]): ClusterRecord {
   if (record.heldRetentions === undefined || confirmed.length === 0) return record;
   const heldRetentions = record.heldRetentions.map((pending) =>
@@ -276,8 +272,8 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
  * however seldom the user really runs it.
  */
 function reachesAsFar(change: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
-  const { schedule: byDefault } = clusterSpecSchema.shape.snapshots.parse({});
-  const isDefault = parseRecordedSpec(record.spec)?.snapshots.schedule === byDefault;
+  const { schedule: defaultSchedule } = clusterSpecSchema.shape.snapshots.parse({});
+  const isDefault = parseRecordedSpec(record.spec)?.snapshots.schedule === defaultSchedule;
   if (isDefault && record.specSource?.isScheduled !== true) return false;
   return isSameRetention(change.recorded, change.inForce) && !isShortened(change, record, spec);
 }

@@ -25,9 +25,9 @@ export class RepositoryPresence {
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
     if (await this.#isPresent(spec, store)) return;
     const summary = await this.#lastFull(spec);
-    const wasRefused = readFailure(summary);
+    const lastFailure = readFailure(summary);
     const lastStore =
-      wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : readSummary('full', summary).store;
+      lastFailure?.code === 'REPOSITORY_GONE' ? lastFailure.facts?.['store'] : readSummary('full', summary).store;
     // A cluster that was moved to a different store starts there with an empty directory, which is not a loss.
     if (this.#seen.has(repositoryId(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
   }
@@ -40,12 +40,12 @@ export class RepositoryPresence {
   async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
     const repository = repositoryId(spec, store);
-    const known = this.#seen.get(repository) ?? readSummary('full', await this.#lastFull(spec)).key;
-    let found = known !== undefined && (await store.stat(known)) !== undefined ? known : undefined;
+    const knownKey = this.#seen.get(repository) ?? readSummary('full', await this.#lastFull(spec)).key;
+    let presentKey = knownKey !== undefined && (await store.stat(knownKey)) !== undefined ? knownKey : undefined;
     // The object that was seen earlier may have expired and been deleted, so look for another object.
-    found ??= await findLastingKey(store, spec.name);
-    if (found !== undefined) this.#seen.set(repository, found);
-    return found !== undefined;
+    presentKey ??= await findLastingKey(store, spec.name);
+    if (presentKey !== undefined) this.#seen.set(repository, presentKey);
+    return presentKey !== undefined;
   }
 
   async #lastFull({ name }: ClusterSpec): Promise<object | undefined> {

@@ -31,9 +31,7 @@ export interface ServiceContext extends AsyncDisposable {
   readonly breakers: StoreBreakers;
   /** Throws if the event stream may not grow by `bytes`. This function is set only if NATS keeps its files on this host's disk. */
   readonly requireStreamSpace?: (cluster: string, bytes: number) => Promise<void>;
-  /**
-   * Returns the reason why this daemon may not write to its store yet, if there is one. Capture continues in the meantime, and tasks wait.
-   */
+  /** Returns why this daemon may not write to its store yet, if there is a reason. Meanwhile, capture continues and tasks wait. */
   readonly uploadPause?: (() => EtcdOpsError | undefined) | undefined;
   /**
    * The name of this machine. It is set only if the same service may also run on other machines, which have their own certificates and

@@ -35,9 +35,9 @@ export class StoreBreaker {
   readonly #options: BreakerOptions;
   #outage: EtcdOpsError | undefined;
   #inFlight = 0;
-  #answers = 0;
+  #responses = 0;
   #hasLastFailed = false;
-  #askedMs: number;
+  #lastUsedMs: number;
   #isWatching = false;
   /** How long the last probe took. A store that is always slow gets three times this latency to respond to the next probe. */
   #latencyTicks = 0;
@@ -45,18 +45,16 @@ export class StoreBreaker {
 
   constructor(options: BreakerOptions) {
     this.#options = options;
-    this.#askedMs = monotonicMs(options.clock);
+    this.#lastUsedMs = monotonicMs(options.clock);
   }
 
   /** Returns why the breaker is open, or undefined while it is closed. */
   outage(): EtcdOpsError | undefined {
-    this.#askedMs = monotonicMs(this.#options.clock);
+    this.#lastUsedMs = monotonicMs(this.#options.clock);
     return this.#outage;
   }
 
-  /**
-   * Returns whether the store is unreachable. If a request has just failed, the method first waits for the result of the probe requests.
-   */
+  /** Returns whether the store is unreachable. If a request has just failed, it first waits for the result of the probes. */
   async confirmOutage(): Promise<boolean> {
     if (this.outage() === undefined && this.#hasLastFailed && this.#isWatching) {
       await (this.#verdict ??= Promise.withResolvers()).promise;
@@ -80,9 +78,9 @@ export class StoreBreaker {
     this.#isWatching = true;
     try {
       while (this.#inFlight > 0 || this.#hasLastFailed) {
-        const answers = this.#answers;
+        const before = this.#responses;
         for (let tick = 0; tick < PROBE_AFTER_TICKS; tick++) await clock.sleep(TICK_MS, signal);
-        if (answers === this.#answers && (this.#inFlight > 0 || this.#hasLastFailed)) await this.#probeUntilAnswered();
+        if (before === this.#responses && (this.#inFlight > 0 || this.#hasLastFailed)) await this.#probeUntilAnswered();
       }
     } catch {
       // The sleeps and the probes throw only when the process is shutting down.
@@ -94,16 +92,16 @@ export class StoreBreaker {
 
   async #probeUntilAnswered(): Promise<void> {
     const { clock, signal } = this.#options;
-    const answers = this.#answers;
+    const before = this.#responses;
     const beganMs = monotonicMs(clock);
-    for (let probes = 1; answers === this.#answers; probes++) {
-      if (monotonicMs(clock) - Math.max(beganMs, this.#askedMs) > UNUSED_MS) {
+    for (let probes = 1; before === this.#responses; probes++) {
+      if (monotonicMs(clock) - Math.max(beganMs, this.#lastUsedMs) > UNUSED_MS) {
         this.#hasLastFailed = false;
         this.#outage = undefined;
         return;
       }
       const failure = await this.#probe();
-      if (failure === undefined || answers !== this.#answers) break;
+      if (failure === undefined || before !== this.#responses) break;
       if (probes >= FAILED_PROBES_MIN) this.#decide(failure);
       await clock.sleep(Math.min(probes * TICK_MS, PROBE_PAUSE_MS_MAX), signal);
     }
@@ -117,7 +115,7 @@ export class StoreBreaker {
    */
   async #probe(): Promise<EtcdOpsError | undefined> {
     const { store, probe, clock, signal } = this.#options;
-    const answers = this.#answers;
+    const before = this.#responses;
     const silentTicks = Math.max(stretched(SILENT_TICKS_MIN), 3 * this.#latencyTicks);
     const ended = probe().then(
       () => undefined,
@@ -127,12 +125,12 @@ export class StoreBreaker {
       },
     );
     for (let ticks = 0; ; ticks++) {
-      if (ticks === silentTicks && answers === this.#answers) {
+      if (ticks === silentTicks && before === this.#responses) {
         this.#decide(new EtcdOpsError('STORE_UNREACHABLE', { message: `${store} does not respond` }));
       }
-      const end = await Promise.race([ended, clock.sleep(TICK_MS, signal).then(() => 'silent' as const)]);
-      if (end === 'silent') continue;
-      if (end !== undefined) return end;
+      const outcome = await Promise.race([ended, clock.sleep(TICK_MS, signal).then(() => 'silent' as const)]);
+      if (outcome === 'silent') continue;
+      if (outcome !== undefined) return outcome;
       this.#latencyTicks = ticks;
       this.#noteAnswer();
       return undefined;
@@ -140,7 +138,7 @@ export class StoreBreaker {
   }
 
   #noteAnswer(): void {
-    this.#answers++;
+    this.#responses++;
     this.#hasLastFailed = false;
     this.#decide(undefined);
   }

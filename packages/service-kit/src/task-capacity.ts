@@ -68,9 +68,7 @@ const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number
   merge: { share: 0.15, min: 16, max: 128 },
 };
 
-/**
- * Returns how many tasks of one kind an instance may run at once. If the user has set a limit, it applies regardless of the tasks' sizes.
- */
+/** Returns how many tasks of one kind an instance may run at once. A limit that the user set applies regardless of the tasks' sizes. */
 export function capacityOf(kind: TaskKind, configured: number | undefined, memoryBytes: number | undefined): Capacity {
   const usual = DEFAULTS[kind];
   if (configured !== undefined) {

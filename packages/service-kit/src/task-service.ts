@@ -39,7 +39,6 @@ type Result = (typeof RESULTS)[number];
 const KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 const FAILURE_CODES = [...Object.keys(ERROR_CODES), 'INTERNAL'];
 
-/** Metrics of every service that processes tasks. */
 export function createTaskMetrics(metrics: Metrics) {
   return {
     total: metrics.counter({

@@ -50,15 +50,17 @@ export class TaskStores {
     return (await Promise.all(breakers.map((breaker) => breaker.confirmOutage()))).includes(true);
   }
 
-  /**
-   * Returns whether this worker runs tasks for more than one cluster, or for more than one bucket. If so, they compete for its capacity.
-   */
+  /** Returns whether this worker runs tasks for several clusters, or for several buckets. If so, they compete for its capacity. */
   hasSeveral(what: 'clusters' | 'stores', kind: Task['kind']): boolean {
     const { clusters, clock } = this.#context;
     if (what === 'clusters') return clusters.size > 1;
     if (monotonicMs(clock) - this.#counted.atMs > RECOUNT_MS) {
-      const users = kind === 'copy' ? clusters.all().flatMap(({ destinations = [] }) => destinations) : clusters.all();
-      this.#counted = { atMs: monotonicMs(clock), stores: new Set(users.map(({ store }) => bucketName(store))).size };
+      const storeOwners =
+        kind === 'copy' ? clusters.all().flatMap(({ destinations = [] }) => destinations) : clusters.all();
+      this.#counted = {
+        atMs: monotonicMs(clock),
+        stores: new Set(storeOwners.map(({ store }) => bucketName(store))).size,
+      };
     }
     return this.#counted.stores > 1;
   }

@@ -36,16 +36,16 @@ export function findWeakenings(
   spec: ClusterSpec,
   { atMs, host }: { atMs: number; host: string },
 ): Weakening[] {
-  const standing = standingWeakenings(record, atMs);
+  const activeWeakenings = standingWeakenings(record, atMs);
   return Object.entries(IS_WEAKER).flatMap(([what, isWeaker]) => {
     if (what === 'recipients' && isRequestedRotation(record, spec, atMs)) return [];
-    const isBelow = (recorded: unknown): boolean => {
+    const isWeakerThan = (recorded: unknown): boolean => {
       const before = parseRecordedSpec(recorded);
       return before !== undefined && isWeaker(spec, before);
     };
-    const earlier = standing.find((one) => one.what === what && isBelow(one.before));
-    if (!isBelow(record.spec)) return earlier ?? [];
-    return { what, at: new Date(atMs).toISOString(), host, before: earlier?.before ?? record.spec! };
+    const earlierWeakening = activeWeakenings.find((one) => one.what === what && isWeakerThan(one.before));
+    if (!isWeakerThan(record.spec)) return earlierWeakening ?? [];
+    return { what, at: new Date(atMs).toISOString(), host, before: earlierWeakening?.before ?? record.spec! };
   });
 }
 

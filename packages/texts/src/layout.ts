@@ -1,6 +1,4 @@
-/**
- * Returns the columns that a text takes on a terminal: two for Chinese characters, full-width marks and emoji, none for combining marks.
- */
+/** Returns a text's width on a terminal: two columns for Chinese characters, full-width marks and emoji, none for combining marks. */
 export function displayWidth(text: string): number {
   if (/^[ -~]*$/.test(text)) return text.length;
   let width = 0;

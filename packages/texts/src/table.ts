@@ -14,36 +14,38 @@ const CELL_INDENT = ' '.repeat(4);
  */
 export function renderTable(
   headings: readonly string[],
-  given: readonly (readonly string[])[],
+  rawRows: readonly (readonly string[])[],
   terminalWidth: number | undefined = process.stdout.isTTY ? process.stdout.columns : undefined,
 ): string {
-  const rows = given.map((row) => row.map(visible));
+  const rows = rawRows.map((row) => row.map(visible));
   const widths = headings.map((heading, column) =>
     Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[column] ?? ''))),
   );
   const numeric = headings.map(
     (_, column) => rows.length > 0 && rows.every((row) => /^[\d.,]*( ?[kMGT]?B| ms| s| %)?$/.test(row[column] ?? '')),
   );
-  const last = headings.length - 1;
-  const before = widths.slice(0, last).reduce((sum, width) => sum + width + GAP.length, 0);
-  const space = (terminalWidth ?? Infinity) - before;
-  const line = (cells: readonly string[]): string => {
-    const aligned = cells.slice(0, last).map((cell, column) => align(cell, widths[column]!, numeric[column] === true));
-    const [first, ...more] = lastCell(cells[last] ?? '', {
-      space,
-      width: widths[last]!,
-      numeric: numeric[last] === true,
+  const lastColumn = headings.length - 1;
+  const lastColumnStart = widths.slice(0, lastColumn).reduce((sum, width) => sum + width + GAP.length, 0);
+  const lastColumnSpace = (terminalWidth ?? Infinity) - lastColumnStart;
+  const renderRow = (cells: readonly string[]): string => {
+    const aligned = cells
+      .slice(0, lastColumn)
+      .map((cell, column) => align(cell, widths[column]!, numeric[column] === true));
+    const [first, ...more] = lastCell(cells[lastColumn] ?? '', {
+      space: lastColumnSpace,
+      width: widths[lastColumn]!,
+      numeric: numeric[lastColumn] === true,
     });
     return [
       [...aligned, first].join(GAP),
-      ...more.map(({ text, own }) => (own ? CELL_INDENT : ' '.repeat(before)) + text),
+      ...more.map(({ text, own }) => (own ? CELL_INDENT : ' '.repeat(lastColumnStart)) + text),
     ]
       .map((text) => text.trimEnd())
       .join('\n');
   };
   const rules = widths.map((width) => '-'.repeat(Math.max(1, Math.min(width, RULE_MAX))));
-  rules[last] = rules[last]!.slice(0, Math.max(WRAP_WIDTH_MIN, Math.min(space, RULE_MAX)));
-  return [line(headings), rules.join(GAP), ...rows.map(line)].join('\n');
+  rules[lastColumn] = rules[lastColumn]!.slice(0, Math.max(WRAP_WIDTH_MIN, Math.min(lastColumnSpace, RULE_MAX)));
+  return [renderRow(headings), rules.join(GAP), ...rows.map(renderRow)].join('\n');
 }
 
 function align(cell: string, width: number, numeric: boolean): string {
@@ -55,8 +57,8 @@ function lastCell(
   { space, width, numeric }: { space: number; width: number; numeric: boolean },
 ): [first: string, ...more: { text: string; own: boolean }[]] {
   if (displayWidth(cell) <= space) return [align(cell, numeric ? width : 0, numeric)];
-  const words = Math.max(...cell.split(/\s+/).map(displayWidth));
-  if (space < WRAP_WIDTH_MIN || (words > space && !cell.includes(' '))) return ['', { text: cell, own: true }];
+  const wordWidth = Math.max(...cell.split(/\s+/).map(displayWidth));
+  if (space < WRAP_WIDTH_MIN || (wordWidth > space && !cell.includes(' '))) return ['', { text: cell, own: true }];
   const [first = '', ...more] = wrap(cell, space);
   return [first, ...more.map((text) => ({ text, own: false }))];
 }

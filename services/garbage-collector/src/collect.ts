@@ -63,9 +63,7 @@ export interface DecisionSummary {
   /** The number of backups. A full snapshot and its manifest count as one. */
   count: number;
   byKind: Record<string, number>;
-  /**
-   * The number of backups for each reason. The reasons are keys in the JSON output of released versions, so their wording must not change.
-   */
+  /** The number of backups for each reason. The reasons are keys in released JSON output, so their wording must not change. */
   byReason: Record<string, number>;
   /** The object keys of the first few backups, for display. */
   keys: string[];

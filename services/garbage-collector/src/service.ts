@@ -67,10 +67,15 @@ function createCollectLoop(context: ServiceContext, settings: GarbageCollectorSe
       const report = await collector.run({ ...spec, retention }, store, signal);
       observe(metrics, cluster, report);
       // A dry run writes nothing.
-      const keep = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
-      const kept = report.dryRun ? {} : await keepSpec(spec, { ...keep, isWithoutLease: true });
-      const pending = retention !== spec.retention && { isRetentionHeld: true };
-      return TaskOutcome.of('gc', { ...summarizeCollection(report), ...kept, ...pending }, { changed: report.changed });
+      const keepOptions = { store, bus: context.bus, lastDone, clock: context.clock, logger: context.logger, signal };
+      const keptSpec = report.dryRun ? {} : await keepSpec(spec, { ...keepOptions, isWithoutLease: true });
+      // `settleRetention` returns the spec's own object, unless a retention change is pending.
+      const pendingFlag = retention !== spec.retention && { isRetentionHeld: true };
+      return TaskOutcome.of(
+        'gc',
+        { ...summarizeCollection(report), ...keptSpec, ...pendingFlag },
+        { changed: report.changed },
+      );
     },
   });
 }
@@ -99,9 +104,11 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
         const { lastDone, signal } = taskContext;
         // Record the destination in the repository before copying to it. A later removal of the destination from the spec is then noticed,
         // even if no backup is taken in between.
-        const keep = { store: source, bus, lastDone, clock, logger, signal };
-        const kept = settings.garbageCollectorDryRun ? {} : await keepSpec(spec, { ...keep, isWithoutLease: true });
-        const retention = await collector.settleRetention(spec, keep, { name, store: target });
+        const keepOptions = { store: source, bus, lastDone, clock, logger, signal };
+        const keptSpec = settings.garbageCollectorDryRun
+          ? {}
+          : await keepSpec(spec, { ...keepOptions, isWithoutLease: true });
+        const retention = await collector.settleRetention(spec, keepOptions, { name, store: target });
         const collect = (): Promise<CollectReport> => collector.run({ ...spec, retention }, target, signal);
         const { summary } = await runCopyTask({
           spec,
@@ -113,7 +120,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
           logger,
           context: taskContext,
         });
-        return TaskOutcome.of('copy', { ...summary, ...kept });
+        return TaskOutcome.of('copy', { ...summary, ...keptSpec });
       } catch (error) {
         throw withOffsiteFlags(error, destination);
       }
@@ -177,7 +184,7 @@ class Collector {
     const { name: cluster } = spec;
     const { garbageCollectorOrphanGraceMs: orphanGraceMs, garbageCollectorDryRun: dryRun } = this.#settings;
     const now = (): number => this.#context.clock.now();
-    const at = { cluster, store: store.description };
+    const logFields = { cluster, store: store.description };
     const report = await collectGarbage({
       store,
       spec,
@@ -190,7 +197,7 @@ class Collector {
         const [other] = await otherWriters(store, { cluster, writer, nowMs: now(), listed, signal });
         if (other === undefined) return false;
         const of = describeWriter(other.record);
-        this.#logger.warn('retention-left', { ...at, of });
+        this.#logger.warn('retention-left', { ...logFields, of });
         return true;
       },
       sweep: async () => await this.#sweep.run({ store, cluster, olderThanMs: orphanGraceMs, nowMs: now(), signal }),
@@ -198,15 +205,15 @@ class Collector {
         const cause = CAUSES.find((known) => known === code) ?? 'unneeded';
         this.#metrics.removed.add({ cluster, kind, cause });
         this.#metrics.removedBytes.add({ cluster, kind, cause }, bytes);
-        this.#logger.info('removed', { ...at, kind, keys, reason });
+        this.#logger.info('removed', { ...logFields, kind, keys, reason });
       },
     });
     const { refused, marked, removed } = report;
     if (refused.problems.length > 0) {
-      this.#logger.warn('removal-refused', { ...at, ...refused });
+      this.#logger.warn('removal-refused', { ...logFields, ...refused });
     }
     if (report.dryRun && removed.count + marked.count > 0) {
-      this.#logger.info('removable', { ...at, marked, removed });
+      this.#logger.info('removable', { ...logFields, marked, removed });
     }
     return report;
   }
@@ -214,7 +221,6 @@ class Collector {
 
 type GcMetrics = ReturnType<typeof createGcMetrics>;
 
-/** Creates the metrics of the garbage collector. */
 export function createGcMetrics(metrics: Metrics) {
   const labels = { cluster: 'cluster', kind: KINDS, cause: CAUSES } as const;
   return {

@@ -192,15 +192,16 @@ export class RemoteReads implements Reads {
    * request.
    */
   async #packed(request: ViewRequest): Promise<Buffer> {
-    const known = this.#readers.get(request.cluster);
-    if (known !== undefined) {
+    const readerEndpoint = this.#readers.get(request.cluster);
+    if (readerEndpoint !== undefined) {
       try {
-        return await this.#askAt(known, request);
+        return await this.#askAt(readerEndpoint, request);
       } catch (error) {
         if (!isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
         this.#readers.delete(request.cluster);
       }
     }
+    // Any restorer replica may answer at the endpoint `view`.
     return await this.#askAt('view', request);
   }
 

@@ -21,10 +21,7 @@ export interface HistoryFacts {
   aged?: number | undefined;
 }
 
-/**
- * Returns the revision to compact to, or undefined if nothing may be compacted. The revision is never higher than the newest backed-up
- * revision.
- */
+/** Returns the revision to compact to, which is never above the newest backed-up revision, or undefined if nothing may be compacted. */
 export function compactionTarget(
   { head, stored = 0, aged = 0 }: HistoryFacts,
   { keepMs, keepRevisions }: Compaction,
@@ -40,12 +37,12 @@ export function compactionTarget(
  * times.
  */
 export function revisionAt({ fulls, deltas }: TimelineInventory, timeMs: number): number | undefined {
-  const seen = [
+  const observations = [
     ...fulls.map((full) => ({ revision: full.revision, atMs: seenMsOf(full) ?? 0 })),
     ...deltas.map(({ last, lastObservedMs }) => ({ revision: last, atMs: lastObservedMs })),
   ];
   // Skip entries with the time 0, which means that the time is unknown.
-  const before = seen.filter(({ atMs }) => atMs > 0 && atMs <= timeMs);
+  const before = observations.filter(({ atMs }) => atMs > 0 && atMs <= timeMs);
   return before.reduce<number | undefined>((newest, { revision }) => Math.max(newest ?? 0, revision), undefined);
 }
 

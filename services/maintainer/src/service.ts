@@ -27,7 +27,6 @@ export function createMaintainerService(
   );
 }
 
-/** Processes `witness` tasks. */
 function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings): Service {
   const metrics = createWitnessMetrics(context.metrics);
   const { bus, clock, logger } = context;
@@ -97,7 +96,6 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
   });
 }
 
-/** Metrics of defragmentations. */
 export function createDefragMetrics(metrics: Metrics): { note(cluster: string, report: DefragReport): void } {
   const duration = metrics.histogram({
     name: 'defrag_duration_seconds',

@@ -64,11 +64,11 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const cluster = spec.name;
   const timeline = (await readPosition(options))?.timeline;
   if (spec.proof.witnesses === 'off' || timeline === undefined) {
-    return nothing('no changes have been captured from this cluster yet');
+    return noWitness('no changes have been captured from this cluster yet');
   }
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // Use the result of the previous task, which often makes a listing of the store unnecessary.
-  const known = knownWitnesses(options.lastDone, timeline);
+  const previous = knownWitnesses(options.lastDone, timeline);
   const { members } = await readClusterView(etcd, {
     signal,
     timeoutMs: spec.timeouts.requestMs,
@@ -76,30 +76,30 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     isGivenOnly: true,
     quotas: false,
   });
-  const first = members.find(
+  const healthy = members.find(
     ({ status, failure, isLearner }) => status !== undefined && failure === undefined && !isLearner,
   );
-  if (first === undefined) return nothing('no member answers');
-  const compactRevision = await readCompactRevision(memberOf(etcd, first), known.compactRevision, call);
+  if (healthy === undefined) return noWitness('no member answers');
+  const compactRevision = await readCompactRevision(memberOf(etcd, healthy), previous.compactRevision, call);
   const planFrom = ({ compactRevision: lastCompactRevision, scanMs: lastScanMs }: LastWitnesses): WitnessPlan => {
     const mode = spec.proof.witnesses === 'follower' ? 'follower' : 'free';
     return planWitness({ members, compactRevision, mode, nowMs: clock.now(), lastCompactRevision, lastScanMs });
   };
-  const guess = planFrom(known);
-  if (guess.kind === 'none') return nothing(guess.reason, { timeline, ...known });
+  const roughPlan = planFrom(previous);
+  if (roughPlan.kind === 'none') return noWitness(roughPlan.reason, { timeline, ...previous });
   // List only the hashes that were recorded at or after the compact revision. That is enough, because the revision of a hash is never below
   // its compact revision. In the mode `follower`, start at an earlier compaction, because the listing must also show when a member last
   // scanned all its data.
-  const since = spec.proof.witnesses === 'follower' ? known.compactRevision : compactRevision;
+  const since = spec.proof.witnesses === 'follower' ? previous.compactRevision : compactRevision;
   const from = { timeline, revision: Math.max(1, since) };
-  const last = await readLastWitnesses(store, cluster, from, signal);
-  const plan = planFrom(last);
-  if (plan.kind === 'none') return nothing(plan.reason, { timeline, ...last });
+  const stored = await readLastWitnesses(store, cluster, from, signal);
+  const plan = planFrom(stored);
+  if (plan.kind === 'none') return noWitness(plan.reason, { timeline, ...stored });
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
   // First check that the member's history has not diverged from the backups. Otherwise a member could scan all its data for a hash that
   // cannot be stored afterwards.
   const history = await checkHistory(memberOf(etcd, asked[0]!), { ...options, timeline });
-  if (history !== 'same') return nothing(HISTORY_MISMATCH[history], { timeline, ...last });
+  if (history !== 'same') return noWitness(HISTORY_MISMATCH[history], { timeline, ...stored });
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
   const collected: WitnessRecord[] = [];
   for (const view of asked) {
@@ -111,7 +111,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     if (record !== undefined) collected.push(record);
   }
   // The cluster's history has diverged in the meantime, which began a new timeline. The hashes could belong to the old or the new timeline.
-  if ((await readPosition(options))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
+  if ((await readPosition(options))?.timeline !== timeline) return noWitness('a new timeline began meanwhile');
   const distinct = distinctOf(collected);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
     options.metrics.disagreements.add({ cluster });
@@ -123,10 +123,10 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   for (const record of distinct) await writeWitness(store, record, { signal });
   options.metrics.taken.add({ cluster }, distinct.length);
   const isFree = plan.kind === 'free';
-  const now: LastWitnesses = isFree ? { ...last, compactRevision } : { ...last, scanMs: clock.now() };
+  const updated: LastWitnesses = isFree ? { ...stored, compactRevision } : { ...stored, scanMs: clock.now() };
   const summary = {
     kind: plan.kind,
-    known: { timeline, ...(distinct.length > 0 ? now : last) },
+    known: { timeline, ...(distinct.length > 0 ? updated : stored) },
     witnesses: distinct.map(({ revision, hash, memberId }) => ({ revision, hash, memberId })),
   };
   return TaskOutcome.of('witness', summary, { changed: distinct.length > 0 });
@@ -141,6 +141,7 @@ async function requestWitness(
   const { version } = view.status!;
   try {
     const member = memberOf(etcd, view);
+    // Revision 0 means the current revision. That hash needs a full scan, so the request timeout is not passed.
     const answer = await member.hashKV(revision, revision === 0 ? { signal: call.signal } : call);
     // Check for a diverged history after reading the hash. If the member has the backed-up changes now, it also had them when it computed
     // the hash.
@@ -241,7 +242,7 @@ function contradicts(one: WitnessRecord, other: WitnessRecord): boolean {
   return one.revision === other.revision && one.compactRevision === other.compactRevision && one.hash !== other.hash;
 }
 
-function nothing(reason: string, known?: LastWitnesses & { timeline: number }): TaskOutcome<'witness'> {
+function noWitness(reason: string, known?: LastWitnesses & { timeline: number }): TaskOutcome<'witness'> {
   return TaskOutcome.of('witness', { reason, known }, { changed: false });
 }
 

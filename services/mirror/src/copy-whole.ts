@@ -28,13 +28,13 @@ export interface CopyWholeOptions {
 /**
  * Makes a mirror's target equal to a state of the source by writing all differences, and updates the log and the metrics. Warns if the copy
  * may have applied changes that the user told the mirror to skip.
- * @param lacking Why the changes up to this state cannot be replayed one by one. It is logged if there is no other reason for the copy.
+ * @param fallbackReason Why the changes up to this state cannot be replayed one by one. It is logged if the copy has no other reason.
  */
-export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
+export async function copyWhole(state: SourceState, options: CopyWholeOptions, fallbackReason: string): Promise<void> {
   const { target, copier, need, logger, metrics, base } = options;
   const { timeline, revision } = state;
   metrics.state('copying');
-  const reason = reasonFor(state, options) ?? lacking;
+  const reason = reasonFor(state, options) ?? fallbackReason;
   logger.info('mirror-compared', { timeline, revision, reason });
   // Restoring the source begins a new timeline. The new timeline may contain changes that the user asked to skip on the old timeline, so
   // use the skip requests of both.

@@ -46,7 +46,7 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
   for await (const { sequence, headers, data, pending } of followStream(bus, stream)) {
     // Compute the newest revision read so far. The mirror's position must never move back, but the revision that `assembler` expects can.
     // That happens at an old `start` event, which marks the revision at which the watcher service began capturing changes.
-    const known = Math.max(from.revision, assembler.expected!.revision - 1);
+    const newestRead = Math.max(from.revision, assembler.expected!.revision - 1);
     const payload = Buffer.from(data.buffer, data.byteOffset, data.byteLength);
     const { event, skipped } = assembler.push({ sequence, headers, payload });
     for (const { reason, lastSequence } of skipped) {
@@ -57,11 +57,11 @@ async function followEvents(options: FollowEventsOptions): Promise<'behind' | 'a
       // event. Detect that now, because an idle source sends no further message that would reveal the missing part.
       if (reason === 'incomplete' && lastSequence === sequence) {
         const { timeline, last } = decodeHeaders(headers);
-        if (timeline === from.timeline ? last > known : timeline > from.timeline) return 'behind';
+        if (timeline === from.timeline ? last > newestRead : timeline > from.timeline) return 'behind';
       }
     }
     if (event?.kind === 'start') {
-      if (event.timeline !== from.timeline || event.revision > known) return 'behind';
+      if (event.timeline !== from.timeline || event.revision > newestRead) return 'behind';
       // Report the number of pending messages now. This `start` event may be the last message of the stream, and then no later call would
       // report it.
       await onRevisions([], pending);

@@ -36,23 +36,23 @@ export class ForeignWrites implements Disposable {
   readonly #head: number;
   readonly #stop = new AbortController();
   /** The revisions of this mirror's transactions whose watch events may still arrive. */
-  readonly #own = new Set<number>();
+  readonly #ownRevisions = new Set<number>();
   /**
    * The keys of each retried transaction, by the revision of its final attempt. An earlier attempt of the transaction may also have written
    * these keys.
    */
-  readonly #repeated = new Map<number, ReadonlySet<string>>();
+  readonly #retriedKeys = new Map<number, ReadonlySet<string>>();
   /**
    * One example write for each revision that another client may have created. If a revision has both puts and deletions, the example is a
    * put.
    */
   readonly #unclaimed = new Map<number, ForeignWrite>();
   /** The lowest revision for which some watch events may still be missing. */
-  #next: number;
+  #nextRevision: number;
   /** The revision of the newest event received. */
-  #seen = 0;
+  #newestEventRevision = 0;
   /** The revision up to which etcd has confirmed that it sent all events. */
-  #reached = 0;
+  #confirmedRevision = 0;
   #watch: Watch | undefined;
   /** A callback that ends the wait in the method `reach` early. */
   #onMoved: (() => void) | undefined;
@@ -67,7 +67,7 @@ export class ForeignWrites implements Disposable {
     this.#clock = options.clock;
     this.#since = options.since;
     this.#head = options.head;
-    this.#next = options.since + 1;
+    this.#nextRevision = options.since + 1;
   }
 
   start(): void {
@@ -84,10 +84,10 @@ export class ForeignWrites implements Disposable {
    */
   claim(revision: number, repeated: readonly Uint8Array[] = []): void {
     this.#unclaimed.delete(revision);
-    if (revision >= this.#next) this.#own.add(revision);
+    if (revision >= this.#nextRevision) this.#ownRevisions.add(revision);
     if (repeated.length === 0) return;
-    this.#repeated.set(revision, new Set(repeated.map(latin1)));
-    for (const [found, { key }] of this.#unclaimed) if (this.#isRepeated(found, key)) this.#unclaimed.delete(found);
+    this.#retriedKeys.set(revision, new Set(repeated.map(latin1)));
+    for (const [found, { key }] of this.#unclaimed) if (this.#mayBeOwnRetry(found, key)) this.#unclaimed.delete(found);
   }
 
   /** Returns what other clients wrote since the last call. MUST be called while no transaction of this mirror is in flight. */
@@ -112,7 +112,7 @@ export class ForeignWrites implements Disposable {
   }
 
   #hasReached(revision: number): boolean {
-    return Math.max(this.#next - 1, this.#reached) >= revision;
+    return Math.max(this.#nextRevision - 1, this.#confirmedRevision) >= revision;
   }
 
   async #run(): Promise<void> {
@@ -122,8 +122,8 @@ export class ForeignWrites implements Disposable {
       this.#watch = watch;
       const end = await watch.closed;
       if (end.kind === 'canceled' && end.compactRevision !== undefined) {
-        if (this.#seen === 0) await this.#scanForForeignPuts().catch(() => undefined);
-        this.#next = Math.max(this.#next, end.compactRevision + 1);
+        if (this.#newestEventRevision === 0) await this.#scanForForeignPuts().catch(() => undefined);
+        this.#nextRevision = Math.max(this.#nextRevision, end.compactRevision + 1);
         continue;
       }
       await this.#clock.sleep(REOPEN_MS, signal).catch(() => undefined);
@@ -145,24 +145,24 @@ export class ForeignWrites implements Disposable {
   #open(): Watch {
     let answersToIgnore = 0;
     return this.#client.watch({
-      startRevision: this.#next,
+      startRevision: this.#nextRevision,
       range: watchedRange(this.#mapping.toPrefix),
       signal: this.#stop.signal,
       sink: {
         created: (headerRevision) => {
-          if (headerRevision >= this.#next) answersToIgnore = EARLY_ANSWERS;
+          if (headerRevision >= this.#nextRevision) answersToIgnore = EARLY_ANSWERS;
         },
         row: (revision, isDeletion, value) => {
-          this.#seen = revision;
+          this.#newestEventRevision = revision;
           this.#noteEvent(revision, isDeletion, () => Buffer.from(scanKeyValue(value.view()).key));
         },
         // Use the revision of the last event. The response header has etcd's current revision, which can be ahead of the events.
-        batch: () => this.#passed(this.#seen),
+        batch: () => this.#advancePast(this.#newestEventRevision),
         // Before etcd 3.4.25 and 3.5.8, a progress notification may arrive ahead of earlier events. A notification therefore does not prove
         // that the events of the mirror's own transactions have arrived.
         progress: (headerRevision) => {
           if (answersToIgnore-- > 0) return;
-          this.#reached = Math.max(this.#reached, headerRevision);
+          this.#confirmedRevision = Math.max(this.#confirmedRevision, headerRevision);
           this.#onMoved?.();
         },
       },
@@ -170,25 +170,25 @@ export class ForeignWrites implements Disposable {
   }
 
   #noteEvent(revision: number, isDeletion: boolean, keyOf: () => Buffer): void {
-    if (revision < this.#next || this.#own.has(revision)) return;
+    if (revision < this.#nextRevision || this.#ownRevisions.has(revision)) return;
     const known = this.#unclaimed.get(revision);
     if (known !== undefined && (isDeletion || !known.isDeletion)) return;
     // Let deletions fill only half of the map. Otherwise deletions caused by expired leases could fill it, and a put by another client
     // would go unrecorded.
     if (this.#unclaimed.size >= (isDeletion ? UNCLAIMED_MAX / 2 : UNCLAIMED_MAX)) return;
     const key = keyOf();
-    if (!this.#mapping.contains(key) || this.#isRepeated(revision, key)) return;
+    if (!this.#mapping.contains(key) || this.#mayBeOwnRetry(revision, key)) return;
     this.#unclaimed.set(revision, { revision, key, isDeletion });
   }
 
-  #isRepeated(revision: number, key: Uint8Array): boolean {
-    return [...this.#repeated].some(([last, keys]) => revision <= last && keys.has(latin1(key)));
+  #mayBeOwnRetry(revision: number, key: Uint8Array): boolean {
+    return [...this.#retriedKeys].some(([last, keys]) => revision <= last && keys.has(latin1(key)));
   }
 
-  #passed(revision: number): void {
-    this.#next = Math.max(this.#next, revision + 1);
-    for (const own of this.#own) if (own <= revision) this.#own.delete(own);
-    for (const last of this.#repeated.keys()) if (last <= revision) this.#repeated.delete(last);
+  #advancePast(revision: number): void {
+    this.#nextRevision = Math.max(this.#nextRevision, revision + 1);
+    for (const own of this.#ownRevisions) if (own <= revision) this.#ownRevisions.delete(own);
+    for (const last of this.#retriedKeys.keys()) if (last <= revision) this.#retriedKeys.delete(last);
     this.#onMoved?.();
   }
 }

@@ -23,9 +23,7 @@ export interface HeartbeatOptions {
   keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
   /** Time between two checks of the backups. */
   pollMs: number;
-  /**
-   * Returns whether a copy is running. The mirror is not reported as stalled during a copy, which can read for minutes before it writes.
-   */
+  /** Whether a copy is running. The mirror is not reported as stalled during a copy, which can read for minutes before it writes. */
   isCopying: () => boolean;
   clock: Clock;
 }

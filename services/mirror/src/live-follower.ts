@@ -19,9 +19,7 @@ export interface FeedOptions {
 /** A feed that delivers the changes of the source as they happen. */
 export interface ChangeFeed {
   readonly connected: boolean;
-  /**
-   * Reads until the signal is aborted. Returns `behind` if the feed does not have the next revision, or continues with a diverged history.
-   */
+  /** Reads until the signal is aborted. Returns `behind` if the feed is missing the next revision, or continues with a diverged history. */
   follow(options: FeedOptions): Promise<'behind' | 'aborted'>;
 }
 
@@ -34,9 +32,7 @@ export interface LiveFollowerOptions {
   onTtl: (lease: bigint, ttlSeconds: number) => void;
   /** Called before each transaction. If it returns true, `followLive` ends with `changed`. */
   mustEnd: () => Promise<boolean>;
-  /**
-   * Checks whether the user has issued a new command, such as pause or promote. It is called about once a second while nothing is written.
-   */
+  /** Checks for a new command of the user, such as pause or promote. It is called about once a second while nothing is written. */
   hasNewRequests: () => Promise<boolean>;
   /** Called about once a second while the target has all changes. */
   onCaughtUp?: (() => void) | undefined;

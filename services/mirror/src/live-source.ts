@@ -56,17 +56,18 @@ export class LiveSource implements ChangeFeed {
    * Returns the newest state of the source. If the source was restored from a backup, its history has diverged from the history that the
    * mirror has applied. The state then gets a new timeline number.
    */
-  async newest(known: Checkpoint | undefined): Promise<SourceState> {
+  async newest(checkpoint: Checkpoint | undefined): Promise<SourceState> {
     const { mayBeOther, clock } = this.#options;
     const { clusterId, revision } = await this.#head();
     // A changed cluster id counts as a restore only if `mayBeOther` is set. Otherwise the copy rejects the source as a different cluster.
     const isRestored =
-      known !== undefined && (clusterId === known.source.clusterId ? revision < known.revision : mayBeOther);
+      checkpoint !== undefined &&
+      (clusterId === checkpoint.source.clusterId ? revision < checkpoint.revision : mayBeOther);
     return {
       clusterId,
       revision,
       observedMs: clock.now(),
-      timeline: (known?.source.timeline ?? 1) + (isRestored ? 1 : 0),
+      timeline: (checkpoint?.source.timeline ?? 1) + (isRestored ? 1 : 0),
       isLive: true,
       open: async (signal) => ({
         range: () => this.#range(revision, signal),
@@ -141,7 +142,7 @@ export class LiveSource implements ChangeFeed {
       watch.cancel();
     };
     /** True while the events of the last revision continue in the next response. */
-    let isSplit = false;
+    let isRevisionSplit = false;
     let backpressure = Promise.resolve();
     /** Passes revisions on to the mirror. `head` is the newest revision of the source that may have changed the range. */
     const deliver = (gathered: SourceRevision[], head: number): void => {
@@ -171,13 +172,13 @@ export class LiveSource implements ChangeFeed {
           else cancel('late');
         },
         batch: (isWhole, head) => {
-          isSplit = !isWhole;
+          isRevisionSplit = !isWhole;
           if (isWhole) deliver(revisions.take(), head);
         },
         // Advance the position even if only keys outside the mirrored range change. Otherwise the position would fall behind the source's
         // compact revision.
         progress: (head) => {
-          if (isSplit) return;
+          if (isRevisionSplit) return;
           const passed = quiet.answer(head, clock.now());
           if (quiet.isQuiet) deliver(passed !== undefined && passed.revision > position.revision ? [passed] : [], 0);
         },

@@ -298,6 +298,7 @@ export class MirrorLeases {
     // A lease that is being replaced is still in use, because its keys may be attached to either the old or the new lease.
     const isUnused = (): boolean =>
       now - lease.usedMs >= unusedMsMax && lease.before === undefined && this.#bySource.get(lease.source) === lease;
+    // `isUnused` is checked again, because a transaction may have used the lease during the request.
     if (isUnused() && (await this.#client.countKeysOfLease(lease.id)) === 0 && isUnused()) await this.#forget(lease);
   }
 

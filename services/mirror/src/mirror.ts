@@ -124,8 +124,8 @@ export class Mirror implements Disposable {
     const point = await this.#options.repository!.find(restoreTo, { signal: this.#options.signal, allowOlder });
     await this.#resync.judge(this.#head);
     const { checkpoint } = this.#target;
-    const isThere = checkpoint !== undefined && isWhole(checkpoint) && !this.#resync.isDue;
-    if (isThere && checkpoint.revision === point.plan.revision && isSameHistory(checkpoint, point)) return false;
+    const canBeUpToDate = checkpoint !== undefined && isAtWholeRevision(checkpoint) && !this.#resync.isDue;
+    if (canBeUpToDate && checkpoint.revision === point.plan.revision && isSameHistory(checkpoint, point)) return false;
     if (checkpoint !== undefined) await this.#options.heartbeat?.start();
     await this.#backups!.moveTo(point);
     await this.#resync.judge(this.#target.checkpointRevision);
@@ -204,25 +204,25 @@ export class Mirror implements Disposable {
     // A large revision is written in several transactions. Rolling back a partly written revision needs a resync, because only a backup has
     // the earlier values.
     if (position !== undefined && this.#backups && mustUndoPart(requests, position)) this.#resync.isDue = true;
-    const mustWait = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
-    if (position !== undefined && mustWait) return await this.#compareAgain(position);
+    const mustResyncFirst = this.#resync.isDue && !(hasEnded && this.#resync.isOverdue(monotonicMs(clock)));
+    if (position !== undefined && mustResyncFirst) return await this.#compareAgain(position);
     // The promotion needs neither NATS nor the repository, because the source may be lost.
     if (hasEnded) return await this.#promote();
-    const origin = delayMs === 0 || requests.promoteAt !== undefined ? await this.#origin() : undefined;
-    if (position !== undefined && origin !== undefined && !endsOnLaterTimeline(requests, position)) {
-      const end = await this.#follow(origin, position);
-      if (end === 'reached') return await this.#promote();
-      if (end === 'changed') return 'again';
+    const liveOrigin = delayMs === 0 || requests.promoteAt !== undefined ? await this.#origin() : undefined;
+    if (position !== undefined && liveOrigin !== undefined && !endsOnLaterTimeline(requests, position)) {
+      const outcome = await this.#follow(liveOrigin, position);
+      if (outcome === 'reached') return await this.#promote();
+      if (outcome === 'changed') return 'again';
     }
     const hasMoved = await this.#states.catchUp();
     // Report progress if the target has advanced, or if the mirror is deliberately delayed. Finding no newer backup does not count as
     // progress by itself, because the source may have changes that are not backed up yet.
     if (hasMoved || delayMs > 0) heartbeat?.progress();
     if (hasMoved) return 'again';
-    if (origin !== undefined) await clock.sleep(RETRY_MS, signal);
+    if (liveOrigin !== undefined) await clock.sleep(RETRY_MS, signal);
     // Without an event stream, the newest backup is the latest available state, so the promotion can happen now.
     else if (position !== undefined && requests.promoteAt === 'latest') return await this.#promote();
-    return origin === undefined ? 'wait' : 'again';
+    return liveOrigin === undefined ? 'wait' : 'again';
   }
 
   /**
@@ -362,7 +362,7 @@ export class Mirror implements Disposable {
   }
 }
 
-function isWhole({ copying, part }: Checkpoint): boolean {
+function isAtWholeRevision({ copying, part }: Checkpoint): boolean {
   return copying !== true && part === undefined;
 }
 

@@ -130,12 +130,12 @@ export class RangeGuard implements Disposable {
       return 'equal';
     }
     await this.#foreign?.reach(revision, isPatient ? PAST_WAIT_MS : FOREIGN_WAIT_MS);
-    const found = this.#foreign?.take() ?? [];
-    if (found.length === 0) return 'equal';
+    const otherWrites = this.#foreign?.take() ?? [];
+    if (otherWrites.length === 0) return 'equal';
     // Ignore deletions if leases have expired, because etcd itself deletes the keys of an expired lease. Also ignore them if a resync is
     // already due, because expired leases may be the reason for that resync.
-    const hasLost = isDue || (await this.#options.hasLostLeases());
-    const [first, ...more] = hasLost ? found.filter(({ isDeletion }) => !isDeletion) : found;
+    const ignoresDeletions = isDue || (await this.#options.hasLostLeases());
+    const [first, ...more] = ignoresDeletions ? otherWrites.filter(({ isDeletion }) => !isDeletion) : otherWrites;
     if (first === undefined) return 'changed';
     if (await this.#target.isTakenOver()) throw new RequestsChanged();
     const key = keyText(first.key);

@@ -121,10 +121,10 @@ export class RepositoryFollower {
       return await this.#copy(point, 'deltas-too-large');
     }
     // A copy cannot leave out the changes that the user asked to skip. So copy only the state just before the earliest of those changes.
-    const before = await this.#beforeFirstSkip(point);
-    const rest = before && changesAfter(before.plan.revision);
-    await this.#copy(rest === undefined ? point : before!, 'deltas-missing');
-    if (rest !== undefined) await this.#replay(rest);
+    const pointBeforeSkip = await this.#beforeFirstSkip(point);
+    const remainingChanges = pointBeforeSkip && changesAfter(pointBeforeSkip.plan.revision);
+    await this.#copy(remainingChanges === undefined ? point : pointBeforeSkip!, 'deltas-missing');
+    if (remainingChanges !== undefined) await this.#replay(remainingChanges);
   }
 
   /**
@@ -140,17 +140,24 @@ export class RepositoryFollower {
     const ends = skipsOn(source.timeline, requests).map((skip) =>
       'revision' in skip ? skip.revision : (skip.upTo?.revision ?? Infinity),
     );
-    const old = { ...point, plan: { ...point.plan, timeline: source.timeline, revision: Math.max(...ends) } };
+    const oldTimelinePoint = {
+      ...point,
+      plan: { ...point.plan, timeline: source.timeline, revision: Math.max(...ends) },
+    };
     const { repository } = this.#options;
-    const to = repository.deltasEnd(from, old);
-    const deltas = from < to ? repository.deltasFrom(from, to, old) : undefined;
+    const to = repository.deltasEnd(from, oldTimelinePoint);
+    const deltas = from < to ? repository.deltasFrom(from, to, oldTimelinePoint) : undefined;
     if (deltas !== undefined) await this.#replay({ deltas, from, to });
   }
 
-  async #copy(point: SourcePoint, lacking: string): Promise<void> {
+  async #copy(point: SourcePoint, fallbackReason: string): Promise<void> {
     const { repository } = this.#options;
     const base = await this.#baseOfCopy(point);
-    await copyWhole(repository.stateOf(point), { ...this.#options, base: base && repository.stateOf(base) }, lacking);
+    await copyWhole(
+      repository.stateOf(point),
+      { ...this.#options, base: base && repository.stateOf(base) },
+      fallbackReason,
+    );
   }
 
   /**
@@ -193,7 +200,7 @@ export class RepositoryFollower {
   }
 
   async #replay({ deltas, from, to }: Changes): Promise<void> {
-    const { repository, ttls: known, newWriter, mapping, signal, logger } = this.#options;
+    const { repository, ttls: sourceTtls, newWriter, mapping, signal, logger } = this.#options;
     const { timeline } = this.#target.checkpoint!.source;
     const writer = newWriter();
     const drain = async (): Promise<void> => {
@@ -201,7 +208,7 @@ export class RepositoryFollower {
     };
     const span = { from, to, mapping, target: this.#target, signal };
     for await (const { revisions, ttls } of repository.replay(deltas, span)) {
-      for (const [lease, ttl] of ttls) known.learn(lease, ttl);
+      for (const [lease, ttl] of ttls) sourceTtls.learn(lease, ttl);
       writer.add(revisions);
       if (writer.isFull) await drain();
     }

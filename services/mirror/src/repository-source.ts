@@ -120,9 +120,9 @@ export class RepositorySource {
       for await (const block of delta.rowBlocks({ fromRevision: reached + 1, toRevision: to, signal })) {
         const end = block.firstRowAbove(to);
         for (let row = block.firstRowAbove(reached); row < end;) {
-          const seen = times.find(({ revision }) => revision >= block.main(row));
-          const next = seen === undefined ? end : Math.min(end, block.firstRowAbove(seen.revision));
-          yield { revisions: reader.add(block, row, next, seen?.observedMs ?? 0), ttls };
+          const observed = times.find(({ revision }) => revision >= block.main(row));
+          const next = observed === undefined ? end : Math.min(end, block.firstRowAbove(observed.revision));
+          yield { revisions: reader.add(block, row, next, observed?.observedMs ?? 0), ttls };
           row = next;
         }
       }

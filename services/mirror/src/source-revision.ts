@@ -34,9 +34,7 @@ export class RevisionReader {
   readonly #target: Pick<MirrorTarget, 'isOwnCheckpoint'> | undefined;
   #open: SourceRevision | undefined;
 
-  /**
-   * @param target If it is given, rows that contain the target's own checkpoint are rejected, because the source is then the target itself.
-   */
+  /** @param target If given, rows that contain its own checkpoint are rejected, because the source is then the target itself. */
   constructor(mapping: KeyMapping, target?: Pick<MirrorTarget, 'isOwnCheckpoint'>) {
     this.#mapping = mapping;
     this.#target = mapping.overlapsItself ? target : undefined;

@@ -49,6 +49,7 @@ export class SourceSurvey {
 
   /** Checks one value before it is written to the target, because encryption may be turned on after the first copy. */
   see(key: Buffer | undefined, value: Uint8Array | undefined): void {
+    // 0x6b is the `k` of `k8s:enc:`. Testing it first avoids converting most values to text.
     if (!this.#searchesForBound || key === undefined || value?.[0] !== 0x6b) return;
     const provider = BOUND_TO_KEY.exec(head(value))?.[1];
     if (provider === undefined) return;

@@ -35,7 +35,7 @@ const STOP = ['stop-kubernetes', 'stop-etcd'] as const;
 const START = ['start-etcd', 'await-members', 'start-kubernetes'] as const;
 const OBSERVE = ['compare', 'await-backups'] as const;
 
-const ORDERS = {
+const STEPS_BY_ACTION = {
   /**
    * The steps of `recover cluster`, which restores from the backups. The slow steps do not depend on the running etcd, so they come before
    * etcd is stopped.
@@ -45,7 +45,7 @@ const ORDERS = {
   quorum: [...STOP, 'read-disks', 'build', 'prepare', 'swap', ...START, ...OBSERVE],
   undo: [...STOP, 'put-back', ...START],
 } as const satisfies Record<string, readonly StepName[]>;
-export type HostAction = keyof typeof ORDERS;
+export type HostAction = keyof typeof STEPS_BY_ACTION;
 
 /** Returns whether the data directory of any host may have been replaced once this step has begun. */
 export function hasSwapped(reached: StepName | 'done'): boolean {
@@ -58,7 +58,7 @@ export function hasSwapped(reached: StepName | 'done'): boolean {
  * the new cluster may have accepted writes.
  */
 export function stepsLeft(action: HostAction, reached?: StepName): StepName[] {
-  const order: readonly StepName[] = ORDERS[action];
-  if (reached === undefined || !hasSwapped(reached)) return [...order];
-  return order.slice(Math.min(order.indexOf(reached), order.indexOf('start-etcd')));
+  const steps: readonly StepName[] = STEPS_BY_ACTION[action];
+  if (reached === undefined || !hasSwapped(reached)) return [...steps];
+  return steps.slice(Math.min(steps.indexOf(reached), steps.indexOf('start-etcd')));
 }

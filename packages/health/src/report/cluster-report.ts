@@ -9,9 +9,7 @@ import {
 } from '@etcd-ops/bus';
 import { parseObjectKey } from '@etcd-ops/core';
 
-/**
- * The maximum length of a message in a report. Reports must stay small, because one response may hold the reports of hundreds of clusters.
- */
+/** The maximum length of a message. Reports must stay small, because one response may contain those of hundreds of clusters. */
 export const MESSAGE_LENGTH_MAX = 400;
 /** The maximum number of open alarms that a report lists. Further alarms are only counted. */
 const ALARMS_MAX = 5;
@@ -49,7 +47,6 @@ export interface ReportParts
   last: Readonly<Record<string, LastDone>>;
 }
 
-/** Builds a cluster's report, from which its health is evaluated. */
 export function buildReport(parts: ReportParts): ClusterReport {
   const { cluster, labels, owner, durable, last, mirrors, deletions, schedules, failures } = parts;
   const startedAt = owner?.startedAt ?? parts.startedAt;
@@ -70,10 +67,7 @@ export function buildReport(parts: ReportParts): ClusterReport {
   };
 }
 
-/**
- * Returns the deletion alarms that are still active. An alarm clears when the deleted keys exist again. It also clears when its pin
- * expires.
- */
+/** Returns the open deletion alarms. An alarm clears when the deleted keys exist again, or when its pin expires. */
 export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
     ({ backAt, pinnedUntil }) => backAt === undefined && (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
@@ -98,7 +92,7 @@ export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['
     objects,
     release,
   } = open[0];
-  const whole = {
+  const deletionDetails = {
     ...(accident && { accident }),
     ...(moreDeletions && { moreDeletions }),
     ...(release && { release }),
@@ -107,7 +101,7 @@ export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['
   const counts = { keys, ...(keysBefore === undefined ? {} : { keysBefore }) };
   return {
     open: open.length,
-    newest: { ...(isSum ? {} : { id }), at, what, name, ...counts, timeline, revision, ...whole },
+    newest: { ...(isSum ? {} : { id }), at, what, name, ...counts, timeline, revision, ...deletionDetails },
     alarms: open.toSorted((left, right) => (right.weight ?? 1) - (left.weight ?? 1)).slice(0, ALARMS_MAX),
   };
 }
@@ -140,20 +134,22 @@ export function lastProof(
   newestFull: LastDone | undefined,
   timeline: number | undefined,
 ): ClusterReport['proven'] {
-  const restoredAt = readSummary('full', newestFull?.summary).origins?.at(-1)?.startsAt ?? 0;
+  const restoredAtRevision = readSummary('full', newestFull?.summary).origins?.at(-1)?.startsAt ?? 0;
   const { proofs: all = [] } = readSummary('verify', done?.summary);
   const isOfCurrentHistory = ({ full = '', to = Infinity }: (typeof all)[number]): boolean => {
     const parsed = parseObjectKey(full);
-    return to >= restoredAt && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
+    return to >= restoredAtRevision && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
   };
   const proofs = all.filter((proof) => proof.verdict === 'failed' || isOfCurrentHistory(proof));
-  const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
-  if (done === undefined || worst === undefined) return undefined;
-  const { verdict = 'open', problem } = worst;
+  const chosenProof = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
+  if (done === undefined || chosenProof === undefined) return undefined;
+  const { verdict = 'open', problem } = chosenProof;
   // The newest backups often cannot be compared with etcd yet. In that case, report the newest revision that was verified by the test
   // restore of an earlier chain.
-  const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
-  const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
+  const { provenTo } =
+    verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? chosenProof) : chosenProof;
+  const recoveryMs =
+    verdict === 'failed' ? undefined : (chosenProof.outcome?.recovery?.recoveryMs ?? chosenProof.restoreMs);
   return {
     at: done.finishedAt,
     verdict,

@@ -22,10 +22,17 @@ export interface StateOfCluster {
  * Only the problems that the running services report are used. Those found in the repository are ignored, because the repository shows even
  * an intended mass deletion as a problem for days. That would block programs that wait for the state `fine`.
  */
-export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
-  const { repository, ...ofServices } = report;
-  const reported = repository === undefined || all.length === 0 ? all : judgeHealth({ report: ofServices }, { nowMs });
-  const problems = reported.filter(({ id }) => all.some((one) => one.id === id));
+export function clusterState(
+  allProblems: readonly HealthProblem[],
+  report: ClusterReport,
+  nowMs: number,
+): StateOfCluster {
+  const { repository, ...reportWithoutRepository } = report;
+  const serviceProblems =
+    repository === undefined || allProblems.length === 0
+      ? allProblems
+      : judgeHealth({ report: reportWithoutRepository }, { nowMs });
+  const problems = serviceProblems.filter(({ id }) => allProblems.some((one) => one.id === id));
   for (const state of CLUSTER_STATES) {
     const cause = problems.find(({ id }) => kindOf(id).state === state);
     if (cause === undefined) continue;

@@ -28,10 +28,10 @@ export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): E
   if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
   // A status that shows unhealthy members can be used even after the capture has lost its connection. An unhealthy cluster is polled at
   // least every 20 s, so such a status is newer than the lost connection, or is about to be refreshed.
-  const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
-  const isLost =
+  const wasHealthy = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
+  const isConnectionLostSince =
     watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
-  return wasWell && isLost ? undefined : etcd;
+  return wasHealthy && isConnectionLostSince ? undefined : etcd;
 }
 
 /**
@@ -44,9 +44,9 @@ export function restorableState(report: ClusterReport): ClusterReport['durable']
   if (lacksFull(report)) return undefined;
   const { restorable, problems = [] } = report.repository ?? {};
   if (restorable === undefined || hasFullSinceReading(report)) return durable;
-  const isBroken =
+  const isPositionUnusable =
     durable?.timeline !== restorable.timeline || problems.some(({ id }) => id === 'newest-not-restorable');
-  return isBroken || durable.revision < restorable.revision ? restorable : durable;
+  return isPositionUnusable || durable.revision < restorable.revision ? restorable : durable;
 }
 
 /** Returns whether a full snapshot was uploaded after the last repository scan, and so may have fixed the problems that the scan found. */

@@ -64,12 +64,10 @@ function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   });
 }
 
-/**
- * Returns the time since which work has been due, if it is overdue by more than `limitMs`. Time before the daemon started does not count.
- */
-function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: number): string | undefined {
+/** Returns the time since which work has been due, if that is before `cutoffMs`. Time before the daemon started does not count. */
+function lateSince({ watchedSince }: ClusterReport, dueMs: number, cutoffMs: number): string | undefined {
   const sinceMs = Math.max(dueMs, msOf(watchedSince));
-  return sinceMs < limitMs ? new Date(sinceMs).toISOString() : undefined;
+  return sinceMs < cutoffMs ? new Date(sinceMs).toISOString() : undefined;
 }
 
 /**

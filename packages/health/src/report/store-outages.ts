@@ -4,11 +4,11 @@ import { isStoreOutageCode, objectLocation, type StoreSpec } from '@etcd-ops/cor
 /** Returns the bucket and server of a store, without prefix and credentials, so that clusters which share it get the same result. */
 export function locateStore(spec: StoreSpec): StoreLocation {
   if (spec.provider === 'Local') return { bucket: objectLocation(spec, '') };
-  const { prefix: _, ...whole } = spec;
+  const { prefix: _, ...withoutPrefix } = spec;
   const { endpoint, account, region } = spec as { endpoint?: string; account?: string; region?: string };
   const host = endpoint && URL.parse(endpoint.includes('://') ? endpoint : `https://${endpoint}`)?.host;
   const server = host ?? account ?? (region && `${spec.provider} ${region}`);
-  return { bucket: objectLocation(whole, '').replace(/\/$/, ''), ...(server && { server }) };
+  return { bucket: objectLocation(withoutPrefix, '').replace(/\/$/, ''), ...(server && { server }) };
 }
 
 /** Returns a key for the storage server, which is equal for clusters whose stores fail together. */
@@ -31,9 +31,11 @@ export function withStoreOutages(reports: readonly ClusterReport[]): ClusterRepo
 }
 
 function findOutage(reports: readonly ClusterReport[]): StandingFailure | undefined {
-  const stored = reports.flatMap(({ last }) => [last['full'], last['delta']]);
-  const storedMs = Math.max(0, ...stored.map((done) => (done?.ok && done.bytes ? Date.parse(done.at) : 0)));
+  const lastBackups = reports.flatMap(({ last }) => [last['full'], last['delta']]);
+  const lastUploadMs = Math.max(0, ...lastBackups.map((done) => (done?.ok && done.bytes ? Date.parse(done.at) : 0)));
   return reports
     .flatMap(({ failures }) => failures)
-    .find((one) => ['full', 'delta'].includes(one.of) && isStoreOutageCode(one.code) && Date.parse(one.at) > storedMs);
+    .find(
+      (one) => ['full', 'delta'].includes(one.of) && isStoreOutageCode(one.code) && Date.parse(one.at) > lastUploadMs,
+    );
 }

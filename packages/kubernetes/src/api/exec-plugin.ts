@@ -43,7 +43,7 @@ export class ExecPlugin {
   readonly #exec: ExecConfig;
   readonly #cluster: KubeContext['cluster'];
   readonly #options: PluginOptions;
-  #known: PluginCredential | undefined;
+  #cached: PluginCredential | undefined;
   #running: Promise<PluginCredential> | undefined;
 
   constructor(exec: ExecConfig, cluster: KubeContext['cluster'], options: PluginOptions) {
@@ -54,15 +54,15 @@ export class ExecPlugin {
 
   /** @throws EtcdOpsError KUBERNETES_FAILED, CANCELLED. */
   async credential(): Promise<PluginCredential> {
-    const hasExpired = Date.parse(this.#known?.expirationTimestamp ?? '') <= Date.now();
-    if (this.#known !== undefined && !hasExpired) return this.#known;
+    const hasExpired = Date.parse(this.#cached?.expirationTimestamp ?? '') <= Date.now();
+    if (this.#cached !== undefined && !hasExpired) return this.#cached;
     this.#running ??= this.#run().finally(() => (this.#running = undefined));
-    return (this.#known = await this.#running);
+    return (this.#cached = await this.#running);
   }
 
   /** Drops the cached credential after the API server has rejected it, so that the next request runs the plugin again. */
   forget(): void {
-    this.#known = undefined;
+    this.#cached = undefined;
   }
 
   async #run(): Promise<PluginCredential> {
@@ -87,19 +87,21 @@ export class ExecPlugin {
   async #output(info: string, interactive: boolean): Promise<string> {
     const { command, args, env, installHint = '' } = this.#exec;
     const { isAttended, environment, signal } = this.#options;
-    const own = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
+    const pluginEnvironment = Object.fromEntries(env.map(({ name, value = '' }) => [name, value]));
     const child = spawn(command, args, {
-      env: { ...environment, ...own, KUBERNETES_EXEC_INFO: info },
+      env: { ...environment, ...pluginEnvironment, KUBERNETES_EXEC_INFO: info },
       stdio: [interactive ? 'inherit' : 'ignore', 'pipe', isAttended ? 'inherit' : 'pipe'],
       ...(signal && { signal }),
     });
     using _limit = isAttended ? undefined : new ResponseTimer(() => child.kill(), UNATTENDED_MS_MAX);
-    let [output, said] = ['', ''];
+    let [output, stderrTail] = ['', ''];
     child.stdout!.setEncoding('utf8').on('data', (chunk: string) => {
       if (output.length > OUTPUT_BYTES_MAX) child.kill();
       else output += chunk;
     });
-    child.stderr?.setEncoding('utf8').on('data', (chunk: string) => (said = (said + chunk).slice(-STDERR_SHOWN_MAX)));
+    child.stderr
+      ?.setEncoding('utf8')
+      .on('data', (chunk: string) => (stderrTail = (stderrTail + chunk).slice(-STDERR_SHOWN_MAX)));
     // If the plugin was killed, close its pipes. A program that the plugin started could otherwise keep them open.
     child.once('exit', (code) => code === null && child.stdio.forEach((stream) => stream?.destroy()));
     const [code, killedBy] = (await once(child, 'close').catch((error: unknown) => {
@@ -109,8 +111,8 @@ export class ExecPlugin {
       throw this.#failure({ en: `cannot be started (${reason})${hint}`, zh: `无法启动（${reason}）${hint}` });
     })) as [number | null, string | null];
     if (code === 0) return output;
-    const end = `${code ?? killedBy}${said.trim() === '' ? '' : `: ${said.trim()}`}`;
-    throw this.#failure({ en: `exited with ${end}`, zh: `异常退出：${end}` });
+    const exitDescription = `${code ?? killedBy}${stderrTail.trim() === '' ? '' : `: ${stderrTail.trim()}`}`;
+    throw this.#failure({ en: `exited with ${exitDescription}`, zh: `异常退出：${exitDescription}` });
   }
 
   #failure({ en, zh }: LocalizedText): EtcdOpsError {

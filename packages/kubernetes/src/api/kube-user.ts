@@ -14,9 +14,9 @@ export class KubeUser {
   constructor({ cluster, user }: KubeContext, options: PluginOptions) {
     this.#user = user;
     // Like client-go, do not run the credential plugin if the kubeconfig user also has another kind of credential.
-    const other =
+    const otherCredential =
       user.token ?? user.tokenFile ?? user.username ?? user['client-certificate'] ?? user['client-certificate-data'];
-    this.#plugin = user.exec && other === undefined ? new ExecPlugin(user.exec, cluster, options) : undefined;
+    this.#plugin = user.exec && otherCredential === undefined ? new ExecPlugin(user.exec, cluster, options) : undefined;
   }
 
   /** @throws EtcdOpsError CONFIG_INVALID, KUBERNETES_FAILED, CANCELLED. */

@@ -95,10 +95,10 @@ export function invalidKubeconfig(
  * @throws EtcdOpsError CONFIG_INVALID
  */
 export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined): KubeContext {
-  const all = checked(file, fileSchema, file.content ?? {}, []);
+  const all = parseOrThrow(file, fileSchema, file.content ?? {}, []);
   const name = wanted ?? all['current-context'];
   if (name === undefined || !all.contexts.some((one) => one.name === name)) throw noContext(file, name, all.contexts);
-  const entry = <Schema extends z.ZodType>(
+  const readEntry = <Schema extends z.ZodType>(
     kind: 'context' | 'cluster' | 'user',
     named: string | undefined,
     schema: Schema,
@@ -106,16 +106,16 @@ export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined
     const list = all[`${kind}s`];
     const index = list.findIndex((one) => one.name === named);
     if (index !== -1 || named === undefined) {
-      return checked(file, schema, list[index]?.[kind] ?? {}, [`${kind}s`, index, kind]);
+      return parseOrThrow(file, schema, list[index]?.[kind] ?? {}, [`${kind}s`, index, kind]);
     }
     throw invalidKubeconfig(file, {
       en: `the context "${name}" names the ${kind} "${named}", which is not among the ${kind}s of the file`,
       zh: `context "${name}" 指定的 ${kind} "${named}" 不在 ${kind}s 中`,
     });
   };
-  const context = entry('context', name, contextSchema);
-  const cluster = entry('cluster', context.cluster, clusterSchema);
-  const user = entry('user', context.user, userSchema);
+  const context = readEntry('context', name, contextSchema);
+  const cluster = readEntry('cluster', context.cluster, clusterSchema);
+  const user = readEntry('user', context.user, userSchema);
   const server = serverOf(cluster, user);
   if (server === undefined) {
     throw invalidKubeconfig(file, {
@@ -126,7 +126,7 @@ export function chooseContext(file: ParsedKubeconfig, wanted: string | undefined
   return withAbsolutePaths({ name, cluster: { ...cluster, server }, user }, dirname(file.path));
 }
 
-function checked<Schema extends z.ZodType>(
+function parseOrThrow<Schema extends z.ZodType>(
   file: ParsedKubeconfig,
   schema: Schema,
   value: unknown,
@@ -177,9 +177,7 @@ function serverOf(cluster: z.output<typeof clusterSchema>, user: KubeContext['us
   return /^https?:/.test(url) && URL.canParse(url) ? url.replace(/\/$/, '') : undefined;
 }
 
-/**
- * Resolves relative paths against the kubeconfig's directory, including a command that contains a slash (`ResolveLocalPaths` in client-go).
- */
+/** Resolves relative paths, and a command that contains a slash, against the kubeconfig's directory (`ResolveLocalPaths` in client-go). */
 function withAbsolutePaths({ name, cluster, user }: KubeContext, folder: string): KubeContext {
   const absolute = (path: string | undefined): string | undefined => path && resolve(folder, path);
   const { exec } = user;

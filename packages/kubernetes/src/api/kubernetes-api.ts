@@ -16,9 +16,7 @@ const SOCKETS_MAX = 16;
 /** The server address that the client library assumes if it finds neither a kubeconfig nor a service account. */
 const ASSUMED_SERVER = 'http://localhost:8080';
 const FIELD_MANAGER = 'etcd-ops';
-/**
- * Maximum number of retries when the server asks the client to wait. client-go uses the same number (`checkWait` in rest/with_retry.go).
- */
+/** Maximum number of retries that the server can request. client-go uses the same number (`checkWait` in rest/with_retry.go). */
 const RETRIES_MAX = 10;
 const RETRY_AFTER_MS_MAX = 30_000;
 
@@ -103,6 +101,7 @@ export class KubernetesApi implements Disposable {
     const library = await import('./client-library.ts');
     const config = new library.KubeConfig();
     const { name, cluster } = context;
+    // `KubeUser` applies these settings, so they are not passed to the client library.
     const { exec: _exec, token: _token, 'token-file': _file, as: _as, ...user } = context.user;
     config.loadFromString(
       JSON.stringify({
@@ -242,7 +241,7 @@ function exchange(url: string, options: RequestOptions, content: string): Promis
   return new Promise((resolve, reject) => {
     const sent = (isPlain(url) ? plainRequest : request)(url, options, (response) => {
       const { statusCode: status = 0, headers } = response;
-      text(response).then((whole) => resolve({ status, text: whole, retryAfter: headers['retry-after'] }), reject);
+      text(response).then((body) => resolve({ status, text: body, retryAfter: headers['retry-after'] }), reject);
     });
     sent.setHeader('content-length', Buffer.byteLength(content));
     sent.on('error', reject).end(content);

@@ -2,10 +2,7 @@ import { z } from 'zod';
 import type { Provider } from './ciphers.ts';
 import type { EncryptionRule, Transformer } from './encryption-config.ts';
 
-/**
- * Describes an error in an EncryptionConfiguration. The description never quotes a value from the file, because that value could be a
- * secret.
- */
+/** An error in an EncryptionConfiguration. It never quotes a value from the file, because that value could be a secret. */
 export interface RulesFault {
   /**
    * The type of error:

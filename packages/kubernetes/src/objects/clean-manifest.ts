@@ -45,7 +45,7 @@ export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
 export function cleanManifest(object: JsonObject): JsonObject {
   const { status: _status, ...manifest } = toServedVersion(structuredClone(object));
   const metadata = objectIn(manifest['metadata']);
-  const chosen = formatJson(metadata['managedFields'] ?? []);
+  const managedFieldsJson = formatJson(metadata['managedFields'] ?? []);
   drop(metadata, SERVER_METADATA);
   dropWithin(metadata, 'annotations', MACHINE_ANNOTATIONS);
   keepWithin(metadata, 'finalizers', (finalizer) => !OWN_FINALIZER.test(textIn(finalizer)));
@@ -54,7 +54,7 @@ export function cleanManifest(object: JsonObject): JsonObject {
   const isBuiltIn = !textIn(manifest['apiVersion']).includes('.');
   const clean = isBuiltIn ? CLEANERS[textIn(manifest['kind'])] : undefined;
   const spec = objectIn(manifest['spec']);
-  clean?.({ manifest, metadata, spec, isChosen: (field) => chosen.includes(`"f:${field}"`) });
+  clean?.({ manifest, metadata, spec, isChosen: (field) => managedFieldsJson.includes(`"f:${field}"`) });
   if (Object.keys(spec).length === 0) delete manifest['spec'];
   return manifest;
 }

@@ -20,9 +20,7 @@ export function isCompressed(value: Uint8Array): boolean {
   return value[0] === 0 && FRAME_MAGIC.equals(value.subarray(0, FRAME_MAGIC.length));
 }
 
-/**
- * Returns the decompressed content of a compressed value, or the reason why it cannot be read. An uncompressed value is returned unchanged.
- */
+/** Returns the decompressed content, or the reason why it cannot be read. An uncompressed value is returned unchanged. */
 export function decompress(value: Uint8Array): Buffer | LocalizedText {
   const frame = asBuffer(value);
   if (!isCompressed(frame)) return frame;
@@ -51,16 +49,16 @@ export function withoutCompression(value: Uint8Array): Buffer {
 
 /** Decompresses the body of a compressed value. The body is the uncompressed length as an unpadded varint, followed by raw DEFLATE data. */
 function inflate(body: Buffer): Buffer | LocalizedText {
-  const last = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
-  if (last === -1 || body[last] === 0) return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
-  const length = body.subarray(0, last + 1).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
+  const lastAt = body.subarray(0, VARINT_BYTES_MAX).findIndex((byte) => byte < 0x80);
+  if (lastAt === -1 || body[lastAt] === 0) return refusal({ en: 'declares no valid length', zh: '声明的长度无效' });
+  const length = body.subarray(0, lastAt + 1).reduceRight((sum, byte) => sum * 128 + (byte & 0x7f), 0);
   if (length > INFLATED_BYTES_MAX) {
     return refusal({
       en: `declares ${length} bytes, more than the limit of ${INFLATED_BYTES_MAX}`,
       zh: `声明的长度为 ${length} 字节，超过上限 ${INFLATED_BYTES_MAX}`,
     });
   }
-  const stream = body.subarray(last + 1);
+  const stream = body.subarray(lastAt + 1);
   // Set a small chunk size. The result is a view of zlib's output chunk, so the default size would keep 16 KiB in memory for each object.
   const options = { info: true, maxOutputLength: length, chunkSize: length + CHUNK_BYTES_MIN };
   try {

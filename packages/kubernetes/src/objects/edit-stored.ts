@@ -64,18 +64,18 @@ export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonl
   const metadata = objectIn(current.object['metadata']);
   const names = ['labels', 'annotations', ...parts.filter((part) => part !== 'status')] as const;
   const { generation } = metadata;
-  const next = typeof generation === 'number' ? generation + 1 : undefined;
+  const nextGeneration = typeof generation === 'number' ? generation + 1 : undefined;
   if (current.form === 'protobuf') {
     return replaceFields(
       live,
       old,
-      next,
+      nextGeneration,
       names.map((name) => FIELD_NUMBERS[name]),
     );
   }
   const { status: _status, ...object } = previous.object;
   for (const name of names) copyField(name, objectIn(previous.object['metadata']), metadata);
-  if (next !== undefined) metadata['generation'] = next;
+  if (nextGeneration !== undefined) metadata['generation'] = nextGeneration;
   copyField('status', parts.includes('status') ? previous.object : current.object, object);
   return jsonValue({ ...object, metadata });
 }
@@ -99,22 +99,22 @@ function replaceFields(
   generation: number | undefined,
   oldFields: readonly number[],
 ): Buffer {
-  const { apiVersion, kind, message: previous } = readEnvelope(old)!;
+  const { apiVersion, kind, message: oldMessage } = readEnvelope(old)!;
   const { fields } = messageType(messageOfKind(apiVersion, kind)!);
   const isLive = (field: number): boolean => field === METADATA || fields.get(field)?.jsonName === 'status';
   const isOld = (field: number): boolean => oldFields.includes(field);
-  const oldMetadata = fieldsOf(previous).find(({ number }) => number === METADATA)?.content ?? new Uint8Array();
-  const raised = generation === undefined ? [] : [numberField(GENERATION, generation)];
+  const oldMetadata = fieldsOf(oldMessage).find(({ number }) => number === METADATA)?.content ?? new Uint8Array();
+  const generationFields = generation === undefined ? [] : [numberField(GENERATION, generation)];
   const mergeMetadata = (metadata: Uint8Array): Buffer =>
     Buffer.concat([
       filterFields(metadata, (field) => !isOld(field) && field !== GENERATION),
-      ...raised,
+      ...generationFields,
       filterFields(oldMetadata, isOld),
     ]);
   return editObject(live, (message) =>
     Buffer.concat([
       editField(filterFields(message, isLive), METADATA, mergeMetadata),
-      filterFields(previous, (field) => !isLive(field)),
+      filterFields(oldMessage, (field) => !isLive(field)),
     ]),
   );
 }

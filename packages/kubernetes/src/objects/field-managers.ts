@@ -24,20 +24,21 @@ interface WriteFacts extends Pick<HistoryEntry, 'reachedMs' | 'isTimeClose'> {
  * @param before Undefined for the write that created the object.
  */
 export function managersOf(before: JsonObject | undefined, after: JsonObject, write: WriteFacts): string[] {
-  const [known, entries] = [entriesOf(before), entriesOf(after)];
+  const [entriesBefore, entries] = [entriesOf(before), entriesOf(after)];
   if (before === undefined) {
     // The API server gives each new object a new uid. So an object that was created with its previous uid was undeleted, and its
     // managedFields name the clients from before the deletion.
-    const isOld = write.earlierUid !== undefined && write.earlierUid === uidOf(after);
-    return isOld || entries.length > 1 || entries.some((entry) => precedes(entry, write))
+    const isUndeleted = write.earlierUid !== undefined && write.earlierUid === uidOf(after);
+    return isUndeleted || entries.length > 1 || entries.some((entry) => isTooOldForWrite(entry, write))
       ? []
       : entries.map(managerName);
   }
-  if (entries.some((entry) => isOlder(entry, known))) return [];
-  const isNewest = (entry: JsonObject): boolean => !known.some((other) => timeOf(entry) < timeOf(other));
+  // A timestamp that moved backwards shows that an old version of the object was written back.
+  if (entries.some((entry) => isOlderThanPreviousEntry(entry, entriesBefore))) return [];
+  const isNewest = (entry: JsonObject): boolean => !entriesBefore.some((other) => timeOf(entry) < timeOf(other));
   // The managedFields entry with a new timestamp identifies the client that made the write. A manager that only loses fields to another
   // manager keeps its old timestamp.
-  const identities = new Set(known.map(identityOf));
+  const identities = new Set(entriesBefore.map(identityOf));
   const renewed = entries.filter((entry) => !identities.has(identityOf(entry)));
   if (renewed.length > 0) return renewed.every(isNewest) ? [...new Set(renewed.map(managerName))] : [];
   // No managedFields entry has a new timestamp. That can happen because timestamps are rounded to seconds, and entries of the subresource
@@ -48,8 +49,8 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject, wr
   const isOwner = (entry: JsonObject): boolean => managerName(entry) === managerName(owner);
   // Check whether the field has a new owner although that owner's managedFields entry has an old timestamp. If so, an old version of the
   // object was written back, and this owner did not make the write.
-  const hasReturned = owner['time'] !== undefined && !known.filter(owns).every(isOwner);
-  return others.every(isOwner) && isNewest(owner) && !precedes(owner, write) && !hasReturned
+  const wasWrittenBack = owner['time'] !== undefined && !entriesBefore.filter(owns).every(isOwner);
+  return others.every(isOwner) && isNewest(owner) && !isTooOldForWrite(owner, write) && !wasWrittenBack
     ? [managerName(owner)]
     : [];
 }
@@ -63,7 +64,7 @@ function timeOf(entry: JsonObject): number {
   return Date.parse(textIn(entry['time']));
 }
 
-function precedes(entry: JsonObject, { reachedMs = 0, isTimeClose }: WriteFacts): boolean {
+function isTooOldForWrite(entry: JsonObject, { reachedMs = 0, isTimeClose }: WriteFacts): boolean {
   return isTimeClose && timeOf(entry) < reachedMs - CAPTURE_DELAY_MS_MAX;
 }
 
@@ -76,10 +77,10 @@ function isScaledToZero(before: JsonObject, after: JsonObject): boolean {
   return fresh === 0 && old !== 0 && entriesOf(before).some((entry) => ownsChange(entry['fieldsV1'], before, after));
 }
 
-function isOlder(entry: JsonObject, known: readonly JsonObject[]): boolean {
+function isOlderThanPreviousEntry(entry: JsonObject, entriesBefore: readonly JsonObject[]): boolean {
   const isSame = (other: JsonObject): boolean =>
     identityOf({ ...other, time: '' }) === identityOf({ ...entry, time: '' });
-  return known.some((other) => isSame(other) && textIn(entry['time']) < textIn(other['time']));
+  return entriesBefore.some((other) => isSame(other) && textIn(entry['time']) < textIn(other['time']));
 }
 
 function entriesOf(object: JsonObject | undefined): JsonObject[] {

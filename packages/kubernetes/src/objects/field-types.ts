@@ -4,10 +4,7 @@ import table from './types.json' with { type: 'json' };
 export interface FieldType {
   number: number;
   jsonName: string;
-  /**
-   * The field's type: `s` for a string, `i` for an integer, `b` for a bool, `B` for bytes, or the name of a message such as
-   * `core.v1.PodSpec`.
-   */
+  /** `s` for a string, `i` for an integer, `b` for a bool, `B` for bytes, or the name of a message such as `core.v1.PodSpec`. */
   type: string;
   shape: 'one' | 'list' | 'map';
   /** True if the field's own fields are inlined into the parent in JSON. */

@@ -23,13 +23,14 @@ export function parseJson(bytes: Uint8Array): JsonValue {
 /** Refuses deeply nested JSON before recursive code can overflow the stack on it. */
 function checkDepth(bytes: Uint8Array): void {
   let depth = 0;
-  let isText = false;
+  let isInString = false;
+  // In ASCII, each closing bracket or brace is two after its opening one.
   for (let index = 0; index < bytes.length; index++) {
     const byte = bytes[index];
-    if (isText) {
+    if (isInString) {
       if (byte === BACKSLASH) index++;
-      else if (byte === QUOTE) isText = false;
-    } else if (byte === QUOTE) isText = true;
+      else if (byte === QUOTE) isInString = false;
+    } else if (byte === QUOTE) isInString = true;
     else if (byte === BRACE || byte === BRACKET) {
       if (++depth > DEPTH_MAX) throw new RangeError(`it is nested more than ${DEPTH_MAX} deep`);
     } else if (byte === BRACE + 2 || byte === BRACKET + 2) depth--;

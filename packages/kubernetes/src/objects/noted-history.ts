@@ -46,23 +46,23 @@ export async function* notedHistory(
   entries: AsyncIterable<HistoryEntry>,
   options: NoteOptions = {},
 ): AsyncGenerator<NotedEntry, void, undefined> {
-  const values = new LastObjects(options.decrypt);
+  const lastObjects = new LastObjects(options.decrypt);
   const uids = new Map<string, string | undefined>();
-  let { earlier } = options;
+  let { earlier: unreadEarlierWrites } = options;
   for await (const entry of entries) {
     const { key, put } = entry;
-    let before = values.get(key);
-    const after = values.set(entry);
+    let before = lastObjects.get(key);
+    const after = lastObjects.set(entry);
     if (after === undefined || put === undefined) {
       yield entry;
       continue;
     }
-    if (before === undefined && put.version > 1 && earlier !== undefined) {
+    if (before === undefined && put.version > 1 && unreadEarlierWrites !== undefined) {
       const earlierObjects = new LastObjects(options.decrypt);
-      for await (const write of earlier()) earlierObjects.set(write);
-      earlier = undefined;
+      for await (const write of unreadEarlierWrites()) earlierObjects.set(write);
+      unreadEarlierWrites = undefined;
       before = earlierObjects.get(key);
-      values.fallBackOn(earlierObjects);
+      lastObjects.fallBackOn(earlierObjects);
     }
     // The type tables are loaded only when the first Kubernetes object appears, because most histories contain none.
     const { readStoredObject } = await import('./read-stored-object.ts');
@@ -82,9 +82,9 @@ export async function* notedHistory(
 /** Returns the fields that a write changed, with metadata and status last. `BYPRODUCTS` are listed only if nothing else changed. */
 export function changedFields(before: JsonObject, after: JsonObject): FieldChange[] {
   const all = fieldChanges(before, after);
-  const own = all.filter(({ path }) => !BYPRODUCTS.test(path));
+  const withoutByproducts = all.filter(({ path }) => !BYPRODUCTS.test(path));
   const sortRank = ({ path }: FieldChange): number => Number(/^(?:metadata|status)\b/.test(path));
-  return (own.length === 0 ? all : own)
+  return (withoutByproducts.length === 0 ? all : withoutByproducts)
     .toSorted((left, right) => sortRank(left) - sortRank(right))
     .map((change) =>
       // For a Secret, report only the paths of changed fields. That applies to annotations too, because they may contain a copy of the

@@ -33,16 +33,16 @@ export function locateObject(key: string, prefix: string = REGISTRY_PREFIX): Obj
   const names = key.slice(prefix.length + 1).split('/');
   if (names.includes('')) return undefined;
   const [first = '', second = ''] = names;
-  const isDeep = first.includes('.') || resourceAt(`${first}/${second}`) !== undefined;
-  const path = isDeep ? `${first}/${second}` : first;
-  const rest = names.slice(isDeep ? 2 : 1);
+  // A first segment with a dot is an API group. A few built-in paths, such as `services/specs`, also have two segments.
+  const hasTwoSegments = first.includes('.') || resourceAt(`${first}/${second}`) !== undefined;
+  const path = hasTwoSegments ? `${first}/${second}` : first;
+  const rest = names.slice(hasTwoSegments ? 2 : 1);
   const resource = resourceAt(path);
-  // The API group of a custom resource always contains a dot, so a first segment without a dot is a built-in resource.
   if (rest.length === 0 || rest.length > 2) return undefined;
   const [namespace, name] = rest.length === 2 ? rest : [undefined, rest[0]];
   return {
-    plural: resource?.plural ?? (isDeep ? second : first),
-    group: resource?.groups.at(-1) ?? (isDeep ? first : ''),
+    plural: resource?.plural ?? (hasTwoSegments ? second : first),
+    group: resource?.groups.at(-1) ?? (hasTwoSegments ? first : ''),
     kind: resource?.kind,
     namespace,
     name: name!,

@@ -58,12 +58,13 @@ function readPlainObject(value: Uint8Array): StoredObject {
 
 /** Reads the header of a value that is encrypted at rest, or returns undefined for a plain one. */
 export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined {
+  // A quick test for the `k` and the first colon of `k8s:enc:`.
   if (value[0] !== 0x6b || value[3] !== COLON) return undefined;
   const head = Buffer.from(value.buffer, value.byteOffset, Math.min(value.length, ENCRYPTION_HEADER_MAX));
-  const [header = '', provider, version, start] = ENCRYPTED.exec(head.toString()) ?? [];
-  if (provider === undefined || version === undefined || start === undefined) return undefined;
+  const [header = '', provider, version, keyNameStart] = ENCRYPTED.exec(head.toString()) ?? [];
+  if (provider === undefined || version === undefined || keyNameStart === undefined) return undefined;
   const rest = value.subarray(Buffer.byteLength(header));
-  const keyName = version === 'v1' ? start + restOfKeyName(provider, rest) : start;
+  const keyName = version === 'v1' ? keyNameStart + restOfKeyName(provider, rest) : keyNameStart;
   const keyId = provider === 'kms' && version === 'v2' ? readKeyId(rest) : undefined;
   return keyId === undefined ? { provider, version, keyName } : { provider, version, keyName, keyId };
 }

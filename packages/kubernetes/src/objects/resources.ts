@@ -104,10 +104,7 @@ export function builtInSpellings(): string[] {
   return [...RESOURCES.flatMap(({ plural, kind }) => [kind.toLowerCase(), plural]), ...Object.keys(SHORT_NAMES)];
 }
 
-/**
- * Returns the plural for a kind, such as `deployments` for `Deployment`, `deployments` or `deploy`. An unknown kind is pluralized as
- * Kubernetes does it.
- */
+/** Returns the candidate plurals of a word such as `Deployment`, `deployments` or `deploy`. An unknown kind is pluralized by `pluralOf`. */
 export function pluralsOf(word: string): readonly string[] {
   const name = word.toLowerCase();
   const short = Object.hasOwn(SHORT_NAMES, name) ? SHORT_NAMES[name] : undefined;

@@ -6,10 +6,7 @@ import { pluralsOf, type StoredResource } from './resources.ts';
 /** The values of `--namespace`, `--kind` and `--name`. An omitted field matches everything. */
 export interface ObjectSelection {
   namespaces?: readonly string[] | undefined;
-  /**
-   * The kinds in kubectl's syntax, such as `Deployment`, `svc`, `certificates.cert-manager.io` or `deploy/web`. `parseKindWord` parses
-   * them.
-   */
+  /** The kinds in kubectl's syntax (`parseKindWord`), such as `Deployment`, `svc`, `certificates.cert-manager.io` or `deploy/web`. */
   kinds?: readonly string[] | undefined;
   names?: readonly string[] | undefined;
   /** Restricts the selection to these etcd keys. The caller computes them from a label selector. */

@@ -12,9 +12,7 @@ export type StoredObject =
       form: 'protobuf' | 'json' | 'cbor';
       apiVersion: string;
       kind: string;
-      /**
-       * The object, including apiVersion and kind. It has no `resourceVersion`, because that is the key's mod revision and is never stored.
-       */
+      /** Includes apiVersion and kind, but no `resourceVersion`, because that is the key's mod revision and is never stored. */
       object: JsonObject;
       /** The paths of fields that this version of etcd-ops does not know. In `object`, these fields are named `?<number>`. */
       unknownFields: readonly string[];

@@ -12,15 +12,15 @@ const REPLICAS_MAX = 10_000;
  */
 export function claimKeysOf(location: ObjectLocation, object: JsonObject): string[] {
   const folder = location.kindPrefix.replace(/(?<=\/)[^/]+\/$/, `persistentvolumeclaims/${location.namespace}/`);
-  const named = referencesOf(location, object).flatMap(({ key }) => (key.startsWith(folder) ? key : []));
-  if (location.kind !== 'StatefulSet') return named;
-  const first = Number(fieldAt(object, 'spec', 'ordinals', 'start') ?? 0);
+  const referencedKeys = referencesOf(location, object).flatMap(({ key }) => (key.startsWith(folder) ? key : []));
+  if (location.kind !== 'StatefulSet') return referencedKeys;
+  const firstOrdinal = Number(fieldAt(object, 'spec', 'ordinals', 'start') ?? 0);
   const length = Math.min(Number(fieldAt(object, 'spec', 'replicas') ?? 1), REPLICAS_MAX);
-  const own = listIn(fieldAt(object, 'spec', 'volumeClaimTemplates')).flatMap((template) => {
+  const templateKeys = listIn(fieldAt(object, 'spec', 'volumeClaimTemplates')).flatMap((template) => {
     const stem = `${folder}${textIn(fieldAt(objectIn(template), 'metadata', 'name'))}-${location.name}`;
-    return Array.from({ length }, (_, index) => `${stem}-${first + index}`);
+    return Array.from({ length }, (_, index) => `${stem}-${firstOrdinal + index}`);
   });
-  return named.concat(own);
+  return referencedKeys.concat(templateKeys);
 }
 
 /**

@@ -55,6 +55,7 @@ function readAttributes(body: Buffer): { verb: string; subresource: string } {
       };
     }
     const textAt = (...numbers: number[]): string => Buffer.from(numbers.reduce(fieldOf, message)).toString();
+    // The field numbers spell the same three paths as in the JSON case above.
     return { verb: textAt(2, 1, 2) || textAt(2, 2, 2), subresource: textAt(2, 1, 6) };
   } catch {
     throw new StatusError('BadRequest', 'the request body is not a SelfSubjectAccessReview');

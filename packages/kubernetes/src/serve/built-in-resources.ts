@@ -26,6 +26,7 @@ export function builtInResources(apiServices: readonly string[]): ServedResource
   return builtInKinds().flatMap(([apiVersion, kinds]) => {
     const { group, version } = splitApiVersion(apiVersion);
     const isRegistered = apiServices.includes(`${version}.${group}`) || group === 'apiregistration.k8s.io';
+    // `v1.` is the APIService of the core group. Its presence shows that the backup has APIServices.
     if (!(apiServices.includes('v1.') ? isRegistered : /^v\d+$/.test(version))) return [];
     return kinds
       .filter((kind) => !NOT_LISTED.has(kind))

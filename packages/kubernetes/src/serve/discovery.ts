@@ -48,10 +48,7 @@ function compareVersions(left: string, right: string): number {
   return ofRight.map((weight, index) => weight - ofLeft[index]!).find(Boolean) ?? (left < right ? -1 : 1);
 }
 
-/**
- * Builds the aggregated discovery document, which describes all groups and their resources in one response. Clients since 1.30 request this
- * format.
- */
+/** Builds the aggregated discovery document, with all groups and their resources. Clients since 1.30 request this format. */
 export function aggregatedDiscovery(groups: readonly Group[]): object {
   const describe = ({
     group,

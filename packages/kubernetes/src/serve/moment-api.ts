@@ -87,6 +87,7 @@ export class MomentApi {
     return { ...json(review), status: 201 };
   }
 
+  /** Answers a discovery request. The group `name` is undefined for `/apis`, and `''` for the core group under `/api`. */
   async #discover([name, version]: readonly string[], { accept }: ApiRequest): Promise<ApiAnswer> {
     const { resources, omissions } = await this.#catalog.announced();
     const groups = groupsOf(resources).filter((group) =>
@@ -164,15 +165,16 @@ export class MomentApi {
   /** Returns the initial events of a watch. Source: "Semantics for watch" and "Streaming lists" in Kubernetes' "API Concepts". */
   async #watch(collection: Collection, form: ObjectForm, omissions: Omissions): Promise<string> {
     const { query, resource } = collection;
-    const asked = query.get('sendInitialEvents');
-    const sendsObjects = asked === null ? ['', '0'].includes(query.get('resourceVersion') ?? '') : isSet(asked);
+    const sendInitialEvents = query.get('sendInitialEvents');
+    const sendsObjects =
+      sendInitialEvents === null ? ['', '0'].includes(query.get('resourceVersion') ?? '') : isSet(sendInitialEvents);
     const events: string[] = [];
     for await (const entry of selectEntries(this.#moment.objects, collection, omissions)) {
       if (!sendsObjects) break;
       const object = form.one(form.item(entry), textIn(fieldAt(entry.object, 'metadata', 'resourceVersion')));
       events.push(`{"type":"ADDED","object":${object}}\n`);
     }
-    if (isSet(asked)) {
+    if (isSet(sendInitialEvents)) {
       const resourceVersion = String(this.#moment.revision);
       const metadata = { resourceVersion, annotations: { 'k8s.io/initial-events-end': 'true' } };
       const object = { kind: resource.kind, apiVersion: resource.apiVersion, metadata };

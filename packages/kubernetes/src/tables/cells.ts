@@ -16,10 +16,7 @@ export interface ColumnSpec {
   priority?: number;
 }
 
-/**
- * The table columns of a kind, in display order and indexed by heading. A `Name` column is added at the start, unless one is already
- * defined.
- */
+/** The columns of a kind by heading, in display order. A `Name` column is added at the start, unless one is already defined. */
 export type Columns = Readonly<Record<string, CellOf | ColumnSpec>>;
 
 export const NONE = '<none>';

@@ -24,10 +24,7 @@ export class Fields {
     return this.value(path) !== undefined;
   }
 
-  /**
-   * Returns the value at a path as a string. Numbers and booleans are converted, because a field such as `maxUnavailable` can be a number
-   * or a string.
-   */
+  /** Numbers and booleans are converted to text, because a field such as `maxUnavailable` can be a number or a string. */
   text(path = ''): string {
     const value = this.value(path);
     return value === undefined || typeof value === 'object' ? '' : String(value);

@@ -18,9 +18,11 @@ export const POD_COLUMNS: Columns = {
   Restarts: (pod, nowMs) => {
     const { counted } = stateOf(pod);
     const restarts = counted.reduce((sum, container) => sum + container.number('restartCount'), 0);
-    const ends = counted.map((container) => container.text('lastState.terminated.finishedAt'));
-    const last = ends.sort().at(-1) ?? '';
-    return restarts === 0 || last === '' ? String(restarts) : `${restarts} (${timeSince(last, nowMs)} ago)`;
+    const finishTimes = counted.map((container) => container.text('lastState.terminated.finishedAt'));
+    const lastFinishedAt = finishTimes.sort().at(-1) ?? '';
+    return restarts === 0 || lastFinishedAt === ''
+      ? String(restarts)
+      : `${restarts} (${timeSince(lastFinishedAt, nowMs)} ago)`;
   },
   Age: age,
   IP: wide(text('status.podIP', NONE)),
@@ -48,20 +50,20 @@ function summarize(pod: Fields): PodState {
 
   // Init containers start in order, so those after the first unfinished container are ignored.
   const inits = pod.list('status.initContainerStatuses');
-  const blocking = inits.findIndex((one) => !hasSucceeded(one) && !(isSidecar(one) && one.isTrue('started')));
-  const reached = blocking === -1 ? inits : inits.slice(0, blocking + 1);
-  const passed = blocking === -1 ? inits : inits.slice(0, blocking);
-  const isInitialized = blocking === -1 || pod.meets('Initialized');
+  const blockingIndex = inits.findIndex((one) => !hasSucceeded(one) && !(isSidecar(one) && one.isTrue('started')));
+  const reachedInits = blockingIndex === -1 ? inits : inits.slice(0, blockingIndex + 1);
+  const passedInits = blockingIndex === -1 ? inits : inits.slice(0, blockingIndex);
+  const isInitialized = blockingIndex === -1 || pod.meets('Initialized');
   const containers = isInitialized ? pod.list('status.containerStatuses') : [];
   const running = containers.filter((one) => reasonOf(one) === '' && one.isTrue('ready') && one.has('state.running'));
-  const readySidecars = passed.filter((one) => isSidecar(one) && !hasSucceeded(one) && one.isTrue('ready'));
+  const readySidecars = passedInits.filter((one) => isSidecar(one) && !hasSucceeded(one) && one.isTrue('ready'));
 
   const phase = pod.text('status.phase');
   let status = pod.text('status.reason') || phase;
   if (pod.condition('PodScheduled').text('reason') === 'SchedulingGated') status = 'SchedulingGated';
-  if (blocking !== -1) {
-    const reason = reasonOf(inits[blocking]!);
-    status = `Init:${reason === '' || reason === 'PodInitializing' ? `${blocking}/${declared.length}` : reason}`;
+  if (blockingIndex !== -1) {
+    const reason = reasonOf(inits[blockingIndex]!);
+    status = `Init:${reason === '' || reason === 'PodInitializing' ? `${blockingIndex}/${declared.length}` : reason}`;
   }
   status = containers.map(reasonOf).find((reason) => reason !== '') ?? status;
   if (status === 'Completed' && running.length > 0) status = pod.meets('Ready') ? 'Running' : 'NotReady';
@@ -71,7 +73,7 @@ function summarize(pod: Fields): PodState {
   return {
     ready: `${running.length + readySidecars.length}/${pod.list('spec.containers').length + sidecars.length}`,
     status,
-    counted: isInitialized ? [...reached.filter(isSidecar), ...containers] : reached,
+    counted: isInitialized ? [...reachedInits.filter(isSidecar), ...containers] : reachedInits,
   };
 }
 

@@ -17,10 +17,7 @@ const POD_LIMITS =
 const CERTIFICATES =
   'PEM files for TLS connections to NATS: the CA of the servers, the client certificate, and its private key.';
 
-/**
- * The environment variables that all services share. Secrets are read only from files, so that a dump of the environment does not show
- * them.
- */
+/** The environment variables that all services share. Secrets are read only from files, so that a dump of the environment omits them. */
 export const baseSettings = z.object({
   natsUrl: z
     .string()

@@ -19,6 +19,7 @@ interface Checked {
   /** Whether another instance was unable to serve the cluster when the check began. */
   wasWanted: boolean;
   hasPassed: boolean;
+  /** Whether a test returned `false`, because a resource is intentionally missing on this machine. */
   isLimited: boolean;
   unable: Instance['unable'][number] | undefined;
 }
@@ -83,6 +84,7 @@ export class AccessChecks {
       const last = this.#checked.get(spec.name);
       if (last !== undefined && !wanted.has(spec.name)) last.wasWanted = false;
       if (!isUrgent(spec.name) && !isRoutine) return Infinity;
+      // A negative time is always due, and sorts first. Urgent clusters go before the others.
       if (last?.spec !== spec || last.wasWanted !== wanted.has(spec.name)) return isUrgent(spec.name) ? -2 : -1;
       const isInDoubt = this.#suspected.has(spec.name) || (isUrgent(spec.name) && !last.hasPassed);
       return (
@@ -113,7 +115,11 @@ export class AccessChecks {
     // passwords are valid.
     let unable = hasPassed ? undefined : before;
     if (error !== undefined) {
-      unable = { cluster, since: before?.since ?? new Date(clock.now()).toISOString(), failure: failureOf(error) };
+      unable = {
+        cluster,
+        since: before?.since ?? new Date(clock.now()).toISOString(),
+        failure: failureOf(error),
+      };
       if (before === undefined) logger.warn('machine-unable', { cluster, error });
     } else if (hasPassed && before !== undefined) logger.info('machine-able', { cluster });
     this.#checked.set(cluster, { spec, atMs: monotonicMs(clock), wasWanted, hasPassed, isLimited, unable });

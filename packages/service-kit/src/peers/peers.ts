@@ -53,8 +53,8 @@ export class Peers {
   readonly #queues: string[] = [];
   /** When each task failed on this instance, by the task's digest. */
   readonly #failedTasks = new Map<string, number>();
-  #read: { atMs: number; others: Instance[] } = { atMs: 0, others: [] };
-  #isRefused = false;
+  #lastRead: { atMs: number; others: Instance[] } = { atMs: 0, others: [] };
+  #isDeniedByNats = false;
 
   constructor(options: PeersOptions) {
     this.#options = options;
@@ -116,9 +116,9 @@ export class Peers {
   /** Whether another instance of the service is more likely than this one to complete the task. */
   isForOthers(task: Task): boolean {
     if (this.isAlone) return false;
-    const untried = this.#untried(task);
-    if (this.#failedTasks.has(digestOf(task))) return untried.length > 0;
-    return this.#checks.isUnable(task.cluster) && untried.some((other) => !isUnable(other, task.cluster));
+    const peersYetToTry = this.#peersYetToTry(task);
+    if (this.#failedTasks.has(digestOf(task))) return peersYetToTry.length > 0;
+    return this.#checks.isUnable(task.cluster) && peersYetToTry.some((other) => !isUnable(other, task.cluster));
   }
 
   /**
@@ -126,38 +126,36 @@ export class Peers {
    * has not tried the task yet. A task is thus handed over even if the periodic access checks cannot detect the cause.
    */
   async handsOver(task: Task, error: unknown): Promise<boolean> {
-    if (!isLocalFailure(error) || this.#isRefused) return false;
+    if (!isLocalFailure(error) || this.#isDeniedByNats) return false;
     const { clock, logger } = this.#options;
     this.#checks.suspect(task.cluster);
     this.#failedTasks.set(digestOf(task), monotonicMs(clock));
-    if (!(await this.#exchange()) || this.#untried(task).length === 0) return false;
+    if (!(await this.#exchange()) || this.#peersYetToTry(task).length === 0) return false;
     logger.warn('task-handed-over', { cluster: task.cluster, kind: task.kind, error });
     return true;
   }
 
-  /**
-   * Keeps renewing this instance's record in NATS, and checking its access to the clusters, until the signal is aborted. It never rejects.
-   */
+  /** Renews this instance's record in NATS, and checks its access to the clusters, until the signal is aborted. It never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { records, specs, machine, clock } = this.#options;
     const step = async (): Promise<void> => {
       if (!(await this.#exchange()) || this.isAlone || signal.aborted) return;
-      const wanted = new Set(this.#others.flatMap(({ unable }) => unable.map(({ cluster }) => cluster)));
+      const unservedByPeers = new Set(this.#others.flatMap(({ unable }) => unable.map(({ cluster }) => cluster)));
       for (const spec of specs()) if (this.#recipients.isOutdated(spec, this.#others)) this.#checks.suspect(spec.name);
       const hasOtherMachine = this.#others.some((other) => other.machine !== machine);
-      void this.#checks.runDue(specs(), wanted, hasOtherMachine);
+      void this.#checks.runDue(specs(), unservedByPeers, hasOtherMachine);
     };
-    const everyMs = (): number => (this.#isRefused ? REFUSED_RENEW_MS : RENEW_MS);
+    const everyMs = (): number => (this.#isDeniedByNats ? REFUSED_RENEW_MS : RENEW_MS);
     // Do not wait for NATS after an abort. An unresponsive NATS must not delay the shutdown, and this instance's record expires anyway.
     await Promise.race([repeatEvery(step, { everyMs, atOnce: true, signal, clock }), whenAborted(signal)]);
-    if (!this.#isRefused) await withTimeout(records.delete(this.#key), DEPART_MS).catch(() => undefined);
+    if (!this.#isDeniedByNats) await withTimeout(records.delete(this.#key), DEPART_MS).catch(() => undefined);
   }
 
   get #others(): Instance[] {
-    return monotonicMs(this.#options.clock) - this.#read.atMs < OWNER_TTL_MS ? this.#read.others : [];
+    return monotonicMs(this.#options.clock) - this.#lastRead.atMs < OWNER_TTL_MS ? this.#lastRead.others : [];
   }
 
-  #untried(task: Task): Instance[] {
+  #peersYetToTry(task: Task): Instance[] {
     const [queue, digest] = [taskDurable(task.kind, task.pool), digestOf(task)];
     return this.#others.filter(({ queues, failedTasks }) => queues.includes(queue) && !failedTasks.includes(digest));
   }
@@ -186,11 +184,11 @@ export class Peers {
         recipients: this.#recipients.versions,
       });
       const others = (await records.few(instancesPrefix(service))).filter(({ key }) => key !== this.#key);
-      this.#read = { atMs: monotonicMs(clock), others: others.map(({ value }) => value) };
-      this.#isRefused = false;
+      this.#lastRead = { atMs: monotonicMs(clock), others: others.map(({ value }) => value) };
+      this.#isDeniedByNats = false;
       return true;
     } catch (error) {
-      this.#isRefused = isNotPermitted(error);
+      this.#isDeniedByNats = isNotPermitted(error);
       return false;
     }
   }

@@ -22,9 +22,7 @@ export interface LocalNeeds {
 
 const CHECK_TIMEOUT_MS = 20_000;
 
-/**
- * Creates a service. If other machines may run the same service, the service's context gets `peers`, which shares out work between them.
- */
+/** Creates a service. If other machines may run the same service, its context gets `peers`, which divides the work between them. */
 export function withPeers(
   context: ServiceContext,
   needs: LocalNeeds,

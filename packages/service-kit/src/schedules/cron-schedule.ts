@@ -36,9 +36,9 @@ interface TimeOfDay {
  * @throws EtcdOpsError CONFIG_INVALID naming the invalid field.
  */
 export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
-  const plain = withRanges(expression);
-  const matchers = variants(plain).map((variant) => createMatcher(variant, timezone, expression));
-  const fields = parse(plain);
+  const normalized = withRanges(expression);
+  const matchers = variants(normalized).map((variant) => createMatcher(variant, timezone, expression));
+  const fields = parse(normalized);
   const times: TimeOfDay = {
     seconds: fields.second.toSorted((left, right) => left - right),
     minutes: new Set(fields.minute),
@@ -57,8 +57,8 @@ export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
       const candidates = candidatesIn(quarter, wallClock, times);
       if (candidates.length === 0) continue;
       // Check the date only once per day, because most days of a sparse schedule do not match.
-      const dayStartMs = wallClock.dayStart(quarter);
-      if (day?.startMs !== dayStartMs) day = { startMs: dayStartMs, open: matches(candidates[0]!) };
+      const localDay = wallClock.dayStart(quarter);
+      if (day?.startMs !== localDay) day = { startMs: localDay, open: matches(candidates[0]!) };
       if (!day.open) continue;
       for (const candidate of step === 1 ? candidates : candidates.toReversed()) {
         if (accept(candidate) && matches(candidate)) return candidate;

@@ -21,6 +21,7 @@ export function periodSchedule(period: number | (() => number)): Schedule {
     }
     return ms;
   };
+  // This call throws at once if the period is invalid.
   periodMs();
   return {
     next: (afterMs) => (Math.floor(afterMs / periodMs()) + 1) * periodMs(),

@@ -7,10 +7,11 @@ const DAYS_CACHED_MAX = 4_000;
 
 /**
  * Computes the local time in a time zone. Calling Intl is a thousand times slower than adding a known UTC offset. So the offset is looked
- * up once per day, or once per hour on days when the offset changes.
+ * up once for each day, and at every call only on days when the offset changes.
  */
 export class WallClock {
   readonly #format: Intl.DateTimeFormat | undefined;
+  /** The offset of each UTC day. It is undefined for a day on which the offset changes. */
   readonly #offsetsOfDays = new Map<number, number | undefined>();
 
   /** @throws RangeError when the zone is not known. */

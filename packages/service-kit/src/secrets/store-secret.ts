@@ -56,30 +56,28 @@ const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
   GCS: { files: { [GOOGLE_KEY]: ['credentials.json', 'key.json'] }, signsWith: [GOOGLE_KEY] },
 };
 
-/**
- * Returns the files for a store's credentials directory. `shown` is the Secret's name in messages. @throws EtcdOpsError STORE_CREDENTIALS
- */
-export function storeValues(provider: string, secret: SecretValues, shown: string): SecretValues {
+/** Returns the files for a store's credentials directory. @throws EtcdOpsError STORE_CREDENTIALS */
+export function storeValues(provider: string, secret: SecretValues, secretName: string): SecretValues {
   const { files = {}, signsWith = [] } = STORE_KEYS[provider] ?? {};
   const values = new Map<string, Buffer>();
   for (const [name, others] of Object.entries(files)) {
     const value = [name, ...others]
       .map((key) => secret.get(key))
       .find((found) => found !== undefined && found.length > 0);
-    if (value !== undefined) values.set(name, name === GOOGLE_KEY ? serviceAccountKey(value, shown) : value);
+    if (value !== undefined) values.set(name, name === GOOGLE_KEY ? serviceAccountKey(value, secretName) : value);
   }
   if (signsWith.some((name) => values.has(name))) return values;
-  throw unusable(`The Secret ${shown} has no value for ${signsWith.join(' or ')}`);
+  throw unusable(`The Secret ${secretName} has no value for ${signsWith.join(' or ')}`);
 }
 
-function serviceAccountKey(value: Buffer, shown: string): Buffer {
+function serviceAccountKey(value: Buffer, secretName: string): Buffer {
   try {
     const key = JSON.parse(value.toString().trim()) as { type?: unknown };
     if (key.type === 'service_account') return Buffer.from(JSON.stringify(key, GOOGLE_FIELDS));
   } catch {
     // Discard the parser's message, because it would quote the private key.
   }
-  throw unusable(`The Secret ${shown} does not contain a service account key in JSON format`);
+  throw unusable(`The Secret ${secretName} does not contain a service account key in JSON format`);
 }
 
 function unusable(message: string): EtcdOpsError {

@@ -51,11 +51,11 @@ export function readYaml(source: string, options: ParseOptions & DocumentOptions
     const [start, end] = second.range;
     document.errors.push(new YAMLParseError([start, end], 'MULTIPLE_DOCS', 'a second document begins here'));
   }
-  const written = text.split('\n');
+  const sourceLines = text.split('\n');
   const faults = new Map<number, YamlFault>();
   for (const { code, message, pos } of document.errors) {
     const { line } = lines.linePos(pos[0]);
-    if (!faults.has(line)) faults.set(line, { line, code, problem: faultText(message, written[line - 1] ?? '') });
+    if (!faults.has(line)) faults.set(line, { line, code, problem: faultText(message, sourceLines[line - 1] ?? '') });
   }
   return { document, lines, faults: [...faults.values()] };
 }

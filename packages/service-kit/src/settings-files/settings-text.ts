@@ -43,14 +43,15 @@ function decodeYaml(bytes: Buffer): string {
     return decodeLines(bytes);
   } catch (error) {
     if (!(error instanceof NotTextError) || bytes.includes(0)) throw error;
+    // Invalid bytes become U+FFFD, which is then accepted only inside comments.
     const text = decodeLines(Buffer.from(bytes.toString('utf8')));
-    let [line, previous] = [1, ''];
+    let [line, previousToken] = [1, ''];
     for (const token of new Lexer().lex(text)) {
-      const isComment = token.startsWith('#') && previous !== CST.SCALAR;
-      const broken = isComment ? -1 : token.indexOf('\uFFFD');
-      line += (broken < 0 ? token : token.slice(0, broken)).split('\n').length - 1;
-      if (broken >= 0) throw new NotTextError(line, error.reason);
-      previous = token;
+      const isComment = token.startsWith('#') && previousToken !== CST.SCALAR;
+      const invalidAt = isComment ? -1 : token.indexOf('\uFFFD');
+      line += (invalidAt < 0 ? token : token.slice(0, invalidAt)).split('\n').length - 1;
+      if (invalidAt >= 0) throw new NotTextError(line, error.reason);
+      previousToken = token;
     }
     return text;
   }

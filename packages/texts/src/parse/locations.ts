@@ -36,7 +36,7 @@ const URL_PARTS = /^([a-z][a-z0-9+.-]*):(\/*)(.*)$/is;
  * Matches the URL schemes of unsupported stores. Only these known schemes are refused, so that a folder may still have a name such as
  * `a:b`.
  */
-const OTHERS =
+const UNSUPPORTED_SCHEMES =
   /^(?:abfss?|wasbs?|swift|b2|cos|obs|oos|minio|r2|sftp|ftp|ssh|rest|rclone|nfs|smb|hdfs|webdavs?|https?)$/;
 /** A scheme whose colon was left out or mistyped: `s3//b`, `s3;//b`. */
 const MISTYPED_SCHEME = /^([a-z][a-z0-9]*)(?: *; *| +: *|: +)?\/\//i;
@@ -78,8 +78,8 @@ export function parseLocation(text: string, provider: StoreProvider | undefined,
   if (provider === 'ABS' && azureAccount(plain.split('/', 1)[0]!) !== undefined) return bucketOf(provider, plain);
   if (isMistyped) throw OTHER_HOST.test(plain) ? otherHost(text) : notABucket(plain, isLocal ? text : undefined);
   if (!isLocal) return bucketOf(provider, plain);
-  const isMistaken = MAYBE_OTHER_HOST.test(plain);
-  return { provider: 'Local', bucket: parsePath(text), ...(isMistaken ? { mistakenFor: text } : {}) };
+  const mayBeRemotePath = MAYBE_OTHER_HOST.test(plain);
+  return { provider: 'Local', bucket: parsePath(text), ...(mayBeRemotePath ? { mistakenFor: text } : {}) };
 }
 
 /** The settings that only a remote store has, by their names in a file. */
@@ -110,7 +110,7 @@ export function describeMistakenFolder(
 ): Record<'message' | 'remedy' | 'whole', LocalizedText> {
   // Cut off any secret, because an earlier version may have named a folder after a URL that includes a token.
   const [folder, mistakenFor] = [path, meant].map((text) => text.split(SECRET, 1)[0]) as [string, string];
-  const correct = hasScheme(mistakenFor)
+  const correction = hasScheme(mistakenFor)
     ? { en: `Write ${mistakenFor} as the bucket`, zh: `请把 bucket 写成 ${mistakenFor}` }
     : OTHER_HOST.test(mistakenFor) || MAYBE_OTHER_HOST.test(mistakenFor)
       ? {
@@ -123,8 +123,8 @@ export function describeMistakenFolder(
     zh: `备份位于本机目录 ${folder}，而不是 ${mistakenFor}，因此不在异地。`,
   };
   const remedy = {
-    en: `${correct.en}. To copy the existing backups to the corrected location, run \`etcd-ops copy\`. If you do mean the local folder, give its absolute path.`,
-    zh: `${correct.zh}；\`etcd-ops copy\` 可将已有备份复制过去。若确实要用本机目录，请给出其完整路径。`,
+    en: `${correction.en}. To copy the existing backups to the corrected location, run \`etcd-ops copy\`. If you do mean the local folder, give its absolute path.`,
+    zh: `${correction.zh}；\`etcd-ops copy\` 可将已有备份复制过去。若确实要用本机目录，请给出其完整路径。`,
   };
   return { message, remedy, whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` } };
 }
@@ -143,17 +143,17 @@ function inOrdinaryWidth(text: string): string {
 function hasScheme(text: string): boolean {
   const [, written = '', slashes = ''] = URL_PARTS.exec(text) ?? [];
   const scheme = written.toLowerCase();
-  return providerOfScheme(scheme) !== undefined || OTHERS.test(scheme) || slashes.length > 1;
+  return providerOfScheme(scheme) !== undefined || UNSUPPORTED_SCHEMES.test(scheme) || slashes.length > 1;
 }
 
 function parseLocationUrl(url: string, provider: StoreProvider | undefined): BucketLocation {
   const [, written = '', , rest = ''] = URL_PARTS.exec(url)!;
   const scheme = written.toLowerCase();
-  const named = providerOfScheme(scheme);
-  if (named === undefined) throw /^https?$/.test(scheme) ? notABucket(rest) : unreachable(scheme, url);
-  if (named === 'Local' && (provider ?? named) === named) return { provider: 'Local', bucket: parsePath(url) };
-  if (named === 'Local' || (provider ?? named) !== named) throw contradiction(url, named, provider!);
-  return bucketOf(named, rest);
+  const implied = providerOfScheme(scheme);
+  if (implied === undefined) throw /^https?$/.test(scheme) ? notABucket(rest) : unsupportedScheme(scheme, url);
+  if (implied === 'Local' && (provider ?? implied) === implied) return { provider: 'Local', bucket: parsePath(url) };
+  if (implied === 'Local' || (provider ?? implied) !== implied) throw contradiction(url, implied, provider!);
+  return bucketOf(implied, rest);
 }
 
 function providerOfScheme(scheme: string): StoreProvider | undefined {
@@ -184,9 +184,7 @@ function credentialsInLocation(): ValueError {
   return new ValueError(explanation, { isSecret: true });
 }
 
-/**
- * Builds the error for a server address that was given instead of a bucket. `folder` is the user's text, if it could name a local folder.
- */
+/** Builds the error for a server address given instead of a bucket. `folder` is the user's text, if it could name a local folder. */
 function notABucket(address: string, folder?: string): ValueError {
   if (/[?#@]/.test(address)) return credentialsInLocation();
   const intended = intendedLocation(address);
@@ -213,7 +211,7 @@ function otherHost(text: string): ValueError {
   });
 }
 
-function unreachable(scheme: string, text: string): ValueError {
+function unsupportedScheme(scheme: string, text: string): ValueError {
   const schemes = REMOTE_PROVIDER_NAMES.map(schemeOf);
   const local = forFolder(text);
   if (/^(?:r2|b2|minio|cos|obs)$/.test(scheme)) {
@@ -232,9 +230,9 @@ function forFolder(text: string): LocalizedText {
   return { en: ` For a folder with exactly that name, write ./${text}.`, zh: `若目录名确实如此，请写 ./${text}。` };
 }
 
-function contradiction(text: string, named: StoreProvider, provider: StoreProvider): ValueError {
+function contradiction(text: string, implied: StoreProvider, provider: StoreProvider): ValueError {
   return new ValueError({
-    en: `${text} is a location of the provider ${named}, but the provider is set to ${provider}. Correct either the location or the provider setting.`,
-    zh: `${text} 属于提供商 ${named}，而提供商设为 ${provider}；请更正其中之一。`,
+    en: `${text} is a location of the provider ${implied}, but the provider is set to ${provider}. Correct either the location or the provider setting.`,
+    zh: `${text} 属于提供商 ${implied}，而提供商设为 ${provider}；请更正其中之一。`,
   });
 }

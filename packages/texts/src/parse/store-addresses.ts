@@ -49,9 +49,7 @@ export function intendedLocation(address: string): string | undefined {
   return undefined;
 }
 
-/**
- * Returns whether a text without a URL scheme is the address or resource name of a store. If so, it is not the name of a folder or bucket.
- */
+/** Returns whether a text without a URL scheme is the address or resource name of a store, and so cannot name a folder or bucket. */
 export function isStoreAddress(text: string): boolean {
   const host = text.split('/', 1)[0]!.toLowerCase();
   return intendedLocation(text) !== undefined || /^arn:\w/.test(host) || STORE_DOMAINS.test(host);

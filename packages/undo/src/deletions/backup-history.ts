@@ -116,15 +116,15 @@ export class BackupHistory implements AsyncDisposable {
   /** Returns the prefixes below which API servers keep their objects, as found in the newest full snapshot. */
   async registries(): Promise<string[]> {
     const full = this.timeline.fulls.at(-1)!;
-    const found = new Set<string>();
+    const prefixes = new Set<string>();
     const span = { range: prefixRange(Buffer.from('/')), after: 0, to: Infinity, signal: this.#options.signal };
     await visitRows(rowsAbove(await this.#open(full), 0), span, ({ key, isTombstone, put }) => {
       const prefix = isTombstone || !key.includes('/namespaces/') ? undefined : NAMESPACE_KEY.exec(key)?.[1];
-      if (prefix !== undefined && !found.has(prefix) && isStoredNamespace(put().value)) found.add(prefix);
+      if (prefix !== undefined && !prefixes.has(prefix) && isStoredNamespace(put().value)) prefixes.add(prefix);
     });
     // Drop prefixes that are nested inside another prefix. They come from objects in a namespace called `namespaces`, whose keys look like
     // those of Namespace objects.
-    const all = [...found];
+    const all = [...prefixes];
     return all.filter((prefix) => !all.some((outer) => prefix.startsWith(`${outer}/`) && outer !== ''));
   }
 
@@ -135,27 +135,28 @@ export class BackupHistory implements AsyncDisposable {
   async leaseTtls(leases: ReadonlySet<bigint>, revision: Revision): Promise<Map<bigint, number>> {
     const plan = this.#plans.find(({ after }) => after <= revision);
     const full = plan?.full ?? this.timeline.fulls.at(-1)!;
-    const newest = new Map<bigint, LeaseRecord>();
-    const take = (records: readonly LeaseRecord[]): void => {
+    const recordsByLease = new Map<bigint, LeaseRecord>();
+    const keepNewestRecords = (records: readonly LeaseRecord[]): void => {
       for (const record of records) {
-        const { id, askedAtRevision: asked, grantedTtlSeconds } = record;
-        if (!leases.has(id) || grantedTtlSeconds === 0 || asked > revision || asked < full.revision) continue;
-        if (asked >= (newest.get(id)?.askedAtRevision ?? 0)) newest.set(id, record);
+        const { id, askedAtRevision: askedAt, grantedTtlSeconds } = record;
+        if (!leases.has(id) || grantedTtlSeconds === 0 || askedAt > revision || askedAt < full.revision) continue;
+        if (askedAt >= (recordsByLease.get(id)?.askedAtRevision ?? 0)) recordsByLease.set(id, record);
       }
     };
     const { leases: stored } = this.lineage.inventory.timelines.find(({ timeline }) => timeline === full.timeline)!;
     const objects = stored?.filter((one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity));
-    take((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
+    keepNewestRecords((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
     // Read one more delta, because a lease's TTL may be recorded in the delta after the put that first used the lease.
     const deltas = plan?.deltas.filter((_, index, all) => index === 0 || all[index - 1]!.first <= revision) ?? [];
     for await (const { entry, found } of leasesOfDeltas(this.#store, deltas.toReversed(), this.#options)) {
       const isSettled =
-        newest.size === leases.size && [...newest.values()].every((one) => one.askedAtRevision > entry.last);
+        recordsByLease.size === leases.size &&
+        [...recordsByLease.values()].every((one) => one.askedAtRevision > entry.last);
       if (isSettled) break;
-      if (!isEtcdOpsError(found)) take(found);
+      if (!isEtcdOpsError(found)) keepNewestRecords(found);
       else if (!isUnusable(found)) throw found;
     }
-    const ttls = new Map([...newest].map(([id, { grantedTtlSeconds }]) => [id, grantedTtlSeconds]));
+    const ttls = new Map([...recordsByLease].map(([id, { grantedTtlSeconds }]) => [id, grantedTtlSeconds]));
     if (ttls.size === leases.size || full.revision > revision) return ttls;
     for (const [id, { ttlSeconds }] of readLeases(await this.#open(full))) {
       if (leases.has(id) && !ttls.has(id)) ttls.set(id, ttlSeconds);

@@ -71,12 +71,12 @@ export class ChangeScanner {
   #events: KeyEvent[] = [];
   #queueTombstones: KeyEvent[] = [];
   #omitted = new Map<string, number>();
-  /** The most recent tombstone that was kept as a sample, and how many tombstones were skipped since. */
+  /** The most recent tombstone that was kept as a sample, how many were `skipped` since, and how many to skip in all (`skips`). */
   #sample = { key: '', skipped: 0, skips: 0 };
   #creations = new DataView(new ArrayBuffer(0));
   #creationBytes = 0;
-  #samples = 0;
-  #objects = 0;
+  #sampleCount = 0;
+  #objectCount = 0;
 
   constructor({ remembers, eventsMax = Infinity, setsQueuesApart = false }: ScannerOptions) {
     this.#eventsMax = eventsMax;
@@ -95,11 +95,11 @@ export class ChangeScanner {
       if (key.start === key.end) continue;
       if (!isTombstone) this.#addPut(block, row, end);
       else if (this.#isQueueTombstone(block, row)) {
-        this.#queueTombstones.push({ revision: block.main(row), key: this.#name(data) });
+        this.#queueTombstones.push({ revision: block.main(row), key: this.#keyText(data) });
       } else if (this.#events.length < this.#eventsMax || namesContainer(data, key.start, key.end)) {
-        this.#addTombstone(block.main(row), this.#name(data));
+        this.#addTombstone(block.main(row), this.#keyText(data));
       } else if (this.#sample.skipped < this.#sample.skips) this.#sample.skipped++;
-      else this.#addSample(block.main(row), this.#name(data));
+      else this.#addSample(block.main(row), this.#keyText(data));
     }
   }
 
@@ -109,16 +109,16 @@ export class ChangeScanner {
    */
   take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
     const [events, queueTombstones] = [this.#events, this.#queueTombstones];
-    const seen = new Map<Revision, RevisionTime>();
+    const timesByRevision = new Map<Revision, RevisionTime>();
     let previous: RevisionTime | undefined;
     for (const { revision } of events.concat(queueTombstones)) {
-      const time = revision < first || seen.has(revision) ? undefined : timeAmong(times, revision);
+      const time = revision < first || timesByRevision.has(revision) ? undefined : timeAmong(times, revision);
       if (time === undefined) continue;
       // Revisions that were received together have equal times. They share one time object, to save memory.
       const isSame =
         previous?.ms === time.ms && previous.earliestMs === time.earliestMs && previous.isClose === time.isClose;
       if (previous === undefined || !isSame) previous = time;
-      seen.set(revision, previous);
+      timesByRevision.set(revision, previous);
     }
     const creations = Buffer.from(this.#creations.buffer.slice(0, this.#creationBytes));
     this.#endSample('', 0);
@@ -127,11 +127,20 @@ export class ChangeScanner {
     this.#queueTombstones = [];
     this.#queues?.clear();
     this.#omitted = new Map();
-    this.#samples = 0;
+    this.#sampleCount = 0;
     this.#marked.clear();
     this.#creationBytes = 0;
     const registries = this.#registries.learned;
-    return { first, last, events, queueTombstones, times: seen, creations, registries, ...(omitted && { omitted }) };
+    return {
+      first,
+      last,
+      events,
+      queueTombstones,
+      times: timesByRevision,
+      creations,
+      registries,
+      ...(omitted && { omitted }),
+    };
   }
 
   /**
@@ -140,8 +149,8 @@ export class ChangeScanner {
    */
   #isQueueTombstone(block: RowBlock, row: number): boolean {
     if (this.#queues === undefined || this.#queueTombstones.length >= 2 * this.#eventsMax) return false;
-    const isAlone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
-    return isAlone && this.#queues.deleted(block.data, this.#key);
+    const isOnlyTombstone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
+    return isOnlyTombstone && this.#queues.deleted(block.data, this.#key);
   }
 
   #addTombstone(revision: Revision, key: string): void {
@@ -154,7 +163,7 @@ export class ChangeScanner {
 
   #addSample(revision: Revision, key: string): void {
     this.#addTombstone(revision, key);
-    this.#endSample(key, 2 ** Math.floor(this.#samples++ / SAMPLES_A_STEP));
+    this.#endSample(key, 2 ** Math.floor(this.#sampleCount++ / SAMPLES_A_STEP));
   }
 
   #endSample(next: string, skips: number): void {
@@ -194,8 +203,8 @@ export class ChangeScanner {
       if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
       return;
     }
-    if (++this.#objects <= LEARN_INTERVAL || this.#objects % LEARN_INTERVAL === 0) {
-      this.#registries.learn(this.#name(data));
+    if (++this.#objectCount <= LEARN_INTERVAL || this.#objectCount % LEARN_INTERVAL === 0) {
+      this.#registries.learn(this.#keyText(data));
     }
     // Kubernetes objects with leases are events and heartbeats, which need no further tracking.
     if (isLeased) return;
@@ -217,13 +226,13 @@ export class ChangeScanner {
     const write = writeOf(scanKeyValue(block.value(row)));
     if (write.lifecycle?.isBeingDeleted !== false) return this.#addMark(block, row, false);
     if (this.#events.length >= this.#eventsMax) return;
-    const key = this.#name(block.data);
+    const key = this.#keyText(block.data);
     this.#marked.delete(key);
     this.#events.push({ revision: block.main(row), key, write });
   }
 
   #addMark(block: RowBlock, row: number, isHidden: boolean): void {
-    const key = this.#name(block.data);
+    const key = this.#keyText(block.data);
     const isNamespaceOrCrd = namesContainer(block.data, this.#key.start, this.#key.end);
     if (!isNamespaceOrCrd && (this.#marked.has(key) || this.#events.length >= this.#eventsMax)) return;
     const pair = scanKeyValue(block.value(row));
@@ -238,7 +247,7 @@ export class ChangeScanner {
   #remember(block: RowBlock, row: number, isRelevant: boolean): void {
     const remembered = this.#remembered!;
     if (!isRelevant && remembered.size === 0) return;
-    const key = this.#name(block.data);
+    const key = this.#keyText(block.data);
     if (!isRelevant) return void remembered.delete(key);
     if (remembered.size >= REMEMBERED_MAX) remembered.clear();
     remembered.set(key, { revision: block.main(row), key, write: writeOf(scanKeyValue(block.value(row))) });
@@ -256,7 +265,7 @@ export class ChangeScanner {
     this.#creationBytes += CREATION_BYTES;
   }
 
-  #name(data: Buffer): string {
+  #keyText(data: Buffer): string {
     return data.toString('latin1', this.#key.start, this.#key.end);
   }
 }

@@ -5,9 +5,7 @@ import type { ObjectLife } from './object-life.ts';
 /** The facts about a write that help to explain the later deletion of its key. Of the value, only metadata such as uids is kept. */
 export interface KeyWrite {
   created: Revision;
-  /**
-   * The key's lease, or 0n if the key had none. It is also 0n if the lease outlived the key, and so cannot have caused the key's removal.
-   */
+  /** The key's lease. It is 0n if the key had none, or if the lease outlived the key, and so cannot have caused its removal. */
   lease: bigint;
   /** Undefined for plain keys and encrypted objects. */
   lifecycle?: ObjectLife | undefined;
@@ -51,9 +49,7 @@ export interface ChangeSummary {
   omitted?: ReadonlyMap<string, number> | undefined;
 }
 
-/**
- * The size of one entry in `creations`. It has three 32-bit numbers: the two halves of a `KeyHash`, and the low 32 bits of the revision.
- */
+/** The size of an entry of `creations`: the two 32-bit halves of a `KeyHash`, and the low 32 bits of the revision. */
 export const CREATION_BYTES = 12;
 
 export function isEmptySummary({ events, creations }: ChangeSummary): boolean {

@@ -11,7 +11,7 @@ import type { DeletionScope } from './deletion-types.ts';
  */
 export function scopeOf(selected: ResolvedSelection): DeletionScope {
   const registries = selected.registryPrefixes.map(normalPrefix);
-  const within = (registryPrefixes: readonly string[]): Pick<DeletionScope, 'range' | 'registryPrefixes'> => {
+  const searchRangeFor = (registryPrefixes: readonly string[]): Pick<DeletionScope, 'range' | 'registryPrefixes'> => {
     const roots = registryPrefixes.map((prefix) => prefixRange(Buffer.from(`${prefix}/`)));
     return { range: spanOfAll([...selected.ranges, ...roots]), registryPrefixes };
   };
@@ -19,15 +19,15 @@ export function scopeOf(selected: ResolvedSelection): DeletionScope {
     const keys = new Set(selected.keys.map((key) => nameOfKey(keyBytes(key))));
     const hasObjects = [...keys].some((key) => locateIn(key, registries) !== undefined);
     const targetOf = (key: string): string | undefined => (keys.has(key) ? key : undefined);
-    return { ...within(hasObjects ? registries : []), targetOf, targetCount: keys.size, isNamed: true };
+    return { ...searchRangeFor(hasObjects ? registries : []), targetOf, targetCount: keys.size, isNamed: true };
   }
   if (selected.by === 'prefix') {
     const prefix = nameOfKey(keyBytes(selected.prefix));
     const hasObjects = registries.some((root) => prefix.startsWith(`${root}/`) || `${root}/`.startsWith(prefix));
     const targetOf = (key: string): string | undefined => (key.startsWith(prefix) ? prefix : undefined);
-    return { ...within(hasObjects ? registries : []), targetOf, targetCount: 1, isNamed: false };
+    return { ...searchRangeFor(hasObjects ? registries : []), targetOf, targetCount: 1, isNamed: false };
   }
-  return { ...within(registries), ...objectTargets(selected, registries) };
+  return { ...searchRangeFor(registries), ...objectTargets(selected, registries) };
 }
 
 function objectTargets(
@@ -35,13 +35,13 @@ function objectTargets(
   registries: readonly string[],
 ): Pick<DeletionScope, 'targetOf' | 'targetCount' | 'isNamed'> {
   const isNamed = names !== undefined || kinds?.some((kind) => kind.includes('/')) === true;
-  const isWhole = kinds === undefined && names === undefined && !hasLabels;
+  const isWholeNamespace = kinds === undefined && names === undefined && !hasLabels;
   const targetName = (object: ObjectLocation): string | undefined => {
     const { kind, plural, name } = object;
     const isOwnNamespace = namespaces !== undefined && kind === 'Namespace';
     // The Namespace object belongs to the target only if the whole namespace was selected. Otherwise it is included only because the
     // selected objects need it.
-    if (isOwnNamespace) return isWhole ? name : undefined;
+    if (isOwnNamespace) return isWholeNamespace ? name : undefined;
     const namespace = namespaces === undefined ? [] : [object.namespace];
     return [...namespace, ...(isNamed && kinds !== undefined ? [plural] : []), ...(isNamed ? [name] : [])].join('/');
   };

@@ -57,36 +57,38 @@ export async function findDeletions(
     },
     isLeaseLive: cacheLeaseChecks(isLeaseLive),
   };
-  let found = new Map<string, TargetSearch>();
+  let searchesByTarget = new Map<string, TargetSearch>();
   let wasComplete = false;
   const definitions = new HiddenDefinitions();
-  let unmarked: string[] = [];
+  let unresolvedCrdKeys: string[] = [];
   for (const segment of [...(later === undefined ? [] : [later]), ...history.segments()]) {
-    const causes = new Set([...found.values()].flatMap(({ openCause }) => openCause ?? []).concat(unmarked));
+    const causes = new Set(
+      [...searchesByTarget.values()].flatMap(({ openCause }) => openCause ?? []).concat(unresolvedCrdKeys),
+    );
     const observers = observe?.(segment);
     const onLife: VisitRow = (row) => {
       definitions.note(row);
       observers?.onLife?.(row);
     };
-    const read = await readRemovals(segment, scope, { causes, ...observers, onLife });
-    for (const removal of read) mergeRemoval(removals, removal);
-    if (read.length > 0 || unmarked.length > 0) {
-      unmarked = await definitions.reveal(removals.values(), grouping.timeOf);
-      found = await groupByTarget([...removals.values()], grouping);
+    const segmentRemovals = await readRemovals(segment, scope, { causes, ...observers, onLife });
+    for (const removal of segmentRemovals) mergeRemoval(removals, removal);
+    if (segmentRemovals.length > 0 || unresolvedCrdKeys.length > 0) {
+      unresolvedCrdKeys = await definitions.reveal(removals.values(), grouping.timeOf);
+      searchesByTarget = await groupByTarget([...removals.values()], grouping);
     }
-    const all = [...found.values()];
+    const searches = [...searchesByTarget.values()];
     const isComplete =
-      unmarked.length === 0 &&
-      found.size >= scope.targetCount &&
-      all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
-    for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;
+      unresolvedCrdKeys.length === 0 &&
+      searchesByTarget.size >= scope.targetCount &&
+      searches.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
+    for (const one of searches) if (one.newest.revision >= segment.after) one.openCause = undefined;
     // The deletion may have begun in the preceding segment, so read that segment too. This is not needed if the search has already found a
     // separate, earlier deletion.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
-    if (isComplete && (isPlainKey || wasComplete || all.every(({ earlier }) => earlier.length > 0))) break;
+    if (isComplete && (isPlainKey || wasComplete || searches.every(({ earlier }) => earlier.length > 0))) break;
     wasComplete = isComplete;
   }
-  return found;
+  return searchesByTarget;
 }
 
 /**
@@ -94,9 +96,10 @@ export async function findDeletions(
  * then found twice, and the two entries are merged here.
  */
 function mergeRemoval(removals: Map<string, Removal>, removal: Removal): void {
-  const life = `${removal.created || -removal.began} ${removal.key}`;
-  const later = removals.get(life);
-  removals.set(life, later === undefined ? removal : { ...removal, ended: later.ended });
+  // If the creation revision is unknown (0), the negated start of the removal identifies this life of the key.
+  const lifeId = `${removal.created || -removal.began} ${removal.key}`;
+  const later = removals.get(lifeId);
+  removals.set(lifeId, later === undefined ? removal : { ...removal, ended: later.ended });
 }
 
 interface Grouping {
@@ -137,14 +140,14 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
       for (const cause of chain) if (!isReleaseRecord(cause)) append(dependents, cause, removal);
     }
   }
-  const found = new Map<string, TargetSearch>();
+  const searchesByTarget = new Map<string, TargetSearch>();
   for (const [target, own] of byTarget) {
     const one = await buildDeletions(groupIntoBatches(own), grouping, (removal) => dependents.get(removal) ?? []);
     const hidden = await hiddenDependents(one.newest, { own, others, timeOf: grouping.timeOf });
     if (hidden.length > 0) one.newest.hiddenDependents = hidden;
-    found.set(target, one);
+    searchesByTarget.set(target, one);
   }
-  return found;
+  return searchesByTarget;
 }
 
 /**

@@ -21,9 +21,9 @@ export type AccidentParts = readonly [ListedDeletion, ...ListedDeletion[]];
  */
 export function groupAccidents(deletions: readonly ListedDeletion[]): AccidentParts[] {
   const chains = chainsOf(deletions);
-  const linked = new Set(chains.flat());
+  const chainedParts = new Set(chains.flat());
   const accidents = deletions.flatMap((one): [ListedDeletion, ...ListedDeletion[]][] =>
-    linked.has(one) ? [] : [[one]],
+    chainedParts.has(one) ? [] : [[one]],
   );
   for (const chain of chains) {
     accidents.push([chain[0]!]);
@@ -103,13 +103,13 @@ function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion):
  * cleanup can coincide with an accidental deletion, and must not be undone with it.
  */
 function isHousekeeping({ removals }: ListedDeletion): boolean {
-  const isTidied = (root: Removal): boolean => {
+  const isCleanup = (root: Removal): boolean => {
     const { object, began, ended } = root;
     if (object === undefined) return false;
     if (isReleaseRecord(root)) return began === ended;
     return object.isRoutine || object.ownerUids.length > 0 || isCleanedUp(object.location);
   };
-  return removals.every(({ root }) => isTidied(root));
+  return removals.every(({ root }) => isCleanup(root));
 }
 
 /**

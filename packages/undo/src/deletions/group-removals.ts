@@ -17,9 +17,7 @@ export interface CausedRemoval {
   root: Removal;
 }
 
-/**
- * A batch of removed keys. The deletions that caused these removals, such as the deletion of a namespace, all began in the same revision.
- */
+/** Removed keys whose root causes, such as the deletion of a namespace, all began in the same revision. */
 export interface DeletionBatch {
   revision: Revision;
   removals: CausedRemoval[];
@@ -114,6 +112,7 @@ export class DeletionBuilder {
       kind: this.#kind(),
       revision,
       lastRevision,
+      // Infinity marks a revision of the live cluster that is newer than the backups, and so has no recorded time.
       time: time?.ms === Infinity ? undefined : time,
       firstKey: first.removals[0]!.root.key,
       members,
@@ -162,7 +161,7 @@ export class DeletionBuilder {
   #guess(earlier: DeletionBatch): boolean {
     this.#isGuessed = true;
     if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;
-    return this.#lastWritten < earlier.revision && [earlier, this.first].every(isSingle);
+    return this.#lastWritten < earlier.revision && [earlier, this.first].every(hasSingleNonNamespaceRoot);
   }
 }
 
@@ -180,6 +179,6 @@ function rootCount({ removals }: DeletionBatch): number {
   return new Set(removals.map(({ root }) => root)).size;
 }
 
-function isSingle(batch: DeletionBatch): boolean {
+function hasSingleNonNamespaceRoot(batch: DeletionBatch): boolean {
   return rootCount(batch) === 1 && batch.removals[0]!.root.object?.location.kind !== 'Namespace';
 }

@@ -37,30 +37,33 @@ export class HiddenDefinitions {
    * the keys of the CRDs whose deletionTimestamp may have been set before the revisions that were read so far.
    */
   async reveal(removals: Iterable<Removal>, timeOf: TimeOf): Promise<string[]> {
-    const open: string[] = [];
+    const unresolvedKeys: string[] = [];
     for (const removal of removals) {
       const { key, object, began, ended } = removal;
       if (object?.location.kind !== 'CustomResourceDefinition' || object.uid !== undefined || began !== ended) continue;
       const mark = await this.#findMark(removal, timeOf);
-      if (mark === 'older') open.push(key);
+      if (mark === 'older') unresolvedKeys.push(key);
       else if (mark !== undefined) [removal.began, removal.written] = [mark, 0];
     }
-    return open;
+    return unresolvedKeys;
   }
 
+  /** Returns the revision that set the deletionTimestamp, undefined if none did, or `older` if earlier revisions must be read. */
   async #findMark({ key, created, began }: Removal, timeOf: TimeOf): Promise<Revision | 'older' | undefined> {
     const writes = [...(this.#sizes.get(key) ?? [])]
       .filter(([revision]) => created <= revision && revision < began)
       .toSorted(([left], [right]) => right - left);
-    let later = { revision: began, bytes: NaN };
+    let nextWrite = { revision: began, bytes: NaN };
     for (const [index, [revision, bytes]] of writes.entries()) {
-      const pauseMs = ((await timeOf(later.revision))?.earliestMs ?? 0) - ((await timeOf(revision))?.ms ?? Infinity);
+      const pauseMs =
+        ((await timeOf(nextWrite.revision))?.earliestMs ?? 0) - ((await timeOf(revision))?.ms ?? Infinity);
       if (pauseMs > PAUSE_MS_MAX || revision === created) return undefined;
-      const [growth, answer] = [bytes - (writes[index + 1]?.[1] ?? NaN), later.bytes - bytes];
-      const isAnswered = answer >= DEFINITION_ANSWER_BYTES.min && answer <= DEFINITION_ANSWER_BYTES.max;
+      const [growth, nextWriteGrowth] = [bytes - (writes[index + 1]?.[1] ?? NaN), nextWrite.bytes - bytes];
+      const isFollowedByController =
+        nextWriteGrowth >= DEFINITION_ANSWER_BYTES.min && nextWriteGrowth <= DEFINITION_ANSWER_BYTES.max;
       // Check only that the value grew by the minimum. It can grow by more, if this was its first write after encryption was enabled.
-      if (isAnswered && growth >= DEFINITION_MARK_BYTES.min) return revision;
-      later = { revision, bytes };
+      if (isFollowedByController && growth >= DEFINITION_MARK_BYTES.min) return revision;
+      nextWrite = { revision, bytes };
     }
     return 'older';
   }

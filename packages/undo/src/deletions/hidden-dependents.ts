@@ -24,12 +24,13 @@ export async function hiddenDependents(
     return namespace !== undefined && (namespaces.has(namespace) || namespaces.has(undefined));
   });
   if (!members.some(isEncrypted) && !candidates.some(({ root }) => isEncrypted(root))) return [];
-  const ended = await timeOf(lastRevision);
+  const deletionEndTime = await timeOf(lastRevision);
   const hidden: DeletedKey[] = [];
   for (const { removal, root } of candidates) {
     if (!isEncrypted(root) && root.object!.ownerUids.length === 0) continue;
-    const began = await timeOf(root.began);
-    const isLate = began?.isClose === true && ended !== undefined && began.ms - ended.ms > COLLECTOR_MS;
+    const rootTime = await timeOf(root.began);
+    const isLate =
+      rootTime?.isClose === true && deletionEndTime !== undefined && rootTime.ms - deletionEndTime.ms > COLLECTOR_MS;
     if (!isLate) hidden.push({ key: removal.key, revision });
   }
   return hidden;

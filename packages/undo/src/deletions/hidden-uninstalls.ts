@@ -41,10 +41,10 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
     const record = releaseRecordOf(saved.location);
     return record === undefined ? [] : [{ ...record, saved }];
   });
-  const newest = new Map(
+  const newestByRelease = new Map(
     records.toSorted((left, right) => left.revision - right.revision).map(({ release, saved }) => [release, saved]),
   );
-  for (const record of newest.values()) {
+  for (const record of newestByRelease.values()) {
     const key = nameOfKey(record.key);
     const revision = await findUnmarkedRevision(record, deletion, context);
     if (revision === undefined) found.doubtful.push(key);
@@ -65,15 +65,15 @@ async function findUnmarkedRevision(
   context: UninstallContext,
 ): Promise<number | undefined> {
   let laterMs = time?.isClose === true ? time.ms : undefined;
-  let marks = 0;
+  let uninstallWrites = 0;
   for await (const { put } of context.moment.versions(record.key)) {
     if (put === undefined) return undefined;
     if (put.modRevision > revision) continue;
     const writtenMs = (await context.timeOf(put.modRevision))?.ms;
     const pauseMs = laterMs === undefined || writtenMs === undefined ? undefined : laterMs - writtenMs;
     const isOfInstall = put.version <= INSTALL_WRITES;
-    if (pauseMs !== undefined && pauseMs <= DELETION_GAP_MS && !(isOfInstall && marks > 0)) {
-      marks++;
+    if (pauseMs !== undefined && pauseMs <= DELETION_GAP_MS && !(isOfInstall && uninstallWrites > 0)) {
+      uninstallWrites++;
       laterMs = writtenMs;
       continue;
     }
@@ -81,7 +81,7 @@ async function findUnmarkedRevision(
     if (await mayHaveHookAfter(put, record, context)) return undefined;
     // If Helm did not set the status `uninstalling` just before it deleted the record, Helm may have set that status much earlier, at the
     // start of a long `helm uninstall --wait`.
-    return marks > 0 || isOfInstall ? put.modRevision : undefined;
+    return uninstallWrites > 0 || isOfInstall ? put.modRevision : undefined;
   }
   return undefined;
 }

@@ -1,9 +1,7 @@
 import { KeyHash, KeyTable, type Revision } from '@etcd-ops/core';
 import { CREATION_BYTES, type ChangeSummary } from './change-summary.ts';
 
-/**
- * The keys that were created from revision `first` on. Each entry of `creations` is a 64-bit key hash and the low 32 bits of a revision.
- */
+/** The keys created from revision `first` on. Each entry of `creations` is a 64-bit key hash and the low 32 bits of a revision. */
 type Created = Pick<ChangeSummary, 'first' | 'creations'>;
 
 /** Returns the hash under which `creations` lists a key, as 16 hex digits. */
@@ -57,6 +55,7 @@ function revisionsOf(
       const slot = wanted.find(hash);
       if (slot === -1) continue;
       const name = names[wanted.value(slot)]!;
+      // Only the low 32 bits are stored, so the revision is rebuilt from its distance to `first`.
       const revision = first + ((view.getUint32(at + 8, true) - first) >>> 0);
       if (found.get(name)?.push(revision) === undefined) found.set(name, [revision]);
     }

@@ -117,10 +117,7 @@ export function revisionOfId(id: string): Revision | undefined {
   return /^[1-9]\d{0,14}-[0-9a-f]{4}$/.test(id) ? Number.parseInt(id, 10) : undefined;
 }
 
-/**
- * Finds a deletion by its id. An alarm may have reported only the later keys of the deletion, under a different id. That id is accepted
- * too.
- */
+/** Finds a deletion by its id. It also accepts the different id of an alarm that reported only the later keys of the deletion. */
 export function deletionWithId(
   deletions: readonly ListedDeletion[],
   id: string,

@@ -42,9 +42,7 @@ export interface UnreadSpan extends Span {
 
 export interface ReadChangesOptions extends OpenDeltaOptions {
   timeline: TimelineInventory;
-  /**
-   * The stored summaries, which are small indexes of the deletions in the deltas. A delta is not read if a summary covers its revisions.
-   */
+  /** A delta is not read if one of these stored summaries covers its revisions. */
   summaries: readonly SummaryEntry[] | undefined;
   /**
    * The full snapshots to read for revisions that are in no delta. A restored cluster may have written some revisions before etcd-ops began
@@ -70,14 +68,14 @@ export interface ReadChanges {
 export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {
   const { timeline, identities, signal, onBytes } = options;
   const summaries: ChangeSummary[] = [];
-  let events = 0;
+  let eventCount = 0;
   const add = (summary: ChangeSummary): void => {
-    if ((events += summary.events.length) > EVENTS_MAX) throw tooMany();
+    if ((eventCount += summary.events.length) > EVENTS_MAX) throw tooMany();
     summaries.push(summary);
   };
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
-  const read = (entry: SummaryEntry, ahead: AbortSignal) =>
-    orError(() => readSummary(store, entry, { identities, signal: ahead }));
+  const read = (entry: SummaryEntry, prefetchSignal: AbortSignal) =>
+    orError(() => readSummary(store, entry, { identities, signal: prefetchSignal }));
   // Leave the empty summaries out of the parallel downloads. They need no download, and would only occupy one of the limited slots.
   const { empty = [], stored = [] } = Object.groupBy(entries, ({ isEmpty }) => (isEmpty ? 'empty' : 'stored'));
   for await (const found of prefetch([...stored, ...empty], read, { bytesOf: ({ bytes }) => bytes, signal })) {
@@ -103,13 +101,14 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
   const scanner = new ChangeScanner({ remembers: true });
   const skip = ({ first, last, delta }: Part): void => {
+    // The result is discarded, to clear what the scanner has collected from the damaged delta.
     scanner.take(first, last, []);
     unread.push({ first, last, damaged: delta.key });
   };
-  let next = 0;
-  const [deltas, onDamaged] = [parts.map(({ delta }) => delta), (): void => skip(parts[next++]!)];
+  let partIndex = 0;
+  const [deltas, onDamaged] = [parts.map(({ delta }) => delta), (): void => skip(parts[partIndex++]!)];
   for await (const { entry, reader } of fetchDeltas({ store, deltas, identities, signal, onBytes, onDamaged })) {
-    const part = parts[next++]!;
+    const part = parts[partIndex++]!;
     try {
       add(await scanPart(reader, part, { scanner, signal }));
     } catch (error) {

@@ -185,9 +185,9 @@ export class Lives {
     if (row.isTombstone) return this.remove(row.key, row.revision);
     this.write(row.key, row.revision, (location) => {
       const { createRevision: created, lease, value } = row.put();
-      const kept = location && Buffer.from(value);
+      const valueCopy = location && Buffer.from(value);
       const isMarked = location !== undefined && hasMark(location, value);
-      return { created, lease, isMarked, lifecycle: () => kept && readObjectLife(kept) };
+      return { created, lease, isMarked, lifecycle: () => valueCopy && readObjectLife(valueCopy) };
     });
   }
 
@@ -244,9 +244,9 @@ export class Lives {
     }
     // The deletionTimestamp of an encrypted namespace cannot be read. Assume that it was set by the last write before the namespace was
     // emptied.
-    const isHidden = kind === 'Namespace' && object?.uid === undefined;
-    const guessed = isHidden ? this.#namespaceWrites.get(name)?.beforeEmptied : undefined;
-    const began = marked ?? (guessed !== undefined && guessed > created ? guessed : ended!);
+    const isEncryptedNamespace = kind === 'Namespace' && object?.uid === undefined;
+    const guessedBegan = isEncryptedNamespace ? this.#namespaceWrites.get(name)?.beforeEmptied : undefined;
+    const began = marked ?? (guessedBegan !== undefined && guessedBegan > created ? guessedBegan : ended!);
     this.#removals.push({ key, began, ended, created, written: written < began ? written : 0, lease, object });
   }
 }

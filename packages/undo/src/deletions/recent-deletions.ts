@@ -27,9 +27,7 @@ import { removalsOf, type SummaryRemoval } from './summary-removals.ts';
 
 /** How much history before the requested time is also read, because a deletion may have begun earlier. */
 const LOOK_BACK_MS = 15 * 60_000;
-/**
- * How far past the start of a deletion the history is read in the first attempt. The period is doubled until the deletion's end is found.
- */
+/** How far past the start of a deletion the first attempt reads. The period is doubled until the deletion's end is found. */
 const LOOK_AHEAD_MS = 60 * 60_000;
 
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
@@ -56,9 +54,7 @@ export interface LocatedDeletion {
   timeline: number;
   /** The deletion together with those just before and after it, which are probably parts of the same mistake. */
   accident: AccidentParts;
-  /**
-   * True if the revisions just after the known deletions cannot be read. In that case, the same mistake may have caused further deletions.
-   */
+  /** True if the revisions just after the known deletions cannot be read, so the same mistake may have caused further deletions. */
   isCutOff: boolean;
   /** All deletions around that time. */
   neighbours: readonly ListedDeletion[];
@@ -148,12 +144,13 @@ async function findAround(
       full.manifest.compactRevision < revision && revision <= full.revision ? [full.createdAtMs] : [],
     ),
   ];
-  const seenMs = Math.min(...observedTimes);
+  const observedMs = Math.min(...observedTimes);
   // If garbage collection has deleted the deltas before this revision, start at the revision itself. This happens when the state before the
   // deletion is kept only because it is pinned. The deletion is then known only from its summary.
-  const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
+  const first =
+    observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, observedMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
-    const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
+    const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, observedMs + ms) - 1);
     const last = observedTimes.length === 0 ? revision : lastWithin(aheadMs);
     const { deletions, unread } = await readDeletions(store, inventory, { first, last }, options);
     const deletion = choose(deletions);
@@ -161,8 +158,9 @@ async function findAround(
     if (deletion.lastRevision > lastWithin(aheadMs / 2) && observedTimes.length > 0 && last < newest) continue;
     const accident = accidentAround(deletion, deletions);
     const endMs = accident.reduce((end, part) => Math.max(end, part.endMs ?? 0), 0);
-    const quiet = firstAfter(timeline, endMs + ACCIDENT_GAP_MS);
-    const isCutOff = observedTimes.length === 0 || unread.some((span) => span.last > revision && span.first <= quiet);
+    const firstAfterAccident = firstAfter(timeline, endMs + ACCIDENT_GAP_MS);
+    const isCutOff =
+      observedTimes.length === 0 || unread.some((span) => span.last > revision && span.first <= firstAfterAccident);
     return { deletion, timeline: timeline.timeline, accident, isCutOff, neighbours: deletions };
   }
 }
@@ -179,11 +177,13 @@ async function readDeletions(
     ...options,
     summaries: inventory.summaries,
   });
-  const all =
+  const fromDeltas =
     options.withRoutine === true ? await readStretches(store, span, { ...options, summaries: [] }) : undefined;
-  const learned = [...new Set([...summaries, ...(all?.summaries ?? [])].flatMap(({ registries }) => registries))];
+  const learned = [
+    ...new Set([...summaries, ...(fromDeltas?.summaries ?? [])].flatMap(({ registries }) => registries)),
+  ];
   const registries = new KnownRegistries([...learned, ...(options.registryPrefixes ?? [])]);
-  const list = async (
+  const listByTimeline = async (
     removals: readonly SummaryRemoval[],
     from: readonly ChangeSummary[],
   ): Promise<ListedDeletion[]> => {
@@ -195,22 +195,25 @@ async function readDeletions(
     const lists = await Promise.all([...byTimeline].map(([timeline, own]) => listDeletions(own, { timeline, times })));
     return lists.flat().toSorted((left, right) => right.revision - left.revision);
   };
-  const deliberate = (await list(removalsOf(summaries, registries, restores), summaries)).filter(
+  const deliberate = (await listByTimeline(removalsOf(summaries, registries, restores), summaries)).filter(
     ({ isRoutine }) => !isRoutine,
   );
-  if (all === undefined) return { deletions: deliberate, registries: learned, unread, deltaBytes };
+  if (fromDeltas === undefined) return { deletions: deliberate, registries: learned, unread, deltaBytes };
   // Treat a removal as routine if it is in the deltas but not in the summaries. The summaries show more reliably what is routine, because
   // they were built with the leases and owners from the running cluster.
-  const known = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
-  const rest = removalsOf(all.summaries, registries, restores).filter(
-    (one) => !removalIds(one).some((name) => known.has(name)),
+  const deliberateIds = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
+  const rest = removalsOf(fromDeltas.summaries, registries, restores).filter(
+    (one) => !removalIds(one).some((name) => deliberateIds.has(name)),
   );
-  const routine = (await list(rest, all.summaries)).map((deletion) => ({ ...deletion, isRoutine: true }));
+  const routine = (await listByTimeline(rest, fromDeltas.summaries)).map((deletion) => ({
+    ...deletion,
+    isRoutine: true,
+  }));
   return {
     deletions: [...deliberate, ...routine].toSorted((left, right) => right.revision - left.revision),
     registries: learned,
-    unread: all.unread,
-    deltaBytes: deltaBytes + all.deltaBytes,
+    unread: fromDeltas.unread,
+    deltaBytes: deltaBytes + fromDeltas.deltaBytes,
   };
 }
 

@@ -42,7 +42,7 @@ export async function findRestorePoint(
     });
   }
   const scope = scopeOf(selected);
-  const counted: { segment: HistorySegment; counts: KeyCounts }[] = [];
+  const segmentCounts: { segment: HistorySegment; counts: KeyCounts }[] = [];
   const creations: Revision[] = [];
   const observe: FindOptions['observe'] = (segment) => {
     if (scope.isNamed) {
@@ -54,7 +54,7 @@ export async function findRestorePoint(
       };
     }
     const counts = new KeyCounts();
-    counted.push({ segment, counts });
+    segmentCounts.push({ segment, counts });
     return { onLife: (row) => void (scope.targetOf(row.key) !== undefined && counts.add(row)) };
   };
   const found = [...(await findDeletions(history, scope, { observe })).values()].map(({ newest }) => newest);
@@ -62,7 +62,7 @@ export async function findRestorePoint(
   const revision = commonRevision(found);
   const lastRevision = Math.max(...found.map((one) => one.lastRevision));
   const countAt = (wanted: Revision, inSegmentOf: Revision): number =>
-    (counted.find(({ segment }) => segment.after < inSegmentOf) ?? counted.at(-1))?.counts.at(wanted) ?? 0;
+    (segmentCounts.find(({ segment }) => segment.after < inSegmentOf) ?? segmentCounts.at(-1))?.counts.at(wanted) ?? 0;
   const [recreatedAt] = creations.filter((one) => one > lastRevision).toSorted((left, right) => left - right);
   return {
     ...(key === undefined ? {} : { key }),
@@ -115,6 +115,7 @@ class KeyCounts {
     const existed = slot !== -1 && this.#states.value(slot) === 1;
     if (slot === -1) this.#states.insert(this.#hash, isTombstone ? 0 : 1);
     else this.#states.set(slot, isTombstone ? 0 : 1);
+    // The count changes only if an existing key is deleted, or a missing key is created.
     if (existed !== isTombstone) return;
     this.#revisions.push(revision);
     this.#counts.push((this.#counts.at(-1) ?? 0) + (isTombstone ? -1 : 1));

@@ -45,16 +45,16 @@ async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promis
  */
 export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
   const index = firstIndex(times.length, (at) => at > 0 && times[at]!.revision >= revision);
-  const [before, seen] = [times[index - 1], times[index]];
-  if (before === undefined || seen === undefined) return undefined;
+  const [before, observed] = [times[index - 1], times[index]];
+  if (before === undefined || observed === undefined) return undefined;
   // If many revisions arrived together after a pause, the watch may have been catching up. Those revisions may have been written long
   // before their recorded time. If only a few revisions arrived together, they may simply be the start of a fast series of writes.
-  const count = seen.revision - before.revision;
-  const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
+  const count = observed.revision - before.revision;
+  const isClose = count === 1 || observed.observedMs - before.observedMs <= DELETION_GAP_MS;
   return {
-    ms: seen.observedMs,
+    ms: observed.observedMs,
     isClose,
-    earliestMs: isClose || count < CAUGHT_UP_MIN ? seen.observedMs : before.observedMs,
+    earliestMs: isClose || count < CAUGHT_UP_MIN ? observed.observedMs : before.observedMs,
   };
 }
 
@@ -80,10 +80,10 @@ export class RevisionTimes {
 
   /** Returns the timestamps in the delta that contains this revision, preceded by the last known timestamp before that delta. */
   async #timesAround(revision: Revision): Promise<readonly ObservedTime[]> {
-    const has = ({ first, last }: DeltaEntry): boolean => first <= revision && revision <= last;
-    if (this.#last !== undefined && has(this.#last.delta)) return this.#last.times;
+    const containsRevision = ({ first, last }: DeltaEntry): boolean => first <= revision && revision <= last;
+    if (this.#last !== undefined && containsRevision(this.#last.delta)) return this.#last.times;
     const { deltas } = this.#timeline;
-    const delta = deltas.findLast(has);
+    const delta = deltas.findLast(containsRevision);
     if (delta === undefined) return [];
     const own = await unlessDamaged(async () => (await openStoredDelta(this.#store, delta, this.#options)).times());
     const observedMs = deltas.findLast(({ last }) => last < delta.first)?.lastObservedMs ?? 0;

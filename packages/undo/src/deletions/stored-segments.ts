@@ -34,23 +34,29 @@ export interface SegmentPlan {
  * before it can be restored, so all other revisions are left out. Deltas are preferred, because they are smaller than full snapshots.
  */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
-  const all = chains(timeline);
+  const allChains = chains(timeline);
   // `from` and `to` are the range of revisions that each backup chain can restore.
-  const endBelow = (limit: Revision): Revision => Math.max(0, ...all.map(({ to }) => (to < limit ? to : 0)));
+  const newestRestorableBelow = (limit: Revision): Revision =>
+    Math.max(0, ...allChains.map(({ to }) => (to < limit ? to : 0)));
   const plans: SegmentPlan[] = [];
-  for (let top = endBelow(Infinity); top > 1;) {
-    const to = top;
-    const below = all.findLast((chain) => chain.full.revision < to && to <= chain.to);
-    const [around] = all
+  for (let unplannedEnd = newestRestorableBelow(Infinity); unplannedEnd > 1;) {
+    const to = unplannedEnd;
+    const chainWithDeltas = allChains.findLast((chain) => chain.full.revision < to && to <= chain.to);
+    const [chainWithFull] = allChains
       .filter(({ from, full }) => from < to && to <= full.revision)
       .toSorted((a, b) => a.from - b.from);
-    if (below !== undefined) {
-      top = below.full.revision;
-      plans.push({ full: below.full, deltas: chooseDeltas(timeline.deltas, top, to) ?? [], after: top, to });
-    } else if (around !== undefined) {
-      top = Math.max(around.from, endBelow(to));
-      plans.push({ full: around.full, deltas: [], after: top, to });
-    } else top = endBelow(to);
+    if (chainWithDeltas !== undefined) {
+      unplannedEnd = chainWithDeltas.full.revision;
+      plans.push({
+        full: chainWithDeltas.full,
+        deltas: chooseDeltas(timeline.deltas, unplannedEnd, to) ?? [],
+        after: unplannedEnd,
+        to,
+      });
+    } else if (chainWithFull !== undefined) {
+      unplannedEnd = Math.max(chainWithFull.from, newestRestorableBelow(to));
+      plans.push({ full: chainWithFull.full, deltas: [], after: unplannedEnd, to });
+    } else unplannedEnd = newestRestorableBelow(to);
   }
   return plans;
 }

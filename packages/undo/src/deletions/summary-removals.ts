@@ -51,11 +51,13 @@ function recreationOf(
   creations: readonly Revision[],
   restores: readonly Origin[],
 ): Revision | undefined {
-  const undoing = (at: Revision): Origin | undefined =>
+  const restoreThatUndid = (at: Revision): Origin | undefined =>
     restores.find(({ revision, startsAt }) => revision < at && at < startsAt);
-  const undone = undoing(removal.began);
-  if (undone !== undefined && removal.created <= undone.revision) return undone.startsAt;
-  return creations.find((revision) => revision > (removal.ended ?? Infinity) && undoing(revision) === undefined);
+  const undoingRestore = restoreThatUndid(removal.began);
+  if (undoingRestore !== undefined && removal.created <= undoingRestore.revision) return undoingRestore.startsAt;
+  return creations.find(
+    (revision) => revision > (removal.ended ?? Infinity) && restoreThatUndid(revision) === undefined,
+  );
 }
 
 function byRevision(left: KeyEvent, right: KeyEvent): number {
@@ -80,7 +82,7 @@ function followLives(
 ): { removals: Removal[]; cancelled: Map<Removal, Revision> } {
   const cancelled = new Map<Removal, Revision>();
   const lives = new Lives(registryPrefixes, 0);
-  const newest = new Map<string, KeyEvent>();
+  const lastEventByKey = new Map<string, KeyEvent>();
   const write = (key: string, revision: Revision, { created, lease, lifecycle }: KeyWrite): void =>
     lives.write(key, revision, () => ({
       created,
@@ -90,14 +92,14 @@ function followLives(
     }));
   for (const event of events) {
     const { key, revision } = event;
-    const before = newest.get(key);
+    const before = lastEventByKey.get(key);
     // Skip an event that was already processed. Summaries may overlap, so the same event can occur twice.
     if (before?.revision === revision) continue;
     // An unreadable write is skipped, so that it does not seem to remove a deletionTimestamp.
     if (before !== undefined && isMark(before) && event.write !== undefined && !event.write.lifecycle) continue;
-    newest.set(key, event);
-    const isUnmarked = before !== undefined && isMark(before) && event.write !== undefined && !isMark(event);
-    if (isUnmarked && VOLUME_KINDS.has(locateIn(key, registryPrefixes)?.kind ?? '')) {
+    lastEventByKey.set(key, event);
+    const isMarkRemoved = before !== undefined && isMark(before) && event.write !== undefined && !isMark(event);
+    if (isMarkRemoved && VOLUME_KINDS.has(locateIn(key, registryPrefixes)?.kind ?? '')) {
       cancelled.set(lives.cancel(key), revision);
     }
     if (event.write !== undefined) write(key, revision, event.write);

@@ -104,9 +104,10 @@ class CauseSearch {
       const [key, value] = (await this.#find(owner, location)) ?? [];
       if (key === undefined || value === undefined) continue;
       const above = path.has(key) ? [] : await this.causesAbove(key, value, new Set([...path, key]));
-      const own = this.#removed.has(key) ? [key, ...above] : above;
-      if (own.length === 0) return containers;
-      causes.push(...own);
+      const ownerCauses = this.#removed.has(key) ? [key, ...above] : above;
+      // This owner survives the rollback, so only a namespace or CRD can cause the deletion.
+      if (ownerCauses.length === 0) return containers;
+      causes.push(...ownerCauses);
     }
     return [...containers, ...causes];
   }

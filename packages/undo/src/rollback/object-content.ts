@@ -27,9 +27,7 @@ export function hasSameContent(left: JsonObject, right: JsonObject, withStatus =
   return isDeepStrictEqual(contentOf(left, withStatus), contentOf(right, withStatus));
 }
 
-/**
- * Returns the names of an object's owners. The uids are omitted, because an owner that is recreated and adopts the object has a new uid.
- */
+/** Returns the names of an object's owners, without their uids, because a recreated owner that adopts the object has a new uid. */
 export function ownerNamesOf(object: JsonObject): string[] {
   return factsOf(object)
     .owners.map(({ kind, name }) => `${kind}/${name}`)

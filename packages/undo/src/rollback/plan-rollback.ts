@@ -96,13 +96,13 @@ class RollbackPlanner {
   #planOldKey({ key, value, lease }: SavedKey, today: LiveKey | undefined): void {
     const hasLease = [lease, today?.lease ?? 0n].map((one) => one !== 0n);
     if (today?.value.equals(value) === true && hasLease[0] === hasLease[1]) this.#plan.present.push(key);
-    else if (!this.#leavesLeased(key, lease, today?.lease)) {
+    else if (!this.#excludeIfLeased(key, lease, today?.lease)) {
       this.#plan.steps.push({ ...stepOf(key, today), action: today === undefined ? 'create' : 'revert', value, lease });
     }
   }
 
   #planNewKey(key: Buffer, today: LiveKey): void {
-    if (this.#leavesLeased(key, 0n, today.lease)) return;
+    if (this.#excludeIfLeased(key, 0n, today.lease)) return;
     this.#plan.removals.push({ key, object: undefined, today });
     this.#plan.steps.push(stepOf(key, today));
   }
@@ -112,12 +112,13 @@ class RollbackPlanner {
    * lease of an existing key is always active, because etcd deletes the key when its lease ends. If the rollback changed a key with an
    * active lease, the lease's holder would continue to act as the leader or lock holder, while a second program could acquire the key.
    */
-  #leavesLeased(key: Buffer, then: bigint, today = 0n): boolean {
+  #excludeIfLeased(key: Buffer, pastLease: bigint, liveLease = 0n): boolean {
     const { leasedKeys } = this.#input.options;
-    const hasOtherLease = leasedKeys === undefined && today !== 0n && today !== then && !isOwnLease(today);
-    const isLeft = hasOtherLease || (leasedKeys === 'leave-out' && (then !== 0n || today !== 0n));
-    if (isLeft) this.#plan.leftOut.push({ key, object: undefined, reason: hasOtherLease ? 'held' : 'lease' });
-    return isLeft;
+    const hasOtherLease =
+      leasedKeys === undefined && liveLease !== 0n && liveLease !== pastLease && !isOwnLease(liveLease);
+    const isExcluded = hasOtherLease || (leasedKeys === 'leave-out' && (pastLease !== 0n || liveLease !== 0n));
+    if (isExcluded) this.#plan.leftOut.push({ key, object: undefined, reason: hasOtherLease ? 'held' : 'lease' });
+    return isExcluded;
   }
 
   async #planObjects(saved: readonly SavedObject[], newObjects: readonly NewObject[]): Promise<void> {
@@ -220,6 +221,7 @@ class RollbackPlanner {
     const isKept = ({ guard, isPending }: Removal): boolean =>
       guard !== undefined && isPending !== true && options.keep.includes(guard);
     const cascades = await followCascades(wanted, { ...options, store, reverted });
+    // Maps each key that must not be deleted to the kept object that would be deleted with it, or to undefined if it is kept itself.
     const spared = new Map<string, string | undefined>(
       wanted.filter(isKept).map(({ key }) => [nameOfKey(key), undefined]),
     );

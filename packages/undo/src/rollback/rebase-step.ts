@@ -34,21 +34,19 @@ export function rebaseStep(
   ) {
     return undefined;
   }
-  const moved = { ...step, expectedModRevision: today.modRevision };
-  if (step.action === 'delete') return { ...moved, value: deletionValue({ key, object, today }, encryption, nowMs) };
+  const rebased = { ...step, expectedModRevision: today.modRevision };
+  if (step.action === 'delete') return { ...rebased, value: deletionValue({ key, object, today }, encryption, nowMs) };
   const wanted = open(step.value!);
   const parts: OldPart[] = ['managedFields', 'ownerReferences', ...(withStatus ? (['status'] as const) : [])];
   const plain = replaceContent(plainValue(live), plainValue(wanted), parts);
   if (plain === undefined) return undefined;
   return {
-    ...moved,
+    ...rebased,
     value: wanted.decrypted === undefined ? plain : encryption!.encrypt(wanted.decrypted.key, key, plain),
   };
 }
 
-/**
- * Compares the complete specs of two objects. Unlike `hasSameContent`, this includes values that Kubernetes assigns, such as a pod's node.
- */
+/** Compares complete specs. Unlike `hasSameContent`, this includes values that Kubernetes assigns, such as a pod's node. */
 function hasSameSpec(left: { spec?: unknown }, right: { spec?: unknown }): boolean {
   return isDeepStrictEqual(left.spec, right.spec);
 }

@@ -7,10 +7,7 @@ export interface ClusterEvidence {
   ownerUids: ReadonlySet<string>;
   /** Maps a kind's key prefix to how its live objects are encrypted. A kind without objects has no entry. */
   formsByKind: ReadonlyMap<string, LiveForms>;
-  /**
-   * For each kind that has no objects in the cluster, this says how the objects of another kind under the same encryption rule are
-   * encrypted.
-   */
+  /** For each kind without objects in the cluster, how the objects of another kind under the same encryption rule are encrypted. */
   standInsByKind: ReadonlyMap<string, LiveForms>;
   /** Versions such as `apps/v1` for which the API server has an APIService. */
   servedVersions: ReadonlySet<string>;
@@ -47,9 +44,7 @@ export interface LiveForms {
    * alone does not show that, because a key may have been replaced by a new key with the same name.
    */
   unchanged: ReadonlySet<string>;
-  /**
-   * For each supplied encryption key, the highest revision of an existing object that the key decrypts. Keys that decrypt none are absent.
-   */
+  /** For each supplied encryption key, the highest revision of an existing object that it decrypts. Keys that decrypt none are absent. */
   keys: ReadonlyMap<EncryptionKey, number>;
   apiVersions: ReadonlySet<string>;
 }

@@ -53,29 +53,34 @@ export async function collectKeys(
   const { ranges, isSelected, registryPrefixes } = selection;
   const saved = new Map<string, DecodedKey>();
   let bytes = 0;
-  const read = ({ key, value, modRevision, createRevision, lease }: KeyValue): DecodedKey =>
+  const decode = ({ key, value, modRevision, createRevision, lease }: KeyValue): DecodedKey =>
     decodeKey(
       { key: asBuffer(key), value: asBuffer(value), modRevision, createRevision, lease },
       registryPrefixes,
       encryption,
     );
   const add = async (found: KeyValue, role?: KeyRole): Promise<void> => {
-    const one = read(found);
+    const one = decode(found);
     // Count the uncompressed size, because a compressed object is kept in memory and written back uncompressed.
     const valueBytes = (one.stored === undefined ? one.value : plainValue(one)).length;
     bytes += found.key.length + valueBytes;
     if (bytes > PAST_BYTES_MAX) throw tooMuch();
     const valueMemory = valueBytes * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
     memory?.take(KEY_MEMORY + found.key.length + valueMemory);
-    const isKept = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
-    const version = isKept ? one : await beforeDeletion(one, moment, read);
+    const keepsThisVersion = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
+    const version = keepsThisVersion ? one : await beforeDeletion(one, moment, decode);
     saved.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
   };
   for (const range of ranges) {
     for await (const found of moment.range(range)) if (isSelected(nameOfKey(found.key))) await add(found);
   }
   const objects = [...saved.values()].filter((one) => one.location !== undefined);
-  for await (const [found, role] of relatedKeys(objects, { moment, registryPrefixes, read, withClaims: !isCopy })) {
+  for await (const [found, role] of relatedKeys(objects, {
+    moment,
+    registryPrefixes,
+    read: decode,
+    withClaims: !isCopy,
+  })) {
     if (!saved.has(nameOfKey(found.key))) await add(found, role);
   }
   return [...saved.values()];

@@ -76,6 +76,7 @@ export async function findRegistries(moment: Pick<Moment, 'get' | 'keys'>): Prom
 }
 
 async function hasNamespace(moment: Pick<Moment, 'get' | 'keys'>, path: string): Promise<boolean> {
+  // Only the first key is checked.
   for await (const { key } of moment.keys(prefixRange(Buffer.from(`${path}/namespaces/`, 'latin1')))) {
     return NAMESPACE_KEY.exec(nameOfKey(key))?.[1] === path && isStoredNamespace((await moment.get(key))!.value);
   }
@@ -85,15 +86,16 @@ async function hasNamespace(moment: Pick<Moment, 'get' | 'keys'>, path: string):
 async function foldersBelow(moment: Pick<Moment, 'keys'>, path: string, keysMax: number): Promise<string[]> {
   const folders: string[] = [];
   const { to, from: first } = prefixRange(Buffer.from(`${path}/`, 'latin1'));
-  let seen = 0;
+  let keysRead = 0;
   for (let from = first; from !== undefined;) {
     const range = { from, to };
     from = undefined;
     for await (const { key } of moment.keys(range)) {
-      if (++seen > keysMax) return folders;
+      if (++keysRead > keysMax) return folders;
       const end = key.indexOf('/', path.length + 1);
       if (end === -1) continue;
       folders.push(nameOfKey(key.subarray(0, end)));
+      // Skip the other keys of this folder by starting a new scan after it.
       from = prefixRange(key.subarray(0, end + 1)).to;
       break;
     }

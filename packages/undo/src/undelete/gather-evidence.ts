@@ -113,26 +113,26 @@ async function readOwners(
   scope: Scope,
 ): Promise<Set<string>> {
   const { store, roots, encryption } = scope;
-  const wanted = new Map<string, Set<string>>();
+  const ownerUidsByKey = new Map<string, Set<string>>();
   const pluralsByGroup = new Map<string, readonly string[]>();
   for (const { location, stored } of objects) {
     for (const owner of 'object' in stored ? factsOf(stored.object).owners : []) {
       for (const root of roots) {
         for (const key of await findOwnerKeys(owner, location.namespace, { root, store, pluralsByGroup })) {
-          wanted.set(key, (wanted.get(key) ?? new Set()).add(owner.uid));
+          ownerUidsByKey.set(key, (ownerUidsByKey.get(key) ?? new Set()).add(owner.uid));
         }
       }
     }
   }
-  const others = await store.read(keysOf([...wanted.keys()].filter((key) => !live.has(key))));
+  const ownersNotYetRead = await store.read(keysOf([...ownerUidsByKey.keys()].filter((key) => !live.has(key))));
   const uids = new Set<string>();
-  for (const [key, named] of wanted) {
-    const owner = live.get(key) ?? others.get(key);
+  for (const [key, referencedUids] of ownerUidsByKey) {
+    const owner = live.get(key) ?? ownersNotYetRead.get(key);
     if (owner === undefined) continue;
     const { stored } = openValue(key, owner.value, encryption);
     // The uid of an encrypted owner cannot be read, so assume that it matches the dependent's owner reference. If that assumption is wrong,
     // Kubernetes deletes the restored dependent again, and the undelete's final check reports the dependent as missing.
-    if (stored.form === 'encrypted') for (const uid of named) uids.add(uid);
+    if (stored.form === 'encrypted') for (const uid of referencedUids) uids.add(uid);
     const facts = 'object' in stored ? factsOf(stored.object) : undefined;
     if (facts?.isBeingDeleted === false) uids.add(facts.uid);
   }

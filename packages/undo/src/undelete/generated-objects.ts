@@ -54,9 +54,7 @@ export class GeneratedObjects {
   }
 }
 
-/**
- * Returns true for an object that a controller creates from a parent object. The controller creates it again when the parent is restored.
- */
+/** Returns true for an object that a controller creates from a parent object, and creates again when the parent is restored. */
 function isMadeByController({ location, stored }: SavedObject): boolean {
   if (!('object' in stored)) return false;
   const { owners, labels } = factsOf(stored.object);
@@ -91,9 +89,7 @@ export function isPublishedCa({ kind, name }: ObjectLocation): boolean {
   return kind === 'ConfigMap' && name === 'kube-root-ca.crt';
 }
 
-/**
- * Returns true for the kinds that store a workload's rollout history. `kubectl rollout undo` and a paused Deployment need those objects.
- */
+/** Returns true for the kinds that store a workload's rollout history, which `kubectl rollout undo` and a paused Deployment need. */
 export function isHistory({ kind }: ObjectLocation): boolean {
   return kind === 'ReplicaSet' || kind === 'ControllerRevision';
 }

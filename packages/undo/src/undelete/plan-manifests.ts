@@ -71,7 +71,7 @@ export function planManifests(
 ): ManifestPlan {
   const plan: ManifestPlan = { manifests: [], sources: [], omitted: [], caveats: [] };
   const byKey = new Map(saved.map((one) => [nameOfKey(one.key), one]));
-  const made = new GeneratedObjects(saved);
+  const generatedObjects = new GeneratedObjects(saved);
   const sorted = saved.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
   for (const { one, key, object } of sorted) {
     if (one.location === undefined) {
@@ -81,11 +81,11 @@ export function planManifests(
     // A PersistentVolume that the user did not select needs a manifest only if the volume was retained. The manifest lets the restored
     // claim bind to the volume again.
     if (one.role === 'context' && !isRetained(one.stored)) continue;
-    const isAsked = generated && one.role === undefined;
+    const isGeneratedRequested = generated && one.role === undefined;
     const comesWithNamespace = isPublishedCa(one.location) || (!keepsDefaultAccount && isBareDefaultAccount(one));
-    const isMade = !isAsked && (made.reasonOf(one) !== undefined || comesWithNamespace);
+    const isGenerated = !isGeneratedRequested && (generatedObjects.reasonOf(one) !== undefined || comesWithNamespace);
     const omission =
-      isMade || internalReason(one.location) !== undefined ? { reason: 'generated' as const } : omissionOf(one);
+      isGenerated || internalReason(one.location) !== undefined ? { reason: 'generated' as const } : omissionOf(one);
     if (omission !== undefined) plan.omitted.push({ key, object, ...omission });
     else if (!keepsSnapshots && needsItsIdentity(one)) plan.omitted.push({ key, object, reason: 'snapshot' });
     else if ('object' in one.stored) {

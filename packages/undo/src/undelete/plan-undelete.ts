@@ -74,9 +74,9 @@ export function planUndelete(input: PlanInput): UndeletePlan {
   for (let skipsTerminating = false; ;) {
     // Planning may show that a namespace or CRD cannot be restored because its owner is gone. The objects that need that namespace or CRD
     // must then be planned again.
-    const known = ownerless.size;
+    const ownerlessBefore = ownerless.size;
     const plan: UndeletePlan = new Planner({ ...input, live: volumes.live }, ownerless, { skipsTerminating }).plan();
-    if (ownerless.size !== known) continue;
+    if (ownerless.size !== ownerlessBefore) continue;
     if (skipsTerminating) return volumes.complete({ ...plan, skipsTerminating });
     const [objects, terminating] = [plan.steps.map(({ object }) => object), plan.terminatingNamespaces];
     skipsTerminating = terminating.length > 0 && reachesBeyond(objects, terminating);
@@ -115,11 +115,11 @@ class Planner {
     for (let delays = 0; delays < DELAYS_MAX && delayBehindOwners(returning); delays++) {
       ({ returning, leftOut } = resolve());
     }
-    const finished = new Set(objects.filter(isOver).map(({ stored }) => factsIn(stored)?.uid));
+    const finishedUids = new Set(objects.filter(isOver).map(({ stored }) => factsIn(stored)?.uid));
     for (const { candidate, ...refusal } of leftOut) {
       if (isNamespaceOrCrd(candidate.saved)) this.#ownerless.add(candidate.saved);
       if (this.#isUnrequestedHistory(candidate)) refusal.reason = 'generated';
-      else if (factsIn(candidate.stored)?.owners.every(({ uid }) => finished.has(uid))) refusal.reason = 'finished';
+      else if (factsIn(candidate.stored)?.owners.every(({ uid }) => finishedUids.has(uid))) refusal.reason = 'finished';
       this.#leaveOut(candidate.saved, refusal.reason === 'generated' ? { reason: 'generated' } : refusal);
     }
     const created = createdUids(returning.map(({ candidate }) => candidate));
@@ -152,10 +152,10 @@ class Planner {
       return undefined;
     }
     if (saved.role === 'suspected') {
-      const made = isHistory(saved.location)
+      const generatedReason = isHistory(saved.location)
         ? undefined
         : (internalReason(saved.location) ?? this.#generated.reasonOf(saved));
-      if (today === undefined) this.#leaveOut(saved, { reason: made ?? 'owner-unknown' });
+      if (today === undefined) this.#leaveOut(saved, { reason: generatedReason ?? 'owner-unknown' });
       return undefined;
     }
     const verdict = this.#judge(saved, today);
@@ -172,17 +172,19 @@ class Planner {
     const { evidence, options, compare = compareWithLive } = this.#input;
     const isSame = today !== undefined && withoutCompression(today.value).equals(withoutCompression(saved.value));
     if (isSame && !isBeingDeleted(saved.stored)) return 'present';
-    const unwanted = this.#reasonToSkip(saved, today);
-    if (unwanted !== undefined) return { reason: unwanted };
+    const skipReason = this.#reasonToSkip(saved, today);
+    if (skipReason !== undefined) return { reason: skipReason };
     const isNamed = options.namesEach === true && saved.role === undefined;
     if (today === undefined && !isNamed && isOver(saved)) return { reason: 'finished' };
     if (isLostSnapshot(saved, this.#input)) return { reason: 'snapshot' };
-    const usual =
+    const comparison =
       today === undefined
         ? { plain: plainValue(saved) }
         : compare(...inOneVersion(saved, today, { live: this.#input.live, encryption: options.encryption }), options);
     const compared =
-      typeof usual === 'object' && 'plain' in usual ? usual : (reprieveClaim(saved, today, options) ?? usual);
+      typeof comparison === 'object' && 'plain' in comparison
+        ? comparison
+        : (reprieveClaim(saved, today, options) ?? comparison);
     if (compared === 'present') return compared;
     if ('reason' in compared) {
       // Helm replaces the Job of a hook at each upgrade, so the Job may look recreated. Report a finished Job as `finished` instead, unless
@@ -266,11 +268,11 @@ class Planner {
       sealing,
       this.#input.options.encryption,
     );
-    const order = {
+    const sortFields = {
       stage: isAdopted ? 0 : stage,
       ...(saved.stored.form === 'encrypted' && { created: saved.createRevision }),
     };
-    return { ...stepOf(saved, today), ...order, value, object: location, isOrphaned, isGenerated };
+    return { ...stepOf(saved, today), ...sortFields, value, object: location, isOrphaned, isGenerated };
   }
 
   #claimsOf(objects: readonly SavedObject[]): ClaimVolume[] {

@@ -120,9 +120,13 @@ export function withAwaitedClaims(
   pending: readonly PendingDeletion[],
   created: readonly ObjectLocation[],
 ): PendingDeletion[] {
-  const busy = new Set(created.flatMap(({ kind, namespace }) => (POD_MAKERS.has(kind) ? (namespace ?? []) : [])));
+  const namespacesWithNewWorkloads = new Set(
+    created.flatMap(({ kind, namespace }) => (POD_MAKERS.has(kind) ? (namespace ?? []) : [])),
+  );
   return pending.map((one) =>
-    one.action === 'leave' && busy.has(one.object.namespace ?? '') ? { ...one, action: 'await' } : one,
+    one.action === 'leave' && namespacesWithNewWorkloads.has(one.object.namespace ?? '')
+      ? { ...one, action: 'await' }
+      : one,
   );
 }
 
@@ -179,12 +183,12 @@ export class VolumePlanner {
     if (isScratchClaim(old)) return;
     // A claim's deletion cannot be cancelled while its namespace is being deleted, because the namespace controller would delete the claim
     // again.
-    const isStayingClaim = kind === 'PersistentVolumeClaim' && !isNamespaceTerminating;
-    if (isStayingClaim) this.#notePending(claim, old);
+    const isClaimInLiveNamespace = kind === 'PersistentVolumeClaim' && !isNamespaceTerminating;
+    if (isClaimInLiveNamespace) this.#notePending(claim, old);
     const location = locateIn(key, this.#input.options.registryPrefixes);
     const boundClaim = volume && location && claimOf(volume, location);
     if (volume === undefined || boundClaim?.key !== name) return;
-    if (isStayingClaim) this.#replaced.push(...replacementOf(name, old, current));
+    if (isClaimInLiveNamespace) this.#replaced.push(...replacementOf(name, old, current));
     const now = current && factsOf(current);
     const hasLostOwner =
       owners.length > 0 && now?.owners.some((one) => this.#input.evidence.ownerUids.has(one.uid)) === false;
@@ -226,9 +230,9 @@ export class VolumePlanner {
       ),
     );
     const hasOwner = now.owners.some(({ uid }) => evidence.ownerUids.has(uid) || this.#savedUids!.has(uid));
-    const [lost] = hasOwner ? [] : now.owners;
-    const cancels = options.cancelDeletion === true && (lost === undefined || options.orphans);
-    const lostOwner = lost && `${lost.kind} ${lost.name}`;
+    const [lostOwnerReference] = hasOwner ? [] : now.owners;
+    const cancels = options.cancelDeletion === true && (lostOwnerReference === undefined || options.orphans);
+    const lostOwner = lostOwnerReference && `${lostOwnerReference.kind} ${lostOwnerReference.name}`;
     this.#pending.set(key, { key, object, action: cancels ? 'cancel' : 'leave', ...(lostOwner && { lostOwner }) });
     if (cancels) this.#edit(key, withoutDeletion);
   }

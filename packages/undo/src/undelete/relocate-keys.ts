@@ -58,9 +58,9 @@ export async function belowPrefix(
     const key = Buffer.concat([to, rest.subarray(Number(hasTwoSlashes))]);
     if (originals.has(nameOfKey(key)) || isProtectedKey(nameOfKey(key))) throw nameCollision(key);
     // With these encryption providers, a ciphertext can be decrypted only under its original etcd key.
-    const isBound = ['aesgcm', 'kms'].includes(readEncryption(one.value)?.provider ?? '');
-    const decrypted = isBound ? encryption?.decrypt(one.key, one.value) : undefined;
-    if (isBound && decrypted === undefined) {
+    const isBoundToKey = ['aesgcm', 'kms'].includes(readEncryption(one.value)?.provider ?? '');
+    const decrypted = isBoundToKey ? encryption?.decrypt(one.key, one.value) : undefined;
+    if (isBoundToKey && decrypted === undefined) {
       relocated.leftOut.push({ key: one.key, object: one.location, reason: 'encrypted' });
     } else {
       const value = decrypted === undefined ? one.value : encryption!.encrypt(decrypted.key, key, decrypted.plain);
@@ -87,11 +87,11 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
       registryKeys.set((root === OPENSHIFT_PREFIXES[1] ? OPENSHIFT_PREFIXES[0] : root) + REGISTRY_WITNESS, key);
     }
   }
-  const own = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
+  const valuesToWrite = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
   for (const [name, { value }] of await store.read([...registryKeys.keys()].map((one) => Buffer.from(one, 'latin1')))) {
     // Ignore a namespace key that an interrupted run of this same command has written. That happens if the user is copying all keys of an
     // API server.
-    if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
+    if (!isStoredNamespace(value) || valuesToWrite.get(name)?.equals(value) === true) continue;
     const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
       message: {

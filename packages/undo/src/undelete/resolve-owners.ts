@@ -37,7 +37,7 @@ export interface ResolvedOwners<One extends Candidate> {
 interface OwnerNode<One extends Candidate> {
   candidate: One;
   owners: readonly OwnerReference[];
-  /** The objects to be restored that own this object. The next field lists those that this object owns. */
+  /** The candidates that own this object. `below` lists those that this object owns. */
   above: OwnerNode<One>[];
   below: OwnerNode<One>[];
   /** How many of the object's owners are still undecided, that is, may or may not be restored. */

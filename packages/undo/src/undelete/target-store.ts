@@ -19,9 +19,7 @@ export interface ConditionalPut {
  */
 export type PutOutcome = 'done' | 'conflict' | 'too-large' | 'no-lease';
 
-/**
- * Access to the running cluster for undelete. Every read is linearizable. Failures are EtcdOpsError, marked retriable where a retry helps.
- */
+/** Access to the running cluster. Every read is linearizable. Failures are EtcdOpsError, marked retriable where a retry helps. */
 export interface TargetStore {
   /** Reads keys into a map by `nameOfKey`. Missing keys have no entry. */
   read(keys: readonly Buffer[]): Promise<Map<string, LiveKey>>;

@@ -68,9 +68,7 @@ export function isMadeWithNamespace(location: ObjectLocation): boolean {
   return isPublishedCa(location) || isDefaultAccount(location);
 }
 
-/**
- * The workload kinds whose controllers immediately create new ReplicaSets, ControllerRevisions or PersistentVolumeClaims if they find none.
- */
+/** The kinds whose controllers immediately create new ReplicaSets, ControllerRevisions or PersistentVolumeClaims if they find none. */
 export const WORKLOADS: ReadonlySet<string | undefined> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 
 /**
@@ -101,14 +99,14 @@ export function earliestEncrypted(location: ObjectLocation): number {
  */
 export function delayBehindOwners(returning: readonly Returning<Candidate & { saved: SavedKey }>[]): boolean {
   const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.saved.createRevision ?? 0;
-  const late = returning.filter(({ stage }) => stage >= TIER);
+  const tiered = returning.filter(({ stage }) => stage >= TIER);
   const highest = new Map<string, number>();
   let hasMoved = false;
-  for (const { candidate, stage } of late.toSorted((left, right) => createdOf(left) - createdOf(right))) {
+  for (const { candidate, stage } of tiered.toSorted((left, right) => createdOf(left) - createdOf(right))) {
     const tierAndNamespace = `${Math.floor(stage / TIER)} ${candidate.location.namespace}`;
-    const before = highest.get(tierAndNamespace) ?? 0;
-    if (candidate.stored.form !== 'encrypted') highest.set(tierAndNamespace, Math.max(before, stage));
-    else if (before >= stage) [candidate.earliest, hasMoved] = [before + 1, true];
+    const ownerStage = highest.get(tierAndNamespace) ?? 0;
+    if (candidate.stored.form !== 'encrypted') highest.set(tierAndNamespace, Math.max(ownerStage, stage));
+    else if (ownerStage >= stage) [candidate.earliest, hasMoved] = [ownerStage + 1, true];
   }
   return hasMoved;
 }

@@ -39,10 +39,7 @@ export class WritePace {
     return Math.floor(this.#atOnce);
   }
 
-  /**
-   * The time to wait before the next transaction. If the network latency to etcd is low, the wait is at least the last transaction's
-   * duration.
-   */
+  /** The time to wait before the next transaction. If the latency to etcd is low, it is at least the last transaction's duration. */
   get restMs(): number {
     return this.#restMs;
   }

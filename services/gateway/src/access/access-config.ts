@@ -21,9 +21,7 @@ const oidcSchema = z.strictObject({
   clientSecretFile: z.string().min(1).exactOptional(),
   /** The name of the provider, which the sign-in button shows. */
   name: z.string().min(1).max(60).default('OpenID Connect'),
-  /**
-   * The scopes to request. The default is `openid profile email`, plus `groups` if grants name groups and the provider offers that scope.
-   */
+  /** The scopes to request. The default is `openid profile email`, plus `groups` if grants name groups and the provider offers it. */
   scopes: z.string().exactOptional(),
   userClaim: z.string().default('preferred_username'),
   groupsClaim: z.string().default('groups'),

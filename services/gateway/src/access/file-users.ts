@@ -19,7 +19,7 @@ const REMEDIES = {
 /** Stores the console's users in a file of mode 0600. A changed file applies at once. */
 export class FileUsers implements Users {
   readonly #path: string;
-  #read: { stamp: string; users: Map<string, User> } | undefined;
+  #cache: { stamp: string; users: Map<string, User> } | undefined;
 
   constructor(path: string) {
     this.#path = path;
@@ -49,11 +49,11 @@ export class FileUsers implements Users {
       // Include the inode: `writeFileAtomic` creates a new file each time, so the inode changes even if the timestamp does not.
       const { ino, size, mtimeMs } = await stat(this.#path);
       const stamp = `${ino} ${size} ${mtimeMs}`;
-      if (this.#read?.stamp !== stamp) {
+      if (this.#cache?.stamp !== stamp) {
         const { users } = fileSchema.parse(JSON.parse(await readFile(this.#path, 'utf8')));
-        this.#read = { stamp, users: new Map(Object.entries(users)) };
+        this.#cache = { stamp, users: new Map(Object.entries(users)) };
       }
-      return this.#read.users;
+      return this.#cache.users;
     } catch (cause) {
       const { code } = cause as NodeJS.ErrnoException;
       if (code === 'ENOENT') return new Map();
@@ -73,8 +73,11 @@ export class FileUsers implements Users {
 
   /** Returns who may read the file today. A change with sudo must not lock out a console that runs as another user. */
   async #readers(): Promise<{ ownerUid?: number; readerGid?: number }> {
-    const earlier = process.getuid?.() === 0 ? await stat(this.#path).catch(() => undefined) : undefined;
-    if (earlier === undefined) return {};
-    return { ownerUid: earlier.uid, ...((earlier.mode & constants.S_IRGRP) !== 0 && { readerGid: earlier.gid }) };
+    const existingFile = process.getuid?.() === 0 ? await stat(this.#path).catch(() => undefined) : undefined;
+    if (existingFile === undefined) return {};
+    return {
+      ownerUid: existingFile.uid,
+      ...((existingFile.mode & constants.S_IRGRP) !== 0 && { readerGid: existingFile.gid }),
+    };
   }
 }

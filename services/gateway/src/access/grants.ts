@@ -23,9 +23,7 @@ const RIGHTS: Readonly<Record<Role, readonly Right[]>> = {
   admin: ['see', 'read', 'read-secrets', 'operate', 'write', 'admin'],
 };
 
-/**
- * Returns whether the grants include a permission. `labels` are the cluster's labels, or undefined if the request is not about one cluster.
- */
+/** Returns whether the grants include a permission. `labels` are the cluster's, or undefined if the request is not about one cluster. */
 export function areGranted(grants: readonly Grant[], right: Right, labels: Labels | undefined): boolean {
   return grants.some((grant) => includesRight(grant, right) && appliesTo(grant, labels));
 }

@@ -75,25 +75,25 @@ export class OidcProvider {
     // Many providers return the claims of the requested scopes only from their userinfo endpoint, and not in the ID token (OpenID Connect
     // Core 1.0, section 5.4).
     const hasAllClaims = userClaim in identity && groupsClaim in identity;
-    const hasMore = !hasAllClaims && configuration.serverMetadata().userinfo_endpoint !== undefined;
-    const more = hasMore ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
-    const claims: Record<string, unknown> = { ...more, ...identity };
+    const needsUserInfo = !hasAllClaims && configuration.serverMetadata().userinfo_endpoint !== undefined;
+    const userInfo = needsUserInfo ? await fetchUserInfo(configuration, tokens.access_token, identity.sub) : {};
+    const claims: Record<string, unknown> = { ...userInfo, ...identity };
     // Use the email address if there is no user name. Dex and Google often send no preferred_username, and their `sub` is meaningless in an
     // audit log.
     const email = claims['email_verified'] === true ? claims['email'] : undefined;
     const name = [claims[userClaim], email].find((one): one is string => typeof one === 'string' && one !== '');
     const groups = [claims[groupsClaim] ?? []].flat();
     // Keep only the groups that the access settings grant a role to. Some users have hundreds of groups, and a cookie holds only 4 KiB.
-    const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
+    const grantedGroups = new Set(grants.flatMap((grant) => grant.groups ?? []));
     // For a user with more than 200 groups, Microsoft Entra sends a link to its API instead of the groups. See "Configure group claims for
     // applications" in its manual.
     const hasGroupOverage =
       Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
     return {
-      hasTooManyGroups: hasGroupOverage && named.size > 0 && claims[groupsClaim] === undefined,
+      hasTooManyGroups: hasGroupOverage && grantedGroups.size > 0 && claims[groupsClaim] === undefined,
       way: 'oidc',
       user: name ?? identity.sub,
-      groups: groups.filter((group): group is string => typeof group === 'string' && named.has(group)),
+      groups: groups.filter((group): group is string => typeof group === 'string' && grantedGroups.has(group)),
     };
   }
 
@@ -125,29 +125,29 @@ export class OidcProvider {
   async #redeem(query: string, { state, nonce, verifier }: SignInSecrets) {
     const { authorizationCodeGrant } = await import('openid-client');
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
-    const redeem = async (way: ClientAuthMethod) =>
-      await authorizationCodeGrant(await this.#configuration(way), new URL(`${this.#redirectUri}?${query}`), checks);
-    const way = this.#authMethod;
+    const redeem = async (method: ClientAuthMethod) =>
+      await authorizationCodeGrant(await this.#configuration(method), new URL(`${this.#redirectUri}?${query}`), checks);
+    const method = this.#authMethod;
     try {
-      return await redeem(way);
+      return await redeem(method);
     } catch (error) {
       const code = providerErrorOf(error);
       if (code === 'invalid_scope') this.#refusesGroups = true;
-      if (way === 'basic' || code !== 'invalid_client' || this.#config.clientSecretFile === undefined) throw error;
+      if (method === 'basic' || code !== 'invalid_client' || this.#config.clientSecretFile === undefined) throw error;
       const tokens = await redeem('basic').catch(() => Promise.reject(error as Error));
       this.#authMethod = 'basic';
       return tokens;
     }
   }
 
-  async #configuration(way = this.#authMethod): Promise<Configuration> {
-    const discovered = this.#discovered.get(way) ?? this.#discover(way);
-    this.#discovered.set(way, discovered);
-    discovered.catch(() => this.#discovered.delete(way));
+  async #configuration(method = this.#authMethod): Promise<Configuration> {
+    const discovered = this.#discovered.get(method) ?? this.#discover(method);
+    this.#discovered.set(method, discovered);
+    discovered.catch(() => this.#discovered.delete(method));
     return await discovered;
   }
 
-  async #discover(way: ClientAuthMethod): Promise<Configuration> {
+  async #discover(method: ClientAuthMethod): Promise<Configuration> {
     const { discovery, None, ClientSecretBasic, ClientSecretPost, allowInsecureRequests, customFetch } =
       await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;
@@ -156,7 +156,7 @@ export class OidcProvider {
     // them.
     const authenticate: ClientAuth = (server, ...request) => {
       const isPost =
-        way === 'offered' && server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
+        method === 'offered' && server.token_endpoint_auth_methods_supported?.includes('client_secret_post') === true;
       return (isPost ? ClientSecretPost : ClientSecretBasic)(secret)(server, ...request);
     };
     return await discovery(

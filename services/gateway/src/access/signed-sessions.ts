@@ -28,7 +28,7 @@ export interface SignedSessionsOptions {
   now?: () => number;
 }
 
-interface Live {
+interface LiveSession {
   session: Session;
   claims: Claims;
   grants: readonly Grant[];
@@ -47,7 +47,7 @@ const RENEWALS = 20;
 export class SignedSessions implements Disposable {
   readonly #options: SignedSessionsOptions;
   readonly #now: () => number;
-  readonly #live = new Map<string, Live>();
+  readonly #live = new Map<string, LiveSession>();
   readonly #timer: NodeJS.Timeout;
 
   constructor(options: SignedSessionsOptions) {
@@ -106,7 +106,7 @@ export class SignedSessions implements Disposable {
     return await grantsOf(claims);
   }
 
-  #liveOf(claims: Claims, grants: readonly Grant[]): Live {
+  #liveOf(claims: Claims, grants: readonly Grant[]): LiveSession {
     const known = this.#live.get(claims.id);
     if (known !== undefined && isDeepStrictEqual(known.grants, grants)) return known;
     known?.stop.abort();

@@ -115,10 +115,10 @@ function alarmOf(
   const deletion = facts === deletions?.newest ? deletions.newest : summarizeAlarms(alarms)?.newest;
   if (deletion === undefined) return {};
   const { pin, volumes = [], unreadClaims = 0 } = alarms[0] ?? {};
-  const reach = ['--cluster-name', cluster, ...fleetReach(flags)(['unpin'])];
+  const connectionFlags = ['--cluster-name', cluster, ...fleetReach(flags)(['unpin'])];
   return {
     deletion,
-    ...(pin !== undefined && { unpin: { pin, command: ['etcd-ops', 'unpin', pin, ...reach] } }),
+    ...(pin !== undefined && { unpin: { pin, command: ['etcd-ops', 'unpin', pin, ...connectionFlags] } }),
     ...((volumes.some(({ now }) => now === undefined) || unreadClaims > 0) && { hasVolumes: true }),
   };
 }
@@ -155,9 +155,9 @@ export function describeReport(
   const restorableTo = restorableMs(report);
   const capturing = isCapturing(report, nowMs);
   // The last known revision of an unreachable cluster may be outdated, so it cannot show how far the backups lag.
-  const isUnseen =
+  const isUnreachable =
     state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
-  const { revision, headRevision } = (isUnseen ? undefined : capture) ?? {};
+  const { revision, headRevision } = (isUnreachable ? undefined : capture) ?? {};
   const bytes = databaseBytes(capture?.etcd) ?? last['full']?.plainBytes;
   const next = nextFull(schedules, nowMs);
   const described = problems.map((problem) => ({

@@ -28,12 +28,12 @@ export function hostPlanRequest(
 
 /** Builds the `etcdops.restore` request for the restorer on one member's host. `continuesAt` is the bumped revision, if any. */
 export function hostStartRequest(cluster: string, start: HostRestoreStart): ReturnType<typeof hostRestoreRequest> {
-  const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
+  const { revision, timeline, continuesAt, token: planToken = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
   // etcd derives the cluster ID from the cluster token. Include the restored revision and its timeline in the token. A member that is
   // restored to a different point in time then gets a different cluster ID, and the other members reject it.
-  const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
+  const token = [planToken, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, {
     initialCluster,
     token,
@@ -48,9 +48,7 @@ interface PlanContext extends CommandReach {
   restoreMs: number | undefined;
 }
 
-/**
- * Converts a restore plan from the restorer service into the console's preview. The preview includes the equivalent command for each host.
- */
+/** Converts the restorer service's plan into the console's preview, which includes the equivalent command for each host. */
 export function describeHostRestore(plan: PlanAnswer, context: PlanContext): HostRestorePlan {
   const { cluster, body, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = body;

@@ -7,10 +7,7 @@ import { composeCall } from '@etcd-ops/texts';
  */
 const TIMEOUT_FLAG = ['--timeout', '60s'];
 
-/**
- * The settings with which this console connects to NATS. They contain the paths of the credential files, but not the credentials
- * themselves.
- */
+/** The settings with which this console connects to NATS. They have the paths of the credential files, but no credentials. */
 export interface NatsReach {
   servers: readonly string[];
   user?: string | undefined;

@@ -13,7 +13,7 @@ const OVERHEAD_BYTES = 4 * 1024;
  * The NATS connections on which the restorer service has responded at least once. They are used to explain a "no responders" error. If the
  * service has never responded, it probably has no etcd credentials. If it has responded before, it is restarting.
  */
-const answered = new WeakSet<Bus>();
+const answeredConnections = new WeakSet<Bus>();
 
 export interface RemoteLiveOptions {
   /** The NATS connection of a user who may request writes to running clusters. */
@@ -33,33 +33,33 @@ export class RemoteLive implements Live {
   }
 
   readonly keys: Live['keys'] = {
-    state: async () => await this.#ask('state'),
-    tree: async (query) => await this.#ask('tree', query),
-    usage: async (query) => await this.#ask('usage', query),
-    search: async (query) => await this.#ask('search', query),
-    searchValues: async (query) => await this.#ask('searchValues', query),
-    value: async (query, options) => await this.#ask('value', { ...query, ...options }),
-    history: async (query) => await this.#ask('history', query),
+    state: async () => await this.#callRestorer('state'),
+    tree: async (query) => await this.#callRestorer('tree', query),
+    usage: async (query) => await this.#callRestorer('usage', query),
+    search: async (query) => await this.#callRestorer('search', query),
+    searchValues: async (query) => await this.#callRestorer('searchValues', query),
+    value: async (query, options) => await this.#callRestorer('value', { ...query, ...options }),
+    history: async (query) => await this.#callRestorer('history', query),
   };
 
   readonly writes: Live['writes'] = {
-    write: async (changes, options) => await this.#ask('write', { changes, ...options }),
-    prefix: async (prefix, options) => await this.#ask('prefix', { prefix, ...options }),
-    deletePrefix: async (deletion, options) => await this.#ask('deletePrefix', { ...deletion, ...options }),
+    write: async (changes, options) => await this.#callRestorer('write', { changes, ...options }),
+    prefix: async (prefix, options) => await this.#callRestorer('prefix', { prefix, ...options }),
+    deletePrefix: async (deletion, options) => await this.#callRestorer('deletePrefix', { ...deletion, ...options }),
   };
 
   readonly leases: Live['leases'] = {
-    list: async () => await this.#ask('leases'),
-    act: async (action) => await this.#ask('changeLease', action),
+    list: async () => await this.#callRestorer('leases'),
+    act: async (action) => await this.#callRestorer('changeLease', action),
   };
 
   readonly users: Live['users'] = {
-    list: async () => await this.#ask('users'),
-    act: async (action) => await this.#ask('changeUsers', action),
+    list: async () => await this.#callRestorer('users'),
+    act: async (action) => await this.#callRestorer('changeUsers', action),
   };
 
   async members(): Promise<LiveMembers> {
-    return await this.#ask('members', { flags: ['--cluster-name', this.#cluster, ...this.#options.flags] });
+    return await this.#callRestorer('members', { flags: ['--cluster-name', this.#cluster, ...this.#options.flags] });
   }
 
   /**
@@ -68,23 +68,24 @@ export class RemoteLive implements Live {
    */
   async *watch({ prefix, after, signal }: EventStreamStart & { prefix: string }): AsyncGenerator<ChangesEvent> {
     let position = after;
-    let quietUntil: string | undefined;
+    /** The position up to which the previous response found no changes under the prefix. */
+    let unchangedUpTo: string | undefined;
     while (!signal.aborted) {
       let changes: WatchedChanges;
       try {
-        changes = await this.#ask('watch', { prefix, ...(position === undefined ? {} : { after: position }) });
+        changes = await this.#callRestorer('watch', { prefix, ...(position === undefined ? {} : { after: position }) });
       } catch (error) {
         if (position === undefined || !isEtcdOpsError(error) || error.code === 'ETCD_AUTH') throw error;
         // End the stream. The browser keeps reconnecting until a restorer responds.
         return;
       }
-      if (quietUntil !== undefined && changes.events[0]?.data.isGap === true) {
+      if (unchangedUpTo !== undefined && changes.events[0]?.data.isGap === true) {
         // etcd compacted revisions that this watch had not reached yet. Skip them: they contained no changes under the prefix.
-        position = quietUntil;
-        quietUntil = undefined;
+        position = unchangedUpTo;
+        unchangedUpTo = undefined;
         continue;
       }
-      quietUntil = changes.quietUntil;
+      unchangedUpTo = changes.quietUntil;
       for (const event of changes.events) {
         yield event;
         position = event.id;
@@ -99,12 +100,12 @@ export class RemoteLive implements Live {
     readAt: () => Promise.reject(new Error('The restorer service cannot read a single key at an old revision')),
   };
 
-  async undoAccess(_opened: AsyncDisposableStack, writer?: { user: string | undefined }): Promise<UndoAccess> {
+  async undoAccess(_opened: AsyncDisposableStack, requester?: { user: string | undefined }): Promise<UndoAccess> {
     const { writer: bus, flags } = this.#options;
     return {
       // This request also checks the restorer service: it fails with a clear error if the service has no etcd credentials.
       revision: await this.#revision(),
-      restorers: { bus, cluster: this.#cluster, user: writer?.user },
+      restorers: { bus, cluster: this.#cluster, user: requester?.user },
       flags: ['--cluster-name', this.#cluster, ...flags],
     };
   }
@@ -114,17 +115,17 @@ export class RemoteLive implements Live {
   }
 
   /** Sends a call to a restorer. The response is cast without a check, because the HTTP API validates it. */
-  async #ask<Answer>(call: LiveCall, query: object = {}): Promise<Answer> {
-    const { writer } = this.#options;
+  async #callRestorer<Answer>(call: LiveCall, query: object = {}): Promise<Answer> {
+    const { writer: bus } = this.#options;
     const request = { cluster: this.#cluster, call, query };
-    if (Buffer.byteLength(JSON.stringify(request)) > writer.maxPayloadBytes - OVERHEAD_BYTES) throw tooLarge();
+    if (Buffer.byteLength(JSON.stringify(request)) > bus.maxPayloadBytes - OVERHEAD_BYTES) throw tooLarge();
     try {
-      const outcome = liveOutcomeSchema.parse(await unpack(await requestPacked(writer, { endpoint: 'live', request })));
-      answered.add(writer);
+      const outcome = liveOutcomeSchema.parse(await unpack(await requestPacked(bus, { endpoint: 'live', request })));
+      answeredConnections.add(bus);
       if (!('refused' in outcome)) return outcome.answer as Answer;
       throw new HttpProblem(isRefusalCode(outcome.refused) ? outcome.refused : 'FAULT');
     } catch (error) {
-      throw isNotServed(error) && !answered.has(writer) ? new HttpProblem('NO_CREDENTIAL') : error;
+      throw isNotServed(error) && !answeredConnections.has(bus) ? new HttpProblem('NO_CREDENTIAL') : error;
     }
   }
 }

@@ -16,9 +16,7 @@ import type { RefusalCode } from './refusal.ts';
 /** The running fleet behind a gateway. */
 export interface FleetConnection {
   bus: Bus;
-  /**
-   * The NATS connection that has permission to request reads and writes on running clusters. It is absent by default, and may be set later.
-   */
+  /** The NATS connection that may request reads and writes on running clusters. It is absent by default, and may be set later. */
   writer?: Bus | undefined;
   /** The error to return if a request needs access to a running etcd, but the NATS connection `writer` is not set. */
   absence?: RefusalCode;

@@ -84,10 +84,20 @@ const SECRET_BYTES = 32;
 
 /** Creates the HTTP server of the web console, without listening. It logs no requests, because URLs contain etcd keys. */
 export async function createGateway(options: GatewayOptions): Promise<Gateway> {
-  const { reads, fleet, live: own = new Map(), version, pages, signIn, audit, describeFailure, onFault } = options;
+  const {
+    reads,
+    fleet,
+    live: directClusters = new Map(),
+    version,
+    pages,
+    signIn,
+    audit,
+    describeFailure,
+    onFault,
+  } = options;
   await using opened = new AsyncDisposableStack();
   opened.use(reads);
-  for (const cluster of own.values()) opened.use(cluster);
+  for (const cluster of directClusters.values()) opened.use(cluster);
   const links = opened.use(new LinkAccess());
   const labels =
     fleet === undefined || signIn === undefined ? undefined : opened.use(await ClusterLabels.open(fleet.lines));
@@ -95,7 +105,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     signIn === undefined
       ? links
       : opened.use(await SignInAccess.open({ labelsOf: (cluster) => labels?.of(cluster), ...signIn }));
-  const live = liveClusters(own, fleet);
+  const live = liveClusters(directClusters, fleet);
   const seal = new PlanSeal(access.secret ?? randomBytes(SECRET_BYTES).toString('hex'));
   const base = basePathOf(signIn?.config.url);
   const app = await createApp(signIn?.config, { opened, onFailure: options.onCertificateFailure });
@@ -144,10 +154,10 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
   await app.register(rollbackRoutes(live, seal), { prefix: '/api/v1/clusters/:cluster/moments/:moment' });
   await app.register(verdictRoutes(options.readVerdict), { prefix: '/api/v1/clusters/:cluster' });
   if (fleet !== undefined) {
-    const ofFleet = { ...fleet, reads, describeFailure, progress: opened.use(new ProgressMemory(fleet.bus)) };
-    await app.register(taskRoutes(ofFleet), { prefix: '/api/v1' });
-    await app.register(fleetRoutes(ofFleet), { prefix: '/api/v1' });
-    await app.register(clusterRoutes(ofFleet), { prefix: '/api/v1/clusters/:cluster' });
+    const fleetOptions = { ...fleet, reads, describeFailure, progress: opened.use(new ProgressMemory(fleet.bus)) };
+    await app.register(taskRoutes(fleetOptions), { prefix: '/api/v1' });
+    await app.register(fleetRoutes(fleetOptions), { prefix: '/api/v1' });
+    await app.register(clusterRoutes(fleetOptions), { prefix: '/api/v1/clusters/:cluster' });
   }
   await app.register(liveRoutes(live, reads), { prefix: '/api/v1/clusters/:cluster/live' });
   await app.register(liveAdminRoutes(live), { prefix: '/api/v1/clusters/:cluster/live' });
@@ -159,12 +169,12 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
       base,
     );
   }
-  const whole = opened.move();
+  const resources = opened.move();
   return {
     app,
     rights,
     newLink: () => links.newLink(),
-    [Symbol.asyncDispose]: async () => await whole.disposeAsync(),
+    [Symbol.asyncDispose]: async () => await resources.disposeAsync(),
   };
 }
 
@@ -172,18 +182,21 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
  * Returns access to the running clusters. If this process has no direct connection to a cluster, it sends its requests through the fleet's
  * restorer service. That requires the NATS connection `fleet.writer`, which may be set later.
  */
-function liveClusters(own: ReadonlyMap<string, LiveCluster>, fleet: FleetConnection | undefined): LiveClusters {
+function liveClusters(
+  directClusters: ReadonlyMap<string, LiveCluster>,
+  fleet: FleetConnection | undefined,
+): LiveClusters {
   const { flags = [], absence = 'CLUSTER_NOT_REACHED' } = fleet ?? {};
   const remote = (cluster: string): RemoteLive | undefined => {
     const writer = fleet?.writer;
     return writer === undefined ? undefined : new RemoteLive(cluster, { writer, flags });
   };
   return {
-    get: (cluster) => own.get(cluster) ?? fleet?.nearby?.live(cluster) ?? remote(cluster),
-    flagsOf: (cluster) => own.get(cluster)?.flags ?? fleet?.nearby?.flags(cluster)?.etcd ?? [],
+    get: (cluster) => directClusters.get(cluster) ?? fleet?.nearby?.live(cluster) ?? remote(cluster),
+    flagsOf: (cluster) => directClusters.get(cluster)?.flags ?? fleet?.nearby?.flags(cluster)?.etcd ?? [],
     commandUses: (cluster) => {
       if (fleet?.nearby?.flags(cluster) !== undefined) return 'endpoints';
-      return fleet?.nats !== undefined ? 'nats' : own.has(cluster) ? 'endpoints' : undefined;
+      return fleet?.nats !== undefined ? 'nats' : directClusters.has(cluster) ? 'endpoints' : undefined;
     },
     absence,
   };

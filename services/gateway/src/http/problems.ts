@@ -55,9 +55,7 @@ export function languageOf(accepted: string | undefined): Language {
   return first?.startsWith('zh') === true ? 'zh' : 'en';
 }
 
-/**
- * The sign-in errors that occur before the browser has returned to the console. Their error page has a link to the console's start page.
- */
+/** The sign-in errors that occur before the browser has returned to the console. Their error page links to the start page. */
 const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 
 /** Returns the error page for users without access. The page has no styles, because these users may not load the style sheet. */

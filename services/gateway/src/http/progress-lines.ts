@@ -56,11 +56,14 @@ async function reportEnd(
   { lines, work }: { lines: PassThrough; work: Promise<UndeleteDone> },
 ): Promise<void> {
   // This promise never resolves if the work fails before the response begins. Such a failure is audited like any other error response.
-  const answered = finished(lines).catch(() => undefined);
-  const end = await work.catch((error: unknown) => ({ state: 'failed' as const, problem: request.problemOf(error) }));
-  send(lines, end);
+  const responseEnded = finished(lines).catch(() => undefined);
+  const finalLine = await work.catch((error: unknown) => ({
+    state: 'failed' as const,
+    problem: request.problemOf(error),
+  }));
+  send(lines, finalLine);
   lines.end();
-  await answered;
-  if (end.state === 'failed') request.recordEnd(end.problem.code, { result: 'failed' });
-  else request.recordEnd('ok', { result: 'done', written: end.written });
+  await responseEnded;
+  if (finalLine.state === 'failed') request.recordEnd(finalLine.problem.code, { result: 'failed' });
+  else request.recordEnd('ok', { result: 'done', written: finalLine.written });
 }

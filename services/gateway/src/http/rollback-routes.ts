@@ -72,10 +72,10 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
           response: { 200: PROGRESS, default: problemSchema },
         },
       },
-      async (asked, reply) => {
-        const { params, body, session } = asked;
+      async (httpRequest, reply) => {
+        const { params, body, session } = httpRequest;
         const facts = { ...auditFacts(body), allowDelete: body.allowDelete?.join(',') ?? '' };
-        await answerWithProgress(asked, reply, facts, async (send) => {
+        await answerWithProgress(httpRequest, reply, facts, async (send) => {
           await using opened = new AsyncDisposableStack();
           const { context, flags } = await openContext(clusters, params, { opened, writer: { user: session.user } });
           const request = rollbackRequestAt(params, body);

@@ -15,16 +15,16 @@ const compress = promisify(gzip);
 
 /**
  * Serves the console's built pages, compressed if the browser accepts that.
- * @param first The API requests that the pages send at startup. A signed-in browser preloads them together with the scripts.
+ * @param startupRequests The API requests that the pages send at startup. A signed-in browser preloads them with the scripts.
  * @param base The base path of this server. It is written into the HTML, so that the URL also works without a trailing slash.
  */
 export async function servePages(
   app: FastifyInstance,
   directory: string,
-  first: readonly string[] = [],
+  startupRequests: readonly string[] = [],
   base = '',
 ): Promise<void> {
-  const preloads = first
+  const preloads = startupRequests
     .map((path) => `<${base === '' ? '.' : base}${path}>; rel=preload; as=fetch; crossorigin`)
     .join(', ');
   /** Compressed files are cached by path, because compression is the slowest part of loading a page. */

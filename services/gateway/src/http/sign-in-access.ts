@@ -226,9 +226,7 @@ export class SignInAccess implements Access {
     void reply.setCookie(name, content, options);
   }
 
-  /**
-   * Returns the name and options of the session cookie. Browsers accept the `__Host-` prefix only over TLS, and only for exactly this host.
-   */
+  /** Returns the session cookie's name and options. Browsers accept the `__Host-` prefix only over TLS, and only for exactly this host. */
   #cookieOf(request: FastifyRequest) {
     const isSecure = request.protocol === 'https';
     return {

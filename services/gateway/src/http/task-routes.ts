@@ -6,7 +6,7 @@ import { answer } from './answers.ts';
 import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
 
 const TASKS_MAX = 300;
-const ORDER = ['running', 'failed', 'done'];
+const STATE_SORT_ORDER = ['running', 'failed', 'done'];
 
 /** Serves `GET /tasks`: the running and last finished tasks of all clusters that the user may see. */
 export function taskRoutes({
@@ -31,7 +31,8 @@ export function taskRoutes({
           )
           .toSorted(
             (left, right) =>
-              ORDER.indexOf(left.state) - ORDER.indexOf(right.state) || Date.parse(right.at) - Date.parse(left.at),
+              STATE_SORT_ORDER.indexOf(left.state) - STATE_SORT_ORDER.indexOf(right.state) ||
+              Date.parse(right.at) - Date.parse(left.at),
           );
         return {
           asOf: new Date(atMs).toISOString(),

@@ -32,20 +32,18 @@ export function digestOf(key: Buffer, value: Uint8Array, lease: bigint): KeyDige
   return { key: Buffer.from(key), value: hash('sha256', value, 'base64'), lease };
 }
 
-/**
- * Divides the keys of one cluster into ranges, and hashes each range. The last range is open-ended, and is returned even if it has no keys.
- */
+/** Divides a cluster's keys into ranges, and hashes each. The last range is open-ended, and is returned even if it has no keys. */
 export async function hashRanges(digests: AsyncIterable<KeyDigest>, keysARange = KEYS_A_RANGE): Promise<RangeHash[]> {
   const ranges: RangeHash[] = [];
-  let open: KeyDigest[] = [];
+  let currentDigests: KeyDigest[] = [];
   for await (const digest of digests) {
-    if (open.length === keysARange) {
-      ranges.push({ end: digest.key, hash: hashOf(open) });
-      open = [];
+    if (currentDigests.length === keysARange) {
+      ranges.push({ end: digest.key, hash: hashOf(currentDigests) });
+      currentDigests = [];
     }
-    open.push(digest);
+    currentDigests.push(digest);
   }
-  return [...ranges, { end: undefined, hash: hashOf(open) }];
+  return [...ranges, { end: undefined, hash: hashOf(currentDigests) }];
 }
 
 /**
@@ -58,25 +56,25 @@ export async function* unequalRanges(
   onReached: (end: Buffer | undefined, keys: number) => void = () => {},
 ): AsyncGenerator<UnequalRange, void, undefined> {
   const foundMax = KEYS_A_RANGE * 10;
-  const left = ranges.values();
-  let { end, hash: expected } = left.next().value!;
+  const remainingRanges = ranges.values();
+  let { end, hash: expected } = remainingRanges.next().value!;
   let from: Buffer | undefined;
   let found: KeyDigest[] = [];
-  let isPart = false;
-  const close = (): UnequalRange | undefined => {
-    const unequal = isPart || hashOf(found) !== expected ? { from, end, found } : undefined;
+  let isSplit = false;
+  const finishRange = (): UnequalRange | undefined => {
+    const unequal = isSplit || hashOf(found) !== expected ? { from, end, found } : undefined;
     onReached(end, found.length);
-    const next = left.next().value;
+    const next = remainingRanges.next().value;
     from = end;
     found = [];
-    isPart = false;
+    isSplit = false;
     if (next !== undefined) ({ end, hash: expected } = next);
     return unequal;
   };
-  const isBehind = (key: Buffer): boolean => end !== undefined && key.compare(end) >= 0;
+  const isPastRangeEnd = (key: Buffer): boolean => end !== undefined && key.compare(end) >= 0;
   for await (const digest of digests) {
-    while (isBehind(digest.key)) {
-      const unequal = close();
+    while (isPastRangeEnd(digest.key)) {
+      const unequal = finishRange();
       if (unequal !== undefined) yield unequal;
     }
     if (found.length === foundMax) {
@@ -84,13 +82,13 @@ export async function* unequalRanges(
       yield { from, end: digest.key, found };
       from = digest.key;
       found = [];
-      isPart = true;
+      isSplit = true;
     }
     found.push(digest);
   }
   for (let isLast = false; !isLast;) {
     isLast = end === undefined;
-    const unequal = close();
+    const unequal = finishRange();
     if (unequal !== undefined) yield unequal;
   }
 }

@@ -67,7 +67,7 @@ interface MatchingRevisions {
   skips: readonly Skip[];
 }
 
-type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
+type Totals = Pick<Compared, 'keys' | 'differences' | 'named'>;
 
 /**
  * Periodically compares source and target while the mirror runs. It first hashes the source's key ranges at one revision. It then reads the
@@ -121,18 +121,18 @@ export class ScheduledComparison {
   }
 
   async #compare(): Promise<Compared | undefined> {
-    const found: Found = { keys: 0, differences: 0, named: [] };
-    let isRepeated = false;
+    const totals: Totals = { keys: 0, differences: 0, named: [] };
+    let wasStuck = false;
     for (let from: Buffer | undefined; ;) {
       const pair = await this.#findPair();
       if (pair === undefined) return undefined;
-      const reached = await this.#compareFrom(from, pair, found);
+      const reached = await this.#compareFrom(from, pair, totals);
       if (reached === 'end') {
-        return { version: 1, atMs: this.#options.clock.now(), revision: pair.checkpoint.revision, ...found };
+        return { version: 1, atMs: this.#options.clock.now(), revision: pair.checkpoint.revision, ...totals };
       }
       const isStuck = reached === from;
-      if (isStuck && isRepeated) throw compactedTooSoon();
-      isRepeated = isStuck;
+      if (isStuck && wasStuck) throw compactedTooSoon();
+      wasStuck = isStuck;
       from = reached;
     }
   }
@@ -179,32 +179,32 @@ export class ScheduledComparison {
   async #compareFrom(
     from: Buffer | undefined,
     pair: MatchingRevisions,
-    found: Found,
+    totals: Totals,
   ): Promise<Buffer | undefined | 'end'> {
     const { source, signal } = this.#options;
     const open = async (): Promise<ComparedState> => await source.open(pair.point, signal);
     /** The first key that this call does not compare. The comparison continues from this key at a later revision. */
-    let rest: Buffer | undefined;
+    let resumeKey: Buffer | undefined;
     const hashes = await (async () => {
       // Close the opened source data before the slow read of the target begins, because an opened backup can use gigabytes of disk space.
       await using moment = await open();
       const digests = this.#digestsOfSource(moment, { from, end: undefined }, pair);
-      return await hashRanges(firstOf(digests, source.keysAtOnce, (next) => void (rest = next)));
+      return await hashRanges(firstOf(digests, source.keysAtOnce, (next) => void (resumeKey = next)));
     })();
     let reached: Buffer | undefined | 'end' = from;
     const onReached = (end: Buffer | undefined, keys: number): void => {
-      reached = end ?? rest ?? 'end';
-      found.keys += keys;
+      reached = end ?? resumeKey ?? 'end';
+      totals.keys += keys;
     };
     await using opened = new AsyncDisposableStack();
     let moment: ComparedState | undefined;
     try {
-      for await (const range of unequalRanges(hashes, this.#digestsOfTarget(from, rest, pair), onReached)) {
+      for await (const range of unequalRanges(hashes, this.#digestsOfTarget(from, resumeKey, pair), onReached)) {
         moment ??= opened.use(await open());
         await this.#nameDifferences(
           moment,
-          { ...range, from: range.from ?? from, end: range.end ?? rest },
-          { pair, found },
+          { ...range, from: range.from ?? from, end: range.end ?? resumeKey },
+          { pair, found: totals },
         );
       }
     } catch (error) {
@@ -216,14 +216,14 @@ export class ScheduledComparison {
   async #nameDifferences(
     moment: ComparedState,
     range: UnequalRange,
-    { pair, found }: { pair: MatchingRevisions; found: Found },
+    { pair, found: totals }: { pair: MatchingRevisions; found: Totals },
   ): Promise<void> {
     for await (const { key, left, right } of sideBySide(this.#digestsOfSource(moment, range, pair), range.found)) {
       const difference = differenceOf(left, right);
       if (difference === undefined || (await this.#isSkipped(moment, key, pair))) continue;
-      found.differences++;
-      if (found.named.length === NAMED_MAX) continue;
-      found.named.push({ key: keyText(key).slice(0, NAME_LENGTH_MAX), difference });
+      totals.differences++;
+      if (totals.named.length === NAMED_MAX) continue;
+      totals.named.push({ key: keyText(key).slice(0, NAME_LENGTH_MAX), difference });
     }
   }
 

@@ -2,9 +2,7 @@ import type { Phrase } from './phrase.ts';
 import { notATime, TimeError } from './time-error.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from './zones.ts';
 
-/**
- * Matches hours, minutes, and optionally seconds with a fraction. It does not match after a plus or minus sign, which begins a UTC offset.
- */
+/** Matches hours, minutes, and optionally seconds with a fraction, but not after a plus or minus sign, which begins a UTC offset. */
 const WITH_COLONS = /(?<![\d+:.-])(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?![\d:])/;
 const CHINESE = /(?<!\d)(\d\d?) ?[点时][钟整]?(?: ?(\d\d?|半)(?!\d) ?分?(?: ?(\d\d?) ?秒)?)?/;
 const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock|in the ))/;
