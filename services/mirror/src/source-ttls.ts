@@ -40,10 +40,7 @@ export class SourceTtls {
     this.#options = options;
   }
 
-  /**
-   * Records the TTL of a lease.
-   * @param ttlSeconds It is 0 if the lease had ended before the watcher could read its TTL. That is common for the leases of locks.
-   */
+  /** Records a lease's TTL. It is 0 if the lease ended before the watcher read its TTL, which is common for the leases of locks. */
   learn(lease: bigint, ttlSeconds: number): void {
     if (ttlSeconds > 0 || !this.#ttls.has(lease)) this.#ttls.set(lease, ttlSeconds);
     if (ttlSeconds > 0) this.#options.onLearned?.(lease, ttlSeconds);
@@ -71,10 +68,11 @@ export class SourceTtls {
    */
   async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {
     const { clock, signal, leaseUnknownTtlSeconds, logger, live } = this.#options;
+    // Do not wait if the source is reachable through `live`, because the TTL can be read from the source instead.
     const timeoutMs = live === undefined ? TTL_WAIT_MS - Math.max(0, monotonicMs(clock) - arrivedMs) : 0;
     await pollUntil(() => this.#ttls.has(lease), { everyMs: TTL_POLL_MS, timeoutMs, signal, clock });
-    const known = this.#ttls.get(lease) ?? (await live?.leaseTtlSeconds(lease));
-    if (known !== undefined) return known || leaseUnknownTtlSeconds;
+    const ttlSeconds = this.#ttls.get(lease) ?? (await live?.leaseTtlSeconds(lease));
+    if (ttlSeconds !== undefined) return ttlSeconds || leaseUnknownTtlSeconds;
     logger.warn('mirror-ttl-unknown', { lease: lease.toString(16) });
     return leaseUnknownTtlSeconds;
   }

@@ -85,30 +85,30 @@ export class StateCopier {
       ...(observedMs === undefined ? {} : { observedMs }),
     };
     const { repair } = target.requests;
-    const before = target.checkpoint;
+    const previous = target.checkpoint;
     const skipped = base && (await this.#skippedUpTo(base));
-    await using opened = await state.open(signal);
-    const canProbeSource = await this.#canProbeSource(state, opened);
-    if (!canProbeSource && mapping.overlapsItself) await refuseSource(state, opened, this.#options);
-    await beforeBegin(opened);
-    const ofBase = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
-    if ((await target.advance([], { ...next, ...ofBase, copying: true })) !== 'done') throw new RequestsChanged();
+    await using readable = await state.open(signal);
+    const canProbeSource = await this.#canProbeSource(state, readable);
+    if (!canProbeSource && mapping.overlapsItself) await refuseSource(state, readable, this.#options);
+    await beforeBegin(readable);
+    const baseField = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
+    if ((await target.advance([], { ...next, ...baseField, copying: true })) !== 'done') throw new RequestsChanged();
     onBegun();
-    if (canProbeSource) await this.#refuseSelfMirror(opened, before);
-    else if (isAtOtherState) await this.#renewTtls(opened);
+    if (canProbeSource) await this.#refuseSelfMirror(readable, previous);
+    else if (isAtOtherState) await this.#renewTtls(readable);
     await leases.forgetExpired();
-    const isSameLease = (source: bigint, there: bigint): boolean => leases.isSame(source, there);
-    const differences = comparePages({ moment: opened, keys, mapping, isSameLease, signal });
+    const isSameLease = (sourceLease: bigint, targetLease: bigint): boolean => leases.isSame(sourceLease, targetLease);
+    const differences = comparePages({ moment: readable, keys, mapping, isSameLease, signal });
     const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
     const written = await writeDifferences(skipped?.without(differences) ?? differences, {
       limits: this.#limits,
       pace,
-      write: async (batch) => await this.#write(batch, opened, pace),
+      write: async (batch) => await this.#write(batch, readable, pace),
     });
     const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };
     // If leases expired during the copy, etcd has deleted their keys at the target, so another resync is needed.
-    const last: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
-    if ((await target.advance([], last)) !== 'done') throw new RequestsChanged();
+    const finalCheckpoint: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
+    if ((await target.advance([], finalCheckpoint)) !== 'done') throw new RequestsChanged();
     return written;
   }
 
@@ -143,20 +143,20 @@ export class StateCopier {
    * the backup, because the backup may be missing a TTL that the mirror learned later.
    */
   #isAtOtherState({ timeline, revision }: SourceState): boolean {
-    const known = this.#options.target.checkpoint;
-    if (known === undefined || known.copying === true) return true;
-    return known.source.timeline !== timeline || known.revision !== revision;
+    const checkpoint = this.#options.target.checkpoint;
+    if (checkpoint === undefined || checkpoint.copying === true) return true;
+    return checkpoint.source.timeline !== timeline || checkpoint.revision !== revision;
   }
 
   /**
    * Reloads the lease TTLs from the state that is being copied. A copy skips the intermediate changes, in which the source may have reused
    * a lease id with a different TTL.
    */
-  async #renewTtls(opened: ReadableState): Promise<void> {
+  async #renewTtls(readable: ReadableState): Promise<void> {
     const { leases, target } = this.#options;
-    for (const source of leases.sources) {
-      const ttlSeconds = await opened.leaseTtlSeconds(source);
-      if (ttlSeconds !== undefined) leases.learn(source, ttlSeconds);
+    for (const sourceLease of leases.sources) {
+      const ttlSeconds = await readable.leaseTtlSeconds(sourceLease);
+      if (ttlSeconds !== undefined) leases.learn(sourceLease, ttlSeconds);
     }
     if ((await leases.moveRegranted(target)) === 'changed') throw new RequestsChanged();
   }
@@ -165,26 +165,27 @@ export class StateCopier {
    * Returns whether the mirror can read its checkpoint key from the running source. That read shows for certain whether source and target
    * are the same cluster.
    */
-  async #canProbeSource({ isLive }: SourceState, opened: ReadableState): Promise<boolean> {
+  async #canProbeSource({ isLive }: SourceState, readable: ReadableState): Promise<boolean> {
     if (isLive !== true) return false;
     const key = checkpointKey(this.#options.name);
-    return (await unlessDenied(async () => [await opened.get(key)])) !== undefined;
+    // The array distinguishes a missing key from a denied read, which gives undefined.
+    return (await unlessDenied(async () => [await readable.get(key)])) !== undefined;
   }
 
   /**
    * Rejects a copy of a cluster into its own mirrored range. Source and target are the same cluster if the source has the checkpoint that
-   * was just written to the target. `before` is the previous checkpoint.
+   * was just written to the target.
    */
-  async #refuseSelfMirror(opened: ReadableState, before: Checkpoint | undefined): Promise<void> {
+  async #refuseSelfMirror(readable: ReadableState, previous: Checkpoint | undefined): Promise<void> {
     const { name, keys, target, mapping, signal } = this.#options;
     if (!mapping.overlapsItself) return;
     const key = checkpointKey(name);
-    const found = await opened.get(key);
-    if (found === undefined || !target.isOwnCheckpoint(key, found.value)) return;
+    const atSource = await readable.get(key);
+    if (atSource === undefined || !target.isOwnCheckpoint(key, atSource.value)) return;
     // Remove the new checkpoint. Otherwise a later run that reads backups would assume that the copy had passed this check, and would
     // continue it.
-    if (before === undefined) await retry(() => keys.write([], [{ key, value: undefined, lease: 0n }]), { signal });
-    else await target.advance([], before);
+    if (previous === undefined) await retry(() => keys.write([], [{ key, value: undefined, lease: 0n }]), { signal });
+    else await target.advance([], previous);
     throw selfMirrorError(mapping);
   }
 

@@ -84,20 +84,16 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
   return { version: 1 as const, id, cluster: spec.name, createdAt };
 }
 
-/**
- * Records a job and then queues its task. The job is the record that clients poll, and the task is the message for a worker. Because the
- * job is recorded first, a client can always look up the job id that it receives. `bus` is the NATS connection for the task, and `ops` is
- * the connection to the NATS account that clients use.
- */
+/** Records the job before it queues the task on `bus`, so that a client can always look up the job id that it receives, on `ops`. */
 export async function queue(
   task: TaskInput,
   { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },
 ): Promise<DispatchOutcome> {
   const { id, kind, cluster, pool = 'any', createdAt: acceptedAt } = task;
-  const known = jobs(ops);
+  const jobRecords = jobs(ops);
   const job = { version: 1 as const, id, kind, cluster, pool, acceptedAt };
   const attempt = async (): Promise<DispatchOutcome> => {
-    await known.put(jobKey(id), job);
+    await jobRecords.put(jobKey(id), job);
     // If the client has already received a timeout error, the task must not be queued.
     signal.throwIfAborted();
     return await dispatchTask(bus, task);
@@ -105,6 +101,6 @@ export async function queue(
   const outcome = await retry(attempt, { ...ELECTION_RETRY, signal });
   // Ids are unique, so a duplicate means that an earlier attempt queued this task, and that its acknowledgement was lost.
   if (outcome === 'accepted' || outcome === 'duplicate') return 'accepted';
-  await known.delete(jobKey(id)).catch(() => false);
+  await jobRecords.delete(jobKey(id)).catch(() => false);
   return outcome;
 }

@@ -70,12 +70,12 @@ export async function acceptRestore(
     return warning === undefined ? reply : { ...reply, warnings: [warning, ...(reply.warnings ?? [])] };
   };
   const answerRepetition = async (): Promise<RestoreAnswer | undefined> => {
-    const first = await findFirstJob(request, context, signal);
-    if (first === undefined) return undefined;
+    const firstJob = await findFirstJob(request, context, signal);
+    if (firstJob === undefined) return undefined;
     const job = await (request.wait === true
-      ? follow(first.id, WAIT_MS_MAX)
-      : readJob(first.id, context, memory, signal));
-    return await answer({ ...first, to: first.request.target }, job, request.wait === true ? [NOT_AWAITED] : []);
+      ? follow(firstJob.id, WAIT_MS_MAX)
+      : readJob(firstJob.id, context, memory, signal));
+    return await answer({ ...firstJob, to: firstJob.request.target }, job, request.wait === true ? [NOT_AWAITED] : []);
   };
   const record = new RestoreRecord(request, context);
   const repeated = await answerRepetition().catch(async (error: unknown) => {
@@ -83,6 +83,7 @@ export async function acceptRestore(
     throw error;
   });
   if (repeated !== undefined) return repeated;
+  // Throw USAGE if the cluster is unknown.
   specOf(context, request.cluster);
   let checked: Awaited<ReturnType<typeof preflightRestore>>;
   try {
@@ -90,8 +91,8 @@ export async function acceptRestore(
     checked = await preflightAfterFirstFull(request, host, record, signal);
     // Check again for a repeated request, because another instance of this service may have received the same request meanwhile. If both
     // instances still queue a task, NATS drops the second task as a duplicate.
-    const overtaken = await answerRepetition();
-    if (overtaken !== undefined) return overtaken;
+    const concurrentAnswer = await answerRepetition();
+    if (concurrentAnswer !== undefined) return concurrentAnswer;
     await record.queue(checked.task, signal);
   } catch (error) {
     await record.refuse(error, signal);
@@ -104,17 +105,14 @@ export async function acceptRestore(
   const accepted = { ...task, time: request.time };
   if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
   if (request.wait === true) return await answer(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
-  const shared = await findSharedTargets(task, context);
+  const sharedTargetWarnings = await findSharedTargets(task, context);
   const job = mayFail === true ? await follow(id, stretched(VERDICT_MS_MAX)) : ({ state: 'waiting' } as const);
-  return await answer(accepted, job, [...shared, ...warnings]);
+  return await answer(accepted, job, [...sharedTargetWarnings, ...warnings]);
 }
 
 type Accepted = Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string | undefined };
 
-/**
- * Builds the reply from the state of the job.
- * @param warnings The warnings from planning, which are shown only while the job has no result.
- */
+/** @param warnings The warnings from planning, which are shown only while the job has no result. */
 function answerOf(
   { id, to, startBefore, time }: Accepted,
   { state, host, summary = {}, failure }: JobState,
@@ -135,10 +133,7 @@ function answerOf(
   return { ...answer, error: describeFailure(failure) };
 }
 
-/**
- * Plans the restore. Right after a fleet starts, the first full snapshot may not exist yet, so a request with `wait` also waits for that
- * snapshot.
- */
+/** Right after a fleet starts, the first full snapshot may not exist yet, so a request with `wait` also waits for that snapshot. */
 async function preflightAfterFirstFull(
   request: RestoreRequest,
   host: RequestHost,

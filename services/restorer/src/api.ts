@@ -75,10 +75,7 @@ interface ApiParts {
 
 /** Maximum number of concurrent restore requests. Each request that waits for its result reads its job every two seconds. */
 const RESTORE_REQUESTS_MAX = 128;
-/**
- * The timeout for planning a restore. It is long, because finding the revision before a deletion requires a search of the deltas and full
- * snapshots.
- */
+/** The timeout is long, because finding the revision before a deletion requires a search of the deltas and full snapshots. */
 const PLAN_TIMEOUT_MS = 60_000;
 /** The timeout for listing the directories of earlier restores, so that a slow disk does not delay the status reply. */
 const OLD_RESTORES_TIMEOUT_MS = 2_000;

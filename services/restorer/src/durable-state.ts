@@ -17,8 +17,8 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
   const recorded = { timeline, revision, at };
   if (full === undefined) return recorded;
   // A later full snapshot at the same revision shows that the cluster was unchanged until the time of that snapshot.
-  const order = full.timeline - timeline || full.revision - revision || Date.parse(full.at) - Date.parse(at);
-  return order > 0 ? full : recorded;
+  const fullIsNewerBy = full.timeline - timeline || full.revision - revision || Date.parse(full.at) - Date.parse(at);
+  return fullIsNewerBy > 0 ? full : recorded;
 }
 
 /**

@@ -9,7 +9,7 @@ import { usage } from './request-errors.ts';
 /** Maximum number of jobs to read, because reading the state of each job creates a NATS consumer on the task history. */
 const JOBS_MAX = 10;
 const REFUSALS_MAX = 3;
-const EARLIER_MS = 3_600_000;
+const EARLIER_RESTORE_AGE_MS_MAX = 3_600_000;
 
 /**
  * Handles `etcdops.job`. If the request has no id, it returns the cluster's newest restore, and prefers an unfinished restore to a finished
@@ -57,11 +57,11 @@ export async function describeEarlierRestore(
   context: ServiceContext,
 ): Promise<string | undefined> {
   const recorded = await jobsOf(cluster, context);
-  const before = recorded
+  const earlierJobs = recorded
     .slice(recorded.findIndex(({ id }) => id === ownId) + 1)
     .filter(({ refusal }) => refusal === undefined);
-  for (const { id, kind, acceptedAt } of before.slice(0, JOBS_MAX)) {
-    if (kind !== 'restore' || context.clock.now() - Date.parse(acceptedAt) > EARLIER_MS) break;
+  for (const { id, kind, acceptedAt } of earlierJobs.slice(0, JOBS_MAX)) {
+    if (kind !== 'restore' || context.clock.now() - Date.parse(acceptedAt) > EARLIER_RESTORE_AGE_MS_MAX) break;
     const job = await readJob(id, context, { of: () => undefined });
     if (job.state !== 'done' && !isPending(job)) continue;
     const state = job.state === 'done' ? 'has finished' : 'has not finished yet';

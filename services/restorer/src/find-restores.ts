@@ -49,9 +49,10 @@ export async function* findRestores(roots: readonly string[]): AsyncGenerator<Fo
 
 async function inspect(folder: string): Promise<FoundRestore | undefined> {
   const { dataDirs, expiresAt, startFiles } = resultSchema.parse((await readReceiptIn(folder))?.result);
+  // The receipt is in the folder `member` of a data directory, or next to a snapshot file.
   const isFile = basename(folder) !== 'member';
-  const [path, own] = isFile ? [folder, [SNAPSHOT_NAME, RECEIPT_NAME]] : [dirname(folder), ['member']];
-  const names = isFile ? own : await readdir(folder, { recursive: true });
+  const [path, ownNames] = isFile ? [folder, [SNAPSHOT_NAME, RECEIPT_NAME]] : [dirname(folder), ['member']];
+  const names = isFile ? ownNames : await readdir(folder, { recursive: true });
   // Skip a directory that an etcd is using. A running etcd preallocates its next WAL file under a name that ends in `.tmp`.
   if (names.some((name) => name.endsWith('.tmp'))) return undefined;
   const files = await Promise.all(names.map((name) => lstat(join(folder, name))));
@@ -61,7 +62,7 @@ async function inspect(folder: string): Promise<FoundRestore | undefined> {
   const paths = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
   // If a user has moved or copied a restore, or put its WAL on another disk, the user intends to use it, so it must not expire.
   const mayExpire = !isUsed && paths.includes(await realpath(path)) && (isFile || names.includes('wal'));
-  const parts = (await containsOnly(path, own)) ? [path] : own.map((name) => join(path, name));
+  const parts = (await containsOnly(path, ownNames)) ? [path] : ownNames.map((name) => join(path, name));
   const start = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
   if (start !== undefined && (await containsOnly(start.directory, start.files))) parts.push(start.directory);
   return {

@@ -52,9 +52,7 @@ const WINDOW_ERROR_CODES = [
   // If the merged delta uses a different compression than its first input, it may exceed the size limit for deltas.
   'LIMIT_EXCEEDED',
 ] as const;
-/**
- * The maximum age of the cached list of the repository's timelines. The periodic repository inspections usually refresh the list sooner.
- */
+/** The maximum age of the cached list of timelines. The periodic repository inspections usually refresh the list sooner. */
 const TIMELINE_AGE_MS = 15 * 60_000;
 /** The maximum number of object keys in an entry of the task history. */
 const KEYS_MAX = 8;
@@ -75,6 +73,7 @@ export async function runMergeTask({
   // Skip encrypted deltas if this restorer has no decryption keys, which is the recommended set-up. Otherwise every run would download
   // those deltas in vain.
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
+  /** The number of merges that are skipped because their deltas cannot be decrypted. */
   let locked = 0;
   let inventory!: Inventory;
   const cache = listingCacheOf(store, spec.name);
@@ -82,10 +81,11 @@ export async function runMergeTask({
   const plan = async (ages: ListingAges): Promise<MergeJob[]> => {
     inventory = await readInventory(await cache.view(ages, signal), spec.name, { signal });
     const all = planMerges(inventory, { windowsMs, settleMs, bytesMax }, nowMs, rest.failed.of(spec.name));
-    const open = all.filter(({ inputs }) => hasKeys || inputs.every(({ encryption }) => encryption === undefined));
-    locked = all.length - open.length;
-    return open;
+    const mergeable = all.filter(({ inputs }) => hasKeys || inputs.every(({ encryption }) => encryption === undefined));
+    locked = all.length - mergeable.length;
+    return mergeable;
   };
+  // The argument gives the maximum age of each part of the cached listing, so 0 lists the deltas again.
   const due = await plan({ delta: 0, timeline: TIMELINE_AGE_MS, others: Infinity });
   if (due.length === 0) {
     return TaskOutcome.of('merge', { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) }, { changed: false });

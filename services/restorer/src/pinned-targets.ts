@@ -36,11 +36,11 @@ export async function withPinnedTargets<Result>(
   roots: readonly string[],
   work: (pinned: Target[]) => Promise<Result>,
 ): Promise<Result> {
-  await using pins = new AsyncDisposableStack();
+  await using stack = new AsyncDisposableStack();
   const names = new Map<string, string>();
   const pin = async (path: string): Promise<string> => {
     const target = await assertBelowRoots(path, roots);
-    const pinned = await openBelowRoot(target, pins);
+    const pinned = await openBelowRoot(target, stack);
     if (pinned !== target.path) names.set(pinned, target.path);
     return pinned;
   };
@@ -63,7 +63,7 @@ async function canPin(): Promise<boolean> {
   );
 }
 
-async function openBelowRoot({ root, path }: PathBelowRoot, pins: AsyncDisposableStack): Promise<string> {
+async function openBelowRoot({ root, path }: PathBelowRoot, stack: AsyncDisposableStack): Promise<string> {
   if (inUse.has(path)) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
       message: {
@@ -73,23 +73,23 @@ async function openBelowRoot({ root, path }: PathBelowRoot, pins: AsyncDisposabl
     });
   }
   inUse.add(path);
-  pins.defer(() => void inUse.delete(path));
+  stack.defer(() => void inUse.delete(path));
   // Without /proc, the directories are accessed by their path names. That gives no protection against a symbolic link that is created after
   // the check.
   const isPinned = await canPin();
-  const enter = async (way: string, named: string): Promise<string> => {
-    const { fd } = await keepOpen(open(way, DIRECTORY), named, pins);
-    return isPinned ? join(PROC_FD_DIR, String(fd)) : way;
+  const enter = async (accessPath: string, shownPath: string): Promise<string> => {
+    const { fd } = await keepOpen(open(accessPath, DIRECTORY), shownPath, stack);
+    return isPinned ? join(PROC_FD_DIR, String(fd)) : accessPath;
   };
-  let at = await enter(root, root);
+  let current = await enter(root, root);
   for (const name of relative(root, path).split(sep)) {
-    const next = join(at, name);
+    const next = join(current, name);
     const made = await createIfMissing(next, path);
     // Removes directories that were created and stayed empty.
-    if (made) pins.defer(() => rmdir(next).catch(() => undefined));
-    at = await enter(next, path);
+    if (made) stack.defer(() => rmdir(next).catch(() => undefined));
+    current = await enter(next, path);
   }
-  return at;
+  return current;
 }
 
 async function createIfMissing(path: string, target: string): Promise<boolean> {
@@ -105,9 +105,9 @@ async function createIfMissing(path: string, target: string): Promise<boolean> {
   }
 }
 
-async function keepOpen(opening: Promise<FileHandle>, path: string, pins: AsyncDisposableStack): Promise<FileHandle> {
+async function keepOpen(opening: Promise<FileHandle>, path: string, stack: AsyncDisposableStack): Promise<FileHandle> {
   try {
-    return pins.use(await opening);
+    return stack.use(await opening);
   } catch (error) {
     if (codeOf(error) === 'ELOOP') throw refused(path, 'a directory in its path was replaced by a symbolic link');
     if (codeOf(error) === 'ENOTDIR') {
@@ -124,14 +124,14 @@ async function keepOpen(opening: Promise<FileHandle>, path: string, pins: AsyncD
 /** Replaces the `/proc/self/fd` paths in an error by the real paths, which the user knows. */
 function withRealNames(error: unknown, names: ReadonlyMap<string, string>): unknown {
   if (!isEtcdOpsError(error)) return error;
-  const named = (text: string): string => {
+  const withRealPaths = (text: string): string => {
     for (const [pinned, real] of names) text = text.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real);
     return text;
   };
-  const message = named(error.message);
+  const message = withRealPaths(error.message);
   if (message === error.message) return error;
   const facts = Object.entries(error.facts).map(
-    ([name, fact]) => [name, typeof fact === 'string' ? named(fact) : fact] as const,
+    ([name, fact]) => [name, typeof fact === 'string' ? withRealPaths(fact) : fact] as const,
   );
   return EtcdOpsError.relayed(error.code, {
     message,

@@ -33,6 +33,7 @@ export async function checkedTask(
   recorded?: readonly RecordedMember[],
   id = request.id ?? randomUUID(),
 ): Promise<RestoreTask> {
+  // Throw if the cluster or the destination is unknown.
   storeOf(specOf(context, request.cluster), request.destination);
   const { pool = 'any' } = request;
   // If the task is for another pool of workers, this instance may have no root directory for restores. Use a placeholder root in that case.

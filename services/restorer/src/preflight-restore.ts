@@ -36,10 +36,8 @@ const ON_EVERY_HOST: readonly ErrorCode[] = [
   'NEWEST_NOT_RESTORABLE',
 ];
 
-/**
- * Errors that result from this host's disks and keys. The request is not refused for these errors, because another host may run the task.
- */
-const OF_THIS_HOST: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
+/** Errors that result from this host's disks and keys. They do not refuse the request, because another host may run the task. */
+const HOST_ERRORS: readonly ErrorCode[] = ['TARGET_OCCUPIED', 'TARGET_REFUSED', 'DISK_FAILED', 'IDENTITY_MISSING'];
 
 /**
  * Plans a restore before it is queued, so that the first reply can report mistakes.
@@ -65,11 +63,11 @@ export async function preflightRestore(
   const ended = new AbortController();
   const signal = AbortSignal.any([stop, ended.signal]);
 
-  const isForPeers = (error: unknown): boolean => context.peers?.isAlone === false && isLocalFailure(error);
+  const mayWorkOnPeer = (error: unknown): boolean => context.peers?.isAlone === false && isLocalFailure(error);
   // Planning usually needs no decryption key. The instance that runs the task may also have a key that this instance is missing.
   const identitiesAtHand: RequestHost['identitiesAtHand'] = (cluster) =>
     host.identitiesAtHand(cluster).catch((error: unknown) => {
-      if (!isForPeers(error)) throw error;
+      if (!mayWorkOnPeer(error)) throw error;
       return undefined;
     });
   const checkTargets = async (): Promise<void> => {
@@ -88,15 +86,15 @@ export async function preflightRestore(
       hasMembers = true;
       await checkTargets();
     }
-    const own = (await planTask(task, planned, { isHere })).warnings;
-    const ofWatches = Object.values(describeWatches(planned));
-    warnings = [...settled([...planned.plan.warnings, ...own]), ...ofWatches];
+    const taskWarnings = (await planTask(task, planned, { isHere })).warnings;
+    const watchNotes = Object.values(describeWatches(planned));
+    warnings = [...forFirstReply([...planned.plan.warnings, ...taskWarnings]), ...watchNotes];
     // Skip the warnings about Kubernetes objects. They may require reading the whole full snapshot, and the restore's result includes them
     // anyway.
     const { objects: _, ...quick } = planned;
     const members = isHere ? task.dataDirs : [];
     const forecast = await FORECASTS.run(() => forecastRestore(quick, { members, signal }), signal);
-    warnings = [...settled([...forecast.plan.warnings, ...own]), ...ofWatches];
+    warnings = [...forFirstReply([...forecast.plan.warnings, ...taskWarnings]), ...watchNotes];
   };
   const expire = async (): Promise<never> => {
     let waitedMs = 0;
@@ -115,7 +113,7 @@ export async function preflightRestore(
     return { task, warnings };
   } catch (error) {
     stop.throwIfAborted();
-    if (isHere && hasMembers && isEtcdOpsError(error) && (OF_THIS_HOST.includes(error.code) || isForPeers(error))) {
+    if (isHere && hasMembers && isEtcdOpsError(error) && (HOST_ERRORS.includes(error.code) || mayWorkOnPeer(error))) {
       return { task, warnings: [`The restore will fail if it runs on ${hostname()}. ${error.message}`], mayFail: true };
     }
     if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {
@@ -139,7 +137,7 @@ export async function preflightRestore(
  * Returns the warnings for the first reply. It omits the warning about the backlog, because the worker waits longer for its upload. It also
  * omits the note about the raft term, which the worker's result contains.
  */
-function settled(warnings: readonly Warning[]): string[] {
+function forFirstReply(warnings: readonly Warning[]): string[] {
   return warnings
     .filter(({ id }) => id !== 'changesNotStored' && id !== 'raftTermFalls')
     .map(({ id, text }) => (id === 'diskTooSmall' ? `On ${hostname()}: ${text}` : text));

@@ -75,10 +75,10 @@ async function readTask(
   const { id, cluster, acceptedAt, zone } = job;
   const base = { id, kind, cluster, acceptedAt, ...(zone && { zone }) };
   const progress = memory.of(id);
-  const known = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
+  const reported = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
 
   const ended = await readEnd(bus, job, kind, signal);
-  if (ended !== undefined) return { ...base, ...known, ...ended };
+  if (ended !== undefined) return { ...base, ...reported, ...ended };
 
   const address = { id, kind, cluster, pool: job.pool };
   const [queued, attempt, cancellation] = await Promise.all([
@@ -86,11 +86,13 @@ async function readTask(
     attempts(bus).get(attemptKey(address)),
     cancellations(bus).get(cancellationKey(address)),
   ]);
-  const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
+  const pending = { ...base, ...reported, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
   if (queued?.id !== id) {
     // Read the result again, because the task may have finished after the first read.
-    const late = await readEnd(bus, job, kind, signal);
-    return late === undefined ? { ...pending, state: 'unknown', attempts: 0 } : { ...base, ...known, ...late };
+    const justEnded = await readEnd(bus, job, kind, signal);
+    return justEnded === undefined
+      ? { ...pending, state: 'unknown', attempts: 0 }
+      : { ...base, ...reported, ...justEnded };
   }
   const recorded =
     attempt?.value.taskId === id ? recordedState(attempt.value, progress, context.clock.now()) : undefined;
@@ -146,6 +148,7 @@ async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal)
     const { ok, attempt, finishedAt, summary, failure, worker } = entry;
     // Extract the host from the worker's name, which has the form `host/pid`.
     const host = worker.replace(/\/\d+$/, '');
+    // `attempts` counts only failed attempts, so an attempt that succeeded or was cancelled is left out.
     const base = { host, attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }

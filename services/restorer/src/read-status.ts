@@ -58,17 +58,17 @@ export async function answerStatus(
   all: readonly ClusterSpec[],
   { limit, after }: Omit<StatusRequest, 'cluster'>,
 ): Promise<StatusAnswer> {
-  const isFirst = after === undefined;
+  const isFirstPage = after === undefined;
   const rest = all.filter(({ name }) => name > (after ?? ''));
   const specs =
     limit === undefined ? rest : rest.toSorted((left, right) => (left.name < right.name ? -1 : 1)).slice(0, limit);
   const [services, read] = await Promise.all([
-    isFirst ? readable(runningServices(buses.bus)) : undefined,
+    isFirstPage ? readable(runningServices(buses.bus)) : undefined,
     readStatus(buses, specs),
   ]);
-  const whole =
-    isFirst && services === undefined ? read.map((one, index) => ({ ...one, store: specs[index]!.store })) : read;
-  const clusters = limit === undefined ? whole : firstPage(whole);
+  const statuses =
+    isFirstPage && services === undefined ? read.map((one, index) => ({ ...one, store: specs[index]!.store })) : read;
+  const clusters = limit === undefined ? statuses : firstPage(statuses);
   return {
     ...(services && { services }),
     clusters,
@@ -180,12 +180,12 @@ export function standing(
     merge: !merging.enabled,
     witness: proof.witnesses === 'off' && spec.compaction === undefined,
   };
-  const isRemoved = (of: string): boolean =>
+  const isRemovedDestination = (of: string): boolean =>
     of.startsWith('copy.') && !destinations.some(({ name }) => of === `copy.${name}`);
-  const endedMs = Math.max(Date.now() - UNSCHEDULED_FAILURE_MS, owner === undefined ? 0 : Date.parse(owner.since));
+  const expiryMs = Math.max(Date.now() - UNSCHEDULED_FAILURE_MS, owner === undefined ? 0 : Date.parse(owner.since));
   return failures
-    .filter(({ of, at, facts }) => (isOff[of] !== true && !facts?.['unmanaged']) || Date.parse(at) > endedMs)
-    .filter(({ of }) => !isRemoved(of))
+    .filter(({ of, at, facts }) => (isOff[of] !== true && !facts?.['unmanaged']) || Date.parse(at) > expiryMs)
+    .filter(({ of }) => !isRemovedDestination(of))
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
@@ -207,9 +207,7 @@ async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[
   return found.flat();
 }
 
-/**
- * Returns the tasks that failed permanently and have not succeeded since, and the garbage collections in which the store refused deletions.
- */
+/** Returns the failures of finished tasks: permanent failures, skipped objects, failed replicas and refused deletions. */
 export function endedFailures(last: Done): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
     if (done === undefined) return [];

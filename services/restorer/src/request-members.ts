@@ -49,14 +49,14 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
       zh: '没有可用于恢复的数据目录，因为此 restorer 未配置恢复根目录（ETCD_OPS_RESTORE_ROOTS）',
     });
   }
-  const known =
+  const memberOptions =
     recorded !== undefined && needsRecordedMembers(request)
       ? membersFromBackups(recorded, request)
       : { initialCluster };
   return {
-    ...known,
+    ...memberOptions,
     ...(request.dataDir === undefined && root !== undefined && { defaultRoot: root }),
-    dataDirs: dataDirsOf({ ...request, ...known, dataDir }),
+    dataDirs: dataDirsOf({ ...request, ...memberOptions, dataDir }),
     // Use a new token by default, because etcd derives the cluster id from the token and the members. With the old cluster id, an old
     // member that is still running would join the restored cluster.
     token: token ?? `restored-${shortId}`,
@@ -74,8 +74,8 @@ function membersFromBackups(
       zh: `在 ${request.cluster} 的备份中没有找到成员：请在 initialCluster 中给出`,
     });
   }
-  const known = recordedMemberOptions(recorded);
-  return request.clientUrls === undefined ? known : { initialCluster: known.initialCluster };
+  const memberOptions = recordedMemberOptions(recorded);
+  return request.clientUrls === undefined ? memberOptions : { initialCluster: memberOptions.initialCluster };
 }
 
 const CONFLICTS: readonly [keyof RestoreRequest, (keyof RestoreRequest)[]][] = [

@@ -100,14 +100,14 @@ export async function planTask(
   if (isHere) await refuseTakenTargets(task);
   const chosen = { name: task.dataDirs[0]!.member, allMembers: task.dataDirs.length > 1, startFiles: task.startFiles };
   // A snapshot file needs no member check, because its members are set when the file itself is restored.
-  const others = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
-  const ofTerm = isFile ? [TERM_FALLS] : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
+  const memberWarnings = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
+  const termWarnings = isFile ? [TERM_FALLS] : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
   const { starts = [], notes = [] } =
     task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task, REQUEST_SURFACE);
   return {
     members,
-    warnings: [...sameRevisionWarnings(planned, members, asFields), ...others, ...ofTerm],
-    hasOtherMembers: others.length > 0,
+    warnings: [...sameRevisionWarnings(planned, members, asFields), ...memberWarnings, ...termWarnings],
+    hasOtherMembers: memberWarnings.length > 0,
     startTexts: starts.map((start) => renderStartFiles(start, task.etcdImage)),
     startNotes: notes.map(({ en }) => en),
   };
@@ -137,11 +137,11 @@ export async function assertTargetsAllowed(task: RestoreTask, roots: readonly st
   const data = task.dataDirs.flatMap(({ dataDir, walDir }) => (walDir === undefined ? [dataDir] : [dataDir, walDir]));
   const starts = startDirectoriesOf(task);
   for (const path of [...data, ...starts]) await assertBelowRoots(path, roots);
-  const shared = data.find((path) => starts.some((start) => `${start}/`.startsWith(normalize(`${path}/`))));
-  if (shared === undefined) return;
+  const enclosingDataDir = data.find((path) => starts.some((start) => `${start}/`.startsWith(normalize(`${path}/`))));
+  if (enclosingDataDir === undefined) return;
   throw usage({
-    en: `The start files, which hold the settings for starting etcd, would be inside the restored directory ${shared}. Specify a different directory in startFiles`,
-    zh: `启动文件会位于 ${shared} 之内：请在 startFiles 中指定其他目录`,
+    en: `The start files, which hold the settings for starting etcd, would be inside the restored directory ${enclosingDataDir}. Specify a different directory in startFiles`,
+    zh: `启动文件会位于 ${enclosingDataDir} 之内：请在 startFiles 中指定其他目录`,
   });
 }
 

@@ -76,10 +76,7 @@ export class RestoreRecord {
     await retry(() => this.#write({ queueBefore }), { ...ELECTION_RETRY, signal });
   }
 
-  /**
-   * Queues the restore task. Each restore has its own NATS subject. If that subject already has a task, the task therefore comes from the
-   * same request.
-   */
+  /** Each restore has its own NATS subject. If that subject already has a task, the task therefore comes from the same request. */
   async queue(task: RestoreTask, signal: AbortSignal): Promise<void> {
     const { ops, clock, logger } = this.#context;
     const dispatch = async (): Promise<unknown> => {

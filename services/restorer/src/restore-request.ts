@@ -40,7 +40,7 @@ type Moment = Pick<
 export function targetOfRequest(request: Moment): RestoreTarget {
   const { revision, timeline } = revisionOf(request);
   const { time, snapshot, beforeDelete, beforeDeleteNamespace: namespace, prefix, allowOlder } = request;
-  const below = request.beforeDeletePrefix ?? (prefix === true ? beforeDelete : undefined);
+  const deletedPrefix = request.beforeDeletePrefix ?? (prefix === true ? beforeDelete : undefined);
   const key = prefix === true ? undefined : beforeDelete;
   if (request.beforeDeletePrefix !== undefined && beforeDelete !== undefined) {
     throw usage({
@@ -54,14 +54,14 @@ export function targetOfRequest(request: Moment): RestoreTarget {
       zh: 'prefix 只能与 beforeDelete 一同使用',
     });
   }
-  const named = [revision, time, snapshot, key, below, namespace].filter((value) => value !== undefined);
-  if (named.length > 1) {
+  const givenMoments = [revision, time, snapshot, key, deletedPrefix, namespace].filter((value) => value !== undefined);
+  if (givenMoments.length > 1) {
     throw usage({
       en: 'Specify only one of revision, time, snapshot, beforeDelete, beforeDeletePrefix and beforeDeleteNamespace',
       zh: 'revision、time、snapshot、beforeDelete、beforeDeletePrefix 和 beforeDeleteNamespace 只能指定一个',
     });
   }
-  if (named.length > 0 && allowOlder === true) {
+  if (givenMoments.length > 0 && allowOlder === true) {
     throw usage({
       en: 'allowOlder applies only to the newest state, so it cannot be combined with a point in time. Remove one of the two from the request',
       zh: 'allowOlder 只适用于最新状态：请去掉 allowOlder，或去掉所指定的时间点',
@@ -71,7 +71,7 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   if (revision !== undefined) return { kind: 'revision', revision, ...onTimeline };
   if (time !== undefined) return { kind: 'time', timeMs: Date.parse(time), ...onTimeline };
   if (key !== undefined) return { kind: 'before-delete', key, ...onTimeline };
-  if (below !== undefined) return { kind: 'before-delete-prefix', prefix: below, ...onTimeline };
+  if (deletedPrefix !== undefined) return { kind: 'before-delete-prefix', prefix: deletedPrefix, ...onTimeline };
   if (namespace !== undefined) return { kind: 'before-delete-namespace', namespace, ...onTimeline };
   if (snapshot === undefined) return { kind: 'latest', ...onTimeline };
   if (timeline !== undefined) {
@@ -115,10 +115,7 @@ export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequ
   return snapshot === undefined ? { kind: 'newest' } : { kind: 'snapshot', key: snapshot };
 }
 
-/**
- * Builds the restore task for a request.
- * @throws EtcdOpsError USAGE if the request has mutually exclusive options.
- */
+/** @throws EtcdOpsError USAGE if the request has mutually exclusive options. */
 export function taskOfRequest(
   request: RestoreRequest,
   id: string,

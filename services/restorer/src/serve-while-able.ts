@@ -14,12 +14,13 @@ export async function serveWhileAble(
   let served: AsyncDisposable | undefined = await serve();
   if (peers === undefined) return served;
   const stop = new AbortController();
-  const leave = async (): Promise<void> => {
+  const stopServing = async (): Promise<void> => {
     await using _left = served;
     served = undefined;
   };
   const follow = async (): Promise<void> => {
-    if (peers.standsBack) await leave();
+    // `standsBack` is true while this instance is missing a file that another instance has.
+    if (peers.standsBack) await stopServing();
     else served ??= await serve();
   };
   // Errors from NATS are ignored, because the next iteration tries again.
@@ -32,7 +33,7 @@ export async function serveWhileAble(
     async [Symbol.asyncDispose]() {
       stop.abort();
       await following;
-      await leave();
+      await stopServing();
     },
   };
 }

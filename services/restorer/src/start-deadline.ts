@@ -31,10 +31,7 @@ export async function checkExpiry(
   return { code: 'REQUEST_EXPIRED', message: expiredMessage(pool, startBefore) };
 }
 
-/**
- * Checks that a restorer takes tasks from this pool.
- * @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool.
- */
+/** @throws EtcdOpsError BUS_UNREACHABLE when no restorer takes tasks from this pool. */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
   // Repeat the check, because a single check misses a worker that is between two JetStream pull requests.
   const isServed = () => isPoolServed(bus, { kind: 'restore', pool });

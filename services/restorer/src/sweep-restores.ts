@@ -35,14 +35,14 @@ export function sweepPartialRestores(
   const stop = new AbortController();
   const { signal } = stop;
   let queued: string[] = [];
-  let isDue = true;
+  let isSweepDue = true;
   const sweep = async (): Promise<void> => {
     // If NATS is unreachable, it is unknown which jobs have ended, so nothing is deleted.
     const tasks = await readQueuedRestores(context.ops, restorePool, QUEUED_MAX).catch(() => undefined);
-    const now = tasks?.map(({ id }) => id) ?? queued;
-    isDue ||= tasks === undefined || queued.some((id) => !now.includes(id));
-    queued = now;
-    if (isDue && tasks !== undefined) isDue = !(await sweepOnce(context, roots, signal));
+    const queuedNow = tasks?.map(({ id }) => id) ?? queued;
+    isSweepDue ||= tasks === undefined || queued.some((id) => !queuedNow.includes(id));
+    queued = queuedNow;
+    if (isSweepDue && tasks !== undefined) isSweepDue = !(await sweepOnce(context, roots, signal));
   };
   const everyMs = (): number => (queued.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
   // The loop rejects only when it is stopped.

@@ -32,8 +32,8 @@ export async function verifyReplicas(
       const { received } = await requireOwnReplica({ source, target, cluster: spec.name, destination, signal });
       const logger = options.logger.child({ destination });
       // Pass no metrics, because the metrics describe only the primary store.
-      const there = { ...options, store: target, logger, metrics: undefined, rehearse: undefined };
-      return received && (await runVerifyTask({ ...task, scope: { kind: 'newest' } }, there));
+      const replicaOptions = { ...options, store: target, logger, metrics: undefined, rehearse: undefined };
+      return received && (await runVerifyTask({ ...task, scope: { kind: 'newest' } }, replicaOptions));
     });
     if (outcome instanceof EtcdOpsError && signal.aborted) throw outcome;
     replicas[destination] = resultOf(
@@ -44,15 +44,15 @@ export async function verifyReplicas(
   return Object.keys(replicas).length === 0 ? {} : { replicas };
 }
 
-function resultOf(destination: string, found: EtcdOpsError | TaskSummary<'verify'> | undefined): Results[string] {
-  if (found === undefined) return { verdict: 'unknown' };
-  if (found instanceof EtcdOpsError) {
+function resultOf(destination: string, outcome: EtcdOpsError | TaskSummary<'verify'> | undefined): Results[string] {
+  if (outcome === undefined) return { verdict: 'unknown' };
+  if (outcome instanceof EtcdOpsError) {
     // Leave these errors to the task that copies backups to the off-site copy. That task already reports an outage, or an off-site copy
     // that belongs to a different source store. It also clears its report as soon as the problem is resolved.
-    const isOfCopy = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(found.code);
-    return { verdict: 'unknown', failure: isOfCopy ? undefined : failureOf(found) };
+    const isReportedByCopyTask = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(outcome.code);
+    return { verdict: 'unknown', failure: isReportedByCopyTask ? undefined : failureOf(outcome) };
   }
-  const { verdict, findings: [first] = [], isUnreadable } = found;
+  const { verdict, findings: [first] = [], isUnreadable } = outcome;
   if (first === undefined || (verdict === 'partial' && isUnreadable === true)) return { verdict };
   const error = new EtcdOpsError(verdict === 'damaged' ? 'OBJECT_DAMAGED' : 'PROOF_FAILED', {
     message: { en: `${first.what}: ${first.why}`, zh: `${first.what} 未通过验证` },

@@ -87,10 +87,11 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
     },
   });
   metrics?.noteReport(report, clock.now());
-  const found = report.findings.flatMap(({ kind, what }) => (kind === 'damaged' ? what : []));
+  const newDamage = report.findings.flatMap(({ kind, what }) => (kind === 'damaged' ? what : []));
   // This task may have read only the newest backups, so the restorable range must also allow for damage that earlier tasks found.
-  const known = (inventory.doubts ?? []).flatMap(({ key, isDamaged }) => (isDamaged === true ? key : []));
-  const damage = found.length === 0 ? undefined : assessDamage(inventory, [...new Set([...found, ...known])]);
+  const knownDamage = (inventory.doubts ?? []).flatMap(({ key, isDamaged }) => (isDamaged === true ? key : []));
+  const damage =
+    newDamage.length === 0 ? undefined : assessDamage(inventory, [...new Set([...newDamage, ...knownDamage])]);
   return TaskOutcome.of('verify', { ...summaryOf(report), ...(damage && { damage }) });
 }
 

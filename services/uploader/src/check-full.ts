@@ -91,9 +91,7 @@ export function checkFullAgain(
   assertContainsAnchor(file, info, cluster, now);
 }
 
-/**
- * Checks that the snapshot has the same changes at the last captured revision as the backups. Returns false if no comparison was possible.
- */
+/** Checks that the snapshot has the same changes at the anchor as the backups. Returns false if no comparison was possible. */
 function assertContainsAnchor(file: BoltFile, info: StoreInfo, cluster: string, anchor: HistoryAnchor): boolean {
   // No comparison is possible at or below the compact revision, because compaction may have removed some of the revision's changes.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;

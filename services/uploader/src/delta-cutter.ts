@@ -49,9 +49,7 @@ export type CutStep =
 
 export interface CutOptions {
   cluster: string;
-  /**
-   * The position from which to continue. It is undefined if no upload was ever recorded. Conversion then begins at the first `start` event.
-   */
+  /** The position from which to continue. If no upload was ever recorded, it is undefined, and conversion begins at the first `start`. */
   from: CutPosition | undefined;
   events: AsyncIterable<EventRead>;
   /**
@@ -170,10 +168,7 @@ class DeltaCutter {
     };
   }
 
-  /**
-   * Creates files for the pending lease updates that no key change has followed. The updates from one NATS message are never split across
-   * two files.
-   */
+  /** Creates lease objects for the pending records. The records from one NATS message are never split across two objects. */
   *closeLeases(): Generator<CutStep> {
     const waiting = this.#leases.splice(0);
     for (let from = 0, to = 1; from < waiting.length && this.#position !== undefined; from = to++) {

@@ -71,15 +71,15 @@ export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOp
  */
 export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome<'delta'>> {
   const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
-  let before: RecordedPosition | undefined;
+  let previousPass: RecordedPosition | undefined;
   for (let race = 0; race < RACES_MAX; race++) {
     const recorded = await readPosition(task.cluster, options);
     // An uploader always records a new upload position before it removes messages from the stream. If messages disappear while the position
     // is unchanged, NATS must therefore have lost them, and the loss is reported.
-    const alone = before !== undefined && recorded.entryVersion === before.entryVersion;
-    const outcome = await cutOnce(task, recorded, { summary, alone }, options);
+    const isPositionUnchanged = previousPass !== undefined && recorded.entryVersion === previousPass.entryVersion;
+    const outcome = await cutOnce(task, recorded, { summary, alone: isPositionUnchanged }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
-    before = recorded;
+    previousPass = recorded;
   }
   throw new EtcdOpsError('BUS_FAILED', {
     message: `Could not upload the changes of ${task.cluster}, because other uploader processes were uploading changes of the same cluster. All ${RACES_MAX} attempts conflicted with them`,
@@ -103,12 +103,12 @@ interface DeltaSummary {
 async function cutOnce(
   task: DeltaTask,
   recorded: RecordedPosition,
-  { summary, alone }: { summary: DeltaSummary; alone: boolean },
+  { summary, alone: isPositionUnchanged }: { summary: DeltaSummary; alone: boolean },
   options: DeltaTaskOptions,
 ): Promise<'done' | 'overtaken'> {
   const { bus, logger, signal, deltaObjectBytesMax, packing, review } = options;
   const { cluster, cutSequence } = task;
-  let trimmed = false;
+  let wasTrimmedByOther = false;
   /** True as long as every message up to `cutSequence` has been uploaded or is a harmless duplicate. */
   let isAllKnown = true;
   // Read from the oldest message in the stream instead of from the recorded sequence, because a NATS server that has lost its last messages
@@ -126,7 +126,7 @@ async function cutOnce(
     ...(expected === undefined ? {} : { expected }),
     onSkipped: (skipped) => {
       if (isAlarming(skipped)) isAllKnown = false;
-      if (skipped.reason === 'missing' && !alone) trimmed = true;
+      if (skipped.reason === 'missing' && !isPositionUnchanged) wasTrimmedByOther = true;
       else if (isAlarming(skipped)) logger.error('events-skipped', { cluster, skipped });
     },
     signal,
@@ -138,7 +138,7 @@ async function cutOnce(
     cluster,
     from: position,
     events: withTimelineRecorded(
-      untilTrimmed(read, () => trimmed),
+      untilTrimmed(read, () => wasTrimmedByOther),
       isRecordMissing ? position : undefined,
       cluster,
       options,
@@ -196,12 +196,12 @@ async function recoverPosition(
   { store, logger, signal }: DeltaTaskOptions,
 ): Promise<CutPosition | undefined> {
   if (position === undefined || !isTrimmedBeyond(position, firstSequence)) return position;
-  const proven = await readPositionFromDeltas(store, cluster, position, signal);
-  const { timeline, revision } = proven;
+  const recovered = await readPositionFromDeltas(store, cluster, position, signal);
+  const { timeline, revision } = recovered;
   if (timeline !== position.timeline || revision !== position.revision) {
     logger.warn('position-behind', { cluster, recorded: position.revision, timeline, revision });
   }
-  return proven;
+  return recovered;
 }
 
 /**
@@ -230,9 +230,9 @@ async function* withTimelineRecorded(
   { store }: DeltaTaskOptions,
 ): AsyncGenerator<EventRead> {
   for await (const event of events) {
-    const isKnown =
+    const isSkipped =
       event.kind === 'start' && event.timeline === position?.timeline && event.revision <= position.revision;
-    if (isKnown && beginsTimeline(event)) await recordTimeline(store, { ...event, cluster, atMs: event.observedMs });
+    if (isSkipped && beginsTimeline(event)) await recordTimeline(store, { ...event, cluster, atMs: event.observedMs });
     yield event;
   }
 }
@@ -262,8 +262,8 @@ async function expectedNextEvent(
   if (position === undefined) return undefined;
   // Read the cluster id from the store only if necessary, because this code runs for every delta of every cluster. It is necessary if the
   // upload position was recovered from the repository, and belongs to a later timeline than the position that NATS has recorded.
-  const known = position.timeline === recorded.position?.timeline ? recorded.clusterId : undefined;
-  const clusterId = known ?? (await clusterIdOfTimeline(store, cluster, position.timeline));
+  const recordedClusterId = position.timeline === recorded.position?.timeline ? recorded.clusterId : undefined;
+  const clusterId = recordedClusterId ?? (await clusterIdOfTimeline(store, cluster, position.timeline));
   return clusterId === undefined
     ? undefined
     : { timeline: position.timeline, clusterId, revision: position.revision + 1 };

@@ -56,6 +56,7 @@ export async function proveEdgeOfFull(
       now: () => clock.now(),
       signal,
     });
+    // The range of revisions to compare is empty.
     if (record.to < record.from) return undefined;
     const { verdict, from, to, rows, rowBytes, durationMs, problem } = record;
     metrics.edges.add({ cluster, verdict });

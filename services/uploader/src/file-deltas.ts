@@ -17,9 +17,7 @@ import { randomBytes } from 'node:crypto';
 import type { DeletionReview } from './deletions/deletion-review.ts';
 
 export interface FileDeltasOptions {
-  /**
-   * The path of the verified database file. It must not be compacted beyond the revision `after`, so that it contains every later change.
-   */
+  /** The verified database file. It must not be compacted beyond the revision `after`, so that it contains every later change. */
   path: string;
   /**
    * The file's hash in lower-case hex. Each delta records an id for the source of its changes, and this hash provides that id. For deltas

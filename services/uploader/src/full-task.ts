@@ -70,11 +70,11 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   const { signal } = options.context;
   // Read the last captured revision before taking the snapshot. The snapshot must then contain everything up to that revision.
   const anchor = await orCancelled(findAnchor(bus, store, spec.name, { isWatched }), signal);
-  const found = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
-  if (found !== undefined) {
-    logger.info('full-repeated', { cluster: spec.name, key: found.key, task: task.id });
+  const existingFull = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
+  if (existingFull !== undefined) {
+    logger.info('full-repeated', { cluster: spec.name, key: existingFull.key, task: task.id });
     await options.kept.take(spec.name)?.[Symbol.asyncDispose]();
-    return TaskOutcome.of('full', summaryOf(found));
+    return TaskOutcome.of('full', summaryOf(existingFull));
   }
   try {
     return await takeFull(task, options, { isWatched, anchor });
@@ -91,11 +91,9 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
 
 interface FullHistory {
   isWatched: boolean;
-  /** The last captured revision, which the snapshot must contain. */
+  /** The snapshot must contain this revision. */
   anchor?: HistoryAnchor | undefined;
-  /**
-   * The last backed-up revision of the old timeline. It is set if etcd's history has diverged, so that the snapshot begins a new timeline.
-   */
+  /** The last backed-up revision of the old timeline. It is set if the history has diverged, so that a new timeline begins. */
   forkedFrom?: HistoryAnchor;
 }
 
@@ -109,10 +107,12 @@ async function takeFull(task: FullTask, options: FullTaskOptions, history: FullH
     return await storeFull(task, full, options, { ...history, startedMs });
   } catch (thrown) {
     const error = firstFailure(thrown);
+    // Delete all cached snapshots to free disk space.
     if (isEtcdOpsError(error, 'SPOOL_FULL')) await kept.trim(0);
     // Use the signal's reason if it is a failure. An outage of the store aborts the task with the store's error as the reason.
     const { code } = failureSchema.safeParse(context.signal.reason).data ?? failureOf(error);
     if (full !== undefined && code.startsWith('STORE_')) {
+      // Keep the snapshot's files, so that the next attempt can upload them without a new download.
       owned.move();
       await kept.keep(spec.name, full);
     }
@@ -133,17 +133,18 @@ async function storeFull(
   const { clusterId, stale } = source;
   progress({ phase: 'store', bytesDone: 0, bytesTotal: (full.packed ?? spooled).bytes });
   // If a new timeline began during the download, the snapshot could belong to either the old or the new timeline.
-  const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
-  if (anchor !== undefined && now?.timeline !== anchor.timeline) {
+  const newAnchor = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
+  if (anchor !== undefined && newAnchor?.timeline !== anchor.timeline) {
     throw forked(cluster, anchor, 'A new backup history (timeline) began while the snapshot was being taken');
   }
-  if (anchor !== undefined && now !== undefined) {
-    checkFullAgain(spooled.path, checked, { cluster, before: anchor, now });
+  if (anchor !== undefined && newAnchor !== undefined) {
+    checkFullAgain(spooled.path, checked, { cluster, before: anchor, now: newAnchor });
   }
-  const timeline = forkedFrom === undefined ? (now?.timeline ?? 1) : await nextTimeline(store, forkedFrom, cluster);
-  const against = { timeline, isWatched, compared: checked.compared, revision: checked.info.revision };
-  const anchored = { ...against, anchor: forkedFrom === undefined ? now : undefined };
-  if (!stale) await guardFull(anchored, { ...options, clusterId, signal });
+  const timeline =
+    forkedFrom === undefined ? (newAnchor?.timeline ?? 1) : await nextTimeline(store, forkedFrom, cluster);
+  const guardFields = { timeline, isWatched, compared: checked.compared, revision: checked.info.revision };
+  const guardInput = { ...guardFields, anchor: forkedFrom === undefined ? newAnchor : undefined };
+  if (!stale) await guardFull(guardInput, { ...options, clusterId, signal });
   const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
   const emptied = await findEmptiedStore(store, cluster, options.context);
   const tracing = { store, cluster, logger, identities, scratchDir: dirname(spooled.path), signal };
@@ -160,7 +161,7 @@ async function storeFull(
     ...encryptionOfPacking(packing),
   });
   const facts = { cluster, clusterId, atMs: spooled.beganMs };
-  await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: now === undefined, logger });
+  await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: newAnchor === undefined, logger });
   if (raisedTo !== undefined && restored?.isLossless !== true) {
     const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
     if (pin !== undefined) reportPin(logger, pin);

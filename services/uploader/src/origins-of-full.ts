@@ -55,17 +55,17 @@ export async function findOrigins(
   { store, cluster, logger, identities: loadIdentities, scratchDir, signal }: OriginOptions,
 ): Promise<FoundOrigins> {
   using file = BoltFile.open(path);
-  const isContinued = before.timeline === timeline;
-  const known = isContinued ? (before.origins ?? []) : [];
+  const isSameTimeline = before.timeline === timeline;
+  const earlierOrigins = isSameTimeline ? (before.origins ?? []) : [];
   const raised = raisedTo(file);
-  const mayBeRestored = isContinued ? raised !== undefined && raised > (before.revision ?? 0) : timeline > 1;
-  if (!mayBeRestored) return { origins: known };
+  const mayBeRestored = isSameTimeline ? raised !== undefined && raised > (before.revision ?? 0) : timeline > 1;
+  if (!mayBeRestored) return { origins: earlierOrigins };
   const inventory = await readInventory(store, cluster, { signal });
-  const raise = isContinued ? { raisedTo: raised } : {};
-  const found = (restored: Origin | undefined): FoundOrigins => ({
-    origins: [...known, ...(restored === undefined ? [] : [restored])].slice(-ORIGINS_MAX),
+  const bumpFields = isSameTimeline ? { raisedTo: raised } : {};
+  const withOrigin = (restored: Origin | undefined): FoundOrigins => ({
+    origins: [...earlierOrigins, ...(restored === undefined ? [] : [restored])].slice(-ORIGINS_MAX),
     restored,
-    ...raise,
+    ...bumpFields,
   });
   const identities = await loadIdentities?.();
   const limited = AbortSignal.any([signal, responseTimeout(TRACE_MS_MAX)]);
@@ -79,12 +79,12 @@ export async function findOrigins(
         { file, timeline },
         { identities, scratchDir, signal: isExact ? limited : signal },
       );
-      if (origin !== undefined || isExact) return found(origin);
+      if (origin !== undefined || isExact) return withOrigin(origin);
     } catch (error) {
       if (signal.aborted || !(isEtcdOpsError(error) || limited.aborted)) throw error;
       failures.push(error);
     }
   }
   logger.debug('origin-unseen', { cluster, reason: describeError(failures[0]) });
-  return isContinued ? found(untracedBump({ file, timeline }, raised!)) : { origins: undefined };
+  return isSameTimeline ? withOrigin(untracedBump({ file, timeline }, raised!)) : { origins: undefined };
 }

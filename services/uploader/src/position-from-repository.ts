@@ -34,15 +34,16 @@ export async function positionFromRepository({
   if (head === undefined) return undefined;
   const deltas = inventory.timelines.find(({ timeline }) => timeline === head.timeline)?.deltas ?? [];
   const atHead = { timeline: head.timeline, revision: head.revision, digest: head.digest, sequence: 0 };
-  const last = farthest(deltas);
-  if (last !== undefined && last.last >= head.revision) return atHead;
+  const newestDelta = farthest(deltas);
+  if (newestDelta !== undefined && newestDelta.last >= head.revision) return atHead;
   const { first } = await connectStream(bus, cluster, head, { signal });
   // A start event records the revision after which capture began. If the stream has no start event, its changes are used from the first
   // available revision.
   const from = first?.kind === 'start' ? 0 : (first?.first ?? Infinity) - 1;
+  // Continue at `head` if the stream is empty, begins after `head`, or belongs to another timeline.
   if (first === undefined || from > head.revision || (from > 0 && first.timeline !== head.timeline)) return atHead;
-  if (from > (last?.last ?? 0)) return { ...atHead, revision: from, digest: null };
-  return last === undefined ? undefined : await readEnd(last, { store, head, signal });
+  if (from > (newestDelta?.last ?? 0)) return { ...atHead, revision: from, digest: null };
+  return newestDelta === undefined ? undefined : await readEnd(newestDelta, { store, head, signal });
 }
 
 async function readEnd(

@@ -44,7 +44,7 @@ export interface UploaderOptions extends UploaderSettings {
  */
 export function createUploaderService(context: ServiceContext, settings: UploaderOptions): Service {
   const needs = { service: 'uploader', etcd: 'maintenanceAuth', stores: 'first', encrypts: true } as const;
-  return withPeers(context, needs, (own) => createUploader(own, settings));
+  return withPeers(context, needs, (contextWithPeers) => createUploader(contextWithPeers, settings));
 }
 
 function createUploader(context: ServiceContext, settings: UploaderOptions): Service {
@@ -67,7 +67,7 @@ function createUploader(context: ServiceContext, settings: UploaderOptions): Ser
       });
       const presence = new RepositoryPresence(context.bus);
       const kept = new KeptFulls<SpooledFull>(() => spool.isSpaceLow());
-      // This waits until a name is added again, because the last changes of a removed cluster must not go to an unmounted disk.
+      // Forget a cluster only when its name is added again, because a removed cluster's last changes must not go to an unmounted disk.
       const stopForgetting = context.clusters.subscribe(({ kind, spec }) => {
         if (kind !== 'added') return;
         presence.forget(spec.name);
@@ -153,9 +153,9 @@ function createDeltaService(
       // `keepSpec` saves the cluster's settings in the repository. If `allowStale` is set, the settings may be temporary, because a user
       // may have set it for just one emergency backup. The full snapshot task then decides whether they are saved.
       const mayBeTemporary = spec.snapshots.allowStale === true;
-      const keep = { store, bus, lastDone, isOneOff: settings.isOnRequest, clock, logger, signal };
-      const kept = mayBeTemporary ? {} : await keepSpec(spec, keep);
-      const summary = { ...outcome.summary, ...kept, ...(alarms.length > 0 && { alarms }) };
+      const keepSpecOptions = { store, bus, lastDone, isOneOff: settings.isOnRequest, clock, logger, signal };
+      const specSummary = mayBeTemporary ? {} : await keepSpec(spec, keepSpecOptions);
+      const summary = { ...outcome.summary, ...specSummary, ...(alarms.length > 0 && { alarms }) };
       return TaskOutcome.of('delta', summary, { changed: alarms.length > 0 || outcome.changed });
     },
   });
@@ -189,15 +189,15 @@ function createFullService(
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};
-      const known = { ...recalled, store: store.description };
+      const summaryFields = { ...recalled, store: store.description };
       if (full !== undefined) {
-        return TaskOutcome.of('full', { ...summaryOf(full), ...known }, { doneAtMs: full.createdAtMs });
+        return TaskOutcome.of('full', { ...summaryOf(full), ...summaryFields }, { doneAtMs: full.createdAtMs });
       }
       await followMajority(spec, context, taskContext.signal);
       return await etcd.use(spec, { signal: taskContext.signal }, async (cluster) => {
         await awaitDefragmentation(cluster, spec, { bus, clock, signal: taskContext.signal });
         const packing = await packingOf(spec);
-        const reviewed = {
+        const reviewOptions = {
           spec,
           taskId: task.id,
           context,
@@ -206,7 +206,7 @@ function createFullService(
           isCatchUp: true,
           signal: taskContext.signal,
         };
-        const review = task.after === undefined ? undefined : await startReview(reviewed);
+        const review = task.after === undefined ? undefined : await startReview(reviewOptions);
         const options = {
           spec,
           bus,
@@ -231,15 +231,13 @@ function createFullService(
           },
         );
         const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
-        return TaskOutcome.of('full', { ...outcome.summary, ...known, ...(alarms.length > 0 && { alarms }) });
+        return TaskOutcome.of('full', { ...outcome.summary, ...summaryFields, ...(alarms.length > 0 && { alarms }) });
       });
     },
   });
 }
 
-/**
- * Starts the check for accidental deletions. Its code is loaded with the first task, because its Kubernetes tables would slow the startup.
- */
+/** Starts the check for accidental deletions. It is loaded with the first task, because its Kubernetes tables would slow startup. */
 async function startReview(options: ReviewOptions): Promise<DeletionReview> {
   const { DeletionReview } = await import('./deletions/deletion-review.ts');
   return new DeletionReview(options);

@@ -14,9 +14,7 @@ export interface SpooledSnapshot {
   sha256: string;
   /** Checksums of the bytes that etcd sent. The file is verified against them before it is uploaded. */
   runs: RunChecksums;
-  /**
-   * The time at which the first block arrived, in milliseconds since the epoch. Every change in the file was made at or before this time.
-   */
+  /** When the first block arrived, in milliseconds since the epoch. Every change in the file was made at or before this time. */
   beganMs: number;
 }
 
@@ -80,13 +78,13 @@ async function copyAndHash(
     onProgress(bytes);
   }
   if (tail.length < TRAILER_BYTES) throw damaged(`the download ended after ${bytes} bytes`);
-  const whole = content.copy().update(tail);
+  const fileHash = content.copy().update(tail);
   if (!content.digest().equals(tail)) {
     throw damaged('the SHA-256 checksum at the end of the snapshot does not match its contents');
   }
   await syncing.finish();
   await file.sync();
-  return { path, bytes, sha256: whole.digest('hex'), runs: runs.finish(), beganMs };
+  return { path, bytes, sha256: fileHash.digest('hex'), runs: runs.finish(), beganMs };
 }
 
 /**
@@ -94,11 +92,11 @@ async function copyAndHash(
  * that etcd appended.
  */
 function hashBehind(content: Hash, tail: Buffer, blob: Buffer): Buffer {
-  const ready = tail.length + blob.length - TRAILER_BYTES;
-  if (ready <= 0) return Buffer.concat([tail, blob]);
-  const ofTail = Math.min(ready, tail.length);
-  content.update(tail.subarray(0, ofTail)).update(blob.subarray(0, ready - ofTail));
-  return Buffer.concat([tail.subarray(ofTail), blob.subarray(ready - ofTail)]);
+  const hashableBytes = tail.length + blob.length - TRAILER_BYTES;
+  if (hashableBytes <= 0) return Buffer.concat([tail, blob]);
+  const bytesFromTail = Math.min(hashableBytes, tail.length);
+  content.update(tail.subarray(0, bytesFromTail)).update(blob.subarray(0, hashableBytes - bytesFromTail));
+  return Buffer.concat([tail.subarray(bytesFromTail), blob.subarray(hashableBytes - bytesFromTail)]);
 }
 
 /** Builds a retriable error for a damaged snapshot, because the next snapshot may be intact. */

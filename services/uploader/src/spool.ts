@@ -16,10 +16,7 @@ import { spoolRefusal } from './spool-failure.ts';
 /** Disk space counts as low while less than this is free, because the backlog and small jobs also need some space. */
 const SPARE_BYTES = 32 * 1024 * 1024;
 
-/**
- * The directory in which snapshots are kept between their download and their upload. It belongs to this process, and is deleted when the
- * process stops.
- */
+/** The spool directory of this process, which is deleted when the process stops. */
 export class Spool implements AsyncDisposable {
   readonly directory: string;
   readonly #touching: NodeJS.Timeout;

@@ -62,12 +62,12 @@ export async function spoolFull(
   const { spec, packing, spool, kept } = options;
   const { signal, progress } = options.context;
   const madeFor = JSON.stringify([anchor?.timeline, spec, packing.recipients?.fingerprints]);
-  const earlier = kept.take(spec.name);
+  const cached = kept.take(spec.name);
   // Check that the file still exists. If the store is a local directory, the earlier attempt may have moved the file there before it failed
   // to write the manifest.
-  const isUsable = earlier?.madeFor === madeFor && existsSync((earlier.packed ?? earlier.spooled).path);
-  if (isUsable && isRetry(task, earlier, options)) return { ...earlier, taskId: task.id };
-  await earlier?.[Symbol.asyncDispose]();
+  const isUsable = cached?.madeFor === madeFor && existsSync((cached.packed ?? cached.spooled).path);
+  if (isUsable && isRetry(task, cached, options)) return { ...cached, taskId: task.id };
+  await cached?.[Symbol.asyncDispose]();
 
   await using files = new AsyncDisposableStack();
   const { path } = files.use(spool.file('full.db', 'snapshot'));

@@ -40,9 +40,7 @@ function beginningOf({ record, deltas }: TimelineInventory): number {
   return record?.startedAtRevision ?? (deltas[0]?.first ?? 1) - 1;
 }
 
-/**
- * Returns the last delta of the unbroken sequence that continues from the revision `from`. `deltas` must be sorted by their first revision.
- */
+/** Returns the last delta of the unbroken sequence that continues from `from`. `deltas` must be sorted by their first revision. */
 function lastDelta(deltas: readonly DeltaEntry[], from: number): DeltaEntry | undefined {
   let last: DeltaEntry | undefined;
   for (const delta of deltas) {

@@ -14,19 +14,19 @@ const NORMAL_REASONS = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 
 export function backupEvents(
   {
     status: before,
-    problems: known,
+    problems: knownProblems,
   }: { status: BackupStatus | undefined; problems: readonly BackupProblem[] | undefined },
   { status, problems = [] }: { status: BackupStatus; problems: readonly BackupProblem[] | undefined },
 ): ResourceEvent[] {
-  const shown = conditionIn(before, 'Healthy')?.message ?? '';
+  const previousMessage = conditionIn(before, 'Healthy')?.message ?? '';
   const warnings = problems.filter(
-    ({ key, message }) => !(known?.some((one) => one.key === key) ?? shown.includes(message)),
+    ({ key, message }) => !(knownProblems?.some((one) => one.key === key) ?? previousMessage.includes(message)),
   );
-  const changes = (status.conditions ?? []).filter((now) => {
-    const old = conditionIn(before, now.type);
-    const isWatched = now.type === 'Ready' || (now.type === 'Proven' && now.status !== 'Unknown');
-    const isChanged = old?.status !== now.status || old.reason !== now.reason;
-    return isWatched && isChanged && !warnings.some(({ reason }) => reason === now.reason);
+  const changes = (status.conditions ?? []).filter((current) => {
+    const previous = conditionIn(before, current.type);
+    const isWatched = current.type === 'Ready' || (current.type === 'Proven' && current.status !== 'Unknown');
+    const isChanged = previous?.status !== current.status || previous.reason !== current.reason;
+    return isWatched && isChanged && !warnings.some(({ reason }) => reason === current.reason);
   });
   return [...changes, ...warnings]
     .filter(({ reason }) => !STARTUP_REASONS.includes(reason))

@@ -26,7 +26,7 @@ import { findRepair } from './running-repair.ts';
  * EtcdBackups.
  */
 const POLL_MS_MIN = 1_000;
-const POLL_MS_EACH = 10;
+const POLL_MS_PER_BACKUP = 10;
 /** How long the restorer service may be unreachable, for example during an upgrade, before the statuses report the outage. */
 const SILENCE_MS_MAX = 30_000;
 /**
@@ -38,11 +38,9 @@ const LIST_AGE_MS_MAX = 10 * 60_000;
  * The time between two listings of a backup store, so that the operator makes at most four listings a second for all clusters together. As
  * far as this limit allows, a repository whose restorable range is growing is listed again for each status update.
  */
-const LIST_MS_EACH = 250;
+const LIST_MS_PER_BACKUP = 250;
 const LISTS_MAX = 2;
-/**
- * An unchanged status is rewritten every minute to show that it is current. These rewrites are limited to one per second across the fleet.
- */
+/** An unchanged status is rewritten every minute to show that it is current. The fleet makes at most one such rewrite per second. */
 const CONFIRM_MS_MIN = 60_000;
 const CONFIRM_MS_EACH = 1_000;
 
@@ -83,10 +81,7 @@ export class BackupObserver {
     this.#lists = new WorkQueue({ of: 'repository', concurrencyMax: LISTS_MAX, logger: context.logger, signal, work });
   }
 
-  /**
-   * Returns the cluster spec of an EtcdBackup. Returns undefined until the current spec is in effect and the restorer service has loaded
-   * it.
-   */
+  /** Returns undefined until the EtcdBackup's current spec is in effect and the restorer service has loaded it. */
   servedCluster(backup: EtcdBackup): ClusterSpec | undefined {
     const name = clusterOfBackup(backup.metadata);
     const isServed = this.#registrar.acceptanceOf(backup)?.reason === 'Registered' && this.#observed.has(name);
@@ -110,7 +105,7 @@ export class BackupObserver {
       else this.#answeredAtMs = monotonicMs(context.clock);
       for (const backup of backups.list()) this.#offerStatus(backup);
     };
-    const everyMs = (): number => Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_EACH);
+    const everyMs = (): number => Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_PER_BACKUP);
     await repeatEvery(observe, { everyMs, atOnce: true, signal, clock: context.clock });
     await this.#lists.ended();
   }
@@ -122,11 +117,11 @@ export class BackupObserver {
       let after: string | undefined;
       do {
         const page = await callApi(ops, 'fleet', { after }, { answer: fleetAnswerSchema });
-        for (const line of page.clusters) {
-          const one = this.#observed.get(line.cluster) ?? { line };
-          one.line = line;
-          one.storedUntilMs = Math.max(one.storedUntilMs ?? 0, restorableMs(line) ?? 0) || undefined;
-          observed.set(line.cluster, one);
+        for (const report of page.clusters) {
+          const one = this.#observed.get(report.cluster) ?? { line: report };
+          one.line = report;
+          one.storedUntilMs = Math.max(one.storedUntilMs ?? 0, restorableMs(report) ?? 0) || undefined;
+          observed.set(report.cluster, one);
         }
         after = page.next;
       } while (after !== undefined);
@@ -144,7 +139,7 @@ export class BackupObserver {
     const { statuses, backups, events, settings, context } = this.#operator;
     const status = this.#statusOf(backup)?.status;
     if (status === undefined) return;
-    const isUrgent = outline(status) !== outline(backup.status);
+    const isUrgent = waitableSummary(status) !== waitableSummary(backup.status);
     const ageMs = context.clock.now() - Date.parse(backup.status?.observedAt ?? '');
     if (!isUrgent && ageMs < settings.operatorStatusPeriodMs) return;
     const { metadata } = backup;
@@ -154,10 +149,10 @@ export class BackupObserver {
     statuses.offer(BACKUPS, backup, {
       urgency: isUrgent ? 'condition' : 'figures',
       statusNow: () => {
-        const now = backups.get(name);
-        const next = now?.metadata.uid === metadata.uid ? this.#statusOf(now) : undefined;
-        before = now?.status;
-        problems = next && judgeBackup(now!, next.facts, context.clock.now()).problems;
+        const current = backups.get(name);
+        const next = current?.metadata.uid === metadata.uid ? this.#statusOf(current) : undefined;
+        before = current?.status;
+        problems = next && judgeBackup(current!, next.facts, context.clock.now()).problems;
         return next?.status;
       },
       onWritten: (written) => {
@@ -185,17 +180,17 @@ export class BackupObserver {
     const cluster = clusterOfBackup(backup.metadata);
     const nowMs = this.#operator.context.clock.now();
     const observed = ['NameTaken', 'Suspended'].includes(accepted.reason) ? undefined : this.#observed.get(cluster);
-    const { line, storedUntilMs, listed } = observed ?? {};
-    const mark = `${accepted.changedAtMs} ${line?.last['full']?.at} ${line?.durable?.timeline}`;
-    const isCurrent = listed?.mark === mark;
+    const { line: report, storedUntilMs, listed } = observed ?? {};
+    const mark = `${accepted.changedAtMs} ${report?.last['full']?.at} ${report?.durable?.timeline}`;
+    const isListingCurrent = listed?.mark === mark;
     if (observed !== undefined && storedUntilMs !== undefined) {
-      const ageMs = isCurrent ? monotonicMs(this.#operator.context.clock) - listed.atMs : Infinity;
+      const ageMs = isListingCurrent ? monotonicMs(this.#operator.context.clock) - listed.atMs : Infinity;
       if (ageMs > this.#listAgeMsMax(observed)) this.#askToList(cluster, observed, mark);
       if (listed?.range !== undefined) this.#askForFirstProof(backup, observed);
     }
     const facts = {
       accepted,
-      line,
+      line: report,
       storedUntilMs,
       fleetProblem: this.#problem,
       repair: findRepair(
@@ -205,7 +200,7 @@ export class BackupObserver {
         nowMs,
       ),
       operatorNamespace: this.#operator.settings.operatorNamespace,
-      listed: listed && { ...listed, isCurrent },
+      listed: listed && { ...listed, isCurrent: isListingCurrent },
     };
     const status = backupStatus(backup, facts, nowMs);
     const { observedAt = '', ...before } = backup.status ?? {};
@@ -217,10 +212,10 @@ export class BackupObserver {
       : { status: { ...status, observedAt: timeOf(nowMs) }, facts };
   }
 
-  #listAgeMsMax({ line, listed }: Observed): number {
-    const hasGrown = (line.durable?.revision ?? 0) > (listed?.range?.to ?? 0);
+  #listAgeMsMax({ line: report, listed }: Observed): number {
+    const hasGrown = (report.durable?.revision ?? 0) > (listed?.range?.to ?? 0);
     if (!hasGrown) return LIST_AGE_MS_MAX;
-    return Math.max(this.#operator.settings.operatorStatusPeriodMs, this.#observed.size * LIST_MS_EACH);
+    return Math.max(this.#operator.settings.operatorStatusPeriodMs, this.#observed.size * LIST_MS_PER_BACKUP);
   }
 
   #askToList(cluster: string, observed: Observed, mark: string): void {
@@ -262,7 +257,7 @@ export class BackupObserver {
 }
 
 /** Summarises the parts of a status that `kubectl wait` can wait for. */
-function outline(status: BackupStatus | undefined): string {
+function waitableSummary(status: BackupStatus | undefined): string {
   // Include the condition Healthy only when it is False. A change of this summary causes an urgent status write, and Healthy changes from
   // Unknown to True after every start.
   const conditions = (status?.conditions ?? [])

@@ -74,8 +74,8 @@ export class BackupRegistrar {
     // Reconcile after every update, and not only after a change of the spec. Changing an annotation does not increase
     // `metadata.generation`.
     backups.follow((backup) => {
-      const isAwaited = this.acceptanceOf(backup)?.reason === 'StoreChanged';
-      if (isAwaited && backup.metadata.annotations?.[NEW_STORE] !== undefined) queue.add(keyOf(backup.metadata));
+      const isBlocked = this.acceptanceOf(backup)?.reason === 'StoreChanged';
+      if (isBlocked && backup.metadata.annotations?.[NEW_STORE] !== undefined) queue.add(keyOf(backup.metadata));
       const registered = context.clusters.get(clusterOfBackup(backup.metadata));
       if (registered !== undefined && registered.takeOver !== takeOverOf(backup)) queue.add(keyOf(backup.metadata));
     });
@@ -170,12 +170,12 @@ export class BackupRegistrar {
         `The EtcdStore ${name} does not exist, or does not allow the namespace ${namespace}.`,
       );
     }
-    const read = new Map<string, string[] | undefined>();
+    const keysBySecret = new Map<string, string[] | undefined>();
     const keysOf = async (name: string): Promise<string[] | undefined> => {
-      if (read.has(name)) return read.get(name);
+      if (keysBySecret.has(name)) return keysBySecret.get(name);
       const secret = await readSecret(api, { namespace, name });
-      read.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
-      return read.get(name);
+      keysBySecret.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
+      return keysBySecret.get(name);
     };
     return await resolveCluster({ backup, store, settings: this.#rules, keysOf });
   }
@@ -213,16 +213,16 @@ export class BackupRegistrar {
     if (isChanged) {
       // Create the NATS permissions and the event stream for the new spec before any service can see that spec. Remove the permissions for
       // the old spec only after the new spec is registered.
-      const coming = `${name} next`;
+      const nextSpecConsumer = `${name} next`;
       try {
-        await this.#grants.set(coming, spec);
+        await this.#grants.set(nextSpecConsumer, spec);
         const revision = await withEventStream(bus, name, { bytesMax }, () =>
           stored === undefined ? specs.create(key, spec) : specs.update(key, spec, stored.revision),
         );
         if (revision === undefined) throw changedMeanwhile(name);
         await this.#grants.set(name, spec);
       } finally {
-        await this.#grants.set(coming, undefined);
+        await this.#grants.set(nextSpecConsumer, undefined);
       }
     } else {
       await this.#grants.set(name, spec);
@@ -259,11 +259,11 @@ export class BackupRegistrar {
    * EtcdBackup is created again, its backups continue in the same repository. With `delete`, this fleet also gives up the repository, so
    * that another daemon or fleet can take it over. With `suspend`, this fleet keeps the repository.
    */
-  async #unregister(name: string, how: 'delete' | 'suspend'): Promise<void> {
+  async #unregister(name: string, removal: 'delete' | 'suspend'): Promise<void> {
     const specs = clusterSpecs(this.#operator.context.bus);
     const stored = await specs.get(clusterKey(name));
     if (stored !== undefined && backupOfCluster(stored.value) !== undefined) {
-      if (!(await specs[how](stored.key, stored.revision))) throw changedMeanwhile(name);
+      if (!(await specs[removal](stored.key, stored.revision))) throw changedMeanwhile(name);
     }
     await this.#grants.set(name, undefined);
   }
@@ -275,12 +275,12 @@ export class BackupRegistrar {
  * @throws ConditionError
  */
 function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, location: string): void {
-  const { store: before = location } = status ?? {};
-  if (before === location || annotations?.[NEW_STORE]?.trim() === location) return;
-  const consent = annotateCommand({ namespace, name }, NEW_STORE, location);
+  const { store: recordedLocation = location } = status ?? {};
+  if (recordedLocation === location || annotations?.[NEW_STORE]?.trim() === location) return;
+  const confirmCommand = annotateCommand({ namespace, name }, NEW_STORE, location);
   throw new ConditionError(
     'StoreChanged',
-    `The existing backups are in ${before}, but the store now points to ${location}. Either revert the change of the store, or run ${consent} to start new backups in the new location, without the existing backups.`,
+    `The existing backups are in ${recordedLocation}, but the store now points to ${location}. Either revert the change of the store, or run ${confirmCommand} to start new backups in the new location, without the existing backups.`,
   );
 }
 

@@ -83,11 +83,11 @@ function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable']
 function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<BackupStatus, 'lag' | 'lagRevisions'> {
   if (line === undefined || storedUntilMs === undefined) return {};
   const { capture, durable } = line;
-  const isSeen =
+  const isCaptureCurrent =
     capture?.watching === true && !judgeHealth({ report: line }, { nowMs }).some(({ id }) => id === 'no-answer');
   const head =
-    isSeen && capture.timeline === durable?.timeline ? (capture.headRevision ?? capture.revision) : undefined;
-  const lagMs = Math.max(0, (isSeen ? Date.parse(capture.at) : nowMs) - storedUntilMs);
+    isCaptureCurrent && capture.timeline === durable?.timeline ? (capture.headRevision ?? capture.revision) : undefined;
+  const lagMs = Math.max(0, (isCaptureCurrent ? Date.parse(capture.at) : nowMs) - storedUntilMs);
   return {
     lag: durationOf(Math.ceil(lagMs / 1000) * 1000),
     lagRevisions: head === undefined || durable === undefined ? undefined : Math.max(0, head - durable.revision),

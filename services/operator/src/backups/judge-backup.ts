@@ -31,9 +31,7 @@ export interface BackupFacts {
   operatorNamespace: string;
 }
 
-/**
- * The status of the condition Ready for each state of a cluster. Ready stays True in every state in which the backups are still current.
- */
+/** The status of the condition Ready for each state of a cluster. Ready stays True as long as the backups are current. */
 const READY: Record<ClusterState, Finding['status']> = {
   'no-quorum': 'False',
   corrupt: 'False',
@@ -73,27 +71,27 @@ interface Judgement {
  * function does no I/O.
  */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
-  const { line, listed, repair, operatorNamespace } = facts;
+  const { line: report, listed, repair, operatorNamespace } = facts;
   const unjudged = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
   const obstacle = obstacleOf(facts);
-  if (obstacle !== undefined || line === undefined) {
+  if (obstacle !== undefined || report === undefined) {
     return unjudged(obstacle ?? starting('The etcd-ops services have not reported the state of this EtcdBackup yet.'));
   }
-  const context = { backup, members: line.capture?.etcd?.members ?? [], operatorNamespace };
-  const { invariants, problems: all } = judgeCluster({ report: line }, { nowMs });
-  const { state } = clusterState(all, line, nowMs);
+  const context = { backup, members: report.capture?.etcd?.members ?? [], operatorNamespace };
+  const { invariants, problems: allProblems } = judgeCluster({ report }, { nowMs });
+  const { state } = clusterState(allProblems, report, nowMs);
   // Detect a new EtcdBackup whose first full snapshot is unfinished. The uploader service already records an uploaded revision shortly
   // before that snapshot is complete.
   const isNew =
-    line.last['full'] === undefined &&
+    report.last['full'] === undefined &&
     listed?.range === undefined &&
-    line.failures.length === 0 &&
-    (state === 'fine' || state === 'first-backup' || (state === 'not-captured' && line.durable === undefined));
-  const verdict = verdictOf(state, all, invariants);
-  const pending = verdict.status === 'True' ? missingEvidence(line, facts) : undefined;
-  const unexplained = all.filter((problem) => repair === undefined || !explains(repair, problem));
+    report.failures.length === 0 &&
+    (state === 'fine' || state === 'first-backup' || (state === 'not-captured' && report.durable === undefined));
+  const verdict = verdictOf(state, allProblems, invariants);
+  const unconfirmed = verdict.status === 'True' ? missingEvidence(report, facts) : undefined;
+  const unexplained = allProblems.filter((problem) => repair === undefined || !explains(repair, problem));
   const isRunning = repair !== undefined && repair.endedMs === undefined;
-  const isCatchingUp = (verdict.status !== 'True' || pending !== undefined) && !unexplained.some(isCritical);
+  const isCatchingUp = (verdict.status !== 'True' || unconfirmed !== undefined) && !unexplained.some(isCritical);
   if (repair?.reason === 'Restoring' && (isRunning || isCatchingUp)) {
     return unjudged({ status: 'False', reason: repair.reason, message: repair.message });
   }
@@ -101,26 +99,26 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
     const message = describeForKubectl({ id: 'first-backup', facts: {} }, context);
     return unjudged({ status: 'False', reason: 'FirstBackup', message });
   }
-  const isReplacing = repair?.reason === 'ReplacingMember' && (isRunning || unexplained.length < all.length);
-  const problems = (isReplacing ? unexplained : all).map((problem) => ({
+  const isReplacing = repair?.reason === 'ReplacingMember' && (isRunning || unexplained.length < allProblems.length);
+  const problems = (isReplacing ? unexplained : allProblems).map((problem) => ({
     key: keyOf(problem),
     reason: reasonOf(problem.id),
     message: describeForKubectl(problem, context),
   }));
   const shown = isReplacing ? [repair, ...problems] : problems;
-  const lines = shown.map(({ message }) => message);
-  const ready = pending ?? {
+  const messages = shown.map(({ message }) => message);
+  const ready = unconfirmed ?? {
     status: verdict.status,
     reason:
       isReplacing && verdict.status === 'True' && unexplained.every(({ id }) => kindOf(id).state === undefined)
         ? repair.reason
         : verdict.reason,
-    message: [...(verdict.status === 'True' ? ['Backups are current.'] : []), ...lines].join('\n'),
+    message: [...(verdict.status === 'True' ? ['Backups are current.'] : []), ...messages].join('\n'),
   };
   if (shown[0] !== undefined) {
-    return { ready, healthy: { status: 'False', reason: shown[0].reason, message: lines.join('\n') }, problems };
+    return { ready, healthy: { status: 'False', reason: shown[0].reason, message: messages.join('\n') }, problems };
   }
-  return { ready, healthy: pending ?? healthWithoutProblems(invariants), problems };
+  return { ready, healthy: unconfirmed ?? healthWithoutProblems(invariants), problems };
 }
 
 /** Returns why the backup cannot be assessed: its spec is not accepted, it is suspended, or the services do not answer. */
@@ -149,12 +147,13 @@ function verdictOf(
   problems: readonly HealthProblem[],
   invariants: Invariants,
 ): Omit<Finding, 'message'> {
-  const ofState = state === 'fine' ? 'Current' : reasonOf(state);
+  const stateReason = state === 'fine' ? 'Current' : reasonOf(state);
   // If etcd's changes are no longer being captured, the backups are not current, even if the state of the members is unknown.
   const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY[state];
   if (status !== 'True') {
-    return { status, reason: ofState };
+    return { status, reason: stateReason };
   }
+  // `isOpen` marks a data loss that is not resolved yet.
   if (problems.some(({ facts }) => 'isOpen' in facts && facts.isOpen)) {
     return { status: 'False', reason: 'KeysLost' };
   }
@@ -169,7 +168,7 @@ function verdictOf(
     return { status: 'Unknown', reason: reasonOf(obscuring.id) };
   }
   const critical = problems.find(isCritical);
-  return { status, reason: state === 'fine' && critical !== undefined ? reasonOf(critical.id) : ofState };
+  return { status, reason: state === 'fine' && critical !== undefined ? reasonOf(critical.id) : stateReason };
 }
 
 /** Returns why the backups cannot be reported as current yet, although no problem is known. */

@@ -17,7 +17,7 @@ export interface RemedyContext {
 
 type Problem<Id> = Extract<HealthProblem, { id: Id }>;
 
-const POD = /^([a-z0-9][-a-z0-9]*)-\d+$/;
+const STATEFUL_SET_POD = /^([a-z0-9][-a-z0-9]*)-\d+$/;
 
 /** Returns the sentence that `etcd-ops status` shows for a problem, followed by advice that the user can follow with kubectl alone. */
 export function describeForKubectl(problem: HealthProblem, context: RemedyContext): string {
@@ -103,15 +103,15 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     return `Run a test restore: ${taskCommand(metadata, { prove: {} })}.`;
   }
   const say = resourceSurface();
-  const first =
+  const causeAdvice =
     failure === undefined ? '' : withoutCommands(renderOn(describeCause(failureOn(say, failure)).remedy, say).en);
   const { store = { name: 'default', namespace: operatorNamespace } } = backup.spec;
-  const next = failure?.code.startsWith('ETCD_')
+  const kubectlAdvice = failure?.code.startsWith('ETCD_')
     ? `${pods} To correct the address or the credentials of etcd: ${edit}.`
     : failure?.code.startsWith('STORE_')
       ? `Check the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
       : `Read the logs of the etcd-ops services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
-  return `${first} ${next}`.trim();
+  return `${causeAdvice} ${kubectlAdvice}`.trim();
 }
 
 /**
@@ -126,10 +126,10 @@ function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): strin
     return `If the other etcd-ops installation has already stopped, this EtcdBackup starts automatically. To wait for it: \`${wait}\`. ${rehearsal}`;
   }
   const takeOverCommand = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
-  const move = `delete the EtcdBackup of the other etcd. This EtcdBackup then takes over within minutes. If you stopped the backups of the other etcd without deleting an EtcdBackup, confirm the takeover: ${takeOverCommand}.`;
+  const takeOverAdvice = `delete the EtcdBackup of the other etcd. This EtcdBackup then takes over within minutes. If you stopped the backups of the other etcd without deleting an EtcdBackup, confirm the takeover: ${takeOverCommand}.`;
   return facts['side'] === 'displaced'
-    ? `The repository originally held the backups of this etcd, but another etcd is now backed up to it. If the other etcd is only a copy of this etcd, ${move}`
-    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced (blocked from writing backups), even while the backups of the other etcd are paused. ${rehearsal} To replace the other etcd, ${move}`;
+    ? `The repository originally held the backups of this etcd, but another etcd is now backed up to it. If the other etcd is only a copy of this etcd, ${takeOverAdvice}`
+    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced (blocked from writing backups), even while the backups of the other etcd are paused. ${rehearsal} To replace the other etcd, ${takeOverAdvice}`;
 }
 
 function remedyOfLoss(
@@ -137,7 +137,7 @@ function remedyOfLoss(
   context: RemedyContext,
 ): string {
   const to = before && { timeline: before.timeline, revision: before.revision };
-  return `To restore the state before the loss: ${restoreCommand(context, to)}.${acceptance(pin, context)}`;
+  return `To restore the state before the loss: ${restoreCommand(context, to)}.${adviceToClearAlarm(pin, context)}`;
 }
 
 function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly string[], context: RemedyContext): string {
@@ -151,23 +151,20 @@ function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly stri
     kinds: listOf('--kind'),
     registryPrefix: valueOf('--registry-prefix'),
   };
-  const work: Omit<TaskSpec, 'backupName'> =
+  const undoSpec: Omit<TaskSpec, 'backupName'> =
     command[0] === 'rollback'
       ? { rollback: { ...objects, to: { timeline, revision } } }
       : { undelete: deletion === undefined ? { prefix: name, from: { timeline, revision } } : { deletion } };
   const endangered = volumes.filter(({ now }) => now === undefined);
-  const keep =
+  const protectVolumes =
     endangered.length === 0
       ? ''
       : `First protect the volumes from deletion, in the Kubernetes cluster that uses this etcd: \`${keepCommands(endangered).map(shellLine).join('; ')}\`. `;
-  return `${keep}To undo the deletion: ${taskCommand(context.backup.metadata, work)}.${acceptance(facts.pin, context)}`;
+  return `${protectVolumes}To undo the deletion: ${taskCommand(context.backup.metadata, undoSpec)}.${adviceToClearAlarm(facts.pin, context)}`;
 }
 
-/**
- * Returns the advice for a user who caused a mass-deletion alarm on purpose. The alarm comes with a pin on the state before the deletion.
- * The user clears the alarm by removing that pin.
- */
-function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
+/** Returns the advice for a deletion or loss that was intended. Removing the alarm's pin clears the alarm. */
+function adviceToClearAlarm(pin: string | undefined, { backup }: RemedyContext): string {
   return pin === undefined
     ? ''
     : ` If this was intended, clear the alarm: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
@@ -179,11 +176,11 @@ function acceptance(pin: string | undefined, { backup }: RemedyContext): string 
  */
 function restoreCommand({ backup, members }: RemedyContext, to?: { timeline: number; revision: number }): string {
   const pod = members.map(podOf).find((name) => name !== undefined);
-  const statefulSetName = POD.exec(pod ?? '')?.[1] ?? backup.spec.etcd.service?.name ?? 'STATEFULSET';
+  const statefulSetName = STATEFUL_SET_POD.exec(pod ?? '')?.[1] ?? backup.spec.etcd.service?.name ?? 'STATEFULSET';
   return taskCommand(backup.metadata, { restore: { statefulSetName, to } });
 }
 
 /** Returns the pod of a StatefulSet's member: the first label of a peer URL such as `<pod>.<service>`, or else the member's name. */
 function podOf({ name, peerUrl = '' }: { name: string; peerUrl?: string }): string | undefined {
-  return [URL.parse(peerUrl)?.hostname.split('.')[0] ?? '', name].find((word) => POD.test(word));
+  return [URL.parse(peerUrl)?.hostname.split('.')[0] ?? '', name].find((word) => STATEFUL_SET_POD.test(word));
 }

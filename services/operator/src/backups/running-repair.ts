@@ -25,11 +25,11 @@ export function explains({ reason, members, endedMs = Infinity }: Repair, proble
     return false;
   }
   // A member that has not started yet may be reported by its id instead of its name.
-  const isOwn = (name: string): boolean => members.includes(name) || /^[0-9a-f]{12,16}$/.test(name);
+  const isStoppedMember = (name: string): boolean => members.includes(name) || /^[0-9a-f]{12,16}$/.test(name);
   return (
     reason === 'Restoring' ||
-    (problem.id === 'member-down' && problem.facts.members.every(isOwn)) ||
-    (problem.id === 'member-joining' && isOwn(problem.facts.member))
+    (problem.id === 'member-down' && problem.facts.members.every(isStoppedMember)) ||
+    (problem.id === 'member-joining' && isStoppedMember(problem.facts.member))
   );
 }
 
@@ -45,27 +45,30 @@ export function findRepair(
 ): Repair | undefined {
   const repairs = tasks.flatMap(({ metadata: { name }, spec, status = {} }): Repair[] => {
     const { phase, step = 'Probe', plan, finishedAt = '' } = status;
-    const isOwn =
+    const targetsThisEtcd =
       plan?.target === 'OtherCluster'
         ? spec.backupName !== metadata.name &&
           members.some((member) =>
             plan.members?.some((one) => one.name === member.name && one.peerUrls.includes(member.peerUrl ?? '')),
           )
         : spec.backupName === metadata.name;
-    const isOver = phase === 'Succeeded' && nowMs - Date.parse(finishedAt) < REPORT_MS;
-    if (!isOwn || step === 'Probe' || step === 'Save' || !(phase === 'Running' || isOver)) {
+    const justEnded = phase === 'Succeeded' && nowMs - Date.parse(finishedAt) < REPORT_MS;
+    // The steps Probe and Save run before any member is stopped.
+    if (!targetsThisEtcd || step === 'Probe' || step === 'Save' || !(phase === 'Running' || justEnded)) {
       return [];
     }
     const { podName } = spec.replaceMember ?? {};
     const work = podName === undefined ? 'is restoring this etcd' : `is replacing ${podName}`;
-    const state = isOver ? 'has succeeded, and the etcd-ops services have yet to report the new state of etcd' : work;
+    const state = justEnded
+      ? 'has succeeded, and the etcd-ops services have yet to report the new state of etcd'
+      : work;
     const message = `The task ${name} ${state}: \`kubectl -n ${metadata.namespace} get etcdtask ${name} -o wide\`.`;
     return [
       {
         reason: podName === undefined ? 'Restoring' : 'ReplacingMember',
         message,
         members: plan?.members?.map((one) => one.name) ?? [],
-        endedMs: isOver ? Date.parse(finishedAt) : undefined,
+        endedMs: justEnded ? Date.parse(finishedAt) : undefined,
       },
     ];
   });

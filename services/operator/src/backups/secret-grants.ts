@@ -12,10 +12,7 @@ const USE_LABEL = `${GROUP}/secrets-for`;
 const USES = ['etcd', 'store', 'identity'] as const satisfies readonly SecretUse[];
 /** How often the Roles are checked and corrected. The Roles are in tenants' namespaces, where tenants may edit or delete them. */
 const COMPARE_MS = 60_000;
-/**
- * The path of a ClusterRole that the Helm chart installs. This ClusterRole owns the Roles, so Kubernetes removes them when the chart is
- * uninstalled.
- */
+/** The Helm chart installs this ClusterRole. It owns the Roles, so Kubernetes removes them when the chart is uninstalled. */
 const OWNER_PATH = `/apis/${RBAC}/v1/clusterroles/etcd-ops-installation`;
 
 interface RoleOrBinding {
@@ -50,7 +47,7 @@ export class SecretGrants {
   /** The state of each Role, by `<namespace>/<use>`. */
   readonly #grants = new Map<string, Grant>();
   readonly #rolesByConsumer = new Map<string, string[]>();
-  readonly #compared = Promise.withResolvers<void>();
+  readonly #firstRefresh = Promise.withResolvers<void>();
   #owner: ReturnType<typeof ownerReference> | undefined;
 
   constructor(operator: Operator) {
@@ -62,7 +59,7 @@ export class SecretGrants {
 
   /** Sets the Secrets that `consumer` needs, and resolves when the Roles are updated. Without a spec, it needs no Secrets. */
   async set(consumer: string, spec: ClusterSpec | undefined): Promise<void> {
-    await this.#compared.promise;
+    await this.#firstRefresh.promise;
     await Promise.all(this.#recordNeeds(consumer, spec).map((roleKey) => this.#write(roleKey)));
   }
 
@@ -71,18 +68,15 @@ export class SecretGrants {
     const warn = (error: unknown): void => context.logger.warn('operator-grants-failed', { error });
     const compare = async (): Promise<void> => {
       await this.#refreshFromApiServer().catch(warn);
-      this.#compared.resolve();
+      this.#firstRefresh.resolve();
       // An error in one namespace must not prevent the Roles in other namespaces from being corrected.
       for (const roleKey of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(roleKey).catch(warn);
     };
     await repeatEvery(compare, { everyMs: COMPARE_MS, atOnce: true, signal, clock: context.clock });
-    this.#compared.resolve();
+    this.#firstRefresh.resolve();
   }
 
-  /**
-   * Records which Secrets `consumer`, such as a cluster, needs. Returns the keys of the Roles that may have to be updated, which are the
-   * Roles for its previous and its current Secrets.
-   */
+  /** Returns the keys of the Roles that may have to be updated, which are those for the consumer's previous and current Secrets. */
   #recordNeeds(consumer: string, spec: ClusterSpec | undefined): string[] {
     const before = this.#rolesByConsumer.get(consumer) ?? [];
     for (const roleKey of before) this.#grantAt(roleKey).needs.delete(consumer);
@@ -122,11 +116,11 @@ export class SecretGrants {
       const own = all.filter(({ metadata }) => USES.some((use) => use === metadata.labels[USE_LABEL]));
       return new Map(own.map((one) => [`${one.metadata.namespace}/${one.metadata.labels[USE_LABEL]}`, one]));
     };
-    const known = new Map([...this.#grants].map(([roleKey, { writing }]) => [roleKey, writing]));
+    const writesBeforeListing = new Map([...this.#grants].map(([roleKey, { writing }]) => [roleKey, writing]));
     const [roles, bindings] = [await list('roles'), await list('rolebindings')];
-    for (const roleKey of new Set([...known.keys(), ...roles.keys(), ...bindings.keys()])) {
+    for (const roleKey of new Set([...writesBeforeListing.keys(), ...roles.keys(), ...bindings.keys()])) {
       // Skip a Role that was written while the Roles were being listed, because the list has an outdated version of it.
-      if (this.#grants.get(roleKey)?.writing !== known.get(roleKey)) continue;
+      if (this.#grants.get(roleKey)?.writing !== writesBeforeListing.get(roleKey)) continue;
       const [grant, role, binding] = [this.#grantAt(roleKey), roles.get(roleKey), bindings.get(roleKey)];
       grant.secrets = role && (this.#isOwned(role) ? (role.rules?.[0]?.resourceNames ?? []).join() : '');
       grant.accounts =

@@ -20,10 +20,7 @@ export function allows({ metadata, spec: { allowedNamespaces = [] } }: EtcdStore
   return [metadata.namespace, ...allowedNamespaces].some((allowed) => allowed === namespace || allowed === '*');
 }
 
-/**
- * Converts an EtcdStore into the store settings of a cluster spec.
- * @throws ConditionError
- */
+/** Converts an EtcdStore into the store settings of a cluster spec. @throws ConditionError */
 export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNamespace: string): ClusterSpec['store'] {
   const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...location } = spec;
   const { secretName: name } = credentials;

@@ -48,12 +48,12 @@ export function timeOf(time: number | string): string {
 
 /**
  * Describes a failure, and leaves out any advice that needs the `etcd-ops` command.
- * @param ofTask Set for the message of an EtcdTask, which then refers the reader to the status of the EtcdBackup.
+ * @param taskSurface Set for the message of an EtcdTask, which then refers the reader to the status of the EtcdBackup.
  */
-export function describeFailure(failure: Failure, ofTask?: Surface): string {
-  const { code, message, remedy = '' } = failureOn(ofTask ?? resourceSurface(), failure);
-  const instead = ofTask === undefined ? '' : SEE_BACKUP;
-  const advice = remedy.includes('`etcd-ops ') ? `${withoutCommands(remedy)} ${instead}`.trim() : remedy;
+export function describeFailure(failure: Failure, taskSurface?: Surface): string {
+  const { code, message, remedy = '' } = failureOn(taskSurface ?? resourceSurface(), failure);
+  const statusHint = taskSurface === undefined ? '' : SEE_BACKUP;
+  const advice = remedy.includes('`etcd-ops ') ? `${withoutCommands(remedy)} ${statusHint}`.trim() : remedy;
   return `${code}: ${oneLine(message).replace(/\.?$/, '.')} ${advice}`.trimEnd();
 }
 
@@ -61,6 +61,6 @@ export function describeFailure(failure: Failure, ofTask?: Surface): string {
  * Describes an error for a status condition. The error's message is included only if it comes from etcd-ops or the API server, because
  * other messages may contain a secret.
  */
-export function describeThrown(error: unknown, ofTask?: Surface): string {
-  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), ofTask);
+export function describeThrown(error: unknown, taskSurface?: Surface): string {
+  return isKubernetesError(error) ? error.message : describeFailure(failureOf(error), taskSurface);
 }

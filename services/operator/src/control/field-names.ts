@@ -69,10 +69,11 @@ export function resourceSurface(moment?: string): Surface {
 }
 
 /** Renders the message and the remedy of a failure so that they name the fields of a resource instead of flags. */
-export function failureOn(say: Surface, failure: Failure): Failure {
+export function failureOn(surface: Surface, failure: Failure): Failure {
   if (!Object.hasOwn(ERROR_CODES, failure.code)) return failure;
+  // etcd expects TLS, but the connection was made without it.
   if (failure.facts?.['speaks'] === 'tls') return { ...failure, remedy: SET_TLS };
-  const { message, remedy } = EtcdOpsError.relayed(failure.code as ErrorCode, failure).textsOn(say);
+  const { message, remedy } = EtcdOpsError.relayed(failure.code as ErrorCode, failure).textsOn(surface);
   return { ...failure, message, ...(failure.remedy !== undefined && { remedy }) };
 }
 

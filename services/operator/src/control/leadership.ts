@@ -81,10 +81,7 @@ export class Leadership {
     clearTimeout(deadline);
   }
 
-  /**
-   * Acquires or renews the Lease. Returns `held` if this replica has the Lease, `taken` if another replica has it, and `unknown` if the
-   * request failed.
-   */
+  /** Returns `held` if this replica has the Lease, `taken` if another replica has it, and `unknown` if the request failed. */
   async #acquireOrRenew(): Promise<'held' | 'taken' | 'unknown'> {
     const { api, logger, seconds } = this.#options;
     // The field `renewTime` requires microsecond precision.

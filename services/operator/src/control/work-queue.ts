@@ -7,10 +7,7 @@ export interface WorkQueueOptions extends Pick<LoopTools, 'logger' | 'signal'> {
   /** The kind of item that the keys identify, for log messages. */
   of: string;
   concurrencyMax: number;
-  /**
-   * Processes a key. Returns the delay until the key must be processed again, or undefined if that is not needed. A failure is retried with
-   * backoff.
-   */
+  /** Returns the delay until the key must be processed again, or undefined if that is not needed. A failure is retried with backoff. */
   work: (key: string) => Promise<number | undefined>;
 }
 

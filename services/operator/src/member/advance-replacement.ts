@@ -88,6 +88,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
 }
 
 async function begin(run: TaskRun): Promise<number> {
+  // Throw TaskWaits unless the EtcdBackup is in effect and this task gets the write lock on its etcd.
   run.cluster();
   run.takeTurn();
   await run.setFinalizer(true);
@@ -104,8 +105,9 @@ async function save(run: TaskRun): Promise<number | undefined> {
   }
   // Plan the replacement again. Since the user's approval, the member may have recovered, or another member may have failed.
   const [approved, plan] = [run.status.plan!, await planReplacement(run)];
-  const actions = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
-  const fields = ['statefulSetUid', 'members', ...actions] as const;
+  // A plan without `steps` describes its actions only as text, in `changes`.
+  const actionFields = approved.steps === undefined ? (['changes'] as const) : (['steps', 'alsoRemoved'] as const);
+  const fields = ['statefulSetUid', 'members', ...actionFields] as const;
   if (!fields.every((field) => isDeepStrictEqual(plan[field], approved[field]))) {
     await new VolumeJobs(run).removeStep('measure');
     return await run.propose(plan, 'The members have changed since the plan was approved, so this is a new plan. ');
@@ -147,13 +149,13 @@ async function add(run: TaskRun): Promise<number> {
     );
   }
   await applyRecovery(run, recovery);
-  const { cluster, listed } = await observeMember(run, member);
+  const { cluster, listed: listedMember } = await observeMember(run, member);
   // Continue only if the member is newly added and has never started. etcd must never start with an empty raft log under a member id that
   // has already voted.
-  if (listed?.state !== 'unstarted') {
+  if (listedMember?.state !== 'unstarted') {
     throw new TaskWaits('The member list of etcd does not show the new member.');
   }
-  const joining = { memberId: listed.id.toString(16), clusterId: cluster.facts.clusterId.toString(16) };
+  const joining = { memberId: listedMember.id.toString(16), clusterId: cluster.facts.clusterId.toString(16) };
   return await goTo(run, 'Swap', { joining, message: 'Preparing the volume.' });
 }
 
@@ -186,13 +188,13 @@ async function check(run: TaskRun): Promise<number | undefined> {
   const set = await sameStatefulSet(run);
   const pods = new MemberPods(run.operator.api, set, [member]);
   const trouble = (await pods.start(set.spec.replicas)) ?? (await pods.trouble());
-  const { cluster, listed } = await observeMember(run, member);
-  if (listed === undefined || listed.state === 'unstarted' || listed.state === 'lost') {
+  const { cluster, listed: listedMember } = await observeMember(run, member);
+  if (listedMember === undefined || listedMember.state === 'unstarted' || listedMember.state === 'lost') {
     return await wait(trouble ?? `${member.name} has not joined yet.`);
   }
   // Do not wait for the pod to be ready while the member is a learner or the alarm CORRUPT is active, because a readiness probe may fail in
   // both cases.
-  if (!listed.isLearner && !cluster.alarms.some(({ kind }) => kind === 'CORRUPT') && trouble !== undefined) {
+  if (!listedMember.isLearner && !cluster.alarms.some(({ kind }) => kind === 'CORRUPT') && trouble !== undefined) {
     return await wait(trouble);
   }
   try {

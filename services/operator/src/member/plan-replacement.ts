@@ -32,14 +32,14 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
       `${podName} has no other member to copy the data from. Restore etcd from the backups instead: ${restore}.`,
     );
   }
-  const { cluster, listed } = await observeMember(run, member);
+  const { cluster, listed: listedMember } = await observeMember(run, member);
   if (cluster.quorum.value !== 'yes') {
     const trouble = await new MemberPods(operator.api, set, members).trouble();
     throw new TaskWaits(
       `A replacement needs a quorum: ${cluster.quorum.reason.en}. If most members have lost their volumes, restore all members: ${restore}. ${trouble ?? ''}`.trim(),
     );
   }
-  const others = cluster.members.filter((one) => one !== listed);
+  const others = cluster.members.filter((one) => one !== listedMember);
   const ownUrls = members.flatMap(({ peerUrls }) => peerUrls);
   if (!others.some(({ peerUrls }) => peerUrls.some((url) => ownUrls.includes(url)))) {
     throw new TaskFailure(
@@ -47,8 +47,9 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
     );
   }
   const asVoter = joinsAsVoter(run, set);
-  const voters = others.filter(({ isLearner }) => !isLearner).length + 1;
-  if ((asVoter || listed?.isLearner === false) && others.filter(hasVote).length < votesNeeded(voters)) {
+  // The count includes the member that is replaced.
+  const voterCount = others.filter(({ isLearner }) => !isLearner).length + 1;
+  if ((asVoter || listedMember?.isLearner === false) && others.filter(hasVote).length < votesNeeded(voterCount)) {
     throw new TaskFailure(
       `The other members might not keep a quorum while ${podName} is stopped. Repair the other members first, or restore all members: ${restore}.`,
     );

@@ -47,12 +47,12 @@ async function propose(run: TaskRun): Promise<number | undefined> {
   run.takeTurn();
   const members = membersWithVolumes(set, options);
   const nodes = await nodesOf(run, set, members);
-  const doing = 'Looking for old data on the volumes.';
-  if (run.status.stepStartedAt === undefined) await run.save({ stepStartedAt: run.now(), message: doing });
+  const activity = 'Looking for old data on the volumes.';
+  if (run.status.stepStartedAt === undefined) await run.save({ stepStartedAt: run.now(), message: activity });
   const jobs = new VolumeJobs(run, members);
   const state = await jobs.ensure('measure', set, nodes);
   if (!isSettled(run, state, PATIENCE)) {
-    await run.showProgress(`${state.done}/${nodes.size}`, `${doing} ${state.blocked?.why ?? ''}`.trim());
+    await run.showProgress(`${state.done}/${nodes.size}`, `${activity} ${state.blocked?.why ?? ''}`.trim());
     return POLL_MS;
   }
   await jobs.removeStep('measure');
@@ -69,30 +69,30 @@ async function remove(run: TaskRun): Promise<number | undefined> {
     new TaskFailure(`${why} Create another removeOldData task to see which old data is left.`);
   if (run.cancellation !== undefined) throw giveUp(run.cancellation);
   const set = await sameStatefulSet(run);
-  const now = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });
-  const isNamed = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
+  const currentMembers = membersWithVolumes(set, { ...run.task.spec.removeOldData!, replicas: members.length });
+  const isFolderInPodTemplate = folders.some(({ name }) => JSON.stringify(set.spec.template.spec).includes(name));
   // Detect whether etcd was stopped when the plan was made, and has been started since. A Job with a different SELinux label could now lock
   // etcd out of its volume. The labels are known to match only if a Job has read the volume while etcd was running.
   const hasStarted = wasStopped === true && set.spec.replicas !== 0;
-  if (isNamed || hasStarted || !isDeepStrictEqual(now, members)) {
+  if (isFolderInPodTemplate || hasStarted || !isDeepStrictEqual(currentMembers, members)) {
     throw giveUp('The StatefulSet has changed since the plan was made.');
   }
-  const concerned = members.filter((member) => folders.some(({ pod }) => pod === member.pod));
+  const membersWithOldData = members.filter((member) => folders.some(({ pod }) => pod === member.pod));
   const jobs = new VolumeJobs(run);
-  const state = await jobs.ensure('remove', set, await nodesOf(run, set, concerned));
+  const state = await jobs.ensure('remove', set, await nodesOf(run, set, membersWithOldData));
   if (!isSettled(run, state, PATIENCE)) {
     await run.showProgress(
-      `${state.done}/${concerned.length}`,
+      `${state.done}/${membersWithOldData.length}`,
       `Removing the old data. ${state.blocked?.why ?? ''}`.trim(),
     );
     return POLL_MS;
   }
-  if (state.done < concerned.length) throw giveUp(describeObstacle(state));
+  if (state.done < membersWithOldData.length) throw giveUp(describeObstacle(state));
   await jobs.removeStep('remove');
   const size = formatBytes(folders.reduce((sum, { bytes }) => sum + bytes, 0));
   return await run.finish(
     'Succeeded',
-    `Removed ${size} of old data from ${concerned.map(({ pod }) => pod).join(', ')}.`,
+    `Removed ${size} of old data from ${membersWithOldData.map(({ pod }) => pod).join(', ')}.`,
   );
 }
 

@@ -25,14 +25,9 @@ import {
 
 /** This annotation confirms that backups go to a different location than `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
-/**
- * An EtcdBackup is fenced when a cluster with a diverged history writes to its repository. This annotation lets the EtcdBackup take the
- * repository over. Its value is the id of the fence.
- */
+/** This annotation lets a fenced EtcdBackup take over its repository. Its value is the id of the fence. */
 export const TAKE_OVER = `${GROUP}/take-over`;
-/**
- * This annotation confirms a pending retention change. Its value is the time at which the change would take effect without confirmation.
- */
+/** This annotation confirms a pending retention change. Its value is the time at which the change would otherwise take effect. */
 export const CONFIRM_RETENTION = `${GROUP}/confirm-retention`;
 
 const scheduleSchema = textMatching(

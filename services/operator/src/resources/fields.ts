@@ -4,9 +4,7 @@ export const GROUP = 'etcd-ops.io';
 export const VERSION = 'v1alpha1';
 export const API_VERSION = `${GROUP}/${VERSION}`;
 
-/**
- * Returns the argument for `.meta()` that adds CEL validation rules, which the API server checks. Each rule is given as `[rule, message]`.
- */
+/** Returns the argument for `.meta()` that adds CEL validation rules for the API server. Each rule is given as `[rule, message]`. */
 export function rules(...all: readonly (readonly [string, string])[]): Record<string, unknown> {
   return { 'x-kubernetes-validations': all.map(([rule, message]) => ({ rule, message })) };
 }
@@ -152,7 +150,6 @@ export function collectionPath(apiVersion: string, plural: string, namespace: st
   return `/apis/${apiVersion}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${plural}`;
 }
 
-/** Path of a resource. */
 export function pathOf({ plural }: Kind, { namespace, name }: Pick<Metadata, 'namespace' | 'name'>): string {
   return `${collectionPath(API_VERSION, plural, namespace)}/${name}`;
 }

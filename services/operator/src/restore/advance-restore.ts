@@ -38,10 +38,7 @@ const POLL_MS = 1_000;
 const PIN_MS = 30 * 86_400_000;
 /** Timeout for stopping the members. A pod on a lost node never terminates by itself. */
 const STOP_MS_MAX = 10 * 60_000;
-/**
- * Timeout for checking the restored etcd. It equals the timeout of `verify --boot`, because etcd reads its whole database before it serves
- * requests.
- */
+/** This equals the timeout of `verify --boot`, because etcd reads its whole database before it serves requests. */
 const CHECK_MS_MAX = 30 * 60_000;
 /** How long to wait for members that the operator cannot reach, because they may still be starting. */
 const UNREACHED_MS_MAX = 30_000;
@@ -98,8 +95,9 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
   } catch (thrown) {
     const error = firstFailure(thrown);
     const isFinal = isEtcdOpsError(error) ? !error.retriable : isKubernetesError(error, 400, 403, 422);
-    const mayWait = isBeforeStop || isKubernetesError(error, 409) || (step === 'Fill' && !(error instanceof TaskWaits));
-    const isOverdue = !mayWait && stepMs(run) > STOP_MS_MAX;
+    const hasNoTimeout =
+      isBeforeStop || isKubernetesError(error, 409) || (step === 'Fill' && !(error instanceof TaskWaits));
+    const isOverdue = !hasNoTimeout && stepMs(run) > STOP_MS_MAX;
     if (run.operator.signal.aborted || !(error instanceof TaskFailure || isFinal || isOverdue)) throw error;
     const why =
       error instanceof TaskFailure || error instanceof TaskWaits
@@ -112,14 +110,15 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
 }
 
 async function begin(run: TaskRun): Promise<number | undefined> {
+  // Throw TaskWaits unless the EtcdBackup is in effect and this task gets the write lock on its etcd.
   if (run.task.spec.backupName !== undefined) run.cluster();
   run.takeTurn();
-  const ofSource = hasSource(run) ? await findApprovedState(run) : undefined;
-  if (hasSource(run) && ofSource === undefined) return await planAgain(run, 'The repository in restore.source');
+  const sourceState = hasSource(run) ? await findApprovedState(run) : undefined;
+  if (hasSource(run) && sourceState === undefined) return await planAgain(run, 'The repository in restore.source');
   if (run.task.spec.restore!.keepPassword === true) {
     // Check the etcd passwords again, because the etcd users that the EtcdBackup specifies may have changed since the restore was planned.
     const { timeline = 1, revision = 1 } = run.status.plan ?? {};
-    const { full } = ofSource ?? (await planMoment(run, { timeline, revision }));
+    const { full } = sourceState ?? (await planMoment(run, { timeline, revision }));
     const { lockout, isRefused } = await checkPasswords(run, full);
     if (isRefused === true) {
       throw new TaskFailure(`${lockout} ${NOT_STOPPED}`);
@@ -171,7 +170,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const size = set?.spec.replicas === 0 ? { replicas: memberCount(run) } : {};
   const members = set && planMembers(set, { ...run.task.spec.restore!, ...size }).members;
   const isAsPlanned = set?.metadata.uid === plan?.statefulSetUid && isDeepStrictEqual(members, plan?.members);
-  if (set === undefined || !isAsPlanned || (await isUnplannedOther(run, set))) {
+  if (set === undefined || !isAsPlanned || (await isUnexpectedOtherCluster(run, set))) {
     return await planAgain(run, 'The StatefulSet or the backup');
   }
   const reports = await measureBesideMembers(run, set);
@@ -199,7 +198,7 @@ function hasSource({ task }: TaskRun): boolean {
  * Checks again whether the StatefulSet runs a different cluster than the one that was backed up. The check is repeated because the
  * EtcdBackup may have changed since planning, and because version 0.3 skipped the check when planning.
  */
-async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
+async function isUnexpectedOtherCluster(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
   const found = { api: run.operator.api, set, members, pods: await podsOf(run, set).existing() };
   if (hasSource(run)) await planSourceTarget(run, found);
@@ -218,10 +217,10 @@ async function stop(run: TaskRun): Promise<number> {
   // Compute the revision to which the restored data is bumped. That revision must exceed every revision that clients have seen, so it is
   // known only after etcd has stopped. The revision is saved in the task's status, because all members need the same value.
   const raisedRevision = await (hasSource(run) ? raiseAboveBoth : raiseAboveBackup)(run);
-  const last = savesReplacedState(run) ? await pinLastState(run) : undefined;
+  const replacedStatePin = savesReplacedState(run) ? await pinLastState(run) : undefined;
   return await goTo(run, 'Fill', {
     raisedRevision,
-    result: last && { pin: last.id },
+    result: replacedStatePin && { pin: replacedStatePin.id },
     message: FILLING,
   });
 }
@@ -305,10 +304,10 @@ async function start(run: TaskRun): Promise<number | undefined> {
       `The StatefulSet was deleted. Its volumes hold the restored data. ${describeUndo(run)}`,
     );
   }
-  const missing = await podsOf(run, set).start();
+  const whyNoPod = await podsOf(run, set).start();
   // Create all pods even if the task was cancelled, because the StatefulSet controller might never create the remaining pods.
-  if (missing !== undefined && stepMs(run) < START_MS_MAX) {
-    await run.showProgress('Start', `Starting the members. ${missing}`);
+  if (whyNoPod !== undefined && stepMs(run) < START_MS_MAX) {
+    await run.showProgress('Start', `Starting the members. ${whyNoPod}`);
     return POLL_MS;
   }
   return await goTo(run, 'Check', { message: 'Waiting for the members to serve requests.' });
@@ -379,40 +378,43 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
 async function undo(run: TaskRun): Promise<number | undefined> {
   // Keep the bumped revision in the task's status for as long as a volume may contain restored data with that revision.
   if (run.status.raisedRevision !== undefined) {
-    const left = await discardFills(run);
-    if (left === undefined) return POLL_MS;
-    return await goTo(run, 'Undo', { raisedRevision: undefined, failure: [run.status.failure, ...left].join(' ') });
+    const leftovers = await discardFills(run);
+    if (leftovers === undefined) return POLL_MS;
+    return await goTo(run, 'Undo', {
+      raisedRevision: undefined,
+      failure: [run.status.failure, ...leftovers].join(' '),
+    });
   }
   await new VolumeJobs(run).removeAll();
   const set = await findStatefulSet(run);
   const { plan, failure } = run.status;
-  const end = (state: string) => run.finish('Failed', `${failure} ${state}`);
-  const unchecked = (why: string) => end(`No data was replaced, and the members were not checked. ${why}`);
+  const failWith = (state: string) => run.finish('Failed', `${failure} ${state}`);
+  const failUnchecked = (why: string) => failWith(`No data was replaced, and the members were not checked. ${why}`);
   if (set === undefined || set.metadata.uid !== plan?.statefulSetUid) {
-    return await unchecked('The StatefulSet was deleted.');
+    return await failUnchecked('The StatefulSet was deleted.');
   }
   if (plan.wasStopped === true) {
-    return await end(
+    return await failWith(
       'The data of etcd is unchanged. The StatefulSet stays stopped, because it was already stopped before the task.',
     );
   }
   // If another controller or a user has scaled the StatefulSet to a different size, keep that size.
   if (set.spec.replicas !== 0 && set.spec.replicas !== memberCount(run)) {
-    return await unchecked(`The StatefulSet has ${set.spec.replicas} replicas now.`);
+    return await failUnchecked(`The StatefulSet has ${set.spec.replicas} replicas now.`);
   }
-  const missing = await podsOf(run, set).start();
-  const { state, why } = missing === undefined ? await examineOldMembers(run, set) : { state: 'wait', why: missing };
+  const whyNoPod = await podsOf(run, set).start();
+  const { state, why } = whyNoPod === undefined ? await examineOldMembers(run, set) : { state: 'wait', why: whyNoPod };
   if (state !== 'wait') {
     return await (state === 'serve'
-      ? end('The data of etcd is unchanged, and all members are serving again.')
-      : unchecked(why));
+      ? failWith('The data of etcd is unchanged, and all members are serving again.')
+      : failUnchecked(why));
   }
-  if (stepMs(run) >= (missing === undefined ? RETURN_MS_MAX : START_MS_MAX)) {
-    return await end(`No data was replaced, but not all members are serving again. ${why}`);
+  if (stepMs(run) >= (whyNoPod === undefined ? RETURN_MS_MAX : START_MS_MAX)) {
+    return await failWith(`No data was replaced, but not all members are serving again. ${why}`);
   }
   await run.showProgress(
     'Undo',
-    `${failure} Waiting for the members to start again with their old data. ${missing ?? (await podsOf(run, set).trouble()) ?? ''}`.trim(),
+    `${failure} Waiting for the members to start again with their old data. ${whyNoPod ?? (await podsOf(run, set).trouble()) ?? ''}`.trim(),
   );
   return POLL_MS;
 }
@@ -424,11 +426,11 @@ function describeOldData(run: TaskRun): string {
 
 /** Returns the text that tells the user how to get back the state from before the restore. */
 function describeUndo(run: TaskRun): string {
-  const { pin: last } = run.status.result ?? {};
+  const { pin: replacedStatePin } = run.status.result ?? {};
   const byPin =
-    last === undefined
+    replacedStatePin === undefined
       ? ''
-      : `create a restore with to: { pin: ${last} }${hasSource(run) ? ' and no source' : ''}, or `;
+      : `create a restore with to: { pin: ${replacedStatePin} }${hasSource(run) ? ' and no source' : ''}, or `;
   return `${describeOldData(run)} To undo the restore, ${byPin}stop all members and replace the restored files with the old data.`;
 }
 

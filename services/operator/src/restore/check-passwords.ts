@@ -43,19 +43,19 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
   const namedIn = hasBackup ? 'the EtcdBackup' : 'restore.etcd';
   const names = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);
   if (names.length === 0) {
-    const idle = `restore.keepPassword has no effect, because ${namedIn} names no etcd user.`;
-    return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [idle] : [] };
+    const noEffectWarning = `restore.keepPassword has no effect, because ${namedIn} names no etcd user.`;
+    return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [noEffectWarning] : [] };
   }
   const comparison = lastComparison.then(() => runAsPodJob(() => compareWithFull(run, full), run.operator));
   lastComparison = comparison.catch(() => undefined);
   const { keepPassword } = run.task.spec.restore!;
   try {
     const { metadata, spec } = run.task;
-    const keeping = taskCommand(
+    const keepPasswordCommand = taskCommand(
       { ...metadata, name: spec.backupName },
       { restore: { ...spec.restore!, keepPassword: true } },
     );
-    return judgePasswords(await comparison, keepPassword, keeping, namedIn);
+    return judgePasswords(await comparison, keepPassword, keepPasswordCommand, namedIn);
   } catch (error) {
     if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
@@ -82,12 +82,12 @@ export function plannedLockout({ locksOut, warnings, keptPasswords }: Partial<Ta
 /**
  * Decides whether the restore would lock out the etcd users that the EtcdBackup specifies, and which current passwords the restore keeps.
  * @param matches Undefined if authentication is off in the restored data.
- * @param keeping The command that creates the same task with `keepPassword` set.
+ * @param keepPasswordCommand The command that creates the same task with `keepPassword` set.
  */
 export function judgePasswords(
   matches: ReadonlyMap<string, PasswordMatch> | undefined,
   keepPassword: boolean | undefined,
-  keeping: string,
+  keepPasswordCommand: string,
   namedIn = 'the EtcdBackup',
 ): PasswordCheck {
   if (matches === undefined) {
@@ -99,23 +99,23 @@ export function judgePasswords(
   const usersWith = (...wanted: PasswordMatch[]): string[] =>
     [...matches].flatMap(([name, match]) => (wanted.includes(match) ? name : []));
   const kept = keepPassword === true ? usersWith('same', 'other', 'unknown') : [];
-  const left = (match: PasswordMatch): string[] => usersWith(match).filter((name) => !kept.includes(name));
-  const warnings = left('unknown').map((name) => `The password of ${name} in the restored state was not checked.`);
-  const [absent, other] = [left('absent').join(' and '), left('other').join(' and ')];
-  if (absent === '' && other === '') {
+  const notKept = (match: PasswordMatch): string[] => usersWith(match).filter((name) => !kept.includes(name));
+  const warnings = notKept('unknown').map((name) => `The password of ${name} in the restored state was not checked.`);
+  const [absentUsers, usersWithOtherPassword] = [notKept('absent').join(' and '), notKept('other').join(' and ')];
+  if (absentUsers === '' && usersWithOtherPassword === '') {
     return { kept, warnings };
   }
   const [cause, remedy] =
-    absent === ''
+    absentUsers === ''
       ? [
-          `The password of ${other} in the restored state differs from the Secret, so probes and clients that use the Secret would be locked out.`,
-          `To keep using the password that is in the Secret, set restore.keepPassword: ${keeping}.`,
+          `The password of ${usersWithOtherPassword} in the restored state differs from the Secret, so probes and clients that use the Secret would be locked out.`,
+          `To keep using the password that is in the Secret, set restore.keepPassword: ${keepPasswordCommand}.`,
         ]
       : [
-          `The restored state has no user ${absent} with a password.`,
+          `The restored state has no user ${absentUsers} with a password.`,
           `In ${namedIn}, name a user that exists in the restored state, or choose a later point in time.`,
         ];
-  const locksOut = absent === '';
+  const locksOut = absentUsers === '';
   if (keepPassword === false) {
     return {
       kept,
@@ -131,10 +131,7 @@ export function judgePasswords(
   return { kept, lockout, locksOut, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
 }
 
-/**
- * Returns the hashes of the current etcd passwords that must stay valid after the restore. The Jobs write these hashes into the restored
- * data.
- */
+/** The Jobs write these hashes into the restored data, so that the current etcd passwords stay valid after the restore. */
 export async function hashKeptPasswords(run: TaskRun): Promise<Record<string, string> | undefined> {
   const kept = run.status.plan?.keptPasswords;
   return kept && (await hashPasswords((await fetchUsers(run)).filter(({ username }) => kept.includes(username))));
@@ -150,9 +147,9 @@ export async function compareWithFull(run: TaskRun, key: string): Promise<Map<st
   const repository = restoredRepository(run);
   const users = await fetchUsers(run);
   const store = await openReadOnly(repository.store, context);
-  const [found, stored] = await Promise.all([readManifest(store, key, { signal }), store.stat(key)]);
-  const named = parseObjectKey(key);
-  const full = named?.kind === 'full' && found && stored ? { ...named, ...stored, ...found } : undefined;
+  const [manifest, info] = await Promise.all([readManifest(store, key, { signal }), store.stat(key)]);
+  const parsedKey = parseObjectKey(key);
+  const full = parsedKey?.kind === 'full' && manifest && info ? { ...parsedKey, ...info, ...manifest } : undefined;
   if (full === undefined || full.manifest.plainBytes > settings.operatorScratchBytesMax) {
     return new Map(users.map(({ username }) => [username, 'unknown']));
   }

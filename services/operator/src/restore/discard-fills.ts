@@ -20,18 +20,18 @@ const DISCARD_MS_MAX = 180_000;
  */
 export async function discardFills(run: TaskRun): Promise<string[] | undefined> {
   const { statefulSetUid, members = [] } = run.status.plan ?? {};
-  const left = [
+  const leftoverWarnings = [
     `The volumes may still have the folder ${stagedName(restoreId(run))}. To remove it: ${removalCommand(run)}.`,
   ];
-  if (stepMs(run) > DISCARD_MS_MAX) return left;
+  if (stepMs(run) > DISCARD_MS_MAX) return leftoverWarnings;
   const set = await findStatefulSet(run);
-  if (set === undefined || set.metadata.uid !== statefulSetUid || set.spec.replicas !== 0) return left;
-  if ((await new MemberPods(run.operator.api, set, members).existing()).length > 0) return left;
+  if (set === undefined || set.metadata.uid !== statefulSetUid || set.spec.replicas !== 0) return leftoverWarnings;
+  if ((await new MemberPods(run.operator.api, set, members).existing()).length > 0) return leftoverWarnings;
   const jobs = new VolumeJobs(run);
   await jobs.removeStep('fill');
   const isFilling = await jobs.isRunning('fill');
   if (isFilling && stepMs(run) < FILL_END_MS_MAX) return undefined;
   const state = await jobs.ensure('discard', set);
   if (!isSettled(run, state)) return undefined;
-  return state.done === members.length && !isFilling ? [] : left;
+  return state.done === members.length && !isFilling ? [] : leftoverWarnings;
 }

@@ -30,12 +30,12 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
     state: 'wait',
     why: sentences.filter(Boolean).join(' '),
   });
-  const isOwn = target !== 'OtherCluster';
-  const restore =
-    isOwn &&
+  const isBackedUpCluster = target !== 'OtherCluster';
+  const restoreAdvice =
+    isBackedUpCluster &&
     `If the problem persists, restore all members: ${taskCommand(backup, { restore: { statefulSetName: set.metadata.name } })}.`;
   try {
-    const cluster = isOwn
+    const cluster = isBackedUpCluster
       ? run.cluster()
       : await ownCluster(run, { api, set, members: planned, pods: await pods.existing() });
     if (cluster === undefined) {
@@ -45,7 +45,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
       await readMembers(await context.etcd.accessOf(cluster), { hash: 'never', signal }),
     );
     if (quorum.value !== 'yes') {
-      return waits('Too few members respond to form a quorum.', restore, trouble);
+      return waits('Too few members respond to form a quorum.', restoreAdvice, trouble);
     }
     const voting = members.filter(
       ({ state, isLearner, isConnected }) =>
@@ -61,7 +61,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
     const podName = missing[0]?.pod ?? '';
     return waits(
       `The cluster is running without ${missing.map(({ pod }) => pod).join(', ')}.`,
-      isOwn && `Replace each missing member: ${taskCommand(backup, { replaceMember: { podName } })}.`,
+      isBackedUpCluster && `Replace each missing member: ${taskCommand(backup, { replaceMember: { podName } })}.`,
       trouble,
     );
   } catch (thrown) {
@@ -72,6 +72,6 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
     if (signal.aborted || !isEtcdOpsError(error)) {
       throw error;
     }
-    return waits('No member answers.', restore, trouble ?? describeThrown(error, run.surface));
+    return waits('No member answers.', restoreAdvice, trouble ?? describeThrown(error, run.surface));
   }
 }

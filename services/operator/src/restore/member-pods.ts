@@ -28,9 +28,9 @@ export class MemberPods {
 
   /** Takes the next step in stopping the members. Returns the names of the pods that are left. */
   async stop(): Promise<string[]> {
-    const mayAct = await this.#scale(0);
+    const mayManagePods = await this.#scale(0);
     const pods = await this.existing();
-    for (const { metadata } of mayAct ? pods : []) {
+    for (const { metadata } of mayManagePods ? pods : []) {
       const isOwn = metadata.ownerReferences?.some(({ uid }) => uid === this.#set.metadata.uid) === true;
       if (isOwn && metadata.deletionTimestamp === undefined) await this.#api.delete(`${this.#path}/${metadata.name}`);
     }
@@ -39,12 +39,12 @@ export class MemberPods {
 
   /** Takes the next step in starting the members. Returns why a member has no pod, or undefined when all members have one. */
   async start(replicas = this.#names.length): Promise<string | undefined> {
-    const mayAct = await this.#scale(replicas);
+    const mayManagePods = await this.#scale(replicas);
     const pods = (await this.existing()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     const missing = this.#names.filter((name) => !pods.some(({ metadata }) => metadata.name === name));
     if (missing.length === 0) return undefined;
     let why: string | undefined;
-    for (const name of mayAct ? missing : []) why ??= await this.#create(name);
+    for (const name of mayManagePods ? missing : []) why ??= await this.#create(name);
     why ??= await lastWarning(this.#api, this.#set.metadata);
     return `There is no pod ${missing.join(', ')}${why === undefined ? '.' : `: ${why}`}`;
   }
@@ -72,12 +72,10 @@ export class MemberPods {
     return corePath(this.#set.metadata.namespace, 'pods');
   }
 
-  /**
-   * Scales the StatefulSet, and returns whether the StatefulSet controller has seen the new size. Pods must not be created or deleted
-   * before that, because the controller would undo the change.
-   */
+  /** Scales the StatefulSet. Returns true if it is `OrderedReady` and its controller has seen the new size. */
   async #scale(replicas: number): Promise<boolean> {
     const { metadata, spec, status } = this.#set;
+    // Pods must not be created or deleted before the controller has seen the size, because it would undo the change.
     if (spec.replicas === replicas) return isOrdered(this.#set) && status?.observedGeneration === metadata.generation;
     await this.#api.patch(`${statefulSetPath(metadata.namespace, metadata.name)}/scale`, { spec: { replicas } });
     return false;

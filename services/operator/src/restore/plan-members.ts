@@ -30,10 +30,10 @@ export interface PlannedMembers {
  */
 export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
   const { name } = set.metadata;
-  const { replicas: running = 1, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
+  const { replicas: currentReplicas = 1, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
   const container = etcdContainer(set, restore);
   const { flags } = podAt(set, container, 0);
-  const { replicas = running === 0 ? initialSize(flags) : running } = restore;
+  const { replicas = currentReplicas === 0 ? initialSize(flags) : currentReplicas } = restore;
   if (retention?.whenScaled === 'Delete') {
     throw new TaskFailure(
       `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
@@ -49,13 +49,13 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   if (replicas === 0) {
     throw new TaskFailure(`${name} is scaled to 0. Set the number of its members in restore.replicas.`);
   }
-  if (running !== 0 && running !== replicas) {
-    throw new TaskFailure(`${name} has ${running} replicas, but the task specifies ${replicas}.`);
+  if (currentReplicas !== 0 && currentReplicas !== replicas) {
+    throw new TaskFailure(`${name} has ${currentReplicas} replicas, but the task specifies ${replicas}.`);
   }
   const members = runningMembers(set, restore, replicas);
   // With this setting, Bitnami's start script deletes the data directory of each member that finds no quorum (etcd_initialize in
   // libetcd.sh).
-  if (/^(?:1|yes|true)$/i.test(known(flags.get('disaster-recovery')) ?? '')) {
+  if (/^(?:1|yes|true)$/i.test(resolvedValue(flags.get('disaster-recovery')) ?? '')) {
     throw new TaskFailure(
       `${name} has ETCD_DISASTER_RECOVERY set, so it would replace the restored data with one of the chart's own snapshots. Set disasterRecovery.enabled=false in its chart first.`,
     );
@@ -63,7 +63,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   const hasUnreadSettings = flags.hasConfigFile || container.envFrom !== undefined;
   return {
     members,
-    clusterToken: known(flags.get('initial-cluster-token')) ?? CLUSTER_TOKEN,
+    clusterToken: resolvedValue(flags.get('initial-cluster-token')) ?? CLUSTER_TOKEN,
     servesV2: flags.isOn('enable-v2'),
     warnings: [
       ...(hasUnreadSettings
@@ -142,7 +142,7 @@ export function initialClusterOf(members: readonly PlannedMember[]): string {
 
 /** The number of members in `--initial-cluster`; 0 if that is not known. A member may be listed with several URLs. */
 function initialSize(flags: EtcdFlags): number {
-  const entries = known(flags.get('initial-cluster'))?.split(',') ?? [];
+  const entries = resolvedValue(flags.get('initial-cluster'))?.split(',') ?? [];
   return new Set(entries.map((entry) => entry.split('=')[0])).size;
 }
 
@@ -155,22 +155,22 @@ interface MemberContext {
 
 function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): PlannedMember {
   const { options, isAlone, container } = surroundings;
-  const named = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
-  const unknown = (what: string, field: string) =>
+  const withPodName = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
+  const unreadableSetting = (what: string, field: string) =>
     new TaskFailure(
       `The ${what} of ${pod.name} cannot be read from the StatefulSet. Set it in ${taskFieldName(options)}.${field}.`,
     );
   // A wrong member name does no harm. etcd takes its identity from the data directory, and announces its name to the cluster at each start.
-  const name = named(options.memberName) ?? known(flags.get('name')) ?? pod.name;
-  const listed = known(flags.get('initial-cluster'))
+  const name = withPodName(options.memberName) ?? resolvedValue(flags.get('name')) ?? pod.name;
+  const initialClusterUrls = resolvedValue(flags.get('initial-cluster'))
     ?.split(',')
     .flatMap((entry) => (entry.startsWith(`${name}=`) ? entry.slice(name.length + 1) : []));
   const peerUrls =
-    (named(options.peerUrl) ?? known(flags.get('initial-advertise-peer-urls')))?.split(',') ??
-    (listed?.length ? listed : isAlone ? [LONE_PEER_URL] : undefined);
-  if (peerUrls === undefined) throw unknown('peer URL', 'peerUrl');
-  const dataDir = named(options.dataDir) ?? known(flags.get('data-dir'));
-  if (dataDir === undefined || !dataDir.startsWith('/')) throw unknown('data directory', 'dataDir');
+    (withPodName(options.peerUrl) ?? resolvedValue(flags.get('initial-advertise-peer-urls')))?.split(',') ??
+    (initialClusterUrls?.length ? initialClusterUrls : isAlone ? [LONE_PEER_URL] : undefined);
+  if (peerUrls === undefined) throw unreadableSetting('peer URL', 'peerUrl');
+  const dataDir = withPodName(options.dataDir) ?? resolvedValue(flags.get('data-dir'));
+  if (dataDir === undefined || !dataDir.startsWith('/')) throw unreadableSetting('data directory', 'dataDir');
   const walDir = flags.get('wal-dir');
   if (walDir === UNRESOLVED || walDir?.startsWith('/') === false) {
     throw new TaskFailure(
@@ -199,9 +199,9 @@ function locateOnVolume(
     .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
     .toSorted((left, right) => right.mountPath.length - left.mountPath.length);
   const isTemplate = set.spec.volumeClaimTemplates?.some(({ metadata }) => metadata.name === mount?.name) === true;
-  const own = set.spec.template.spec.volumes?.find(({ name }) => name === mount?.name)?.persistentVolumeClaim
-    ?.claimName;
-  const claim = isTemplate ? `${mount?.name}-${pod.name}` : isAlone ? own : undefined;
+  const sharedClaimName = set.spec.template.spec.volumes?.find(({ name }) => name === mount?.name)
+    ?.persistentVolumeClaim?.claimName;
+  const claim = isTemplate ? `${mount?.name}-${pod.name}` : isAlone ? sharedClaimName : undefined;
   if (mount === undefined || claim === undefined) {
     throw new TaskFailure(
       `${path} of ${pod.name} is not on a PersistentVolumeClaim of its own, so a Job cannot write to it.`,
@@ -228,6 +228,6 @@ function checkDistinct(members: readonly PlannedMember[], field: string): void {
   }
 }
 
-function known(setting: Setting): string | undefined {
+function resolvedValue(setting: Setting): string | undefined {
   return setting === UNRESOLVED ? undefined : setting;
 }

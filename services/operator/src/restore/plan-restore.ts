@@ -96,15 +96,15 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     ...backupWarnings,
     ...describeV2Keys({ v2Keys, members }),
   ];
-  const owners = pauseFirst(set);
-  const reached = latestObserved === undefined ? '' : `, which etcd had reached by ${latestObserved}`;
-  const ofBackups = freshness === undefined ? '' : ` ${describeFreshness(freshness).en}.`;
+  const controllersToPause = pauseFirst(set);
+  const reachedClause = latestObserved === undefined ? '' : `, which etcd had reached by ${latestObserved}`;
+  const freshnessSentence = freshness === undefined ? '' : ` ${describeFreshness(freshness).en}.`;
   const effect =
     chosen.source === undefined
       ? `${sentence} All later changes are undone`
       : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
   return {
-    summary: `Replaces the data of ${name} with revision ${revision} of timeline ${timeline}${reached}. ${effect}, and etcd is down during the restore.${ofBackups} ${space.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
+    summary: `Replaces the data of ${name} with revision ${revision} of timeline ${timeline}${reachedClause}. ${effect}, and etcd is down during the restore.${freshnessSentence} ${space.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
     revision,
     source: chosen.source?.facts,
@@ -121,7 +121,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       'test reads and writes, and compare the members',
     ],
     warnings: warnings.length === 0 ? undefined : warnings,
-    pauseFirst: owners.length === 0 ? undefined : owners,
+    pauseFirst: controllersToPause.length === 0 ? undefined : controllersToPause,
     target,
     statefulSetUid: set.metadata.uid,
     wasStopped: set.spec.replicas === 0,
@@ -140,11 +140,11 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
  * Checks whether the StatefulSet runs the etcd that was backed up, and describes the result for the plan.
  * @throws TaskFailure if the StatefulSet runs a different etcd, unless the task allows that.
  */
-async function planTarget(run: TaskRun, found: Target) {
+async function planTarget(run: TaskRun, restoreTarget: Target) {
   const { backupName, restore } = run.task.spec;
   const { endpoints } = run.cluster();
-  const { name } = found.set.metadata;
-  const target = await judgeTarget(found, endpoints, run.reportedMembers());
+  const { name } = restoreTarget.set.metadata;
+  const target = await judgeTarget(restoreTarget, endpoints, run.reportedMembers());
   if (target === 'SameCluster') {
     return {
       target,
@@ -152,20 +152,20 @@ async function planTarget(run: TaskRun, found: Target) {
       warnings: [],
     };
   }
-  const source = `the etcd at ${endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
+  const backedUpEtcd = `the etcd at ${endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
   if (target === 'Unknown') {
     const sentence = `It is unknown whether the StatefulSet runs the etcd that the EtcdBackup ${backupName} backs up.`;
-    return { target, sentence, warnings: [`Make sure that ${name} is ${source}.`] };
+    return { target, sentence, warnings: [`Make sure that ${name} is ${backedUpEtcd}.`] };
   }
   if (restore?.allowOtherCluster !== true) {
     throw new TaskFailure(
-      `The StatefulSet ${name} is not ${source}. Nothing was changed. To replace the keys and users of ${name} with those in the backup anyway, create a task with restore.allowOtherCluster: true.`,
+      `The StatefulSet ${name} is not ${backedUpEtcd}. Nothing was changed. To replace the keys and users of ${name} with those in the backup anyway, create a task with restore.allowOtherCluster: true.`,
     );
   }
   const warnings = [
-    `${name} is not ${source}. ${name} will get the keys, users and passwords of that etcd. The current state of ${name} is not saved in any backup by this task, and its clients must be restarted.`,
+    `${name} is not ${backedUpEtcd}. ${name} will get the keys, users and passwords of that etcd. The current state of ${name} is not saved in any backup by this task, and its clients must be restarted.`,
   ];
-  if (await lacksCertificates(run, found)) {
+  if (await lacksCertificates(run, restoreTarget)) {
     warnings.push(
       `${name} uses TLS, and no EtcdBackup specifies its certificates. The final check will fail unless ${name} accepts the client certificate of the EtcdBackup ${backupName}.`,
     );
@@ -208,13 +208,13 @@ async function planFromBackup(run: TaskRun): Promise<PlannedState> {
     );
     return { answer, warnings: [...warnings, ...(isCurrent ? [] : [NOT_THE_PRESENT])] };
   } catch (error) {
-    const isBeforeAll = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && error.facts['below'] === undefined;
-    if (!isBeforeAll && !isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
+    const isBeforeOldestBackup = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && error.facts['below'] === undefined;
+    if (!isBeforeOldestBackup && !isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
     const { metadata, spec } = run.task;
     const { store } = run.operator.backups.get({ ...metadata, name: spec.backupName! })?.spec ?? {};
-    const former = JSON.stringify({ repository: `${metadata.namespace}_OLD-NAME`, store });
+    const exampleSource = JSON.stringify({ repository: `${metadata.namespace}_OLD-NAME`, store });
     throw new TaskFailure(
-      `${describeThrown(error, run.surface)} If this EtcdBackup had a different name or store at the point in time that you want to restore, set the old repository in restore.source, as in ${former}.`,
+      `${describeThrown(error, run.surface)} If this EtcdBackup had a different name or store at the point in time that you want to restore, set the old repository in restore.source, as in ${exampleSource}.`,
     );
   }
 }

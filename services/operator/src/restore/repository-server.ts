@@ -25,10 +25,7 @@ const TLS_SECRET = 'etcd-ops-operator-tls';
  * certificate, delete its Secret and restart the operator.
  */
 const CERTIFICATE_MS = 20 * 365 * 86_400_000;
-/**
- * How long a Job's token is cached after it was verified. A Job reads thousands of deltas, and each verification costs two requests to the
- * API server.
- */
+/** How long a verified token is cached. A Job reads thousands of deltas, and each verification costs two requests to the API server. */
 const ADMITTED_MS = 5_000;
 const ROUTE = /^\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)\/(list|stat|object)$/;
 
@@ -90,19 +87,19 @@ function createTokenCheck(options: ServerOptions): Admit {
   const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
   return async ({ namespace, name }, token) => {
     const given = hashOf(token);
-    const pass = `${namespace}/${name}/${given.toString('hex')}`;
-    if (admitted.has(pass)) return admitted.get(pass);
+    const cacheKey = `${namespace}/${name}/${given.toString('hex')}`;
+    if (admitted.has(cacheKey)) return admitted.get(cacheKey);
     const task = await api.get<EtcdTask>(pathOf(TASKS, { namespace, name }));
     if (task?.status?.phase !== 'Running' || (task.status.step !== 'Probe' && task.status.step !== 'Fill')) {
       return undefined;
     }
     const expected = (await readSecret(api, { namespace, name: accessSecretName(task) }))?.values.get('token');
     if (expected === undefined || !timingSafeEqual(hashOf(expected), given)) return undefined;
-    const spec = await servedRepository(task, options);
-    if (spec === undefined) return undefined;
-    admitted.set(pass, spec);
-    setTimeout(() => admitted.delete(pass), ADMITTED_MS).unref();
-    return spec;
+    const repository = await servedRepository(task, options);
+    if (repository === undefined) return undefined;
+    admitted.set(cacheKey, repository);
+    setTimeout(() => admitted.delete(cacheKey), ADMITTED_MS).unref();
+    return repository;
   };
 }
 
@@ -113,8 +110,8 @@ function createTokenCheck(options: ServerOptions): Admit {
 async function servedRepository(task: EtcdTask, options: ServerOptions): Promise<Repository | undefined> {
   const { backupName: name = '', restore } = task.spec;
   if (restore?.source === undefined) {
-    const spec = options.context.clusters.get(clusterOfBackup({ ...task.metadata, name }));
-    return spec !== undefined && backupOfCluster(spec) !== undefined ? spec : undefined;
+    const repository = options.context.clusters.get(clusterOfBackup({ ...task.metadata, name }));
+    return repository !== undefined && backupOfCluster(repository) !== undefined ? repository : undefined;
   }
   const store = await options.api.get<EtcdStore>(pathOf(STORES, sourceStoreName(task, options)));
   try {
@@ -136,12 +133,12 @@ async function answer(
     URL.parse(request.url ?? '', 'https://operator') ?? {};
   const [, namespace, name = '', call] = ROUTE.exec(pathname) ?? [];
   const token = /^Bearer (\w+)$/.exec(request.headers.authorization ?? '')?.[1];
-  const isAsked = request.method === 'GET' && namespace !== undefined && token !== undefined;
-  const spec = isAsked ? await admit({ namespace, name }, token) : undefined;
+  const isWellFormed = request.method === 'GET' && namespace !== undefined && token !== undefined;
+  const repository = isWellFormed ? await admit({ namespace, name }, token) : undefined;
   const key = searchParams.get('key') ?? '';
   if (
-    spec === undefined ||
-    !key.startsWith(clusterPrefix(spec.name)) ||
+    repository === undefined ||
+    !key.startsWith(clusterPrefix(repository.name)) ||
     !key.replace(/\/$/, '').split('/').every(isKeyPart)
   ) {
     const refusal = new EtcdOpsError('STORE_CREDENTIALS', {
@@ -149,7 +146,7 @@ async function answer(
     });
     return void response.writeHead(403).end(JSON.stringify(failureOf(refusal)));
   }
-  const store = await openReadOnly(spec.store, context);
+  const store = await openReadOnly(repository.store, context);
   if (call === 'stat') return void response.end(JSON.stringify((await store.stat(key)) ?? null));
   const closed = new AbortController();
   response.once('close', () => closed.abort());

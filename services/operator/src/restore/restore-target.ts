@@ -34,11 +34,11 @@ export async function judgeTarget(
     .flatMap(({ peerUrl }) => peerUrl ?? [])
     .map(hostOf)
     .filter((host) => !LOOPBACK.test(host));
-  const own = [
+  const memberHosts = [
     ...target.members.flatMap(({ peerUrls }) => peerUrls.map(hostOf)),
     ...target.pods.map(({ status }) => status?.podIP),
   ];
-  const byPeers = peers.length === 0 ? undefined : peers.some((host) => own.includes(host));
+  const byPeers = peers.length === 0 ? undefined : peers.some((host) => memberHosts.includes(host));
   if (byAddress === undefined) return byPeers === undefined ? 'Unknown' : byPeers ? 'SameCluster' : 'OtherCluster';
   // Also compare the members' names, because one Service may select the pods of two StatefulSets.
   const isNamed = reported.some(({ name }) => target.members.some((one) => one.name === name || one.pod === name));
@@ -47,15 +47,16 @@ export async function judgeTarget(
 
 /** Returns true if an endpoint points to a member, false if all endpoints point elsewhere, and undefined if that is unknown. */
 export async function leadTo(target: Target, endpoints: readonly string[]): Promise<boolean | undefined> {
-  const answers = await Promise.all(endpoints.map((endpoint) => leadsTo(target, hostOf(endpoint))));
+  const answers = await Promise.all(endpoints.map((endpoint) => hostPointsToMember(target, hostOf(endpoint))));
   if (answers.includes(true)) return true;
   return answers.includes(undefined) ? undefined : false;
 }
 
-async function leadsTo({ api, set, members, pods }: Target, host: string): Promise<boolean | undefined> {
+async function hostPointsToMember({ api, set, members, pods }: Target, host: string): Promise<boolean | undefined> {
   if (pods.some(({ status }) => status?.podIP === host.replaceAll(/[[\]]/g, ''))) return true;
   const [name = '', rest] = host.split(/\.svc(?:\.|$)/);
   const [, pod, service, namespace] = SERVICE_HOST.exec(name) ?? [];
+  // `rest` is set only for a name with `.svc`. Any other name may be an external host instead of a Service in another namespace.
   if (namespace !== set.metadata.namespace) return rest === undefined || namespace === undefined ? undefined : false;
   if (pod !== undefined) return members.some((member) => member.pod === pod);
   const { selector } = (await api.get<Service>(`${corePath(namespace, 'services')}/${service}`))?.spec ?? {};
@@ -63,11 +64,11 @@ async function leadsTo({ api, set, members, pods }: Target, host: string): Promi
   if (selector === undefined) return undefined;
   const selects = (labels: Record<string, string> | undefined): boolean =>
     Object.entries(selector).every(([key, value]) => labels?.[key] === value);
-  const ofMembers = members.map((one) => ({
+  const expectedPodLabels = members.map((one) => ({
     ...set.spec.template.metadata?.labels,
     'statefulset.kubernetes.io/pod-name': one.pod,
   }));
-  return [...ofMembers, ...pods.map(({ metadata }) => metadata.labels)].some(selects);
+  return [...expectedPodLabels, ...pods.map(({ metadata }) => metadata.labels)].some(selects);
 }
 
 function hostOf(url: string): string {

@@ -76,7 +76,6 @@ export interface Service {
   spec: { selector?: Record<string, string>; publishNotReadyAddresses?: boolean };
 }
 
-/** Path of the objects of a kind of the core API in a namespace. */
 export function corePath(namespace: string, plural: string): string {
   return `/api/v1/namespaces/${namespace}/${plural}`;
 }

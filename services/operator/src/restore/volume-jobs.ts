@@ -20,10 +20,7 @@ import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
-/**
- * The deadline for each step's Jobs. The deadline also applies if a Job's pod never starts, which would otherwise leave etcd stopped
- * indefinitely.
- */
+/** The deadline also applies if a Job's pod never starts, which would otherwise leave etcd stopped indefinitely. */
 const JOB_SECONDS_MAX = {
   probe: 1_800,
   fill: 2 * 3_600,
@@ -66,7 +63,6 @@ export interface JobsState {
   open: number;
   /** What the completed Jobs have reported. */
   reports: MemberReport[];
-  /** Number of Jobs that have completed. */
   done: number;
   /** The time at which a Job most recently completed, or 0 if no Job has completed. */
   doneAtMs: number;
@@ -130,10 +126,10 @@ export class VolumeJobs {
     for (const [index, member] of this.#members.entries()) {
       if (nodes?.has(member.pod) === false) continue;
       const name = this.#nameOf(step, index);
-      const job = await api.get<Job>(`${this.#jobs}/${name}`);
+      const job = await api.get<Job>(`${this.#jobsPath}/${name}`);
       try {
         const target = { member, node: nodes?.get(member.pod) };
-        jobs.set(member, job ?? (await api.create<Job>(this.#jobs, this.#jobOf(name, step, target, set))));
+        jobs.set(member, job ?? (await api.create<Job>(this.#jobsPath, this.#jobOf(name, step, target, set))));
       } catch (error) {
         // An exhausted quota is not a permanent failure, because the Jobs of the previous step may still count against the quota.
         if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step))) {
@@ -148,8 +144,8 @@ export class VolumeJobs {
     for (const [member, { metadata, status: { conditions = [], completionTime = '' } = {} }] of jobs) {
       const { name } = metadata;
       const pods = taskPods.filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid));
-      const reached = (type: string) => conditions.find((one) => one.type === type && one.status === 'True');
-      if (reached('Complete') !== undefined) {
+      const trueCondition = (type: string) => conditions.find((one) => one.type === type && one.status === 'True');
+      if (trueCondition('Complete') !== undefined) {
         state.done++;
         state.doneAtMs = Math.max(state.doneAtMs, Date.parse(completionTime) || 0);
         const succeeded = pods.filter(({ status }) => status?.phase === 'Succeeded');
@@ -158,7 +154,7 @@ export class VolumeJobs {
         continue;
       }
       const isOutOfSpace = lastLine(pods)?.includes(VOLUME_FULL) === true;
-      const failure = reached('Failed');
+      const failure = trueCondition('Failed');
       const pending = pods.find(({ status }) => status?.phase === 'Pending');
       if (failure !== undefined || isOutOfSpace) {
         state.failed ??= {
@@ -179,7 +175,7 @@ export class VolumeJobs {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#run.operator.api.delete(`${this.#jobs}/${name}`);
+    await this.#run.operator.api.delete(`${this.#jobsPath}/${name}`);
   }
 
   async removeStep(step: Step): Promise<void> {
@@ -206,7 +202,7 @@ export class VolumeJobs {
     return await this.#run.operator.api.list<Pod>(`${corePath(this.#namespace, 'pods')}?labelSelector=${selector}`);
   }
 
-  get #jobs(): string {
+  get #jobsPath(): string {
     return `/apis/batch/v1/namespaces/${this.#namespace}/jobs`;
   }
 
@@ -257,14 +253,14 @@ export class VolumeJobs {
     const { resources = usual, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
     const etcdSecurity = etcdContainer(set, options).securityContext;
     const mounts = new Mounts(step === 'probe' ? 'none' : step === 'measure' && node !== undefined ? 'read' : 'write');
-    const planned = status.plan?.folders?.flatMap((folder) => (folder.pod === member.pod ? folder.name : []));
+    const plannedFolders = status.plan?.folders?.flatMap((folder) => (folder.pod === member.pod ? folder.name : []));
     const settings = {
       jobStep: step,
       jobId: restoreId(this.#run),
       jobDataDir: mounts.ofClaim('data', member.data),
       jobWalDir: member.wal && mounts.ofClaim('wal', member.wal),
       jobReportFile: REPORT_FILE,
-      jobFolders: (step === 'remove' ? planned : task.spec.removeOldData?.folders)?.join(),
+      jobFolders: (step === 'remove' ? plannedFolders : task.spec.removeOldData?.folders)?.join(),
       jobDatabaseBytes: status.plan?.databaseBytes,
       jobMemberId: status.joining?.memberId,
       jobClusterId: status.joining?.clusterId,

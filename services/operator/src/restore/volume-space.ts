@@ -32,14 +32,14 @@ export async function planSpace(run: TaskRun, members: readonly PlannedMember[],
       capacityBytes: await capacityOf(run, claim),
     })),
   );
-  const alike = Map.groupBy(volumes, ({ neededBytes, capacityBytes }) => {
+  const volumesBySizes = Map.groupBy(volumes, ({ neededBytes, capacityBytes }) => {
     const need = neededBytes === undefined ? 'an unknown amount' : formatBytes(neededBytes);
     const capacity = capacityBytes === undefined ? 'unknown' : formatBytes(capacityBytes);
     return `needs ${need} of free space in addition to the old data, and its capacity is ${capacity}.`;
   });
-  const sentences = [...alike].map(([sizes, group]) => {
+  const sentences = [...volumesBySizes].map(([sizes, group]) => {
     const names = group.map(({ claim }) => claim).join(', ');
-    const several = alike.size === 1 ? 'Each volume' : `Each of ${names}`;
+    const several = volumesBySizes.size === 1 ? 'Each volume' : `Each of ${names}`;
     return `${group.length === 1 ? `The volume ${names}` : several} ${sizes}`;
   });
   const warnings = volumes
@@ -65,9 +65,7 @@ export async function measureBesideMembers(run: TaskRun, set: StatefulSet): Prom
   return isSettled(run, jobs) ? jobs.reports : undefined;
 }
 
-/**
- * Checks the disk space that was measured while the members were running. @throws TaskFailure if the new database does not fit on a disk.
- */
+/** Checks the disk space that was measured while the members ran. @throws TaskFailure if the new database does not fit on a disk. */
 export async function refuseBeforeStop(
   run: TaskRun,
   reports: readonly MemberReport[],
@@ -77,12 +75,12 @@ export async function refuseBeforeStop(
     if (freeBytes + releasedBytes >= neededBytes) continue;
     const sizes = `the new data and etcd's WAL need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
     // If the restore rewrites the database, its final size is not known in advance.
-    const doubt =
+    const estimateNote =
       database.unpackedBytes === undefined
         ? ''
         : ' The required space is an estimate. To try anyway, scale the StatefulSet to 0 first.';
     throw new TaskFailure(
-      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseOnSpace(run, claims, reports)}${doubt}`,
+      `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseOnSpace(run, claims, reports)}${estimateNote}`,
     );
   }
 }
@@ -93,14 +91,14 @@ export async function refuseBeforeStop(
  * checks only one member.
  */
 export async function freeBytesAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
-  const left = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
+  const freeBytesPerDisk = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
     if (freeBytes >= neededBytes) return freeBytes - neededBytes;
     const sizes = `etcd would need ${formatBytes(neededBytes)} more, but only ${formatBytes(freeBytes)} would be free`;
     throw new TaskFailure(
       `There is not enough disk space on ${claims.join(', ')}: ${sizes}. ${adviseOnSpace(run, claims)}`,
     );
   });
-  return left.length === 0 ? undefined : Math.min(...left);
+  return freeBytesPerDisk.length === 0 ? undefined : Math.min(...freeBytesPerDisk);
 }
 
 /** Warns after a restore that has left too little disk space for etcd's WAL to reach its usual size. */

@@ -44,9 +44,7 @@ interface RemoteContext {
 /** A type of task that changes keys in the running etcd. The restorer service plans the changes, and then writes them. */
 export interface LiveChange {
   kind: 'undelete' | 'rollback';
-  /**
-   * Asks the restorer service to plan the changes. If `approved` is given, the service instead applies the plan that `approved` identifies.
-   */
+  /** Asks the restorer service to plan the changes or, if `approved` is given, to apply the plan that it identifies. */
   ask: (run: TaskRun, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
 }
 
@@ -71,6 +69,7 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
     }
   } else {
     if (!run.isApproved) return undefined;
+    // Throw TaskWaits unless the EtcdBackup is in effect and this task gets the write lock on its etcd.
     run.cluster();
     run.takeTurn();
     await run.begin({ message: 'Writing the approved changes to etcd.' });
@@ -97,11 +96,11 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
     const leasedKeys = leftOut.flatMap(({ key, reason }) => (reason === 'held' ? key : []));
-    const kept =
+    const leasedKeysNote =
       leasedKeys.length === 0
         ? ''
         : ` These keys were not changed, because they are now attached to a different, active lease: ${shortened(leasedKeys).join(', ')}.`;
-    const message = `Nothing is left to write to bring the selected keys back to revision ${revision}.${kept}`;
+    const message = `Nothing is left to write to bring the selected keys back to revision ${revision}.${leasedKeysNote}`;
     return await run.finish(
       'Succeeded',
       // The task proposes no plan, but a warning may explain why nothing was found.
@@ -114,8 +113,8 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
     );
   }
   const counts = [...Map.groupBy(changes, ({ action }) => action)].map(([action, { length }]) => `${action} ${length}`);
-  const missing = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed' || one.reason === 'held');
-  const notes = [...warnings, ...missing.map(({ key, reason }) => `left out (${reason}): ${key}`)];
+  const omissions = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed' || one.reason === 'held');
+  const notes = [...warnings, ...omissions.map(({ key, reason }) => `left out (${reason}): ${key}`)];
   return await run.propose(
     {
       summary: `Keys to ${counts.join(', ')}, to match revision ${revision}.`,
@@ -131,19 +130,19 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
 
 async function ask(run: TaskRun, change: LiveChange, approved: string | undefined): Promise<LiveAnswer> {
   const { context, signal } = run.operator;
-  let showing: Promise<void> | undefined;
+  let progressWrite: Promise<void> | undefined;
   const onProgress: RemoteContext['onProgress'] = (progress) => {
     if (progress.phase !== 'write') return;
-    showing ??= run
+    progressWrite ??= run
       .showProgress(`${progress.keysDone}/${progress.keysTotal} keys`)
       .catch(() => undefined)
-      .finally(() => (showing = undefined));
+      .finally(() => (progressWrite = undefined));
   };
   const restorers = { bus: context.ops, cluster: run.cluster().name, user: userOf(run) };
   try {
     return await withWriterSecret(run, () => change.ask(run, { restorers, signal, onProgress }, approved));
   } finally {
-    await showing;
+    await progressWrite;
   }
 }
 

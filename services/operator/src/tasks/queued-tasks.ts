@@ -24,9 +24,7 @@ export async function advanceSnapshot(run: TaskRun): Promise<number | undefined>
     : await run.finish('Succeeded', `A full snapshot of revision ${full.revision} is stored.`, full);
 }
 
-/**
- * Requests a full snapshot for a task. Repeated calls do not request a second snapshot. Returns undefined until the snapshot is uploaded.
- */
+/** Requests a full snapshot for a task, only once however often it is called. Returns undefined until the snapshot is uploaded. */
 export async function takeFull(run: TaskRun): Promise<Pick<TaskSummary<'full'>, 'timeline' | 'revision'> | undefined> {
   const job = await submitAndPoll(run, 'Taking a full snapshot.', async (request) => {
     const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
@@ -56,18 +54,18 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   if (proofs.length === 0) throw new TaskFailure('There is no backup to test.');
   // Consider only the newest timeline, because earlier timelines reuse revision numbers for different data. The object key of a full
   // snapshot begins with its cluster and timeline.
-  const present = dirname(proofs.at(-1)!.full ?? '');
+  const newestTimelinePrefix = dirname(proofs.at(-1)!.full ?? '');
   const revision = proofs.findLast(
-    ({ full = '', verdict: own }) => own === 'ok' && dirname(full) === present,
+    ({ full = '', verdict: proofVerdict }) => proofVerdict === 'ok' && dirname(full) === newestTimelinePrefix,
   )?.provenTo;
   const proven =
     revision === undefined
       ? 'The restored data has not been compared with etcd yet.'
       : `A test restore matched etcd up to revision ${revision}.`;
-  const open = proofs.at(-1)?.problem;
+  const newestProblem = proofs.at(-1)?.problem;
   return await run.finish(
     'Succeeded',
-    `The backups are intact. ${proven}${open === undefined ? '' : ` The test of the newest backup reported: ${open}.`}`,
+    `The backups are intact. ${proven}${newestProblem === undefined ? '' : ` The test of the newest backup reported: ${newestProblem}.`}`,
     { revision },
   );
 }

@@ -61,7 +61,7 @@ export async function runTasks(
    * The tasks that hold the write lock on an etcd, by `<namespace>/<name>`. They are tracked here because the informer's cache shows a
    * task's new phase only after a delay.
    */
-  const writing = new Map<string, EtcdTask>();
+  const lockHolders = new Map<string, EtcdTask>();
   const savedAt = new Map<string, { ms: number }>();
 
   const clusterOf = ({ metadata: { namespace }, spec: { backupName: name } }: EtcdTask): ClusterSpec => {
@@ -86,9 +86,9 @@ export async function runTasks(
     const running = tasks
       .list(task.metadata.namespace)
       .filter(({ status }) => status?.phase === 'Running' && status.plan !== undefined);
-    const rival = [...running, ...writing.values()].find((other) => writesToSameEtcd(other, task));
+    const rival = [...running, ...lockHolders.values()].find((other) => writesToSameEtcd(other, task));
     if (rival !== undefined) throw new TaskWaits(`The task ${rival.metadata.name} is writing to the same etcd.`);
-    writing.set(keyOf(task.metadata), task);
+    lockHolders.set(keyOf(task.metadata), task);
   };
 
   const work = async (key: string): Promise<number | undefined> => {
@@ -112,11 +112,12 @@ export async function runTasks(
       });
       return await advance(run);
     } catch (error) {
+      // The task has changed since it was read, so read it again soon.
       if (isKubernetesError(error, 409)) return WAIT_MS_MIN / 4;
       throw error;
     } finally {
       if (run?.status.phase !== 'Running') {
-        writing.delete(key);
+        lockHolders.delete(key);
         savedAt.delete(key);
       }
     }
@@ -133,22 +134,22 @@ export async function runTasks(
    * The uid, approval and deletion time of each task, as last seen. A task is queued only when one of these values changes or the task's
    * status is lost. Ordinary status updates do not queue it.
    */
-  const seen = new Map<string, string>();
+  const queuedStates = new Map<string, string>();
   const enqueueIfChanged = (task: EtcdTask): void => {
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
     const key = keyOf(task.metadata);
     const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp} ${task.status?.phase === undefined}`;
     const isSettled = isFinished(task) && recordedOutcome(task) !== undefined && !finalizers.includes(FINALIZER);
-    if (isSettled && dueMs(task) === undefined) seen.delete(key);
-    else if (seen.get(key) !== state) {
-      seen.set(key, state);
+    if (isSettled && dueMs(task) === undefined) queuedStates.delete(key);
+    else if (queuedStates.get(key) !== state) {
+      queuedStates.set(key, state);
       queue.add(key);
     }
   };
   tasks.follow(enqueueIfChanged);
   tasks.onDelete(({ metadata }) => {
-    seen.delete(keyOf(metadata));
-    if (writing.has(keyOf(metadata))) queue.add(keyOf(metadata));
+    queuedStates.delete(keyOf(metadata));
+    if (lockHolders.has(keyOf(metadata))) queue.add(keyOf(metadata));
   });
   await queue.ended();
 }

@@ -65,10 +65,7 @@ export function dueMs(task: EtcdTask): number | undefined {
   return seconds === undefined ? undefined : Date.parse(from) + seconds * 1000;
 }
 
-/**
- * Returns the outcome that is recorded in the task's annotation. The annotation is ignored if it was copied from a task with a different
- * name or spec.
- */
+/** Reads the task's annotation `OUTCOME`. The annotation is ignored if it was copied from a task with a different name or spec. */
 export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefined {
   return (['Succeeded', 'Failed'] as const).find(
     (phase) => task.metadata.annotations?.[OUTCOME] === outcomeText(task, phase),

@@ -33,9 +33,7 @@ export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'fro
   });
 }
 
-/**
- * Returns the reason why an undelete cannot be applied to this etcd, even with the user's approval. Returns undefined if it can be applied.
- */
+/** Returns why an undelete cannot be applied to this etcd even with the user's approval, or undefined if it can be applied. */
 export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string; live: string } }): string | undefined {
   return (
     otherCluster &&

@@ -28,8 +28,8 @@ export async function measureVolume(member: InPlace, names?: readonly string[]):
   const directories = (await readDisks(member)).map(({ location, content, disk, freeBytes, totalBytes }) => {
     // Count two kinds of file as free space, because they are removed before the restored data is written. etcd removes its preallocated
     // WAL file when it stops (file_pipeline.go). The step `fill` removes abandoned files.
-    const ahead = pathsIn(content === 'wal' ? location : join(location, 'member', 'wal'), /^[01]\.tmp$/);
-    const releasedBytes = bytesOf([...ahead, ...pathsIn(location, STAGED)]);
+    const preallocatedWal = pathsIn(content === 'wal' ? location : join(location, 'member', 'wal'), /^[01]\.tmp$/);
+    const releasedBytes = bytesOf([...preallocatedWal, ...pathsIn(location, STAGED)]);
     return { disk, freeBytes: freeBytes === Infinity ? undefined : freeBytes, totalBytes, releasedBytes };
   });
   return {

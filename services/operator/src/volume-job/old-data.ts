@@ -24,10 +24,10 @@ export async function findOldData(
   const folders = [...new Set([dataDir, walDir])]
     .flatMap((directory) => entriesOf(directory))
     .filter((entry) => entry.isDirectory() && (ASIDE.test(entry.name) || STAGED.test(entry.name)));
-  const swapping = folders
+  const unfinishedSwapIds = folders
     .flatMap(({ name }) => STAGED.exec(name)?.[1] ?? [])
     .filter((id) => folders.some(({ name }) => name.startsWith(asideName(id))));
-  const linked = [dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'snap'), walDir]
+  const linkedNames = [dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'snap'), walDir]
     .flatMap((directory) => entriesOf(directory))
     .flatMap((entry) => (entry.isSymbolicLink() ? readlinkSync(join(entry.parentPath, entry.name)).split('/') : []));
   const found: OldData[] = [];
@@ -35,21 +35,21 @@ export async function findOldData(
     if (names?.includes(name) === false) continue;
     // A user may have switched back to the old data with a symbolic link or with etcd's flags.
     const isUsed =
-      linked.includes(name) || (await findLockHolder([join(dataDir, name, 'member', 'snap', 'db')])) !== undefined;
+      linkedNames.includes(name) || (await findLockHolder([join(dataDir, name, 'member', 'snap', 'db')])) !== undefined;
     const paths = entries.map(({ parentPath }) => join(parentPath, name));
-    found.push({ name, paths, isNeeded: isUsed || swapping.some((id) => name.includes(id)) });
+    found.push({ name, paths, isNeeded: isUsed || unfinishedSwapIds.some((id) => name.includes(id)) });
   }
   return found;
 }
 
 /** Removes the named folders. It writes nothing, so it works on a full volume, and it may run again at any time. */
 export async function removeOldData(target: InPlace, names: readonly string[]): Promise<void> {
-  const ordered = await findOldData(target, names);
-  const needed = ordered.find(({ isNeeded }) => isNeeded);
+  const requested = await findOldData(target, names);
+  const needed = requested.find(({ isNeeded }) => isNeeded);
   if (needed !== undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `etcd or an unfinished restore needs ${needed.name}` });
   }
-  for (const path of ordered.flatMap(({ paths }) => paths)) await rm(path, { recursive: true });
+  for (const path of requested.flatMap(({ paths }) => paths)) await rm(path, { recursive: true });
 }
 
 /** Lists a directory. A missing directory counts as empty, but an unreadable directory is an error. */

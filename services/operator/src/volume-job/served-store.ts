@@ -79,20 +79,21 @@ export async function openServedStore(
 
   /** Streams an object. After a broken connection, it resumes at the last byte received. */
   async function* stream(key: string, { offset = 0, length, signal }: ReadOptions = {}): AsyncGenerator<Buffer> {
+    // A negative offset counts from the end of the object.
     const start = offset >= 0 ? offset : Math.max(0, (await sizeOf(key)) + offset);
-    let done = 0;
+    let bytesDone = 0;
     let parts: AsyncIterator<Buffer> | undefined;
     const next = async (): Promise<IteratorResult<Buffer>> => {
-      const rest = { key, offset: start + done, length: length === undefined ? undefined : length - done };
-      const open = (parts ??= (await send('object', rest, signal))[Symbol.asyncIterator]());
-      return await open.next().catch((error: unknown) => {
+      const rest = { key, offset: start + bytesDone, length: length === undefined ? undefined : length - bytesDone };
+      const iterator = (parts ??= (await send('object', rest, signal))[Symbol.asyncIterator]());
+      return await iterator.next().catch((error: unknown) => {
         parts = undefined;
         throw error;
       });
     };
     try {
       for (let part = await retried(next, signal); part.done !== true; part = await retried(next, signal)) {
-        done += part.value.length;
+        bytesDone += part.value.length;
         yield part.value;
       }
     } finally {

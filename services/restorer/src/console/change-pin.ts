@@ -39,8 +39,8 @@ export async function changePin(request: PinRequest, { context, identities, sign
   }
   if (tag !== undefined) {
     const { pins } = await readRetentionRecords(store, cluster, { signal });
-    const made = pins.find(({ record }) => record.id.endsWith(`-${tag}`))?.record;
-    if (made !== undefined) return { id: made.id, ...pinnedPosition(made), warnings: [] };
+    const existingPin = pins.find(({ record }) => record.id.endsWith(`-${tag}`))?.record;
+    if (existingPin !== undefined) return { id: existingPin.id, ...pinnedPosition(existingPin), warnings: [] };
   }
   const nowMs = context.clock.now();
   const reason = reasonOfPin(request, nowMs);
@@ -86,10 +86,7 @@ function pinnedPosition(
   return record === undefined ? {} : { timeline: record.timeline, revision: record.revision };
 }
 
-/**
- * Returns the reason to record for a new pin.
- * @throws EtcdOpsError USAGE if the pin has no reason, or if its expiry time is in the past.
- */
+/** @throws EtcdOpsError USAGE if the pin has no reason, or if its expiry time is in the past. */
 export function reasonOfPin({ name, reason = name, until }: PinRequest, nowMs: number): string {
   if (reason === undefined) {
     throw usage({

@@ -31,9 +31,7 @@ export function isChange(call: LiveCall): boolean {
 /** Runs the web console's reads and edits on running etcd clusters. It connects on first use, and closes idle connections. */
 export class LiveClusters implements AsyncDisposable {
   readonly #options: LiveClustersOptions;
-  /**
-   * The open connections to etcd. The map key includes the cluster and its credentials, so that changed credentials cause a new connection.
-   */
+  /** The open connections to etcd, by cluster and credentials, so that changed credentials cause a new connection. */
   readonly #connected = new Map<string, Connected>();
   readonly #idleTimer = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
 
@@ -41,10 +39,7 @@ export class LiveClusters implements AsyncDisposable {
     this.#options = options;
   }
 
-  /**
-   * Runs one call of the console on a running cluster.
-   * @throws EtcdOpsError USAGE for an unknown cluster, or any error from the call.
-   */
+  /** @throws EtcdOpsError USAGE for an unknown cluster, or any error from the call. */
   async answer({ cluster, call, query = {} }: LiveRequest, signal: AbortSignal): Promise<LiveOutcome> {
     const { service, credentials } = this.#options;
     const { name } = specOf(service, cluster);

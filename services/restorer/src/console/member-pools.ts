@@ -24,13 +24,13 @@ export async function memberPools(
  */
 export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
-  const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
+  const quickResults = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
   // The quick check misses a worker that is between two JetStream pull requests, so a slower check follows. The slower check is skipped if
   // the quick check found no worker at all, as in most fleets.
-  if (!seen.includes(true)) return [];
+  if (!quickResults.includes(true)) return [];
   const missing = await poolsWithoutRestorer(
     ops,
-    names.filter((_, index) => seen[index] !== true),
+    names.filter((_, index) => quickResults[index] !== true),
   );
   const served = names.filter((name) => !missing.includes(name));
   return served.length < 2 ? [] : served;

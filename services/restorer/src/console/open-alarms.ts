@@ -12,7 +12,7 @@ const CONCURRENT_READS_MAX = 8;
 const WAIT_MS = 500;
 
 type Pins = readonly Pick<PinRecord, 'id' | 'undone'>[];
-type Open = NonNullable<ClusterReport['deletions']>;
+type OpenAlarmSummary = NonNullable<ClusterReport['deletions']>;
 
 interface PinReading {
   atMs: number;
@@ -32,7 +32,6 @@ export class OpenAlarms {
   readonly #readings = new Map<string, PinReading>();
   readonly #beingRead = new Set<string>();
 
-  /** @param pinsOf Returns the pins of a cluster. */
   constructor(pinsOf: (cluster: string) => Promise<Pins>) {
     this.#pinsOf = pinsOf;
   }
@@ -45,7 +44,7 @@ export class OpenAlarms {
     watches: ReadonlyMap<string, DeletionWatch>,
     nowMs: number,
     watchedSince: ReadonlyMap<string, string | undefined> = new Map(),
-  ): Promise<Map<string, Open>> {
+  ): Promise<Map<string, OpenAlarmSummary>> {
     const raised = new Map(
       [...watches]
         .map(([cluster, watch]) => [cluster, notUndone(watch, nowMs)] as const)
@@ -53,13 +52,13 @@ export class OpenAlarms {
     );
     for (const cluster of this.#readings.keys()) if (!raised.has(cluster)) this.#readings.delete(cluster);
     const readMs = (cluster: string): number => this.#readings.get(cluster)?.atMs ?? 0;
-    const readings = [...raised]
+    const pendingReads = [...raised]
       .filter(([cluster]) => !this.#beingRead.has(cluster) && monotonicMs() - readMs(cluster) >= READ_EVERY_MS)
       .filter(([cluster, alarms]) => this.#unreleased(cluster, alarms).some(({ pin }) => pin !== undefined))
       .toSorted(([left], [right]) => readMs(left) - readMs(right))
       .slice(0, CONCURRENT_READS_MAX - this.#beingRead.size)
       .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms));
-    if (readings.length > 0) await withTimeout(Promise.all(readings), stretched(WAIT_MS), { ref: false });
+    if (pendingReads.length > 0) await withTimeout(Promise.all(pendingReads), stretched(WAIT_MS), { ref: false });
     return new Map(
       [...raised].flatMap(([cluster, alarms]) => {
         const [undone, sinceMs] = [this.#readings.get(cluster)?.undone, Date.parse(watchedSince.get(cluster) ?? '')];

@@ -112,10 +112,10 @@ export class FleetReader {
       this.#cachedListing = { at: new Date().toISOString(), atMs: monotonicMs(), listing };
     }
     const { at, listing } = this.#cachedListing;
-    const { lines, alarms } = await listing;
+    const { lines: reports, alarms } = await listing;
     const confirmed =
-      confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(lines, confirm, Date.now()) };
-    const all = lines.map((report) =>
+      confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(reports, confirm, Date.now()) };
+    const all = reports.map((report) =>
       withoutKnownAlarms(this.#repositories.addTo(report), alarms.get(report.cluster) ?? []),
     );
     const first = after === undefined ? 0 : all.findIndex(({ cluster }) => cluster > after);
@@ -123,8 +123,8 @@ export class FleetReader {
     const clusters = firstPage(rest);
     const hasMore = clusters.length < rest.length;
     const next = hasMore ? { next: clusters.at(-1)!.cluster } : {};
-    const isKnown = monotonicMs() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
-    const services = isKnown ? { services: this.#services!.running } : {};
+    const areServicesKnown = monotonicMs() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
+    const services = areServicesKnown ? { services: this.#services!.running } : {};
     return { at, total: all.length, clusters, ...services, ...confirmed, ...next };
   }
 
@@ -145,17 +145,16 @@ export class FleetReader {
     this.#services = running && { atMs, running };
   }
 
-  /**
-   * Builds the reports of all clusters. `isShown` is false if no client has requested the reports, and only the background repairs need
-   * them.
-   */
+  /** Builds the reports of all clusters. `isShown` is false if no client has requested them, and only background repairs need them. */
   async #list(isShown: boolean): Promise<Listing> {
-    const [known, delivery, running] = await Promise.all([
+    const [byCluster, delivery, running] = await Promise.all([
       readAll(this.#buses),
       readable(readDelivery(this.#buses.bus)),
       readInstances(this.#buses.bus),
     ]);
-    const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? emptyRecords()] as const);
+    const clusters = this.#specs().map(
+      (spec) => [spec, byCluster.get(clusterKey(spec.name)) ?? emptyRecords()] as const,
+    );
     const readHandover = handoverReader(this.#buses.bus);
     await fetchAll(
       clusters.filter(([, { owner }]) => owner === undefined),
@@ -165,17 +164,17 @@ export class FleetReader {
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
     const watchedSince = new Map(clusters.map(([{ name }, { owner }]) => [name, owner?.since]));
     const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now(), watchedSince) : undefined;
-    const lines = clusters
-      .map(([spec, facts]) => ({
-        ...toClusterReport(spec, facts, alarms?.get(spec.name)),
+    const reports = clusters
+      .map(([spec, records]) => ({
+        ...toClusterReport(spec, records, alarms?.get(spec.name)),
         ...unableMachinesOf(spec.name, running),
         ...(delivery && { undelivered: delivery.failures }),
         ...(delivery?.hasNoReceiver && { hasNoReceiver: delivery.hasNoReceiver }),
       }))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
-    await this.#repositories.refresh(lines, Date.now(), isShown);
+    await this.#repositories.refresh(reports, Date.now(), isShown);
     return {
-      lines: withStoreOutages(lines),
+      lines: withStoreOutages(reports),
       alarms: new Map(watches.map(([name, watch]) => [name, watch.alarms.map(({ alarm }) => alarm)])),
     };
   }
@@ -195,38 +194,38 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   const durable = positions(bus).select(state, /^position\.[^.]+$/);
   const watches = deletionWatches(bus).select(state, /^position\.[^.]+\.deletions$/);
   const done = lastDone(bus).select(state, /^last\./);
-  const tried = attempts(bus).select(state, /^attempt\./);
-  const reports = mirrorReports(bus).select(state, /^mirror\./);
-  const known = new Map<string, ClusterRecords>();
-  const of = (cluster: string): ClusterRecords => {
-    const found = known.get(cluster) ?? emptyRecords();
-    known.set(cluster, found);
+  const failedAttempts = attempts(bus).select(state, /^attempt\./);
+  const mirrorEntries = mirrorReports(bus).select(state, /^mirror\./);
+  const byCluster = new Map<string, ClusterRecords>();
+  const recordsOf = (cluster: string): ClusterRecords => {
+    const found = byCluster.get(cluster) ?? emptyRecords();
+    byCluster.set(cluster, found);
     return found;
   };
-  for (const { key, value } of ownerEntries) of(key).owner = value;
-  for (const { key, value } of durable) of(key.split('.')[1]!).position = value;
-  for (const { key, value } of watches) of(key.split('.')[1]!).watch = value;
+  for (const { key, value } of ownerEntries) recordsOf(key).owner = value;
+  for (const { key, value } of durable) recordsOf(key.split('.')[1]!).position = value;
+  for (const { key, value } of watches) recordsOf(key.split('.')[1]!).watch = value;
   for (const { key, value } of [...done, ...restores]) {
     const [, kind = '', cluster = '', destination] = key.split('.');
-    of(cluster).done.set(destination === undefined ? kind : `${kind}.${destination}`, value);
+    recordsOf(cluster).done.set(destination === undefined ? kind : `${kind}.${destination}`, value);
   }
-  for (const { key, value } of tried) {
+  for (const { key, value } of failedAttempts) {
     const [, kind = '', cluster = '', destination] = key.split('.');
-    of(cluster).attempts.push(...standingAttempt(kind === 'copy' ? `copy.${destination}` : kind, value));
+    recordsOf(cluster).attempts.push(...standingAttempt(kind === 'copy' ? `copy.${destination}` : kind, value));
   }
-  for (const report of reports) of(report.key.split('.')[1]!).mirrors.push(report);
-  return known;
+  for (const report of mirrorEntries) recordsOf(report.key.split('.')[1]!).mirrors.push(report);
+  return byCluster;
 }
 
 function toClusterReport(
   spec: ClusterSpec,
-  known: ClusterRecords,
+  records: ClusterRecords,
   deletions: ClusterReport['deletions'],
 ): ClusterReport {
-  const { owner, startedAt, position, done, attempts: tried, mirrors: reports } = known;
-  const failures = standing(spec, owner, [...captureFailure(owner), ...tried, ...endedFailures([...done])]);
+  const { owner, startedAt, position, done, attempts: failedAttempts, mirrors: mirrorEntries } = records;
+  const failures = standing(spec, owner, [...captureFailure(owner), ...failedAttempts, ...endedFailures([...done])]);
   const durable = durableState(position, done.get('full'));
-  const mirrors = knownMirrors(reports, spec.name, Date.now());
+  const mirrors = knownMirrors(mirrorEntries, spec.name, Date.now());
   const report = buildReport({
     cluster: spec.name,
     labels: spec.labels,

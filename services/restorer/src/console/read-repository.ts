@@ -16,7 +16,7 @@ import { acceptVerify, specOf } from '../accept-request.ts';
 import { ChainProbe } from '../reconcile/chain-probe.ts';
 import { InheritedAlarms } from '../reconcile/inherited-alarms.ts';
 import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
-import { LASTING, type RepositorySource } from './repository-readings.ts';
+import { LASTING as RESOLVED_BY_TIME, type RepositorySource } from './repository-readings.ts';
 
 /** Timeout for inspecting one repository. The other repositories in the same store wait meanwhile. */
 const READING_TIMEOUT_MS = 120_000;
@@ -30,7 +30,8 @@ const REQUEST_AGAIN_MS = 6 * 3_600_000;
  * its record is uploaded a little later.
  */
 const PROOF_DELAY_MS = 5 * 60_000;
-const WAITING = new Set(['nothing-proven', 'settings-weakened', ...LASTING]);
+/** The problems that end only with a test restore, with `gc confirm`, or with the passing of time. */
+const WAITING_PROBLEMS = new Set(['nothing-proven', 'settings-weakened', ...RESOLVED_BY_TIME]);
 
 /**
  * Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` schedules the inspections. The method
@@ -41,9 +42,7 @@ export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
   readonly #loadIdentities: IdentityLoader;
   readonly #stop: AbortSignal;
-  /**
-   * When a test restore was last requested. There are two entries: one for when a decryption key is available, and one for when it is not.
-   */
+  /** When a test restore was last requested, by whether a decryption key was available at that time. */
   readonly #requestedMs = new Map<boolean, number>();
   readonly #alarms = new InheritedAlarms();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
@@ -68,7 +67,7 @@ export class RepositoryReader implements RepositorySource {
       const spec = specOf(this.#context, report.cluster);
       const signal = AbortSignal.any([this.#stop, responseTimeout(READING_TIMEOUT_MS)]);
       if (recent !== undefined && (await this.#isStillWaiting(spec, recent, signal))) return recent;
-      const { reading, contents } = await this.#readWhole(spec, report, signal);
+      const { reading, contents } = await this.#inspect(spec, report, signal);
       if (contents === undefined) return reading;
       const store = await this.#context.openStore(spec.store);
       if (this.#repair?.store !== store.description) {
@@ -87,7 +86,7 @@ export class RepositoryReader implements RepositorySource {
       const hasEndedAlarm = await this.#alarms.review({ spec, report, store, inventory, identities, signal });
       if (isChanged !== true && !hasEndedAlarm) return reading;
       this.#listingAgeMs = 0;
-      return (await this.#readWhole(spec, report, signal)).reading;
+      return (await this.#inspect(spec, report, signal)).reading;
     } catch (error) {
       return this.#logFailure(report.cluster, error);
     }
@@ -107,64 +106,63 @@ export class RepositoryReader implements RepositorySource {
     }
   }
 
-  async #readWhole(
+  async #inspect(
     spec: ClusterSpec,
     { cluster, durable }: ClusterReport,
     signal: AbortSignal,
   ): ReturnType<typeof readRepositoryProblems> {
-    let keys: Promise<Identities | undefined> | undefined;
+    let loadedIdentities: Promise<Identities | undefined> | undefined;
     const prover = {
       // Ignore a decryption key that cannot be read. The test restore then fails, and reports the cause.
-      identities: () => (keys ??= this.#loadIdentities(cluster).catch(() => undefined)),
+      identities: () => (loadedIdentities ??= this.#loadIdentities(cluster).catch(() => undefined)),
       requestProof: spec.proof.enabled ? (hasKey: boolean) => this.#requestProof(cluster, hasKey, signal) : undefined,
     };
     const recipients = await readFingerprints(spec);
     const beganMs = performance.now();
     let listed: { state: symbol; isFresh: boolean } | undefined;
-    const read = (whole: number): ReturnType<typeof readRepositoryProblems> => {
+    const read = (listingAgeMsMax: number): ReturnType<typeof readRepositoryProblems> => {
       const open = async (): Promise<ObjectStore> => {
         const cache = listingCacheOf(await this.#context.openStore(spec.store), cluster);
-        if (whole === 0) cache.expire();
-        const view = await cache.view({ whole, others: 0 }, signal);
+        if (listingAgeMsMax === 0) cache.expire();
+        // `whole` is the maximum age of the complete listing. `others: 0` refreshes the listing of each single folder.
+        const view = await cache.view({ whole: listingAgeMsMax, others: 0 }, signal);
         listed = { state: cache.state, isFresh: cache.isListedSince(beganMs) };
         return view;
       };
       return readRepositoryProblems(open, { cluster, durable, recipients, prover, nowMs: Date.now(), signal });
     };
     this.#healthy = undefined;
-    let found = await read(this.#listingAgeMs);
+    let inspection = await read(this.#listingAgeMs);
     // Never report or repair a problem based on a cached listing. List the store again first.
-    if (!isIntact(found.reading) && listed?.isFresh === false) found = await read(0);
-    this.#listingAgeMs = found.reading.problems.some(({ id }) => id === 'damaged') ? DAMAGED_LISTING_MS : Infinity;
-    if (found.contents !== undefined && isIntact(found.reading)) {
-      const probe = new ChainProbe(found.contents.inventory, listed!.state);
-      this.#healthy = { settings: settingsOf(spec, recipients), probe, record: found.contents.backups.record };
+    if (!isIntact(inspection.reading) && listed?.isFresh === false) inspection = await read(0);
+    this.#listingAgeMs = inspection.reading.problems.some(({ id }) => id === 'damaged') ? DAMAGED_LISTING_MS : Infinity;
+    if (inspection.contents !== undefined && isIntact(inspection.reading)) {
+      const probe = new ChainProbe(inspection.contents.inventory, listed!.state);
+      this.#healthy = { settings: settingsOf(spec, recipients), probe, record: inspection.contents.backups.record };
     }
-    return found;
+    return inspection;
   }
 
-  /**
-   * Returns whether the repository's only problem is still that it is waiting, either for its first test restore or for `gc confirm`. That
-   * wait can last for days or months, so it must not cause a complete inspection every minute.
-   */
+  /** Returns whether only `WAITING_PROBLEMS` remain. They can last for months, so they must not cause an inspection every minute. */
   async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
     const ids = new Set(problems.map(({ id }) => id));
     const healthy = this.#healthy;
-    if (healthy === undefined || [...ids].some((id) => !WAITING.has(id))) return false;
+    if (healthy === undefined || [...ids].some((id) => !WAITING_PROBLEMS.has(id))) return false;
     if (ids.has('settings-weakened')) {
       const store = await this.#context.openStore(spec.store);
       const record = await orError(() => readClusterRecord(store, spec.name, { signal }));
       if (!isDeepStrictEqual(record, healthy.record)) return false;
     }
-    return !ids.has('nothing-proven') || (await this.#lacksProof(spec, at, signal));
+    return !ids.has('nothing-proven') || (await this.#isStillUntested(spec, at, signal));
   }
 
-  async #lacksProof(spec: ClusterSpec, at: string, signal: AbortSignal): Promise<boolean> {
+  /** Returns true only if the cluster has no key file of its own, and no test restore was recorded since the inspection. */
+  async #isStillUntested(spec: ClusterSpec, inspectedAt: string, signal: AbortSignal): Promise<boolean> {
     if (spec.identityFile !== undefined) return false;
     const proofs = await listProofs(await this.#context.openStore(spec.store), spec.name, { signal }).catch(
       () => undefined,
     );
-    const sinceMs = Date.parse(at) - PROOF_DELAY_MS;
+    const sinceMs = Date.parse(inspectedAt) - PROOF_DELAY_MS;
     // An `edge` record is not a test restore.
     return proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true;
   }

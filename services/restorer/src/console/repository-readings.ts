@@ -70,7 +70,7 @@ type Work = 'read' | 'repeat' | 'probe';
 export class RepositoryReadings {
   readonly #open: () => RepositorySource;
   readonly #signal: AbortSignal;
-  readonly #known = new Map<string, RepositoryState>();
+  readonly #states = new Map<string, RepositoryState>();
   #due = new Map<string, { line: ClusterReport; work: Work; nowMs: number }>();
   readonly #busyStores = new Set<string>();
   #isReading = false;
@@ -95,7 +95,7 @@ export class RepositoryReadings {
    */
   async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(reports.map(({ cluster }) => cluster));
-    for (const cluster of this.#known.keys()) if (!names.has(cluster)) this.#known.delete(cluster);
+    for (const cluster of this.#states.keys()) if (!names.has(cluster)) this.#states.delete(cluster);
     this.#periodMs = Math.max(PERIOD_MS, reports.length * PERIOD_MS_PER_CLUSTER);
     this.#due = new Map();
     for (const report of this.#oldestFirst(reports)) {
@@ -103,13 +103,13 @@ export class RepositoryReadings {
       if (work !== undefined) this.#due.set(report.cluster, { line: report, work, nowMs });
     }
     if (this.#isReading || this.#due.size === 0) return;
-    const isOnly = this.#due.size === 1;
+    const isOnlyOneDue = this.#due.size === 1;
     const read = this.#readDue();
-    if (isOnly) await withTimeout(read, stretched(WAIT_MS), { ref: false });
+    if (isOnlyOneDue) await withTimeout(read, stretched(WAIT_MS), { ref: false });
   }
 
   /**
-   * Checks cached inspection results against the stores, either for one cluster or for the clusters with the oldest results. Returns
+   * Checks cached inspection results against the stores, for one cluster or, with `true`, for those with the oldest results. Returns
    * whether the check finished in time.
    */
   async confirm(reports: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
@@ -127,39 +127,37 @@ export class RepositoryReadings {
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
     const hasEnded = await endsWithin(ended, stretched(CONFIRM.waitMs), { ref: false });
     this.#late = hasEnded ? undefined : (late ?? { which, beganMs, ended });
-    for (const known of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
-      known.isOverdue = known.running !== undefined;
+    for (const state of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
+      state.isOverdue = state.running !== undefined;
     }
     return hasEnded;
   }
 
   /** Adds the result of the last repository inspection to a cluster's report. */
   addTo(report: ClusterReport): ClusterReport {
-    const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(report.cluster) ?? {};
+    const { reading, checkedMs = 0, isOverdue = false } = this.#states.get(report.cluster) ?? {};
     if (reading === undefined) return report;
     // Keep the result valid for longer than one interval, because the next inspection may be queued behind those of other clusters.
     const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
     return { ...report, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
 
-  /**
-   * Marks the cached inspection result as outdated after the repository has changed, so that the next report inspects the repository again.
-   */
+  /** Marks the cached result as outdated after the repository has changed, so that the next report inspects the repository again. */
   forget(cluster: string): void {
-    const known = this.#known.get(cluster);
-    if (known !== undefined) known.tasks = undefined;
+    const state = this.#states.get(cluster);
+    if (state !== undefined) state.tasks = undefined;
   }
 
   /** Discards everything about a removed cluster. The repair would otherwise report a new repository with its name as a loss. */
   remove(cluster: string): void {
-    this.#known.delete(cluster);
+    this.#states.delete(cluster);
     this.#due.delete(cluster);
   }
 
   #stateOf({ cluster }: ClusterReport): RepositoryState {
-    const known = this.#known.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
-    this.#known.set(cluster, known);
-    return known;
+    const state = this.#states.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
+    this.#states.set(cluster, state);
+    return state;
   }
 
   #oldestFirst(reports: readonly ClusterReport[]): ClusterReport[] {
@@ -172,11 +170,11 @@ export class RepositoryReadings {
     const { tasks, reading, readMs, checkedMs, revision, running } = this.#stateOf(report);
     if (running !== undefined) return undefined;
     // Intervals are aligned to the clock, so that all instances of this service read at about the same time and report the same state.
-    const hasBegun = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
-    if (tasks !== taskFingerprint(report) || (isShown && hasBegun(this.#periodMs))) return 'read';
+    const isNewPeriod = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
+    if (tasks !== taskFingerprint(report) || (isShown && isNewPeriod(this.#periodMs))) return 'read';
     const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
-    if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
+    if (isTroubled && isNewPeriod(TROUBLED_PERIOD_MS)) return 'repeat';
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
     // Also run the probe if the clock has jumped forwards or backwards. After a jump, the expiry time of the cached inspection result is
     // wrong, and the probe renews it.
@@ -203,22 +201,23 @@ export class RepositoryReadings {
   }
 
   #run(report: ClusterReport, work: Work, nowMs: number): Promise<void> {
-    const known = this.#stateOf(report);
-    return (known.running ??= check(known, report, work, nowMs).finally(() => (known.running = undefined)));
+    const state = this.#stateOf(report);
+    return (state.running ??= inspectOrProbe(state, report, work, nowMs).finally(() => (state.running = undefined)));
   }
 }
 
-async function check(known: RepositoryState, report: ClusterReport, work: Work, nowMs: number): Promise<void> {
-  if (work !== 'probe' || !(await known.source.confirm(report))) {
-    const recent = work === 'repeat' ? known.reading : undefined;
-    known.tasks = taskFingerprint(report);
-    known.readMs = nowMs;
-    known.reading = await known.source.read(report, recent);
-    if (recent !== undefined && known.reading === recent) return;
+async function inspectOrProbe(state: RepositoryState, report: ClusterReport, work: Work, nowMs: number): Promise<void> {
+  if (work !== 'probe' || !(await state.source.confirm(report))) {
+    const recent = work === 'repeat' ? state.reading : undefined;
+    state.tasks = taskFingerprint(report);
+    state.readMs = nowMs;
+    state.reading = await state.source.read(report, recent);
+    // `read` returned the previous result without listing the store, so `checkedMs` must not advance.
+    if (recent !== undefined && state.reading === recent) return;
   }
-  known.checkedMs = nowMs;
-  known.isOverdue = false;
-  known.revision = report.durable?.revision;
+  state.checkedMs = nowMs;
+  state.isOverdue = false;
+  state.revision = report.durable?.revision;
 }
 
 function taskFingerprint({ durable, last }: ClusterReport): string {

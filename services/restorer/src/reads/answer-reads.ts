@@ -52,9 +52,9 @@ export async function* answerHistory(request: HistoryRequest, context: ReadConte
     });
   }
   await using opened = new AsyncDisposableStack();
-  const acting = await actionContext(request, context, { opened });
-  const { origin, entries } = await readHistory(request, acting);
-  yield { facts: { timeline: origin.timeline, ...acting.warned } };
+  const readContext = await actionContext(request, context, { opened });
+  const { origin, entries } = await readHistory(request, readContext);
+  yield { facts: { timeline: origin.timeline, ...readContext.warned } };
   for await (const entry of entries) yield historyPart(entry, request.values ?? false);
 }
 
@@ -62,9 +62,9 @@ export async function* answerHistory(request: HistoryRequest, context: ReadConte
 export async function* answerDiff(request: DiffRequest, context: ReadContext): Parts {
   const [from, to] = [parseBackupMoment(request.from), parseBackupMoment(request.to ?? 'latest')];
   await using opened = new AsyncDisposableStack();
-  const acting = await actionContext(request, context, { opened });
-  const { before, after, changes, readValues } = await readDiff({ ...request, from, to }, acting);
-  yield { facts: { from: describeSide(before), to: describeSide(after), ...acting.warned } };
+  const readContext = await actionContext(request, context, { opened });
+  const { before, after, changes, readValues } = await readDiff({ ...request, from, to }, readContext);
+  yield { facts: { from: describeSide(before), to: describeSide(after), ...readContext.warned } };
   for await (const one of changes) {
     const { key, change, revision, timeline, storedBytes } = one;
     const entry = {
@@ -80,10 +80,10 @@ export async function* answerDiff(request: DiffRequest, context: ReadContext): P
 
 /** Answers `etcdops.usage`. */
 export async function* answerUsage(request: UsageRequest, context: ReadContext): Parts {
-  const earlier = request.since === undefined ? undefined : parseBackupMoment(request.since);
+  const sinceMoment = request.since === undefined ? undefined : parseBackupMoment(request.since);
   await using opened = new AsyncDisposableStack();
-  const acting = await actionContext(request, context, { opened });
-  const { report, facts, since } = await readUsage({ ...request, since: earlier }, acting);
+  const readContext = await actionContext(request, context, { opened });
+  const { report, facts, since } = await readUsage({ ...request, since: sinceMoment }, readContext);
   const { total, prefixes, prefixCount, busiest } = report;
   const counts = ({ keys, liveBytes, revisions, bytes, keysBefore, liveBytesBefore }: UsageTotals) => ({
     keys,
@@ -142,17 +142,17 @@ function historyPart(entry: NotedEntry, values: boolean): ListedPart {
   const { revision, key, put, storedBytes, reachedMs, isTimeClose, timeline } = entry;
   // etcd records no times. `time` is a close estimate of when the revision was written, and `before` is only an upper bound.
   const reached = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
-  const about = {
+  const revisionFields = {
     revision,
     ...(timeline === undefined ? {} : { timeline }),
     ...(reached === undefined ? {} : isTimeClose ? { time: reached } : { before: reached }),
   };
-  if (put === undefined) return { list: 'history', entry: { ...about, key: keyText(key), change: 'delete' } };
+  if (put === undefined) return { list: 'history', entry: { ...revisionFields, key: keyText(key), change: 'delete' } };
   const { version, createRevision, lease, value } = put;
   return {
     list: 'history',
     entry: {
-      ...about,
+      ...revisionFields,
       key: keyText(key),
       change: 'put',
       bytes: storedBytes,

@@ -52,17 +52,17 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
     context.logger.info('undeleted', { cluster, taskId: id, revision, keys: written });
     return report;
   };
-  const acting = { ...actionContext(message, context, opened), target, audit };
+  const undoContext = { ...actionContext(message, context, opened), target, audit };
   const plan = await (confirmation === undefined
-    ? planUndelete(request, acting)
-    : applyUndelete({ request, confirmation }, acting));
+    ? planUndelete(request, undoContext)
+    : applyUndelete({ request, confirmation }, undoContext));
   // The keys may have been written already, so a folder that cannot be listed must not fail the request.
   const kubeTargets = [...((await listKubeTargets(cluster, context.credentials).catch(() => undefined))?.keys() ?? [])];
   const facts = {
     ...(kubeTargets.length > 0 && { kubeTargets }),
     ...howToApply('undelete', message, plan.confirmation),
   };
-  return [{ facts }, ...answerParts(cluster, plan, acting.missing)];
+  return [{ facts }, ...answerParts(cluster, plan, undoContext.missing)];
 }
 
 /** Handles `etcdops.rollback`. As with `answerUndelete`, a first request returns the plan, and a second request applies it. */
@@ -78,12 +78,12 @@ export async function answerRollback(message: RollbackRequest, context: Context)
     context.logger.info('rolled-back', { cluster, taskId: id, revision, keys: written });
     return report;
   };
-  const acting = { ...actionContext(message, context, opened), cluster: target, audit };
+  const undoContext = { ...actionContext(message, context, opened), cluster: target, audit };
   const plan = await (confirmation === undefined
-    ? planRollback(request, acting)
-    : applyRollback({ request, confirmation }, acting));
+    ? planRollback(request, undoContext)
+    : applyRollback({ request, confirmation }, undoContext));
   const facts = howToApply('rollback', message, plan.confirmation);
-  return [{ facts }, ...answerParts(cluster, plan, acting.missing)];
+  return [{ facts }, ...answerParts(cluster, plan, undoContext.missing)];
 }
 
 async function openTarget(
@@ -105,13 +105,13 @@ async function openCluster(cluster: string, context: Context): Promise<TargetClu
 
 function actionContext(message: UndeleteRequest | RollbackRequest, context: Context, opened: DisposableStack) {
   const { service, signal } = context;
-  const missing: Warning[] = [];
+  const unstoredWarnings: Warning[] = [];
   return {
-    missing,
+    missing: unstoredWarnings,
     backups: flushedBackups(
       requestedBackups(message, context, opened),
       (limit) => flushEvents(service.bus, message.cluster, { ...limit, signal }),
-      (warning) => missing.push(warning),
+      (warning) => unstoredWarnings.push(warning),
     ),
     memory: opened.use(SERVICE_PLANS.begin()),
     signal,

@@ -30,9 +30,7 @@ interface Change<Report> {
   missing: (report: Report) => readonly string[];
 }
 
-/**
- * Writes to a running cluster, and adds an entry to the audit trail, even if the write fails. The entry contains counts, but never values.
- */
+/** Writes to a running cluster, and adds an entry to the audit trail even if the write fails. The entry has counts, but no values. */
 export async function audited<Report extends Outcome>(
   ops: Bus,
   { kind, message, planned, keys, write, missing }: Change<Report>,

@@ -24,10 +24,7 @@ export async function listKubeTargets(cluster: string, directory: string | undef
   return new Map(valid.toSorted().map((name) => [name, join(folder, name + SUFFIX)]));
 }
 
-/**
- * Returns the path of the kubeconfig with this name.
- * @throws EtcdOpsError USAGE if no administrator has configured that name.
- */
+/** Returns the path of the kubeconfig. @throws EtcdOpsError USAGE if no administrator has configured this name. */
 export async function findKubeconfig(name: string, cluster: string, directory: string | undefined): Promise<string> {
   const targets = await listKubeTargets(cluster, directory);
   const path = targets.get(name);

@@ -37,9 +37,7 @@ export async function openRepository(request: RequestedRepository, context: Read
   return await followRequested(request, context)(true);
 }
 
-/**
- * Opens the repository like `openRepository`, but first waits until the captured changes up to the requested point in time are uploaded.
- */
+/** Works like `openRepository`, but first waits until the captured changes up to the requested point in time are uploaded. */
 export async function openFlushed(
   request: RequestedRepository & ReadPoint,
   context: ReadContext,
@@ -54,6 +52,7 @@ export async function openFlushed(
   });
 }
 
+/** Returns a function that opens the repository and lists its backups. The function's argument is `isFresh`. */
 function followRequested(
   { cluster, destination }: RequestedRepository,
   { service, identitiesAtHand, signal }: ReadContext,
@@ -80,14 +79,11 @@ export async function openRequested(
   return { ...shared, moment: shared.moment.at(plan.revision, { ...facts, warnings }) };
 }
 
-/**
- * Returns the point in time that a request specifies.
- * @throws EtcdOpsError USAGE if it specifies more than one.
- */
+/** @throws EtcdOpsError USAGE if the request specifies more than one point in time. */
 function momentOf(request: ReadPoint): WantedRestore['to'] {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder } =
     request;
-  const named = {
+  const fields = {
     revision,
     time,
     snapshot,
@@ -97,7 +93,7 @@ function momentOf(request: ReadPoint): WantedRestore['to'] {
     timeline,
     allowOlder,
   };
-  const target = targetOfRequest(Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined)));
+  const target = targetOfRequest(Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)));
   if (request.beforeDeleteObjects === undefined) return target;
   if (target.kind !== 'latest') {
     throw new EtcdOpsError('USAGE', {

@@ -98,9 +98,7 @@ export function createDeletedApi(sessions: ReadSessions): ApiEndpoint {
   });
 }
 
-/**
- * Creates the endpoint `etcdops.undelete`. It returns the planned writes page by page, and applies them once the client has confirmed them.
- */
+/** Creates the endpoint `etcdops.undelete`. It returns the planned writes page by page, and applies them after a confirmation. */
 export function createUndeleteApi(sessions: ReadSessions, writing: WritingContext): ApiEndpoint {
   return readEndpoint(sessions, {
     name: 'undelete',
@@ -148,7 +146,6 @@ function readEndpoint<Request>(sessions: ReadSessions, { read, ...endpoint }: Re
   });
 }
 
-/** Implements `etcdops.deleted`. */
 async function* readDeleted(request: DeletedRequest, context: ReadContext): AsyncGenerator<ReadPart, void, undefined> {
   const { signal, onProgress } = context;
   const read = async () =>

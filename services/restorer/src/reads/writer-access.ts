@@ -45,8 +45,8 @@ export async function resolveWriterAccess(
   return await writerAccess(spec.name, credentials);
 }
 
-async function readAccess(own: string, cluster: string): Promise<EtcdAccess> {
-  const pathOf = (name: string): string | undefined => (isMissing(join(own, name)) ? undefined : join(own, name));
+async function readAccess(folder: string, cluster: string): Promise<EtcdAccess> {
+  const pathOf = (name: string): string | undefined => (isMissing(join(folder, name)) ? undefined : join(folder, name));
   const textOf = async (name: string): Promise<string> => {
     const path = pathOf(name);
     if (path === undefined) return '';
@@ -61,7 +61,7 @@ async function readAccess(own: string, cluster: string): Promise<EtcdAccess> {
     .split(/[\s,;]+/)
     .map((endpoint) => readValue(endpoint, 'ascii'))
     .filter((endpoint) => endpoint !== '');
-  if (endpoints.length === 0) throw notAllowed(cluster, own);
+  if (endpoints.length === 0) throw notAllowed(cluster, folder);
   const files = { caFile: pathOf('ca.crt'), certFile: pathOf('tls.crt'), keyFile: pathOf('tls.key') };
   const tls: EtcdTlsAccess = Object.fromEntries(Object.entries(files).filter(([, path]) => path !== undefined));
   const [username, passwordFile] = [readValue(await textOf('username'), 'user'), pathOf('password')];

@@ -34,6 +34,7 @@ export class InheritedAlarms {
       using cluster = new TargetCluster(etcdAccess(spec), limited);
       const missing = this.#missing.get(pin.id);
       const found = missing === undefined ? undefined : await cluster.store.read([Buffer.from(missing, 'latin1')]);
+      // The key is still missing, so the alarm stays open.
       if (found?.size === 0) return false;
       const repository = { store, inventory, identities: await identities() };
       const verdict = await endAlarm(pin, { repository, cluster, signal: limited });

@@ -88,22 +88,23 @@ export class RepositoryRepair {
       this.#context.logger.warn('recipients-differ', { cluster: spec.name });
     }
     this.#recipientsDiffer = recipientsDiffer;
-    const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
-    const isRecorded = await this.#recordRetention(observed);
-    if (!this.#hadFull && readSummary('full', last?.summary).store !== store.description) return isRecorded;
+    const lastFull = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
+    const wroteRetention = await this.#recordRetention(observed);
+    // Nothing can have been lost if this store is not known to have had a full snapshot.
+    if (!this.#hadFull && readSummary('full', lastFull?.summary).store !== store.description) return wroteRetention;
     // Do not request a full snapshot if the previous snapshot failed, because the scheduler retries it. Do not request one right after a
     // snapshot has finished either, because the listing of the store may not include that snapshot yet.
-    const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
-    const chainLoss = isSettled ? await this.#requestFull(observed) : undefined;
+    const mayRequestFull = lastFull?.ok !== false && lastFull?.finishedAt === line.last['full']?.at;
+    const chainLoss = mayRequestFull ? await this.#requestFull(observed) : undefined;
     if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
     const timelineLoss = await this.#restoreTimelines(observed);
     const isFirstRecord = await this.#ensureFirstRecord(observed);
     const recordLoss = isFirstRecord ? undefined : this.#lossOfRecord(observed);
-    const loss = this.#unrecorded ?? lossBeforeFull(observed, last) ?? recordLoss ?? timelineLoss;
+    const loss = this.#unrecorded ?? lossBeforeFull(observed, lastFull) ?? recordLoss ?? timelineLoss;
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
     else if (typeof backups.record === 'object') this.#record = backups.record;
     this.#unrecorded = undefined;
-    return isRecorded || isFirstRecord || loss !== undefined;
+    return wroteRetention || isFirstRecord || loss !== undefined;
   }
 
   /**
@@ -255,13 +256,16 @@ export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport
  * Returns the loss of backups that the most recent full snapshot task reported. This matters if the bucket was emptied while no daemon was
  * running. The snapshot task then refills the bucket before an inspection can find it empty.
  */
-function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
-  const { emptiedAfter, store: emptied } = readSummary('full', last?.summary);
-  if (emptiedAfter === undefined || emptied !== store.description || spec.store.provider === 'Local') {
+function lossBeforeFull(
+  { spec, store, backups: { record } }: Observed,
+  lastFull: LastDone | undefined,
+): Loss | undefined {
+  const { emptiedAfter, store: storeOfTask } = readSummary('full', lastFull?.summary);
+  if (emptiedAfter === undefined || storeOfTask !== store.description || spec.store.provider === 'Local') {
     return undefined;
   }
-  const isNew = typeof record === 'object' && !record.losses?.some(({ at }) => at > emptiedAfter);
-  return isNew ? 'fulls' : undefined;
+  const isUnrecordedLoss = typeof record === 'object' && !record.losses?.some(({ at }) => at > emptiedAfter);
+  return isUnrecordedLoss ? 'fulls' : undefined;
 }
 
 /**

@@ -13,7 +13,7 @@ const CLUSTERS_MAX = 20;
  * The endpoints for which no corrected request is suggested. Only the console calls them, and a `live` request may contain passwords and
  * values.
  */
-const OF_PROGRAMS = new Set(['live', 'view', 'view-here', 'page']);
+const CONSOLE_ENDPOINTS = new Set(['live', 'view', 'view-here', 'page']);
 /**
  * The minimum time for a dry run of a corrected request, even if the reply is already late. It is enough for the checks that do not need
  * the store.
@@ -42,16 +42,16 @@ export async function correctRequest(
 ): Promise<Pick<Refusal, 'clusters' | 'moreClusters' | 'correction'>> {
   // For a refused cancellation, the suggestion is a request that looks up the job.
   const schema = endpoint.name === 'cancel' ? jobRequestSchema : endpoint.request;
-  if (OF_PROGRAMS.has(endpoint.name) || !(schema instanceof z.ZodObject)) return {};
+  if (CONSOLE_ENDPOINTS.has(endpoint.name) || !(schema instanceof z.ZodObject)) return {};
   const names = host.context.clusters
     .all()
     .map(({ name }) => name)
     .toSorted();
   const [sent, given] = [parseRequestText(text), readLooseFields(text)];
-  const lacksPool = error.code === 'BUS_UNREACHABLE' && given?.['pool'] !== undefined;
-  if (!isMistake(error) && !lacksPool) return {};
+  const isPoolUnserved = error.code === 'BUS_UNREACHABLE' && given?.['pool'] !== undefined;
+  if (!isMistake(error) && !isPoolUnserved) return {};
 
-  const shape: Record<string, z.ZodType> = { ...schema.shape, ...(lacksPool && { pool: z.never() }) };
+  const shape: Record<string, z.ZodType> = { ...schema.shape, ...(isPoolUnserved && { pool: z.never() }) };
   const mended: MendedFields =
     given === undefined
       ? { fields: {}, notes: ['None of the fields in your request could be parsed.'], leftOut: ['cluster'] }
@@ -59,15 +59,15 @@ export async function correctRequest(
   if (given !== undefined && !isFields(sent)) {
     mended.notes.unshift('Your request was not a JSON object, so the suggested command converts it to JSON.');
   }
-  const isOfJob = schema === jobRequestSchema;
-  const isOptional = ['status', 'fleet'].includes(endpoint.name) || (isOfJob && 'id' in mended.fields);
-  const { cluster, ...known } = mendCluster(mended, names, isOptional);
-  if (cluster === undefined && known.clusters !== undefined) {
-    return { ...known, correction: correctionOf(SHOW_CLUSTERS) };
+  const isJobRequest = schema === jobRequestSchema;
+  const isClusterOptional = ['status', 'fleet'].includes(endpoint.name) || (isJobRequest && 'id' in mended.fields);
+  const { cluster, ...clusterListFields } = mendCluster(mended, names, isClusterOptional);
+  if (cluster === undefined && clusterListFields.clusters !== undefined) {
+    return { ...clusterListFields, correction: correctionOf(SHOW_CLUSTERS) };
   }
 
   // If the backups do not contain the requested state, no corrected request can restore it.
-  const isMomentGone = statusOf({ error }) === 404 && !isOfJob;
+  const isMomentGone = statusOf({ error }) === 404 && !isJobRequest;
   const proposals = (isMomentGone ? [] : proposalsFor(endpoint.name, mended, host.settings.restoreRoots[0])).filter(
     (one) => one.endpoint !== endpoint.name || !isDeepStrictEqual(one.fields, sent),
   );
@@ -76,12 +76,12 @@ export async function correctRequest(
     host,
     Math.max(untilMs, monotonicMs() + TRIAL_MS_MIN),
   );
-  const chosen = found ?? (cluster === undefined || isOfJob ? SHOW_CLUSTERS : showMoments(cluster));
+  const chosen = found ?? (cluster === undefined || isJobRequest ? SHOW_CLUSTERS : showMoments(cluster));
   // The most likely correction may have failed its dry run with a different error than the original request. Include that error, because it
   // explains why the suggested request does less than the user asked for.
   const why =
     chosen.endpoint === proposals[0]?.endpoint || obstacle === error.message ? [] : [obstacle.replace(/\.?$/, '.')];
-  return { ...known, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };
+  return { ...clusterListFields, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };
 }
 
 /** Returns whether the error is a mistake in the request. Other errors, such as an outage, cannot be fixed by a corrected request. */
@@ -104,10 +104,10 @@ function withNamesInPlace(given: Fields, names: readonly unknown[]): Fields {
 function mendCluster(
   { fields, notes }: MendedFields,
   names: string[],
-  isOptional: boolean,
+  isClusterOptional: boolean,
 ): Pick<Refusal, 'clusters' | 'moreClusters'> & { cluster: string | undefined } {
   const typed = fields['cluster'] as string | undefined;
-  if (typed === undefined ? isOptional : names.includes(typed)) return { cluster: typed };
+  if (typed === undefined ? isClusterOptional : names.includes(typed)) return { cluster: typed };
   const only = names.length === 1 ? names[0] : undefined;
   const cluster = typed === undefined ? only : nameMeant(typed, names);
   if (cluster !== undefined) {
@@ -154,11 +154,11 @@ function showMoments(cluster: string): Proposal {
 
 function correctionOf({ endpoint, fields, notes }: Proposal): Correction {
   const request = endpoint === 'restore' ? { ...fields, wait: fields['wait'] ?? true } : fields;
-  const search = `The suggested command sets "wait", so its reply contains the result of the restore. If no reply arrives, the restore still continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
+  const waitNote = `The suggested command sets "wait", so its reply contains the result of the restore. If no reply arrives, the restore still continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
   return {
     command: requestCommand(endpoint, request, FLAGS),
     note:
-      [...notes, ...(endpoint === 'restore' ? [search] : [])].join(' ') ||
+      [...notes, ...(endpoint === 'restore' ? [waitNote] : [])].join(' ') ||
       'The suggested command has the same values as your request.',
     subject: apiSubject(endpoint),
     request,

@@ -39,18 +39,18 @@ export function mendFields(given: Fields, shape: Shape): MendedFields {
     const name = fieldMeant(typed, shape);
     const isFree = name === typed || (name !== undefined && !(name in given) && !(name in fields));
     const isSecret = SECRET_NAME.test(`${typed} ${name}`) || SECRET_VALUE.test(JSON.stringify(value));
-    const fitting = isFree && !isSecret ? valueMeant(name, value, shape[name]!) : undefined;
-    if (name === undefined || fitting === undefined) {
+    const validValue = isFree && !isSecret ? valueMeant(name, value, shape[name]!) : undefined;
+    if (name === undefined || validValue === undefined) {
       leftOut.push(name ?? typed);
       const why = isSecret ? ', because replies never include secrets' : '';
       notes.push(`The field ${typed.slice(0, NAME_LENGTH_MAX)} was removed${why}.`);
       continue;
     }
-    fields[name] = fitting;
+    fields[name] = validValue;
     if (name !== typed) notes.push(`The field ${typed} was renamed to ${name}.`);
-    if (fitting !== value) {
+    if (validValue !== value) {
       notes.push(
-        `The value of ${name} was changed to ${typeof fitting === 'string' ? fitting : JSON.stringify(fitting)}.`,
+        `The value of ${name} was changed to ${typeof validValue === 'string' ? validValue : JSON.stringify(validValue)}.`,
       );
     }
   }
@@ -60,28 +60,29 @@ export function mendFields(given: Fields, shape: Shape): MendedFields {
 /** Returns the known name that is most similar to a mistyped name. If two names are equally similar, it returns undefined. */
 export function nameMeant(typed: string, known: readonly string[]): string | undefined {
   if (known.includes(typed)) return typed;
-  const words = known.map(plain);
-  const nearest = nearestName(plain(typed), words);
-  const found = known.filter((name) => plain(name) === nearest);
-  return found.length === 1 && nearest === nearestName(plain(typed), words.toReversed()) ? found[0] : undefined;
+  const words = known.map(normalizeName);
+  const nearest = nearestName(normalizeName(typed), words);
+  const found = known.filter((name) => normalizeName(name) === nearest);
+  // A search of the reversed list gives a different name if two names are equally similar.
+  return found.length === 1 && nearest === nearestName(normalizeName(typed), words.toReversed()) ? found[0] : undefined;
 }
 
-function plain(name: string): string {
+function normalizeName(name: string): string {
   return name.toLowerCase().replaceAll(/[\s_-]/g, '');
 }
 
 function fieldMeant(typed: string, shape: Shape): string | undefined {
   const known = Object.keys(shape);
-  const name = [typed, SYNONYMS.get(plain(typed))].find((one) => one !== undefined && known.includes(one));
+  const name = [typed, SYNONYMS.get(normalizeName(typed))].find((one) => one !== undefined && known.includes(one));
   // Do not guess which field a negated name such as `noSafeBump` means, because the most similar field, `safeBump`, does the opposite.
   return name ?? (/^(?:no|un(?!t))/i.test(typed) ? undefined : nameMeant(typed, known));
 }
 
 function valueMeant(name: string, value: unknown, schema: z.ZodType): unknown {
-  return formsOf(name, value, schema).find((form) => form !== undefined && schema.safeParse(form).success);
+  return candidateValues(name, value, schema).find((form) => form !== undefined && schema.safeParse(form).success);
 }
 
-function formsOf(name: string, value: unknown, schema: z.ZodType): unknown[] {
+function candidateValues(name: string, value: unknown, schema: z.ZodType): unknown[] {
   if (typeof value !== 'string' && typeof value !== 'number') return [value];
   const text = String(value);
   const time = typedTimeOf(name, text);

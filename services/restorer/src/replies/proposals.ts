@@ -12,13 +12,13 @@ export interface Proposal {
 }
 
 /** The fields that select the point in time to restore or read. */
-const MOMENT = [
+const MOMENT_FIELDS = [
   ...TIME_FIELDS,
   ...'revision timeline snapshot destination allowOlder lastChange deletion prefix'.split(' '),
   ...'beforeDelete beforeDeletePrefix beforeDeleteNamespace beforeDeleteSelected'.split(' '),
 ];
 const PATH_FIELDS = ['dataDir', 'dataDirs', 'walDir', 'startFiles'];
-const BUMPS = ['safeBump', 'bumpRevision', 'markCompacted'];
+const BUMP_FIELDS = ['safeBump', 'bumpRevision', 'markCompacted'];
 
 /**
  * Lists corrected versions of a refused request, with the most likely first. These rules always hold:
@@ -29,19 +29,19 @@ const BUMPS = ['safeBump', 'bumpRevision', 'markCompacted'];
  * @param root The directory below which this restorer writes.
  */
 export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFields, root?: string): Proposal[] {
-  if (leftOut.some((name) => MOMENT.includes(name))) return [];
-  const same = { endpoint, ...mended };
-  const { cluster } = same.fields;
-  const isWhole = leftOut.length === 0;
+  if (leftOut.some((name) => MOMENT_FIELDS.includes(name))) return [];
+  const unchanged = { endpoint, ...mended };
+  const { cluster } = unchanged.fields;
+  const keptAllFields = leftOut.length === 0;
   switch (endpoint) {
     case 'restore':
     case 'plan':
-      return restoreProposals(leftOut.every((name) => name === 'id') ? same : asPlan(same), root);
+      return restoreProposals(leftOut.every((name) => name === 'id') ? unchanged : asPlan(unchanged), root);
     case 'undelete':
     case 'rollback':
       return [
         changed(
-          without(same, isWhole ? ['write'] : ['write', 'diffs']),
+          without(unchanged, keptAllFields ? ['write'] : ['write', 'diffs']),
           {},
           'The suggested command only shows which keys would change, and writes nothing.',
         ),
@@ -57,65 +57,69 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
         endpoint === 'cancel'
           ? 'The suggested command only shows the state of the job. To cancel the job, you need its id.'
           : 'The suggested command shows the state of the job.';
-      const job = changed({ ...same, endpoint: 'job' }, {}, note);
+      const job = changed({ ...unchanged, endpoint: 'job' }, {}, note);
       return [job, without(job, ['id', 'kind'])];
     }
     case 'pin':
-      if (!isWhole || 'release' in same.fields) return [];
+      if (!keptAllFields || 'release' in unchanged.fields) return [];
       return [
-        same,
+        unchanged,
         changed(
-          same,
+          unchanged,
           { reason: 'Pinned by hand' },
           'A pin needs a reason, so the suggested command adds one. You can change the text of the reason.',
         ),
       ];
     case 'get':
       return [
-        isWhole
-          ? same
+        keptAllFields
+          ? unchanged
           : changed(
-              same,
+              unchanged,
               { keysOnly: true, limit: 20 },
               'Your request could not be fully corrected, so the suggested command only lists the names of up to 20 keys.',
             ),
       ];
     default:
-      return [isWhole ? same : without(same, ['values', 'fields'])];
+      return [keptAllFields ? unchanged : without(unchanged, ['values', 'fields'])];
   }
 }
 
 function restoreProposals(given: Proposal, root: string | undefined): Proposal[] {
   // Drop the id, because the refused restore may already have created a job with that id.
-  let same = without(given, ['id']);
-  const has = (name: string): boolean => name in same.fields;
-  if (has('bumpRevision') && same.fields['bumpRevision'] !== 0 && !has('markCompacted')) {
-    same = changed(
-      same,
+  let base = without(given, ['id']);
+  const has = (name: string): boolean => name in base.fields;
+  if (has('bumpRevision') && base.fields['bumpRevision'] !== 0 && !has('markCompacted')) {
+    base = changed(
+      base,
       { markCompacted: true },
       'The suggested command adds "markCompacted", which discards the older revisions of the restored data.',
     );
   }
-  let all = changed(
-    same,
+  let allMembers = changed(
+    base,
     { allMembers: true },
     'The field "allMembers" makes the restore write a data directory for each member.',
   );
-  if (![...BUMPS, ...PATH_FIELDS, 'allMembers'].some(has)) {
+  if (![...BUMP_FIELDS, ...PATH_FIELDS, 'allMembers'].some(has)) {
     const note =
       'The field "safeBump" bumps the revision and compacts the restored data, so that Kubernetes and other watching clients reload their caches.';
-    all = changed(all, { safeBump: true }, note);
+    allMembers = changed(allMembers, { safeBump: true }, note);
   }
   const inNewFolder = `The data is restored into a new directory below ${root}, and the running cluster is not changed.`;
-  const allAnew = changed(without(all, [...PATH_FIELDS, 'name', 'initialAdvertisePeerUrls']), {}, inNewFolder);
+  const allInNewDir = changed(
+    without(allMembers, [...PATH_FIELDS, 'name', 'initialAdvertisePeerUrls']),
+    {},
+    inNewFolder,
+  );
   const dataDir = join(root ?? '/', `restore-${randomUUID().slice(0, 8)}`);
-  const oneAnew = changed(without(same, PATH_FIELDS), { dataDir }, inNewFolder);
-  const isOfOne = has('name') || same.fields['allMembers'] === false;
-  const others = Object.keys(same.fields).filter((name) => name !== 'cluster' && !MOMENT.includes(name));
+  const oneInNewDir = changed(without(base, PATH_FIELDS), { dataDir }, inNewFolder);
+  const isOneMember = has('name') || base.fields['allMembers'] === false;
+  const others = Object.keys(base.fields).filter((name) => name !== 'cluster' && !MOMENT_FIELDS.includes(name));
   return [
-    same,
-    ...(isOfOne ? [oneAnew, allAnew] : [...(has('dataDir') ? [all] : []), allAnew, oneAnew]),
-    asPlan(without(same, others)),
+    base,
+    ...(isOneMember ? [oneInNewDir, allInNewDir] : [...(has('dataDir') ? [allMembers] : []), allInNewDir, oneInNewDir]),
+    asPlan(without(base, others)),
   ];
 }
 

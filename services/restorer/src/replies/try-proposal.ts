@@ -39,6 +39,7 @@ async function findObstacle(
     const { task, mayFail, warnings } = await preflightRestore(restoreRequestSchema.parse(fields), host, signal);
     return mayFail === true ? warnings.join(' ') : task.refusal?.message;
   }
+  // The results of these calls are not needed. Each call throws if the request would be refused.
   if (name === 'verify') scopeOfRequest(verifyRequestSchema.parse(fields));
   if (name === 'pin') reasonOfPin(pinRequestSchema.parse(fields), host.context.clock.now());
   if (name === 'verify' || name === 'pin') {

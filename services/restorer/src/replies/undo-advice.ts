@@ -31,8 +31,8 @@ export function howToApply(
 }
 
 /**
- * Under Compose, returns the advice for an undelete or a rollback that the restorer has no credentials for. The service `cli` needs none, because it
- * writes with the credentials of the backups.
+ * Under Compose, returns the advice for an undelete or a rollback that the restorer has no credentials for. The service `cli` needs none,
+ * because it writes with the credentials of the backups.
  */
 export function adviseComposeUndo(endpoint: string, requestText: string): LocalizedText | undefined {
   if (endpoint !== 'undelete' && endpoint !== 'rollback') return undefined;

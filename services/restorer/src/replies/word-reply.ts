@@ -12,7 +12,7 @@ import { adviseComposeUndo } from './undo-advice.ts';
 
 /** Deadline for testing suggested corrections, measured from the request's arrival. `nats req` waits only five seconds for the reply. */
 const REPLY_MS_MAX = 3_000;
-const EARLIER_MS_MAX = 500;
+const SEARCH_MS_MAX = 500;
 
 /**
  * Prepares a reply for human readers. It adds a suggested correction if the request was refused. In the reply to a restore request, it
@@ -26,13 +26,15 @@ export async function wordReply(answer: Fields, asked: AnsweredRequest, host: Re
   const corrected = refusal && (await correctRequest(refusal, asked, host, untilMs));
   const cluster = (corrected?.correction?.request ?? given)?.['cluster'];
   const search = () => describeEarlierRestore(cluster, answer['id'], host.context).catch(() => undefined);
-  const earlier = isOfRestore ? await withTimeout(search(), stretched(EARLIER_MS_MAX)) : undefined;
-  const withFields = isOfRestore && refusal?.remedy !== undefined && asked.failure !== undefined;
-  const { message, remedy } = withFields ? errorOfFailure(asked.failure!).textsOn(REQUEST_SURFACE) : (refusal ?? {});
+  const earlierRestore = isOfRestore ? await withTimeout(search(), stretched(SEARCH_MS_MAX)) : undefined;
+  const showsOptionsAsFields = isOfRestore && refusal?.remedy !== undefined && asked.failure !== undefined;
+  const { message, remedy } = showsOptionsAsFields
+    ? errorOfFailure(asked.failure!).textsOn(REQUEST_SURFACE)
+    : (refusal ?? {});
   const lacksCredentials = asked.failure?.facts?.['noWriter'] !== undefined;
-  const instead = lacksCredentials ? adviseComposeUndo(asked.endpoint.name, asked.text)?.en : undefined;
-  const error = refusal && { ...refusal, message, remedy: instead ?? remedy, ...corrected };
-  const reply = { ...answer, ...(error && { error }), earlier };
+  const composeAdvice = lacksCredentials ? adviseComposeUndo(asked.endpoint.name, asked.text)?.en : undefined;
+  const error = refusal && { ...refusal, message, remedy: composeAdvice ?? remedy, ...corrected };
+  const reply = { ...answer, ...(error && { error }), earlier: earlierRestore };
   const zone = typedZoneOf(given) ?? typedZoneOf(corrected?.correction?.request) ?? answer['zone'];
   const shown = withTimesIn(typeof zone === 'string' ? namedZone(zone) : LOCAL_ZONE, reply);
   // Existing scripts may read replies line by line, so only the short status is printed on several lines.

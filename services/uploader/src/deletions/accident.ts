@@ -7,9 +7,7 @@ export type TrackedAlarm = DeletionWatch['alarms'][number];
 /** A disk, described by the etcd key of a PersistentVolumeClaim and the name of the PersistentVolume that it was bound to. */
 export type Disk = NonNullable<TrackedAlarm['disks']>[number];
 
-/**
- * The severity of an alarm. `light` is for deletions that look like a CI pipeline's clean-up, and `heavy` is for lost disks or workloads.
- */
+/** The severity of an alarm. `light` is for what looks like a CI pipeline's clean-up, and `heavy` is for lost disks or workloads. */
 export const WEIGHT = { light: 0, usual: 1, heavy: 2 } as const;
 /** Maximum length of a name in an alarm. A prefix can be as long as a key, but an alarm must fit into one NATS message. */
 const NAME_LENGTH_MAX = 512;

@@ -24,9 +24,7 @@ export interface DiskState {
    * claim no longer refers to it. It is undefined if Kubernetes is about to erase it.
    */
   now: 'safe' | 'lost' | 'replaced' | undefined;
-  /**
-   * The reclaim policy under which Kubernetes would erase the volume. It stays set even if the policy was later changed to keep the volume.
-   */
+  /** The reclaim policy under which Kubernetes would erase the volume. It stays set even if the policy was changed later to keep it. */
   policy: string | undefined;
 }
 
@@ -64,9 +62,10 @@ export async function readDiskStates(
     volumeKeyOfDisk(disk),
     disk.claim.replace(CLAIM_PATH, 'namespaces/$1'),
   ]);
-  const seen = await readObjects(cluster, keys, 0);
+  // Revision 0 reads the current state. Each disk has three keys: its claim, its volume and its namespace.
+  const objects = await readObjects(cluster, keys, 0);
   return disks.map((disk, index) => {
-    const [claim, volume, namespace] = seen.slice(3 * index, 3 * index + 3);
+    const [claim, volume, namespace] = objects.slice(3 * index, 3 * index + 3);
     if (claim === 'unknown' || volume === 'unknown' || disk.volume === UNKNOWN_VOLUME) return undefined;
     if (volume === undefined) return { isBack: false, now: 'lost', policy: undefined };
     const isReplaced = claim !== undefined && fieldAt(claim, 'spec', 'volumeName') !== disk.volume;

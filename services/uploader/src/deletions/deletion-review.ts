@@ -140,29 +140,29 @@ export class DeletionReview {
     const review = await reviewChanges(before, delta, { cluster, settings, clock });
     const { watch, summary } = review;
     if (summary !== undefined) await this.#store(summary, timeline);
-    const raising = { cluster: spec.name, taskId, settings, store, logger, nowMs: clock.now(), signal };
-    const raised = await updateAlarms(review, delta, { ...raising, reads: cluster });
+    const raiseContext = { cluster: spec.name, taskId, settings, store, logger, nowMs: clock.now(), signal };
+    const raised = await updateAlarms(review, delta, { ...raiseContext, reads: cluster });
     const { unreported: _, ...rest } = watch;
     this.#watch = { ...rest, ...raised };
-    const fresh = raised.alarms.filter((one) => !before.alarms.some(({ alarm }) => alarm.id === one.alarm.id));
-    for (const { alarm } of fresh) {
+    const newAlarms = raised.alarms.filter((one) => !before.alarms.some(({ alarm }) => alarm.id === one.alarm.id));
+    for (const { alarm } of newAlarms) {
       const { id: deletion, accident, what, name, keys, pin } = alarm;
       logger.warn('deletion-alarm', { cluster: spec.name, deletion, accident, what, name, keys, pin });
     }
-    if (!isCatchUp || fresh.length > 0 || raised.unreported !== before.unreported) {
+    if (!isCatchUp || newAlarms.length > 0 || raised.unreported !== before.unreported) {
       await this.#save(this.#watch, stored);
     }
     await recordUndone(store, { cluster: spec.name, deletions: endedSince(before.alarms, this.#watch.alarms), signal });
   }
 
   /** Saves the detection state, and merges in any alarms that another task has saved in the meantime. */
-  async #save(own: DeletionWatch, read: Stored<DeletionWatch> | undefined): Promise<void> {
+  async #save(ownWatch: DeletionWatch, lastRead: Stored<DeletionWatch> | undefined): Promise<void> {
     const { spec, context, isCatchUp } = this.#options;
     const [documents, key] = [deletionWatches(context.bus), deletionWatchKey(spec.name)];
-    for (let writes = 0, stored = read; writes < WRITES_MAX; writes++, stored = await this.#read()) {
-      const base = isCatchUp === true ? (stored?.value ?? watchBefore(undefined, own.timeline, 1)) : own;
-      const alarms = joinAlarms(own.alarms, stored?.value.alarms ?? [], context.clock.now());
-      const watch = { ...base, alarms, ...(own.unreported && { unreported: own.unreported }) };
+    for (let writes = 0, stored = lastRead; writes < WRITES_MAX; writes++, stored = await this.#read()) {
+      const base = isCatchUp === true ? (stored?.value ?? watchBefore(undefined, ownWatch.timeline, 1)) : ownWatch;
+      const alarms = joinAlarms(ownWatch.alarms, stored?.value.alarms ?? [], context.clock.now());
+      const watch = { ...base, alarms, ...(ownWatch.unreported && { unreported: ownWatch.unreported }) };
       const written = await (stored ? documents.update(key, watch, stored.revision) : documents.put(key, watch));
       if (written !== undefined) return;
     }

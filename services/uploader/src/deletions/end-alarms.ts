@@ -20,7 +20,7 @@ import { isLiveObject, readObjects } from './read-objects.ts';
  * The kinds of deleted objects that must exist again before an alarm is resolved, if encryption hides the objects' owners. Objects of these
  * kinds seldom have an owner, so an undelete restores them.
  */
-const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
+const USUALLY_UNOWNED_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
 /**
  * Adds the objects that were deleted together with a namespace or CRD to the alarm's `awaited` list. The list contains hashes of the keys
@@ -42,26 +42,26 @@ export async function awaitContent(
     );
     const claims = removed.flatMap(({ key, location }) => (location.kind === 'PersistentVolumeClaim' ? key : []));
     // Secrets are the objects most often missing from Git, so they have priority if the list cannot hold all objects.
-    const asked = removed
-      .filter(({ ended, location }) => ended !== undefined && isLasting(location))
+    const candidates = removed
+      .filter(({ ended, location }) => ended !== undefined && mustBeRestored(location))
       .toSorted((left, right) => Number(right.location.kind === 'Secret') - Number(left.location.kind === 'Secret'))
       .slice(0, Math.max(0, AWAITED_MAX - tracked.awaited.length));
     const disks = joinDisks(tracked.disks, await readDisks(cluster, claims, deletion.revision));
     const before = await readObjects(
       cluster,
-      asked.map(({ key }) => key),
+      candidates.map(({ key }) => key),
       deletion.revision,
     );
-    const content = asked.filter(({ location }, nth) => {
+    const unownedObjects = candidates.filter(({ location }, nth) => {
       const object = before[nth];
       return object === 'unknown'
-        ? LASTING_KINDS.has(location.kind)
+        ? USUALLY_UNOWNED_KINDS.has(location.kind)
         : isLiveObject(object) && factsOf(object!).owners.length === 0;
     });
     updated[index] = {
       ...tracked,
       ...disks,
-      awaited: [...new Set([...tracked.awaited, ...content.map(({ key }) => hashOfKey(key))])],
+      awaited: [...new Set([...tracked.awaited, ...unownedObjects.map(({ key }) => hashOfKey(key))])],
     };
   }
   return updated;
@@ -73,11 +73,8 @@ function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKe
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
 }
 
-/**
- * Returns whether this object must exist again before its alarm is resolved. Objects that controllers create and delete automatically are
- * excluded.
- */
-function isLasting(location: ObjectLocation): boolean {
+/** An alarm does not wait for objects that controllers create and delete automatically. */
+function mustBeRestored(location: ObjectLocation): boolean {
   return (
     !isRoutineObject(location, true) &&
     !isCleanedUp(location) &&
@@ -123,6 +120,7 @@ export function noteUndeleted(
 export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => boolean, atMs: number): TrackedAlarm {
   const awaited = tracked.awaited.filter((hash) => !isBack(hash));
   const { alarm, disks = [], nodes = [] } = tracked;
+  // Disks and nodes are counted only once all awaited keys exist again.
   const missing = awaited.length || disks.length + nodes.length;
   if (missing === 0) return { ...tracked, awaited, alarm: asEnded(alarm, atMs) };
   return awaited.length === tracked.awaited.length ? tracked : { ...tracked, awaited, alarm: { ...alarm, missing } };
@@ -140,21 +138,21 @@ export async function checkDisksAndNodes(
   const { awaited, disks = [], nodes = [] } = tracked;
   if (tracked.alarm.backAt !== undefined || disks.length + nodes.length === 0) return tracked;
   const states = await readDiskStates(cluster, disks);
-  const present = await readObjects(
+  const currentNodes = await readObjects(
     cluster,
     nodes.map(({ key }) => key),
     0,
   );
   const incompleteNodes = nodes.filter(({ settings }, index) => {
-    const node = present[index];
+    const node = currentNodes[index];
     return typeof node !== 'object' || settings.some((name) => !nodeSettingNames(node).includes(name));
   });
   const volumes = disks.flatMap(({ claim, volume: name }, index) => {
-    const [known, state] = [tracked.alarm.volumes?.find((one) => one.name === name), states[index]];
-    if (state === undefined || (known === undefined && state.now === 'safe' && state.policy === undefined)) {
-      return known ?? [];
+    const [recordedVolume, state] = [tracked.alarm.volumes?.find((one) => one.name === name), states[index]];
+    if (state === undefined || (recordedVolume === undefined && state.now === 'safe' && state.policy === undefined)) {
+      return recordedVolume ?? [];
     }
-    const { now, policy = known?.policy ?? (now === 'lost' ? 'Delete' : 'Retain') } = state;
+    const { now, policy = recordedVolume?.policy ?? (now === 'lost' ? 'Delete' : 'Retain') } = state;
     return { name, claim: claim.split('/').slice(-2).join('/'), policy, ...(now && { now }) };
   });
   const unrestored = [

@@ -92,17 +92,17 @@ class AccidentFinder {
   readonly #judgedRevision: number;
   readonly #open: Map<string, OpenDeletion>;
   /** The deletions that were still in progress at the end of the previous delta, by namespace or top-level key prefix (`area`). */
-  readonly #earlier: ReadonlyMap<string, OpenDeletion>;
+  readonly #openBeforeDelta: ReadonlyMap<string, OpenDeletion>;
   readonly #tallies: Map<string, Tally>;
   readonly #areasSeen = new Set<string>();
   readonly #ignored: IgnoredNames;
-  #counted = 0;
+  #measuredPrefixCount = 0;
 
   constructor({ revision, open, tallies }: CarriedState, context: AccidentContext) {
     this.#context = context;
     this.#judgedRevision = revision;
     this.#open = new Map(open.map((one) => [one.area, { ...one }]));
-    this.#earlier = new Map(open.map((one) => [one.area, one]));
+    this.#openBeforeDelta = new Map(open.map((one) => [one.area, one]));
     this.#tallies = new Map(structuredClone(tallies).map((one) => [one.prefix, one]));
     this.#ignored = new IgnoredNames(context.settings.ignore);
   }
@@ -110,6 +110,7 @@ class AccidentFinder {
   async judge(deletion: ListedDeletion): Promise<Accident | undefined> {
     const isContent = ({ root, removal }: SummaryRemoval): boolean =>
       root !== removal && isContainer(root.object?.location);
+    // `own` leaves out ignored names, and the objects that were deleted together with their namespace or CRD.
     const own = deletion.removals.filter(
       (one) => !isContent(one) && !this.#ignored.has(one.removal.key, one.removal.object?.location),
     );
@@ -122,15 +123,15 @@ class AccidentFinder {
     const ignored = this.#ignored;
     // Check whether this deletion began in an earlier delta. The pods that used a PersistentVolumeClaim may already have been deleted in
     // that delta.
-    const earlier = this.#earlier.get(deletion.area);
+    const earlier = this.#openBeforeDelta.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
-    const fresh = removedObjects(own.filter(({ removal }) => removal.began > this.#judgedRevision));
+    const newlyRemoved = removedObjects(own.filter(({ removal }) => removal.began > this.#judgedRevision));
     const search = { cluster, ignored, since, atMs: observedMs, youngAfter };
-    const vital = await findVitalLosses(fresh, search);
+    const vital = await findVitalLosses(newlyRemoved, search);
     const accident =
       (await this.#checkBulkLoss(deletion, { own, lost, container })) ?? this.#vitalAccident(deletion, vital);
-    const applications = accident === undefined ? await findApplications(fresh, search) : [];
+    const applications = accident === undefined ? await findApplications(newlyRemoved, search) : [];
     const found = accident ?? this.#vitalAccident(deletion, applications);
     return found && (await weighAccident(found, { removals: own, vital, applications }, search));
   }
@@ -204,7 +205,7 @@ class AccidentFinder {
     const [namespace, name] = record.removal.object!.release!.split('/') as [string, string];
     // Choose an object that, once it is recreated, shows that the release was reinstalled. The release record is unsuitable, because Helm
     // keeps it with --keep-history. The objects of uninstall hooks are also unsuitable, because they are never recreated.
-    const part = lost.find(
+    const releaseObject = lost.find(
       ({ removal: { object } }) => object?.release === `${namespace}/${name}` && object.fitsAnyRelease === false,
     );
     return {
@@ -216,7 +217,7 @@ class AccidentFinder {
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
-      awaitedKeys: [(part ?? record).removal.key],
+      awaitedKeys: [(releaseObject ?? record).removal.key],
     };
   }
 
@@ -224,20 +225,21 @@ class AccidentFinder {
   async #checkShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
     const lastRevision = lost.reduce((last, { removal }) => Math.max(last, removal.ended!), 0);
     const open = this.#continue(deletion, lastRevision);
-    const tallies = [...byPrefix(lost)].map(([prefix, own]) => this.#tally(prefix, own, open));
-    const close = (): undefined => {
+    const tallies = [...byPrefix(lost)].map(([prefix, belowPrefix]) => this.#tally(prefix, belowPrefix, open));
+    const markRaised = (): undefined => {
       open.isRaised = true;
       for (const { all } of tallies) all.checkAt = NEVER;
       return undefined;
     };
-    if (open.isRaised) return close();
+    if (open.isRaised) return markRaised();
     for (const { prefix, loss } of dueLosses(tallies)) {
       const isOneTransaction = loss.id === deletion.id && deletion.kind === 'transaction';
       const measured = await this.#measure(prefix, loss, { lastRevision, isOneTransaction });
       if (measured === undefined) continue;
-      close();
+      markRaised();
       const { id, revision, atMs } = loss;
       const keys = lost.map(({ removal }) => removal.key).filter((key) => key.startsWith(prefix));
+      // The first, the middle and the last key stand for all deleted keys.
       const awaitedKeys = [...new Set([0, keys.length >> 1, keys.length - 1].map((index) => keys[index]!))];
       return { id, what: 'keys', name: prefix, ...measured, revision, atMs, isSum: id !== open.id, awaitedKeys };
     }
@@ -264,12 +266,12 @@ class AccidentFinder {
   }
 
   #tally(prefix: string, lost: readonly SummaryRemoval[], { id, revision, atMs, lastMs }: OpenDeletion): Tally {
-    const fresh = (): Loss => ({ id, revision, atMs, keys: 0, checkAt: this.#context.settings.keysMin });
+    const newLoss = (): Loss => ({ id, revision, atMs, keys: 0, checkAt: this.#context.settings.keysMin });
     const known = this.#tallies.get(prefix);
     const isRecent =
       known !== undefined && atMs - known.lastMs <= TALLY_GAP_MS && atMs - known.all.atMs <= TALLY_AGE_MS;
-    const newest = known?.newest.id === id ? known.newest : fresh();
-    const tally = { prefix, lastMs, newest, all: isRecent ? known.all : fresh() };
+    const newest = known?.newest.id === id ? known.newest : newLoss();
+    const tally = { prefix, lastMs, newest, all: isRecent ? known.all : newLoss() };
     // Keys that were created after the deletions began are not counted. Otherwise a busy work queue would look like a large loss.
     for (const loss of [tally.newest, tally.all]) {
       loss.keys += this.#count(lost.filter(({ removal }) => removal.created <= loss.revision));
@@ -278,9 +280,7 @@ class AccidentFinder {
     return tally;
   }
 
-  /**
-   * Counts the keys below a prefix before and after the deletions. If a large share of the keys is gone, returns the size of the net loss.
-   */
+  /** Counts the keys below a prefix before and after the deletions. If a large share is gone, returns the size of the net loss. */
   async #measure(
     prefix: string,
     loss: Loss,
@@ -288,7 +288,7 @@ class AccidentFinder {
   ): Promise<Pick<Accident, 'keys' | 'keysBefore'> | undefined> {
     // Allow more etcd requests if the keys were deleted in a single transaction. Otherwise frequent small deletions could use up the
     // requests that are needed to measure one large deletion.
-    if (++this.#counted > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
+    if (++this.#measuredPrefixCount > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
     const { cluster, settings } = this.#context;
     const [before, after] = await Promise.all([
       cluster.count(prefix, loss.revision),
@@ -296,8 +296,8 @@ class AccidentFinder {
     ]);
     if (before === undefined || after === undefined) {
       // If the earlier revision cannot be read, a sequence of deletions cannot be distinguished from the expiry of many leases.
-      const left = isOneTransaction ? ((await cluster.count(prefix, 0)) ?? 0) : Infinity;
-      return loss.keys * 100 >= (loss.keys + left) * settings.percentMin ? { keys: loss.keys } : undefined;
+      const remainingKeys = isOneTransaction ? ((await cluster.count(prefix, 0)) ?? 0) : Infinity;
+      return loss.keys * 100 >= (loss.keys + remainingKeys) * settings.percentMin ? { keys: loss.keys } : undefined;
     }
     const keys = Math.min(loss.keys, before - after);
     const needed = Math.max(settings.keysMin, Math.ceil((before * settings.percentMin) / 100));
@@ -306,10 +306,7 @@ class AccidentFinder {
     return undefined;
   }
 
-  /**
-   * Returns whether a deleted key is counted as lost. An object that has an owner is not counted, because the owner's deletion is counted
-   * instead.
-   */
+  /** An object that has an owner is not counted as lost, because the owner's deletion is counted instead. */
   #isLoss({ removal: { object } }: SummaryRemoval): boolean {
     if (object === undefined) return true;
     const { location, uid, ownerUids, isRoutine } = object;

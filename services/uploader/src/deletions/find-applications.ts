@@ -35,15 +35,16 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
     .slice(0, DISKS_MAX);
   const { cluster, atMs } = search;
   const keys = candidates.map(({ key }) => key);
-  const now = await readObjects(cluster, keys, 0);
-  const before = await readObjects(
+  // Revision 0 reads the current state.
+  const currentObjects = await readObjects(cluster, keys, 0);
+  const objectsBeforeDeletion = await readObjects(
     cluster,
     keys,
     candidates.map(({ began }) => began - 1),
   );
   const gone: VitalLoss[] = [];
   for (const [index, one] of candidates.entries()) {
-    const [was, is] = [before[index], now[index]];
+    const [was, is] = [objectsBeforeDeletion[index], currentObjects[index]];
     if (one.isReadable) {
       if (isLiveObject(was) && !isLiveObject(is)) gone.push({ ...one, isYoung: isYoung(was, atMs) });
     } else if (was === 'unknown' && is === undefined && !(await mayHaveOwner(one, objects, cluster))) {
@@ -55,8 +56,8 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
     gone.filter(({ location }) => isWorkloadOrService(location)),
     ({ location }) => location.namespace,
   );
-  for (const own of [...byNamespace.values()].slice(0, NAMESPACES_MAX)) {
-    if (await checkApplicationLost(own, search)) lost.push(...own);
+  for (const ofNamespace of [...byNamespace.values()].slice(0, NAMESPACES_MAX)) {
+    if (await checkApplicationLost(ofNamespace, search)) lost.push(...ofNamespace);
   }
   return lost;
 }
@@ -73,10 +74,10 @@ async function mayHaveOwner(
   removed: readonly VitalLoss[],
   cluster: ClusterReads,
 ): Promise<boolean> {
-  const earlier = removed.filter((one) => one.began < began && one.created < created);
-  if (earlier.some(({ location }) => isCustom(location) && !isGitOps(location))) return true;
-  const sets = `${registry}/argoproj.io/applicationsets/${namespace}/`;
-  return plural === 'applications' && (await cluster.count(sets, began - 1)) !== 0;
+  const possibleOwners = removed.filter((one) => one.began < began && one.created < created);
+  if (possibleOwners.some(({ location }) => isCustom(location) && !isGitOps(location))) return true;
+  const applicationSetsPrefix = `${registry}/argoproj.io/applicationsets/${namespace}/`;
+  return plural === 'applications' && (await cluster.count(applicationSetsPrefix, began - 1)) !== 0;
 }
 
 function isGitOps({ plural, group }: ObjectLocation): boolean {

@@ -18,6 +18,7 @@ import { namespaceOfStandardObject } from './standard-objects.ts';
  * deletion/status_condition_utils.go).
  */
 const MARK_BYTES_MAX = 17;
+/** The minimum growth of a namespace that shows that the controller has written those conditions. */
 export const CONDITIONS_BYTES_MIN = 600;
 export const CONTROLLER_WAITS_MS = 4_000;
 /**
@@ -25,7 +26,7 @@ export const CONTROLLER_WAITS_MS = 4_000;
  * CRD's resources. Source: k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
  */
 const FINALIZER_MS = 1_000;
-const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
+const CRD_KEY = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
 /**
  * How long a write is tracked as the possible start of a deletion. The time is long because the namespace controller may have to empty
  * other namespaces first.
@@ -74,40 +75,40 @@ export function findHiddenMarks(
     marked.add(suspect.key);
     suspects.delete(suspect.key);
   };
-  const recent = (key: string, atMs: number): Suspect | undefined => {
+  const recentSuspect = (key: string, atMs: number): Suspect | undefined => {
     const suspect = suspects.get(key);
     return suspect !== undefined && atMs - suspect.atMs <= SUSPECT_MS ? suspect : undefined;
   };
 
-  const noteDefinition = (write: Write, last: Suspect | undefined): void => {
+  const noteCrdWrite = (write: Write, prior: Suspect | undefined): void => {
     const { key, atMs, bytes } = write;
-    const growth = bytes - (sizes.get(key) ?? last?.bytes ?? NaN);
+    const growth = bytes - (sizes.get(key) ?? prior?.bytes ?? NaN);
     sizes.set(key, bytes);
-    const isAnswer = last !== undefined && atMs - last.atMs <= FINALIZER_MS;
-    if (isAnswer && last.sizesOf === 'mark' && isWithin(growth, DEFINITION_ANSWER_BYTES)) last.sizesOf = 'answer';
-    if (last?.isLikely === true) return;
+    const isAnswer = prior !== undefined && atMs - prior.atMs <= FINALIZER_MS;
+    if (isAnswer && prior.sizesOf === 'mark' && isWithin(growth, DEFINITION_ANSWER_BYTES)) prior.sizesOf = 'answer';
+    if (prior?.isLikely === true) return;
     if (isWithin(growth, DEFINITION_MARK_BYTES)) suspects.set(key, { ...write, isLikely: false, sizesOf: 'mark' });
     else if (!isAnswer) suspects.set(key, { ...write, isLikely: false });
   };
 
   const noteWrite = (write: Write): void => {
     const { key, atMs, bytes } = write;
-    const last = recent(key, atMs);
+    const prior = recentSuspect(key, atMs);
     const [folder] = resourcesOf(key);
     if (folder !== undefined) {
       folders.set(folder, key);
-      return noteDefinition(write, last);
+      return noteCrdWrite(write, prior);
     }
     const growth = bytes - (suspects.get(key)?.bytes ?? sizes.get(key) ?? NaN);
     const hasConditions = growth >= CONDITIONS_BYTES_MIN;
-    if (last?.isLikely === true && hasConditions && atMs - last.atMs >= CONTROLLER_WAITS_MS) confirmMark(last);
+    if (prior?.isLikely === true && hasConditions && atMs - prior.atMs >= CONTROLLER_WAITS_MS) confirmMark(prior);
     else suspects.set(key, { ...write, isLikely: growth >= 0 && growth <= MARK_BYTES_MAX });
   };
 
   const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
-    const own = recent(key, atMs);
+    const removed = recentSuspect(key, atMs);
     // For a CRD without resources, the size changes are the only evidence of its deletion.
-    if ((own?.isLikely === true || own?.sizesOf === 'answer') && DEFINITION.test(key)) confirmMark(own);
+    if ((removed?.isLikely === true || removed?.sizesOf === 'answer') && CRD_KEY.test(key)) confirmMark(removed);
     marked.delete(key);
     suspects.delete(key);
     for (const [folder, definition] of folders) {
@@ -115,7 +116,7 @@ export function findHiddenMarks(
       if (suspect !== undefined && atMs - suspect.atMs <= 2 * FINALIZER_MS) suspect.isLikely = true;
     }
     const namespaceKey = namespaceOfStandardObject(key);
-    const namespace = namespaceKey === undefined ? undefined : recent(namespaceKey, atMs);
+    const namespace = namespaceKey === undefined ? undefined : recentSuspect(namespaceKey, atMs);
     if (namespace !== undefined && createdAmong([hashOfKey(key)], changes, revision).size === 0) {
       confirmMark(namespace);
     }
@@ -127,7 +128,7 @@ export function findHiddenMarks(
     if (write === undefined) noteRemoval(event, atMs);
     else if (bytes !== undefined && !marked.has(key)) noteWrite({ key, revision, atMs, bytes });
   }
-  const open = [...suspects.keys()].flatMap((key) => recent(key, observedMs) ?? []);
+  const open = [...suspects.keys()].flatMap((key) => recentSuspect(key, observedMs) ?? []);
   return { marks, suspects: open.toSorted((left, right) => left.revision - right.revision).slice(-SUSPECTS_MAX) };
 }
 
@@ -137,6 +138,6 @@ function isWithin(bytes: number, { min, max }: { min: number; max: number }): bo
 
 /** Returns the key prefix of a CRD's resources, or an empty list if the key does not belong to a CRD. */
 export function resourcesOf(key: string): string[] {
-  const [, registry, plural, group] = DEFINITION.exec(key) ?? [];
+  const [, registry, plural, group] = CRD_KEY.exec(key) ?? [];
   return registry === undefined ? [] : [`${registry}/${group}/${plural}/`];
 }

@@ -9,20 +9,14 @@ export class IgnoredNames {
     this.#patterns = patterns.map((pattern) => Buffer.from(pattern).toString('latin1').split('*'));
   }
 
-  /**
-   * Returns whether a pattern matches the key. A pattern can also match the name of a namespace or CRD, or the namespace of any other
-   * object.
-   */
+  /** A pattern can match the key, the name of a namespace or CRD, or the namespace of any other object. */
   has(key: string, location: ObjectLocation | undefined): boolean {
     const names = [key, isContainer(location) ? location?.name : location?.namespace];
     return this.#patterns.some((parts) => names.some((name) => name !== undefined && matches(name, parts)));
   }
 }
 
-/**
- * Matches a name against a glob pattern.
- * @param parts The pattern, split at each `*`.
- */
+/** @param parts A glob pattern, split at each `*`. */
 function matches(name: string, parts: readonly string[]): boolean {
   if (parts.length === 1) return name === parts[0];
   if (!name.startsWith(parts[0]!)) return false;

@@ -108,13 +108,13 @@ function addToExisting(
   { series, timeline, taskId }: { series: TrackedAlarm | undefined; timeline: number; taskId: string },
 ): boolean {
   // A serious deletion must not join a low-severity alarm that was already sent, because no new notification would report the deletion.
-  const hides = (one: TrackedAlarm): boolean =>
+  const wouldHide = (one: TrackedAlarm): boolean =>
     weightOf(one.alarm) === WEIGHT.light &&
     weightOf(accident) > WEIGHT.light &&
     accident.isConsequence !== true &&
     (one.taskId !== taskId || one.alarm.series !== undefined);
 
-  const tracked = series ?? alarms.findLast((one) => coversAccident(one, accident, timeline) && !hides(one));
+  const tracked = series ?? alarms.findLast((one) => coversAccident(one, accident, timeline) && !wouldHide(one));
   if (tracked === undefined) return false;
   const joined = coversAccident(tracked, accident, timeline) ? withPart(tracked, accident) : tracked;
   alarms[alarms.indexOf(tracked)] = series === undefined ? joined : withRepetition(joined, accident);
@@ -136,6 +136,7 @@ function limitsFor(
     weightOf(alarm) < weight ? 'lighter' : 'others',
   );
   const lightPins = lighter.filter(({ alarm }) => weightOf(alarm) === WEIGHT.light && alarm.pin !== undefined).length;
+  // Pins of light alarms must not use up the limit for more severe alarms, and heavy alarms get an additional allowance.
   const pinsMax = settings.pinsMax + Math.min(lightPins, settings.pinsMax);
   if (weight === WEIGHT.heavy) return { alarmsLeft: Infinity, pinsMax: pinsMax + settings.pinsMax };
   return {
@@ -146,10 +147,10 @@ function limitsFor(
 
 /** Trims the list of alarms to its limits. Resolved alarms are dropped first, and then the least severe and oldest. */
 function trimAlarms(alarms: readonly TrackedAlarm[]): TrackedAlarm[] {
-  const worth = ({ alarm }: TrackedAlarm): number => (alarm.backAt === undefined ? weightOf(alarm) : -1);
+  const keepPriority = ({ alarm }: TrackedAlarm): number => (alarm.backAt === undefined ? weightOf(alarm) : -1);
   const ranked = alarms
     .toReversed()
-    .toSorted((left, right) => worth(right) - worth(left))
+    .toSorted((left, right) => keepPriority(right) - keepPriority(left))
     .slice(0, REMEMBERED_MAX);
   let bytes = 0;
   const kept = new Set(ranked.filter((one) => (bytes += JSON.stringify(one).length) <= REMEMBERED_BYTES_MAX));
@@ -160,12 +161,12 @@ function trimAlarms(alarms: readonly TrackedAlarm[]): TrackedAlarm[] {
 export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowMs: number): Alarms['alarms'] {
   const isNew = ({ alarm, raisedMs }: Alarms['alarms'][number]): boolean =>
     nowMs - raisedMs < DAY_MS && !own.some((one) => one.alarm.id === alarm.id);
-  const orEnded = (one: Alarms['alarms'][number]): Alarms['alarms'][number] => {
+  const preferResolved = (one: Alarms['alarms'][number]): Alarms['alarms'][number] => {
     const other = others.find(({ alarm }) => alarm.id === one.alarm.id);
     return other?.alarm.backAt === undefined ? one : other;
   };
   return trimAlarms(
-    [...own.map(orEnded), ...others.filter(isNew)].toSorted((left, right) => left.raisedMs - right.raisedMs),
+    [...own.map(preferResolved), ...others.filter(isNew)].toSorted((left, right) => left.raisedMs - right.raisedMs),
   );
 }
 
@@ -195,10 +196,11 @@ async function pinBefore(
 ): Promise<Pick<DeletionAlarm, 'pin' | 'pinnedUntil'>> {
   try {
     const { pins } = await readRetentionRecords(store, cluster, { signal });
-    const others = pins.filter(
+    // Count the unexpired pins of other deletions. The defaults exclude pins that belong to no deletion or have no expiry.
+    const otherAlarmPins = pins.filter(
       ({ record: { deletion = id, until = '' } }) => deletion !== id && Date.parse(until) > nowMs,
     );
-    if (others.length >= settings.pinsMax) return {};
+    if (otherAlarmPins.length >= settings.pinsMax) return {};
     const { record } = await createPin(store, {
       cluster,
       target: { kind: 'revision', revision, timeline },

@@ -9,10 +9,7 @@ export const YOUNG_MS = 3_600_000;
 /** A Kubernetes object as read from etcd. It is `unknown` if it is encrypted or the read failed, and undefined if it does not exist. */
 export type ObservedObject = JsonObject | 'unknown' | undefined;
 
-/**
- * Reads Kubernetes objects from the running etcd, either all at one revision or each at a revision of its own. Revision 0 means the newest
- * revision.
- */
+/** Reads from the running etcd, either all keys at one revision or each at a revision of its own. Revision 0 means the newest. */
 export async function readObjects(
   cluster: ClusterReads,
   keys: readonly string[],

@@ -41,19 +41,19 @@ export async function endRestoredAlarms(
   { bus, store, logger, signal }: { bus: Bus; store: ObjectStore; logger: Logger; signal: AbortSignal },
 ): Promise<void> {
   const [documents, key] = [deletionWatches(bus), deletionWatchKey(cluster)];
-  const isEarlier = ({ alarm }: TrackedAlarm): boolean =>
+  const isOpenFromBeforeRestore = ({ alarm }: TrackedAlarm): boolean =>
     alarm.backAt === undefined &&
     (alarm.timeline < timeline || (alarm.timeline === timeline && alarm.revision < restoredAt));
   try {
-    const earlier = (await documents.get(key))?.value.alarms.filter(isEarlier) ?? [];
-    if (earlier.length === 0) return;
-    const live = await findLiveKeys(new Set(earlier.flatMap(({ awaited }) => awaited)), path, signal);
-    const orBack = (one: TrackedAlarm): TrackedAlarm =>
-      isEarlier(one) ? withKeysBack(one, (hash) => live.has(hash), atMs) : one;
+    const openAlarms = (await documents.get(key))?.value.alarms.filter(isOpenFromBeforeRestore) ?? [];
+    if (openAlarms.length === 0) return;
+    const live = await findLiveKeys(new Set(openAlarms.flatMap(({ awaited }) => awaited)), path, signal);
+    const withRestoredKeys = (one: TrackedAlarm): TrackedAlarm =>
+      isOpenFromBeforeRestore(one) ? withKeysBack(one, (hash) => live.has(hash), atMs) : one;
     for (let writes = 0; writes < WRITES_MAX; writes++) {
       const stored = await documents.get(key);
       if (stored === undefined) return;
-      const watch = { ...stored.value, alarms: stored.value.alarms.map(orBack) };
+      const watch = { ...stored.value, alarms: stored.value.alarms.map(withRestoredKeys) };
       if ((await documents.update(key, watch, stored.revision)) === undefined) continue;
       return await recordUndone(store, { cluster, deletions: endedSince(stored.value.alarms, watch.alarms), signal });
     }

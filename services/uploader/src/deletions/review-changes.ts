@@ -57,9 +57,7 @@ export interface ReviewedDelta {
 export interface Review {
   /** The detection state to carry to the next delta. */
   watch: DeletionWatch;
-  /**
-   * An index of the deletions, with which commands can list them without scanning the deltas. It must be uploaded before `watch` is saved.
-   */
+  /** An index with which commands list deletions without scanning the deltas. It must be uploaded before `watch` is saved. */
   summary: ChangeSummary | undefined;
   /** The deletions that should raise an alarm. */
   accidents: Accident[];
@@ -101,21 +99,22 @@ export async function reviewChanges(
   const { cluster, settings } = context;
   const { timeline, changes, observedMs } = delta;
   const registries = new KnownRegistries([...before.registries, ...changes.registries]);
-  const keys = before.terminating.map(({ key }) => key);
+  const terminatingKeys = before.terminating.map(({ key }) => key);
   const relevant = withoutExpiredEvents(before, changes.events, registries.learned);
   const { writes, ownedKinds } = await explainRemovals(relevant, {
     cluster,
     registries,
-    terminating: keys,
+    terminating: terminatingKeys,
   });
   const hidden = await confirmSuspects(findHiddenMarks(before, delta, { earlier: writes }), context);
   const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
   const times = hidden.marks.length === 0 ? changes.times : new Map(changes.times);
   for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });
-  const marks = events.length === 0 ? [] : before.terminating.map(markOf);
-  const removals = removalsOf([{ ...changes, events: [...marks, ...events] }], registries);
+  const earlierMarks = events.length === 0 ? [] : before.terminating.map(markOf);
+  const removals = removalsOf([{ ...changes, events: [...earlierMarks, ...events] }], registries);
   const deletions = await listDeletions(removals, { timeline, times });
   const revealed = new Set(hidden.marks.map(({ key }) => key));
+  // Milestones record the revision at a time. The oldest one within `YOUNG_MS` shows which objects were created recently.
   const milestones = (before.milestones ?? []).filter(({ atMs }) => observedMs - atMs < YOUNG_MS);
   if (observedMs - (milestones.at(-1)?.atMs ?? 0) >= MILESTONE_GAP_MS) {
     milestones.push({ revision: changes.last, atMs: observedMs });
@@ -201,8 +200,8 @@ function keptEvents(
   let needsSummary = false;
   for (const { isRoutine, removals } of deletions) {
     for (const { key, object } of removals.map(({ removal }) => removal)) {
-      const mayFollow = isCascade && object !== undefined && !isTransient(object.location);
-      (isRoutine && !mayFollow ? routine : deliberate).add(key);
+      const mayBeCascaded = isCascade && object !== undefined && !isTransient(object.location);
+      (isRoutine && !mayBeCascaded ? routine : deliberate).add(key);
       needsSummary ||=
         isRoutine &&
         (object === undefined || !object.isRoutine || ['jobs', 'apiservices'].includes(object.location.plural));
@@ -212,17 +211,17 @@ function keptEvents(
 }
 
 function summarize(
-  { pending: earlier }: DeletionWatch,
+  { pending: earlierPending }: DeletionWatch,
   { changes, bytes }: ReviewedDelta,
-  { events: reviewed, needsSummary, times: all, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
+  { events: reviewed, needsSummary, times: allTimes, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
   // Upload no summary if only a sample of a large deletion was kept, because the summary would be incomplete. Commands then scan the deltas
   // instead.
   if (changes.omitted !== undefined) return {};
   const events = reviewed.concat(changes.queueTombstones ?? []);
-  const first = earlier?.first ?? changes.first;
-  const creations = Buffer.concat([Buffer.from(earlier?.creations ?? '', 'base64'), changes.creations]);
-  const size = { deltas: (earlier?.deltas ?? 0) + 1, bytes: (earlier?.bytes ?? 0) + bytes };
+  const first = earlierPending?.first ?? changes.first;
+  const creations = Buffer.concat([Buffer.from(earlierPending?.creations ?? '', 'base64'), changes.creations]);
+  const size = { deltas: (earlierPending?.deltas ?? 0) + 1, bytes: (earlierPending?.bytes ?? 0) + bytes };
   const isDue =
     size.deltas >= PENDING_DELTAS_MAX ||
     size.bytes >= PENDING_BYTES_MAX ||
@@ -232,7 +231,7 @@ function summarize(
   }
   const times: ChangeSummary['times'] = new Map();
   for (const { revision } of events) {
-    const time = all.get(revision);
+    const time = allTimes.get(revision);
     if (time !== undefined) times.set(revision, time);
   }
   return { summary: { first, last: changes.last, events, times, creations, registries } };

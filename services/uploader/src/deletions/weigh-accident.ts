@@ -34,18 +34,18 @@ export async function weighAccident(
   const { what, name, revision, atMs } = accident;
   const locations = removals.flatMap(({ removal }) => removal.object?.location ?? []);
   const content = what === 'namespace' ? await readContent(cluster, { registry, name, revision }) : undefined;
-  const owned = await readDisks(
+  const readableDisks = await readDisks(
     cluster,
     vital.flatMap(({ claim }) => claim ?? []),
     Math.min(...vital.map(({ began }) => began - 1)),
   );
-  const hidden = vital.flatMap(({ claim, isReadable }) =>
+  const encryptedDisks = vital.flatMap(({ claim, isReadable }) =>
     claim === undefined || isReadable ? [] : { claim, volume: UNKNOWN_VOLUME },
   );
-  const disks = joinDisks(content?.disks, owned, hidden);
-  const unreadClaims = joinDisks(hidden, content?.unread).disks?.length;
-  const takesDisks = disks.disks !== undefined || unreadClaims !== undefined;
-  const takesWorkloads = content?.hasWorkloads ?? locations.some(({ kind }) => WORKLOADS.has(kind));
+  const disks = joinDisks(content?.disks, readableDisks, encryptedDisks);
+  const unreadClaims = joinDisks(encryptedDisks, content?.unread).disks?.length;
+  const deletesDisks = disks.disks !== undefined || unreadClaims !== undefined;
+  const deletesWorkloads = content?.hasWorkloads ?? locations.some(({ kind }) => WORKLOADS.has(kind));
 
   const [namespaceName, ...others] = new Set(locations.map(namespaceOf));
   const isOneNamespace = namespaceName !== undefined && others.length === 0;
@@ -56,14 +56,14 @@ export async function weighAccident(
   // alarms into one. The alarm for an encrypted claim usually stays open even after recovery, so the next lost disk would be added to that
   // old alarm and go unnoticed.
   const isRecent =
-    namespace === 'unknown' ? !takesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
+    namespace === 'unknown' ? !deletesDisks && stored!.createRevision > youngAfter : isYoung(namespace, atMs);
   const { pattern, isGenerated } = patternOfName(namespaceName ?? '');
   const isShortLived = isRecent && (isGenerated || what === 'namespace');
 
   let weight: number = WEIGHT.usual;
-  if (takesDisks || vital.length > 0) weight = WEIGHT.heavy;
+  if (deletesDisks || vital.length > 0) weight = WEIGHT.heavy;
   else if (isShortLived && isGenerated) weight = WEIGHT.light;
-  else if (takesWorkloads || content?.isKnown === false) weight = WEIGHT.heavy;
+  else if (deletesWorkloads || content?.isKnown === false) weight = WEIGHT.heavy;
   return {
     ...accident,
     ...disks,
@@ -88,17 +88,19 @@ async function readContent(
   { registry, name, revision }: { registry: string; name: string; revision: number },
 ) {
   const folder = (plural: string): string => `${registry}/${plural}/${name}/`;
-  const then = await cluster.firstKeys(folder('persistentvolumeclaims'), revision, DISKS_MAX);
+  const pastClaims = await cluster.firstKeys(folder('persistentvolumeclaims'), revision, DISKS_MAX);
   // If that revision is compacted, list the current claims instead. Claims that pods still mount have not been deleted yet.
-  const claims = then ?? (await cluster.firstKeys(folder('persistentvolumeclaims'), 0, DISKS_MAX));
+  const claims = pastClaims ?? (await cluster.firstKeys(folder('persistentvolumeclaims'), 0, DISKS_MAX));
   const counts = await Promise.all(
     ['deployments', 'statefulsets', 'daemonsets'].map((plural) => cluster.count(folder(plural), revision)),
   );
-  const seen = await readObjects(cluster, then ?? [], revision);
+  const objects = await readObjects(cluster, pastClaims ?? [], revision);
   return {
-    unread: then?.flatMap((claim, index) => (seen[index] === 'unknown' ? { claim, volume: UNKNOWN_VOLUME } : [])),
-    isKnown: then !== undefined,
-    disks: await readDisks(cluster, claims ?? [], then === undefined ? 0 : revision),
+    unread: pastClaims?.flatMap((claim, index) =>
+      objects[index] === 'unknown' ? { claim, volume: UNKNOWN_VOLUME } : [],
+    ),
+    isKnown: pastClaims !== undefined,
+    disks: await readDisks(cluster, claims ?? [], pastClaims === undefined ? 0 : revision),
     hasWorkloads: counts.some((count = 0) => count > 0),
   };
 }
@@ -145,6 +147,6 @@ async function readReleasePattern(
   cluster: ClusterReads,
 ): Promise<Pick<Accident, 'pattern'>> {
   if (release === undefined || !patternOfName(release.name).isGenerated) return {};
-  const [part] = await readObjects(cluster, awaitedKeys, revision);
-  return isYoung(part, atMs) ? { pattern: release.namespace } : {};
+  const [releaseObject] = await readObjects(cluster, awaitedKeys, revision);
+  return isYoung(releaseObject, atMs) ? { pattern: release.namespace } : {};
 }

@@ -14,10 +14,10 @@ const FIXED_PATCH: Record<string, number> = { '3.4': 36, '3.5': 18 };
 export function backlogNeedsGuard(version: string): boolean {
   const match = /^(?<line>\d+\.\d+)\.(?<patch>\d+)/.exec(version);
   if (match?.groups === undefined) return true;
-  const { line = '', patch = '' } = match.groups;
-  const fixed = FIXED_PATCH[line];
+  const { line: minorVersion = '', patch = '' } = match.groups;
+  const fixed = FIXED_PATCH[minorVersion];
   if (fixed !== undefined) return Number(patch) < fixed;
-  return Number(line.split('.')[0]) < 3 || (line.startsWith('3.') && Number(line.slice(2)) < 4);
+  return Number(minorVersion.split('.')[0]) < 3 || (minorVersion.startsWith('3.') && Number(minorVersion.slice(2)) < 4);
 }
 
 /**

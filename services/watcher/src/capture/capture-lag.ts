@@ -22,10 +22,7 @@ export class CaptureLag {
   #captured: { timeline: number; revision: number } | undefined;
   #head = 0;
 
-  /**
-   * Records the last captured revision. If a new timeline has begun, the remembered revisions are discarded, because they belong to the old
-   * one.
-   */
+  /** If a new timeline has begun, the remembered revisions are discarded, because they belong to the old one. */
   noteCaptured(timeline: number, revision: number): void {
     if (this.#captured !== undefined && this.#captured.timeline !== timeline) {
       this.#heads = [];

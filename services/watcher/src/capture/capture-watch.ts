@@ -164,9 +164,7 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.#buffers.release();
   }
 
-  /**
-   * Cancels the watch. Revisions that it has already delivered are still published. The watcher chooses how to catch up when it reconnects.
-   */
+  /** Cancels the watch. Revisions that it has delivered are still published. The watcher chooses how to catch up when it reconnects. */
   giveUp(reason: CancelReason): void {
     this.#givenUp ??= reason;
     this.cancel();

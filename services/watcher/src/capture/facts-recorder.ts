@@ -25,9 +25,7 @@ const SAMPLE_MS_MIN = 50;
  */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 10_000;
-/**
- * Maximum sampling interval for an idle cluster. Sampling continues, because a compaction or defragmentation can happen without a write.
- */
+/** Maximum sampling interval for an idle cluster. Sampling continues, because compaction and defragmentation need no write. */
 const IDLE_MS_MAX = 300_000;
 /** In an idle cluster, the first sample is delayed by one to two times this value, because a starting capture has more urgent requests. */
 const FIRST_SAMPLE_MS = 5_000;

@@ -31,14 +31,14 @@ export class FrameGatherer implements RevisionTarget {
   readonly #limits: FrameLimits;
   readonly #now: () => number;
   readonly #onPressure: (pause: boolean) => void;
-  readonly #closed: Frame[] = [];
+  readonly #closedFrames: Frame[] = [];
   readonly #builder = new RowBlockBuilder();
   /** The first and last complete revision in the NATS message that is being built, or 0 if it has no complete revision. */
   #first = 0;
   #last = 0;
   #lastRevisionRow = 0;
   /** The index of the first buffered change of the revision that is still incomplete, or -1 if no revision is incomplete. */
-  #partRow = -1;
+  #incompleteFromRow = -1;
   #observedMs = 0;
   #discardedObservedMs: number | undefined;
   #gatheredAtMs = 0;
@@ -65,25 +65,25 @@ export class FrameGatherer implements RevisionTarget {
   }
 
   get hasPartialRevision(): boolean {
-    return this.#partRow >= 0;
+    return this.#incompleteFromRow >= 0;
   }
 
   get readable(): boolean {
-    return this.#closed.length > 0 || (this.#last !== 0 && this.#partRow < 0);
+    return this.#closedFrames.length > 0 || (this.#last !== 0 && this.#incompleteFromRow < 0);
   }
 
   /** True when the NATS message that is being built has reached its target size. */
   get full(): boolean {
-    return this.#closed.length > 0;
+    return this.#closedFrames.length > 0;
   }
 
   /** The time at which the oldest buffered or discarded revision was observed, or undefined if there is no such revision. */
   get oldestObservedMs(): number | undefined {
-    return this.#closed[0]?.observedMs ?? (this.#last === 0 ? this.#discardedObservedMs : this.#observedMs);
+    return this.#closedFrames[0]?.observedMs ?? (this.#last === 0 ? this.#discardedObservedMs : this.#observedMs);
   }
 
   row(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void {
-    if (this.#partRow < 0) this.#partRow = this.#builder.rowCount;
+    if (this.#incompleteFromRow < 0) this.#incompleteFromRow = this.#builder.rowCount;
     this.#builder.appendSlice(main, sub, tombstone, value);
   }
 
@@ -93,21 +93,21 @@ export class FrameGatherer implements RevisionTarget {
       this.#gatheredAtMs = performance.now();
     }
     this.#last = main;
-    this.#lastRevisionRow = this.#partRow;
-    this.#partRow = -1;
+    this.#lastRevisionRow = this.#incompleteFromRow;
+    this.#incompleteFromRow = -1;
     if (this.#builder.byteLength >= this.#limits.frameBytesTarget) {
       this.#observedMs = this.#now();
-      this.#close();
+      this.#closeFrame();
     }
   }
 
   /** Discards the changes of the incomplete revision, and keeps all complete revisions. */
   abandon(): void {
-    if (this.#partRow < 0) return;
-    const whole = this.#partRow;
-    this.#partRow = -1;
+    if (this.#incompleteFromRow < 0) return;
+    const completeRowCount = this.#incompleteFromRow;
+    this.#incompleteFromRow = -1;
     const block = RowBlock.parse(this.#builder.take());
-    for (let row = 0; row < whole; row++) this.#builder.appendEncoded(block.key(row), block.value(row));
+    for (let row = 0; row < completeRowCount; row++) this.#builder.appendEncoded(block.key(row), block.value(row));
   }
 
   /** Marks the end of a watch response, after which complete revisions may be sent. */
@@ -120,8 +120,8 @@ export class FrameGatherer implements RevisionTarget {
 
   /** Returns the next batch of revisions to publish, or undefined if no complete revision is buffered. */
   take(): Frame | undefined {
-    if (this.#closed.length === 0 && this.readable) this.#close();
-    const frame = this.#closed.shift();
+    if (this.#closedFrames.length === 0 && this.readable) this.#closeFrame();
+    const frame = this.#closedFrames.shift();
     if (frame === undefined) return undefined;
     this.#takenBytes = frame.rowBlock.length;
     this.#closedBytes -= this.#takenBytes;
@@ -142,11 +142,11 @@ export class FrameGatherer implements RevisionTarget {
    */
   discard(): void {
     this.#discardedObservedMs = this.oldestObservedMs ?? this.#observedMs;
-    for (const frame of this.#closed.splice(0)) freeBuffer(frame.rowBlock);
+    for (const frame of this.#closedFrames.splice(0)) freeBuffer(frame.rowBlock);
     this.#builder.discard();
     this.#first = 0;
     this.#last = 0;
-    this.#partRow = -1;
+    this.#incompleteFromRow = -1;
     this.#closedBytes = 0;
     this.#takenBytes = 0;
     if (this.#paused) this.#setPaused(false);
@@ -166,23 +166,20 @@ export class FrameGatherer implements RevisionTarget {
     });
   }
 
-  /**
-   * Resolves the pending `wait`. It is called when a batch of revisions is ready to publish, or when the publisher must react to another
-   * event.
-   */
+  /** Resolves the pending `wait`. It is called when a frame is ready to publish, or when the publisher must react to another event. */
   wake(): void {
     const wake = this.#wake;
     this.#wake = undefined;
     wake?.();
   }
 
-  #close(): void {
+  #closeFrame(): void {
     const rowBlock = this.#builder.take();
     // Parse the encoded changes, which is cheap, to validate their order and format before they are published.
     const block = RowBlock.parse(rowBlock);
     const digest = new RevisionDigest();
     for (let row = this.#lastRevisionRow; row < block.rowCount; row++) digest.update(block.key(row), block.value(row));
-    this.#closed.push({
+    this.#closedFrames.push({
       first: this.#first,
       last: this.#last,
       rowCount: block.rowCount,

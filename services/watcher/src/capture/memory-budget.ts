@@ -23,9 +23,7 @@ export interface Reservation extends Disposable {
   readonly bytes: number;
   /** Changes the reserved size immediately, or returns false if the budget does not have enough free memory. */
   tryResize(bytes: number): boolean;
-  /**
-   * Releases all reserved memory, and waits until the new size is available. The promise also resolves if the reservation is disposed of.
-   */
+  /** Releases all reserved memory, and waits until the new size is available or the reservation is disposed of. */
   request(bytes: number): Promise<void>;
 }
 
@@ -57,17 +55,13 @@ export class MemoryBudget {
     return this.#queue.length > 0;
   }
 
-  /**
-   * Returns the flow-control window for each watch. The size is a power of two, so it seldom changes when clusters are added or removed.
-   */
+  /** Returns the flow-control window for each watch. It is a power of two, so it seldom changes when clusters are added or removed. */
   readonly windowBytes = (): number => {
     const evenBytes = 2 ** Math.floor(Math.log2(this.#windowsBytes / this.#clusterCount()));
     return Math.max(WINDOW_BYTES_MIN, Math.min(evenBytes, FLOW_CONTROL_WINDOW_BYTES));
   };
 
-  /**
-   * Returns an empty reservation. A request that exceeds the whole budget is capped at the budget, so that every request can be granted.
-   */
+  /** Returns an empty reservation. A request that exceeds the whole budget is capped at the budget, so that it can be granted. */
   reserve(): Reservation {
     let ownBytes = 0;
     let queued: Request | undefined;

@@ -60,10 +60,7 @@ export class OverlapCheck {
     return this.#seen;
   }
 
-  /**
-   * Consumes a change that belongs to the last captured revision or an earlier one. Returns false if the change belongs to a later
-   * revision.
-   */
+  /** Consumes a change that belongs to the anchor or an earlier revision. Returns false if the change belongs to a later revision. */
   takes(main: Revision, tombstone: boolean, value: ByteSlice): boolean {
     if (this.#outcome !== undefined) return false;
     if (main > this.anchor) {

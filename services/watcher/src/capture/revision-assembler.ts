@@ -20,8 +20,9 @@ export interface RevisionHole {
  */
 export class RevisionAssembler {
   readonly #target: RevisionTarget;
-  #last: Revision;
-  #open = 0;
+  #lastCompleted: Revision;
+  /** The revision that is being assembled, or 0 if there is none. */
+  #openRevision = 0;
   #sub = 0;
   #hole: RevisionHole | undefined;
   /** The number of skipped duplicates. Some etcd versions repeat events at or below the last complete revision. */
@@ -29,12 +30,12 @@ export class RevisionAssembler {
 
   /** `after` is the last revision that was already captured. */
   constructor(after: Revision, target: RevisionTarget) {
-    this.#last = after;
+    this.#lastCompleted = after;
     this.#target = target;
   }
 
   get lastCompleted(): Revision {
-    return this.#last;
+    return this.#lastCompleted;
   }
 
   /** Returns the revisions that the watch has skipped, if any. After a skipped revision, no further event is accepted. */
@@ -43,7 +44,7 @@ export class RevisionAssembler {
   }
 
   row(main: Revision, tombstone: boolean, value: ByteSlice): void {
-    if (main !== this.#open && !this.#begin(main)) return;
+    if (main !== this.#openRevision && !this.#begin(main)) return;
     this.#target.row(main, this.#sub++, tombstone, value);
   }
 
@@ -54,31 +55,31 @@ export class RevisionAssembler {
 
   /** Discards the changes of an incomplete revision when the watch ends. */
   cut(): void {
-    if (this.#open !== 0) this.#target.abandon();
-    this.#open = 0;
+    if (this.#openRevision !== 0) this.#target.abandon();
+    this.#openRevision = 0;
   }
 
   #begin(main: Revision): boolean {
     if (this.#hole !== undefined) return false;
     // A duplicate of an older event does not complete the revision that is being assembled. Only an event of a later revision completes it.
-    if (main <= this.#last || main < this.#open) {
+    if (main <= this.#lastCompleted || main < this.#openRevision) {
       this.droppedCount++;
       return false;
     }
     this.#complete();
-    if (main !== this.#last + 1) {
-      this.#hole = { expected: this.#last + 1, found: main };
+    if (main !== this.#lastCompleted + 1) {
+      this.#hole = { expected: this.#lastCompleted + 1, found: main };
       return false;
     }
-    this.#open = main;
+    this.#openRevision = main;
     this.#sub = 0;
     return true;
   }
 
   #complete(): void {
-    if (this.#open === 0) return;
-    this.#last = this.#open;
-    this.#open = 0;
-    this.#target.completed(this.#last);
+    if (this.#openRevision === 0) return;
+    this.#lastCompleted = this.#openRevision;
+    this.#openRevision = 0;
+    this.#target.completed(this.#lastCompleted);
   }
 }

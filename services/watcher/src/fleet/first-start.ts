@@ -31,7 +31,7 @@ export class FirstStart {
     return this.#atMs === undefined ? undefined : new Date(this.#atMs).toISOString();
   }
 
-  /** Determines the time before this watcher acquires the cluster. A start is no excuse for changes that were already waiting. */
+  /** Determines the start time, before this watcher acquires the cluster. It is never later than the oldest change in the backlog. */
   async read(): Promise<void> {
     const { bus, clock } = this.#context;
     try {

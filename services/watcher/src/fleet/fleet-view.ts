@@ -55,7 +55,6 @@ export class FleetView {
     this.#notifyAllFree();
   }
 
-  /** Records a heartbeat. */
   heartbeat(key: string, nowMs: number): void {
     if (key !== this.#own) {
       this.#seen(key, nowMs);
@@ -80,31 +79,31 @@ export class FleetView {
     } else if (this.#markGone(key, nowMs)) this.#notifyAllFree();
   }
 
-  /** Finds watchers without a heartbeat for `silenceMs`, and clusters whose owner key was not renewed for `silentMs`. */
-  checkExpiry(nowMs: number, silentMs: number): void {
+  /** Finds watchers without a heartbeat for `silenceMs`, and clusters whose owner key was not renewed for `ownerTtlMs`. */
+  checkExpiry(nowMs: number, ownerTtlMs: number): void {
     const checkedMs = this.#checkedMs;
     this.#checkedMs = nowMs;
     const echo = this.#echo;
     if (echo === undefined || nowMs - echo.lastMs > this.#silenceMs) return;
-    let found = false;
+    let anyGone = false;
     for (const [key, lastSeenMs] of this.#lastSeenMs) {
-      if (nowMs - Math.max(lastSeenMs, echo.sinceMs) > this.#silenceMs) found = this.#markGone(key, nowMs) || found;
+      if (nowMs - Math.max(lastSeenMs, echo.sinceMs) > this.#silenceMs) anyGone = this.#markGone(key, nowMs) || anyGone;
     }
-    if (found) this.#notifyAllFree();
+    if (anyGone) this.#notifyAllFree();
     for (const key of this.#listeners.keys()) {
       const lastSeenMs = this.#owners.get(key)?.lastSeenMs;
       if (lastSeenMs === undefined) continue;
-      const expiresMs = Math.max(lastSeenMs, echo.sinceMs) + silentMs;
+      const expiresMs = Math.max(lastSeenMs, echo.sinceMs) + ownerTtlMs;
       if (expiresMs < nowMs && expiresMs >= checkedMs) this.#notifyFree(key);
     }
   }
 
   /** Returns the time since which the cluster appears to have no owner, or undefined while it has an owner. */
-  freeSince(key: string, { nowMs, silentMs }: { nowMs: number; silentMs: number }): number | undefined {
+  freeSince(key: string, { nowMs, silentMs: ownerTtlMs }: { nowMs: number; silentMs: number }): number | undefined {
     const owner = this.#owners.get(key);
     if (owner === undefined) return this.#freeSinceMs.get(key) ?? this.#snapshotMs;
     if (this.#isGone(owner.watcher)) return this.#goneSinceMs.get(owner.watcher) ?? this.#snapshotMs;
-    const expiresMs = owner.lastSeenMs + silentMs;
+    const expiresMs = owner.lastSeenMs + ownerTtlMs;
     return nowMs > expiresMs ? expiresMs : undefined;
   }
 
@@ -137,10 +136,7 @@ export class FleetView {
     return this.#lastSeenMs.delete(watcher);
   }
 
-  /**
-   * Returns whether a watcher process is gone. An earlier process of this same watcher also counts as gone, and may have left KV keys
-   * behind.
-   */
+  /** An earlier process of this same watcher also counts as gone, and may have left KV keys behind. */
   #isGone(watcher: string): boolean {
     return !this.#lastSeenMs.has(watcher);
   }

@@ -112,7 +112,7 @@ export class Fleet {
     if (!this.isFollowed) return 0;
     const key = clusterKey(cluster);
     const nowMs = this.#monotonicMs();
-    const sinceMs = this.#view.freeSince(key, { nowMs, silentMs: this.#silentMs });
+    const sinceMs = this.#view.freeSince(key, { nowMs, silentMs: this.#ownerExpiryMs });
     if (sinceMs === undefined) return undefined;
     return Math.max(0, sinceMs + this.#view.rank(key) * STAGGER_MS - nowMs);
   }
@@ -156,7 +156,7 @@ export class Fleet {
   }
 
   /** The time without a renewal after which the KV key that names a cluster's owner counts as expired. */
-  get #silentMs(): number {
+  get #ownerExpiryMs(): number {
     return this.isFollowed ? this.#ttlMs + EXPIRY_SLACK_MS : Infinity;
   }
 
@@ -180,8 +180,8 @@ export class Fleet {
   }
 
   #checkExpiry(nowMs: number): void {
-    this.#view.checkExpiry(nowMs, this.#silentMs);
-    // If this process was busy, it may not have read the newest heartbeats yet. Do not declare another watcher dead in this round.
+    this.#view.checkExpiry(nowMs, this.#ownerExpiryMs);
+    // If this process was busy, it may not have read its own newest heartbeat yet. Do not reopen the watch in this round.
     const wasBusy = nowMs - this.#checkedMs > ECHO_TIMEOUT_MS / 2;
     this.#checkedMs = nowMs;
     if (wasBusy || !this.isFollowed || this.#awaitedEcho === undefined) return;

@@ -29,24 +29,24 @@ interface PlannedTarget {
  * @throws TaskWaits, TaskFailure if the current data could be backed up before the restore, but the task's spec would leave it without a
  * backup.
  */
-export async function planSourceTarget(run: TaskRun, found: Target): Promise<PlannedTarget> {
+export async function planSourceTarget(run: TaskRun, restoreTarget: Target): Promise<PlannedTarget> {
   const { backupName } = run.task.spec;
-  if (backupName === undefined) return await planWithoutBackup(run, found);
-  const { name } = found.set.metadata;
-  const own = run.cluster();
-  const target = await judgeTarget(found, own.endpoints, run.reportedMembers());
-  const etcd = `the etcd at ${own.endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
+  if (backupName === undefined) return await planWithoutBackup(run, restoreTarget);
+  const { name } = restoreTarget.set.metadata;
+  const ownSpec = run.cluster();
+  const target = await judgeTarget(restoreTarget, ownSpec.endpoints, run.reportedMembers());
+  const etcd = `the etcd at ${ownSpec.endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
   if (target === 'OtherCluster') {
     throw new TaskFailure(
       `The StatefulSet ${name} is not ${etcd}. When restore.source is set, backupName must name the EtcdBackup of the StatefulSet itself, not that of the source. Leave out backupName if the StatefulSet has no EtcdBackup.`,
     );
   }
   const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
-  if (isSource(run, own)) return { target, sentence: describeWriter(backupName), warnings };
+  if (isSource(run, ownSpec)) return { target, sentence: describeWriter(backupName), warnings };
   if (run.isRefusedWriter()) return { target, sentence: NOT_SAVED, warnings };
   // Test the store now. Otherwise a failure of the store would be noticed only after etcd has stopped.
   try {
-    await callApi(run.operator.context.ops, 'list', { cluster: own.name }, { answer: listAnswerSchema });
+    await callApi(run.operator.context.ops, 'list', { cluster: ownSpec.name }, { answer: listAnswerSchema });
   } catch (error) {
     if (!isEtcdOpsError(error, 'NO_BACKUP')) {
       throw new TaskWaits(
@@ -61,23 +61,24 @@ export async function planSourceTarget(run: TaskRun, found: Target): Promise<Pla
   };
 }
 
-async function planWithoutBackup(run: TaskRun, found: Target): Promise<PlannedTarget> {
+async function planWithoutBackup(run: TaskRun, restoreTarget: Target): Promise<PlannedTarget> {
   const { metadata, spec } = run.task;
   const { etcd, ...restore } = spec.restore!;
-  const { name } = found.set.metadata;
-  const own = await ownCluster(run, found);
-  const backup = own && backupOfCluster(own)?.name;
-  if (own !== undefined && !isSource(run, own)) {
+  const { name } = restoreTarget.set.metadata;
+  const ownSpec = await ownCluster(run, restoreTarget);
+  const backup = ownSpec && backupOfCluster(ownSpec)?.name;
+  if (ownSpec !== undefined && !isSource(run, ownSpec)) {
     throw new TaskFailure(
       `${name} has the EtcdBackup ${backup}. Set that EtcdBackup in backupName, so that the current state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If the store of that EtcdBackup is lost, suspend the EtcdBackup instead.`,
     );
   }
-  if (etcd?.tls === undefined && usesTls(run, found)) {
+  if (etcd?.tls === undefined && usesTls(run, restoreTarget)) {
     throw new TaskFailure(
       `${name} uses TLS. The task needs certificates to check the restored etcd. Set them in restore.etcd.tls.`,
     );
   }
-  await serviceEndpoint(run, found);
+  // Throw TaskWaits now if `restore.etcd.service` does not select the pods of this StatefulSet.
+  await serviceEndpoint(run, restoreTarget);
   const sentence =
     backup === undefined
       ? `${name} has no running backup that the operator knows of. ${NOT_SAVED}`
@@ -106,16 +107,16 @@ export async function planSourceUsers(run: TaskRun, { source }: PlannedState): P
   if (source?.authEnabled !== true) return [];
   const { auth, maintenanceAuth, tls } = await taskCredentials(run);
   const { backupName } = run.task.spec;
-  const brought = `The restored state has authentication enabled, with the users, roles and passwords of ${source.facts.repository}.`;
-  if ((auth ?? maintenanceAuth) !== undefined) return [brought];
+  const authWarning = `The restored state has authentication enabled, with the users, roles and passwords of ${source.facts.repository}.`;
+  if ((auth ?? maintenanceAuth) !== undefined) return [authWarning];
   if (tls?.certFile !== undefined) {
-    return [`${brought} The common name (CN) of the client certificate must be one of these users.`];
+    return [`${authWarning} The common name (CN) of the client certificate must be one of these users.`];
   }
-  const keep =
+  const hint =
     'With restore.keepPassword: true, that user gets the password from your Secret instead of the password in the backup.';
   throw backupName === undefined
-    ? new TaskFailure(`${brought} Set one of these users in restore.etcd.auth. ${keep}`)
-    : new TaskWaits(`${brought} Set one of these users in etcd.auth of the EtcdBackup ${backupName}. ${keep}`);
+    ? new TaskFailure(`${authWarning} Set one of these users in restore.etcd.auth. ${hint}`)
+    : new TaskWaits(`${authWarning} Set one of these users in etcd.auth of the EtcdBackup ${backupName}. ${hint}`);
 }
 
 /** Returns whether the task backs up etcd's current data before replacing it, and pins that backup so that retention keeps it. */
@@ -136,10 +137,10 @@ export async function raiseAboveBoth(run: TaskRun): Promise<number> {
   }
   if (!savesReplacedState(run)) return state.bumped!.revision;
   await storeWaitingChanges(run);
-  const own = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {
+  const ownPlan = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {
     // Ignore a permanent error, because missing or damaged backups may be the reason for this restore.
     if (isEtcdOpsError(error) && !error.retriable) return undefined;
     throw error;
   });
-  return Math.max(state.bumped!.revision, own?.bumped?.revision ?? 0);
+  return Math.max(state.bumped!.revision, ownPlan?.bumped?.revision ?? 0);
 }
