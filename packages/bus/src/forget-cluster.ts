@@ -23,8 +23,8 @@ import { clusterSpecs } from './state.ts';
  * Deletes what NATS remembers about a removed cluster, just before a cluster with its name is added. The new cluster may be a different
  * etcd with an empty repository. If the backups are still there, the services continue them as they do after a loss of NATS.
  *
- * Nothing is deleted if the cluster was only suspended, or if its event stream was not released. That stream may hold changes that are not
- * uploaded, and only the last results keep them from being uploaded to an unmounted disk.
+ * Nothing is deleted if the cluster was only suspended, or if its event stream was not released. That stream may hold a backlog, and only
+ * the last results keep it from being uploaded to an unmounted disk.
  */
 export async function forgetRemovedCluster(bus: Bus, cluster: string): Promise<void> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(cluster)];

@@ -27,8 +27,8 @@ export function isLocalFailure(error: unknown): error is EtcdOpsError {
 }
 
 /**
- * Sets the machine name that `onThisMachine` adds to error messages. Only the services of a multi-cluster deployment (a fleet) set a name,
- * because their errors are read on other machines.
+ * Sets the machine name that `onThisMachine` adds to error messages. Only the services of a fleet set a name, because their errors are read
+ * on other machines.
  */
 export function nameThisMachine(name: string): Disposable {
   machine = name;

@@ -84,8 +84,8 @@ export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
 
 /** Returns the last part of a task's subject. It distinguishes tasks of the same kind and cluster that may be queued at the same time. */
 function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
-  // Check for task kinds with an ID before looking at the destination (a secondary store). A restore task may name a destination too, but
-  // only as the store to read from, and its subject must not include that destination.
+  // Check for task kinds with an ID before looking at the destination. A restore task may name a destination too, but only as the store to
+  // read from, and its subject must not include that destination.
   if (KINDS_WITH_ID.includes(kind)) return `.${clusterToken(id)}`;
   return destination === undefined ? '' : `.${clusterToken(destination)}`;
 }

@@ -15,7 +15,7 @@ import { captureStartSchema, ownerSchema, type CaptureStart, type Owner } from '
 import { positionSchema, type Position } from './messages/position.ts';
 import { CLUSTERS_BUCKET, ENDED_BUCKET, JOBS_BUCKET, OWNERS_BUCKET, STATE_BUCKET, USERS_BUCKET } from './names.ts';
 
-/** The backup configurations (specs) of the managed clusters, keyed by `clusterKey`. */
+/** The specs of the managed clusters, keyed by `clusterKey`. */
 export function clusterSpecs(bus: Bus): Documents<ClusterSpec> {
   return new Documents<ClusterSpec>(bus, CLUSTERS_BUCKET, clusterSpecSchema);
 }

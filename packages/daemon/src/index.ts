@@ -3,7 +3,7 @@
  *
  * - `run/` starts and stops a daemon, and keeps its state directory. Begin at `run/start-daemon.ts`.
  * - `standby/` starts that daemon only while this host is the active one. `packages/writer` has the rules.
- * - `backlog/` uploads or discards the changes that a stopped daemon had captured but not uploaded.
+ * - `backlog/` uploads or discards a stopped daemon's backlog.
  * - `once/` takes a single backup and exits.
  * - `fleet/` reads the fleet file, and changes the clusters that are registered in NATS.
  *

@@ -1,6 +1,6 @@
 /**
- * The rules that decide when a daemon or fleet (a writer) is fenced, that is, blocked from writing to a repository. The rules are pure: a
- * caller collects evidence, looks up the rule, and saves the new state. `index.ts` explains the two kinds of fence and their states.
+ * The rules that decide when a writer is fenced. The rules are pure: a caller collects evidence, looks up the rule, and saves the new
+ * state. `index.ts` explains the two kinds of fence and their states.
  */
 import type { HistoryOutcome } from '@etcd-ops/etcd-client';
 import { ORIGINAL_BOOT_MS } from './evidence/possible-original.ts';
@@ -9,13 +9,13 @@ import { ORIGINAL_BOOT_MS } from './evidence/possible-original.ts';
 export type FenceKind = 'file' | 'record';
 export type FenceState = 'free' | 'fenced' | 'disputing';
 /**
- * Why a daemon or fleet is blocked from writing. `cloned`: another process writes under its id. `diverged`: another daemon or fleet backs
- * up a different history.
+ * Why a daemon or fleet is fenced. `cloned`: another process writes under its id. `diverged`: another daemon or fleet backs up a different
+ * history.
  */
 export const FENCE_REASONS = ['cloned', 'diverged'] as const;
 type FenceReason = (typeof FENCE_REASONS)[number];
 
-/** What a caller has observed. An absent field is unknown, and is never a reason to block or unblock writes. */
+/** What a caller has observed. An absent field is unknown, and is never a reason to create or lift a fence. */
 export interface FenceEvidence {
   /**
    * Whether the local etcd has the same changes as the backups at the last backed-up revision. This is the result of a single comparison
@@ -54,7 +54,7 @@ export interface FenceEvidence {
 
   /** The user has lifted this fence. */
   isLiftedByUser?: boolean;
-  /** Two hosts had diverged histories, and the user has rejected the history (timeline) that the newest backups belong to. */
+  /** Two hosts had diverged histories, and the user has rejected the timeline that the newest backups belong to. */
   isTimelineRejected?: boolean;
 
   /**
@@ -65,11 +65,11 @@ export interface FenceEvidence {
   isDivergenceNew?: boolean;
   /** This host was active until another daemon took over, and the local etcd differs from the backups. */
   isDisplaced?: boolean;
-  /** In an earlier conflict between two diverged histories, the user has rejected the history that this host wrote. */
+  /** In an earlier dispute, the user has rejected the history that this host wrote. */
   hasLostEarlierDispute?: boolean;
   /**
-   * The state of a dispute, in which two hosts have diverged histories and the user must choose one with `unpin`. It is `obsolete` if the
-   * histories turn out to be equal, or if a newer backup history (timeline) has replaced the disputed one.
+   * The state of a dispute, which the user ends with `unpin`. It is `obsolete` if the histories turn out to be equal, or if a newer
+   * timeline has replaced the disputed one.
    */
   dispute?: 'open' | 'obsolete' | 'lost' | 'won';
 }

@@ -17,8 +17,8 @@
  * to 200 s after a crash. The active daemon hands over if it cannot capture and a standby can. `daemon-roles.ts` is the table of the
  * roles, which `packages/daemon/src/standby` runs.
  *
- * **Fencing.** An expired lease must not let a clone take over, so a writer with a diverged history is barred from writing. It is `free`,
- * `fenced` or `disputing`. `fence-rules.ts` has every transition, and the reasons why the two fences differ.
+ * **Fencing.** An expired lease must not let a clone take over, so a writer with a diverged history is fenced. It is `free`, `fenced` or
+ * `disputing`. `fence-rules.ts` has every transition, and the reasons why the two fences differ.
  *
  * |             | fence file (`fence-file/`)                                 | fence record (`fence-record/`)                             |
  * |-------------|------------------------------------------------------------|------------------------------------------------------------|

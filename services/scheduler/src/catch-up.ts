@@ -43,8 +43,7 @@ export class CatchUpLoop {
 
 /**
  * Catches up on one recurring job. A disruption is any event that may have caused a task to be lost, such as a lost connection to NATS or a
- * failed task. After each disruption, this class compares the job's most recent task with the schedule, and requests the missing task. The
- * code calls a scheduled time a tick.
+ * failed task. After each disruption, this class compares the job's most recent task with the schedule, and requests the missing task.
  */
 class CatchUp {
   readonly #job: RecurringJob;
@@ -100,7 +99,7 @@ class CatchUp {
     const untilMs = await coveredUntilMs(last);
     if (untilMs === undefined) return 'behind';
     const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - createJitter(kind, schedule, this.#options)()));
-    // `managedUntilMs` is when the spec last changed. Scheduled times (ticks) before that change do not count as missed.
+    // `managedUntilMs` is when the spec last changed. Ticks before that change do not count as missed.
     const isMissed = tickMs !== undefined && tickMs > Math.max(untilMs, last === undefined ? 0 : managedUntilMs);
     if (!isMissed || (await hasWork?.()) === false) return 'up-to-date';
     await this.#dispatch({ tickMs });
@@ -127,8 +126,8 @@ class CatchUp {
 }
 
 /**
- * Returns the scheduled time (tick) for a task that is requested again. All schedulers compute the same value. The result is later than the
- * scheduled time of the most recently finished task, because workers skip a task with an earlier time.
+ * Returns the tick for a task that is requested again. All schedulers compute the same value. The result is later than the tick of the most
+ * recently finished task, because workers skip a task with an earlier tick.
  */
 function tickAfter({ finishedAt, tick }: LastDone): number {
   return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);

@@ -29,14 +29,14 @@ export interface Growth {
   baseRevision: number;
   /** The revision of the newest delta, or of the newest full snapshot if no delta follows it. */
   revision: number;
-  /** The uncompressed sizes of the newest full snapshot and its deltas. They determine how long a restore takes. */
+  /** The uncompressed sizes of the newest chain. They determine how long a restore takes. */
   plain: ChainGrowth;
   /**
    * The sizes of the backups in the store, counted from the newest regular full snapshot. An interim full snapshot, which only speeds up
    * restores, does not restart this count.
    */
   stored: ChainGrowth;
-  /** True if the restorer service was asked to merge these backups into a new (interim) full snapshot, but did not create one. */
+  /** True if the restorer service was asked to merge these backups into an interim full snapshot, but did not create one. */
   isMergeRefused: boolean;
   recent: StoredDeltas[];
 }
@@ -123,7 +123,7 @@ export class ChainGrowths {
       recent: [],
     };
     // Deltas with higher revisions than the new snapshot count as following it only if the snapshot was merged from backups. A snapshot
-    // from etcd may begin a new history (timeline), as after a restore. Those deltas would then belong to the old history.
+    // from etcd may begin a new timeline, as after a restore. Those deltas would then belong to the old timeline.
     const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
     for (const deltas of later ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);

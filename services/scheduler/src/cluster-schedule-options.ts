@@ -12,9 +12,9 @@ export interface ClusterScheduleOptions {
   /** The scheduler's access to NATS. */
   port: SchedulerPort;
   dispatcher: TickDispatcher;
-  /** The metric that exposes the next scheduled time (tick) of each kind of task. */
+  /** The metric that exposes the next tick of each kind of task. */
   gauges: Pick<SchedulerMetrics, 'nextTick'>;
-  /** Detects that the last full snapshot was encrypted to other public keys than the current ones. */
+  /** Detects that the last full snapshot was encrypted to other recipients than the current ones. */
   recipients: Pick<RecipientChanges, 'isOutdated'>;
   clock: Clock;
   logger: Logger;
@@ -27,8 +27,8 @@ export interface ClusterScheduleOptions {
    */
   disruptions: () => number;
   /**
-   * When the schedule of the cluster's previous spec stopped, or undefined for the first spec. Scheduled times before this time are not
-   * treated as missed.
+   * When the schedule of the cluster's previous spec stopped, or undefined for the first spec. Ticks before this time are not treated as
+   * missed.
    */
   managedUntilMs: number | undefined;
 }

@@ -23,7 +23,7 @@ export async function runClusterSchedule(options: ClusterScheduleOptions): Promi
   const onAbort = (): void => stop.abort(options.signal.reason);
   options.signal.addEventListener('abort', onAbort, { once: true });
   if (options.signal.aborted) onAbort();
-  // Resets the metric of the next scheduled times, which may still show the schedule of an earlier spec.
+  // Resets the metric of the next ticks, which may still show the schedule of an earlier spec.
   for (const kind of DISPATCHED_KINDS) options.gauges.nextTick.set({ cluster: options.spec.name, kind }, 0);
   const own = { ...options, signal: stop.signal };
   const catchUps = new CatchUpLoop(own);
@@ -62,8 +62,7 @@ async function runJob(job: RecurringJob, catchUps: CatchUpLoop, options: Cluster
 }
 
 /**
- * Requests the task for one scheduled time (tick). Returns false if the task was not queued but may still be needed, so that the catch-up
- * loop checks again.
+ * Requests the task for one tick. Returns false if the task was not queued but may still be needed, so that the catch-up loop checks again.
  */
 async function serveTick(job: RecurringJob, tickMs: number, options: ClusterScheduleOptions): Promise<boolean> {
   try {
@@ -139,7 +138,7 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
         occasion: `sequence-${cutSequence}`,
         deadlineMs: 0,
       };
-      // If the clock was set back, do not derive the task id from the scheduled time. The id could repeat, and be dropped as a duplicate.
+      // If the clock was set back, do not derive the task id from the tick. The id could repeat, and be dropped as a duplicate.
       await dispatcher.dispatch(
         { ...request, ...(isRepeatedTime ? { occasion: `again-${pollAtMs}` } : { tickMs }) },
         signal,

@@ -4,7 +4,7 @@ interface CopyProgress {
   /** Times of the oldest and newest object known to be stored, in milliseconds. */
   oldestMs: number;
   newestMs: number;
-  /** For each copy destination, the scheduled time of its newest successful copy. That copy includes everything uploaded earlier. */
+  /** For each copy destination, the tick of its newest successful copy. That copy includes everything uploaded earlier. */
   copiedMs: Map<string, number>;
 }
 

@@ -4,12 +4,12 @@ import { createHash } from 'node:crypto';
 const offsets = new Map<string, number>();
 const OFFSETS_MAX = 10_000;
 
-/** Maximum delay as a fraction of the schedule's period, so that a task is requested before the next scheduled time. */
+/** Maximum delay as a fraction of the schedule's period, so that a task is requested before the next tick. */
 const PERIOD_SHARE_MAX = 0.5;
 
 /**
- * Returns the delay between a scheduled time and the request of a cluster's task, so that the clusters of a fleet do not all start at once.
- * The offset depends only on the cluster's name, so it is stable and the same on all schedulers. A fleet with one cluster has no delay.
+ * Returns the delay between a tick and the request of a cluster's task, so that the clusters of a fleet do not all start at once. The
+ * offset depends only on the cluster's name, so it is stable and the same on all schedulers. A fleet with one cluster has no delay.
  */
 export function jitterMs(
   cluster: string,

@@ -8,7 +8,7 @@ import { ticks } from './ticks.ts';
 /** How long the scheduler tries to queue a scheduled task while NATS is unreachable. After that, the task is treated as missed. */
 export const DISPATCH_DEADLINE_MS_MAX = 600_000;
 
-/** Yields the scheduled times (ticks) of one task kind as they become due, and exposes the next one as a metric. */
+/** Yields the ticks of one task kind as they become due, and exposes the next one as a metric. */
 export function kindTicks(
   kind: DispatchedKind,
   schedule: Schedule,
@@ -21,7 +21,7 @@ export function kindTicks(
   return ticks(schedule, { clock, signal, afterMs, delayMs: createJitter(kind, schedule, options), onDue: show });
 }
 
-/** Queues the task for one scheduled time (tick). If queueing fails, it is retried, but not beyond the next scheduled time. */
+/** Queues the task for one tick. If queueing fails, it is retried, but not beyond the next tick. */
 export async function dispatchTick(
   { kind, schedule, destination }: RecurringJob,
   tickMs: number,
@@ -36,8 +36,8 @@ export async function dispatchTick(
 }
 
 /**
- * Returns a function that gives the delay between a scheduled time and the request of this cluster's task. The delay keeps the clusters of
- * a fleet from all starting their tasks at once.
+ * Returns a function that gives the delay between a tick and the request of this cluster's task. The delay keeps the clusters of a fleet
+ * from all starting their tasks at once.
  */
 export function createJitter(kind: DispatchedKind, schedule: Schedule, options: ClusterScheduleOptions): () => number {
   const { spec, settings, clock, fleetSize } = options;

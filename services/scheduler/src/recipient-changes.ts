@@ -19,9 +19,9 @@ interface Observed {
 }
 
 /**
- * Detects a rotation of a cluster's encryption recipients, which are the public age keys to which backups are encrypted. After a rotation,
- * a new full snapshot is due. Otherwise a restore would need the old private key for the full snapshot, and the new private key for the
- * deltas. The scheduler cannot read recipient files, so it detects a changed file from the recipients in the result of the next delta task.
+ * Detects a rotation of a cluster's encryption recipients. After a rotation, a new full snapshot is due. Otherwise a restore would need the
+ * old private key for the full snapshot, and the new private key for the deltas. The scheduler cannot read recipient files, so it detects a
+ * changed file from the recipients in the result of the next delta task.
  */
 export class RecipientChanges {
   readonly #clusters = new Map<string, Observed>();

@@ -4,10 +4,7 @@ import { parseSchedule, periodSchedule, type Schedule } from '@etcd-ops/service-
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { copyIsDue, gcIsDue, gcPauseMs, leavesWork, mergeIsDue } from './decisions.ts';
 
-/**
- * One kind of recurring task of a cluster. A *tick* is one of the job's scheduled times. A tick is *covered* once a task has done the work
- * for that time.
- */
+/** One kind of recurring task of a cluster. A tick is *covered* once a task has done the work for that time. */
 export interface RecurringJob {
   kind: DispatchedKind;
   destination?: string;
@@ -15,8 +12,8 @@ export interface RecurringJob {
   /** Returns whether a task would have anything to do now. Without this function, a task is always requested. */
   hasWork?: () => Promise<boolean>;
   /**
-   * Returns the time up to which the work for all scheduled times is done, or undefined while that is unknown. A job without this function
-   * does not catch up on scheduled times that it missed.
+   * Returns the time up to which the work for all ticks is done, or undefined while that is unknown. A job without this function does not
+   * catch up on ticks that it missed.
    */
   coveredUntilMs?: (last: LastDone | undefined) => Promise<number | undefined>;
   /** Returns whether a task that succeeded must be run again, regardless of the schedule. */
@@ -54,8 +51,8 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
 }
 
 /**
- * Returns the time up to which a job's work is done. That is normally the time at which the job's newest successful task ended. The
- * scheduled time of that task is used instead in two cases: if it is later than the task's end, or if another task has failed since.
+ * Returns the time up to which a job's work is done. That is normally the time at which the job's newest successful task ended. The tick of
+ * that task is used instead in two cases: if it is later than the task's end, or if another task has failed since.
  */
 function doneUntilMs(last: LastDone | undefined): number | undefined {
   const times = [last?.tick, last?.ok === true ? last.finishedAt : undefined].filter((time) => time !== undefined);
@@ -63,8 +60,8 @@ function doneUntilMs(last: LastDone | undefined): number | undefined {
 }
 
 /**
- * Builds `coveredUntilMs` for a job that works on existing backups. Until the job has run once, a scheduled time counts as missed only if a
- * full snapshot already existed at that time.
+ * Builds `coveredUntilMs` for a job that works on existing backups. Until the job has run once, a tick counts as missed only if a full
+ * snapshot already existed at that time.
  */
 function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
   return async (last) => doneUntilMs(last ?? (await port.lastDone('full', spec.name)));
@@ -100,8 +97,8 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
     schedule: parseSchedule(spec.proof.schedule, spec.timezone),
     async coveredUntilMs(last) {
       if (last?.tick !== undefined) {
-        // A scheduled test restore also counts for the scheduled times that passed while it was running. A verification that a user
-        // requested does not count for them, because it may have checked less.
+        // A scheduled test restore also counts for the ticks that passed while it was running. A verification that a user requested does
+        // not count for them, because it may have checked less.
         const isScheduled = last.taskId === `verify-${last.tick}` || isRepeatedTask(last.taskId);
         return isScheduled ? doneUntilMs(last) : Date.parse(last.tick);
       }

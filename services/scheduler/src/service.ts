@@ -40,7 +40,7 @@ class SchedulerService implements Service {
   readonly name = NAME;
   readonly #context: ServiceContext;
   readonly #settings: SchedulerSettings;
-  /** For each cluster, a counter of tasks that failed all attempts, and of changes to the encryption recipients (public keys). */
+  /** For each cluster, a counter of tasks that failed all attempts, and of changes to the encryption recipients. */
   readonly #disruptions = new Map<string, number>();
   readonly #recipients = new RecipientChanges();
   readonly #monitoring: Monitoring;
@@ -66,7 +66,7 @@ class SchedulerService implements Service {
       }
     });
     const dispatcher = new TickDispatcher({ port, clock, logger, metrics });
-    /** When each cluster's previous schedule stopped. After a change of the spec, scheduled times before that are not treated as missed. */
+    /** When each cluster's previous schedule stopped. After a change of the spec, ticks before that are not treated as missed. */
     const managedUntilMs = new Map<string, number>();
     const schedules = runClusterJobs({
       registry: clusters,

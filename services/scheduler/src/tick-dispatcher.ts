@@ -12,7 +12,7 @@ export interface DispatchRequest<K extends DispatchedKind> {
   kind: K;
   cluster: string;
   cause: CauseOf<K>;
-  /** The scheduled time (tick) that the task is for. An unscheduled task has an `occasion` instead. */
+  /** The tick that the task is for. An unscheduled task has an `occasion` instead. */
   tickMs?: number | undefined;
   /** What triggered the task, such as `sequence-42`. It goes into the message id, by which JetStream drops duplicates. */
   occasion?: string;
@@ -29,8 +29,8 @@ export interface DispatchRequest<K extends DispatchedKind> {
 }
 
 /**
- * The scope of a scheduled test restore. It restores the two newest backup chains, each a full snapshot with its deltas. It also compares
- * the earlier chain with the newest full snapshot.
+ * The scope of a scheduled test restore. It restores the two newest backup chains. It also compares the earlier chain with the newest full
+ * snapshot.
  */
 const SCHEDULED_PROOF = { depth: 'prove', scope: { kind: 'newest' } };
 
@@ -48,10 +48,7 @@ export class TickDispatcher {
     this.#taskCounter = createSchedulerMetrics(options.metrics).tasks;
   }
 
-  /**
-   * Queues a task. If that fails, the error is logged and counted, and the next scheduled time requests a task again. It throws only
-   * CANCELLED.
-   */
+  /** Queues a task. If that fails, the error is logged and counted, and the next tick requests a task again. It throws only CANCELLED. */
   async dispatch<K extends DispatchedKind>(
     request: DispatchRequest<K>,
     signal: AbortSignal,

@@ -5,32 +5,26 @@ import { dueTick, type Schedule } from '@etcd-ops/service-kit/schedules';
 const SLEEP_MS_MAX = 20_000;
 /**
  * A backward clock step of more than this is treated as a correction of the clock. The schedule then continues from the new time, instead
- * of waiting until the clock passes the last scheduled time again.
+ * of waiting until the clock passes the last tick again.
  */
 const CLOCK_STEP_MS = 120_000;
 
 export interface TicksOptions {
   clock: Clock;
   signal: AbortSignal;
-  /** The scheduled times (ticks) up to this time are already done, and are not yielded. */
+  /** The ticks up to this time are already done, and are not yielded. */
   afterMs: number;
-  /**
-   * Returns the delay that is added to each scheduled time. It is called anew for each scheduled time, because the delay depends on the
-   * size of the fleet.
-   */
+  /** Returns the delay that is added to each tick. It is called anew for each tick, because the delay depends on the size of the fleet. */
   delayMs?: () => number;
-  /**
-   * If true, scheduled times are repeated after any backward step of the clock. This is for work that does no harm when it is done twice.
-   */
+  /** If true, ticks are repeated after any backward step of the clock. This is for work that does no harm when it is done twice. */
   mayRepeat?: boolean;
   /** Called when a tick is due, before it is yielded. */
   onDue?: () => void;
 }
 
 /**
- * Yields the scheduled times (ticks) of a schedule as they become due. Several ticks may pass while the consumer is busy, the process is
- * suspended or the clock jumps. Only the newest of them is then yielded. The generator ends when the signal is aborted or the schedule has
- * no more ticks.
+ * Yields the ticks of a schedule as they become due. Several ticks may pass while the consumer is busy, the process is suspended or the
+ * clock jumps. Only the newest of them is then yielded. The generator ends when the signal is aborted or the schedule has no more ticks.
  */
 export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGenerator<number> {
   const { clock, signal, delayMs = () => 0, onDue } = options;

@@ -3,7 +3,7 @@ import { areMostKeysLost, type Origin } from '@etcd-ops/core';
 import type { HistoryMetrics } from './alert-metrics.ts';
 import { findBump, FULL_WAIT_MS } from '../notify/explain-gap.ts';
 
-/** A jump in etcd's revision numbers. Either revisions were lost (a gap), or a restore bumped the revision. */
+/** A jump in etcd's revision numbers. Either there is a gap, or a restore bumped the revision. */
 interface Jump {
   timeline: number;
   after: number;
@@ -26,10 +26,10 @@ interface ClusterLosses {
   newestFull?: StoredFull;
   /**
    * Set after most keys were lost. `keys` is the number of keys before the loss. If etcd's history diverged with the loss, `forkedTo` is
-   * the number of the new history (timeline).
+   * the number of the new timeline.
    */
   lostKeys?: { keys: number; forkedTo: number | undefined } | undefined;
-  /** The number of the history (timeline) that began when a different etcd cluster was found at the endpoints. */
+  /** The number of the timeline that began when a different etcd cluster was found at the endpoints. */
   replacedIn?: number | undefined;
 }
 

@@ -58,10 +58,7 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
   ];
 }
 
-/**
- * Returns the events for a dead letter, which is a task that was given up. Only unreadable tasks are reported here, because other failures
- * are in the task history.
- */
+/** Returns the events for a dead letter. Only unreadable tasks are reported here, because other failures are in the task history. */
 export function eventsOfDead(
   text: string,
   { subject, sequence }: { subject: string; sequence: number },
@@ -141,7 +138,7 @@ function eventOfStart(
   return [{ ...base, id, what: 'fork', text }];
 }
 
-/** Returns the details of each failed test restore or consistency check, and of any damage that a verification has found. */
+/** Returns the details of each failed test restore or edge proof, and of any damage that a verification has found. */
 function proofsThatFailed(
   { edge }: TaskSummary<'full'>,
   { verdict, damage, proofs = [] }: TaskSummary<'verify'>,

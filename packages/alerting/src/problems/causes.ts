@@ -67,9 +67,7 @@ export function extentOf(problem: HealthProblem): string[] {
   return [facts[extent] ?? []].flat().map(String);
 }
 
-/**
- * Returns the keys of the alerts that suppress (inhibit) the alert for this problem. Each of them reports a possible cause of this problem.
- */
+/** Returns the keys of the alerts that inhibit the alert for this problem. Each of them reports a possible cause of this problem. */
 export function inhibitingKeys({ cluster, problem, isOfStandby }: Finding): string[] {
   // Standby daemons may reach different members, and so report the same outage as different kinds of problem. The kinds of outage therefore
   // inhibit each other.

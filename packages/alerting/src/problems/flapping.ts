@@ -30,7 +30,7 @@ export class FlapDetector {
   readonly #series = new Map<string, Episode[]>();
   #nowMs: number | undefined;
 
-  /** @param findings The problems that one round of health checks has found, with one entry for each cause. */
+  /** @param findings The problems that one observation has found, with one entry for each cause. */
   note(findings: readonly Finding[], nowMs: number): void {
     const previousMs = this.#nowMs ?? nowMs;
     this.#nowMs = nowMs;

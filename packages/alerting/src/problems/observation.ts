@@ -58,7 +58,7 @@ export interface Observation {
   invariants?: ReadonlyMap<string, Invariants>;
   /** For each cluster whose repository was read, its last backups and test restores. */
   lastStored?: ReadonlyMap<string, LastStored>;
-  /** True if the backups of every cluster are current, so that the heartbeat (a dead man's switch) may be called. */
+  /** True if the backups of every cluster are current, so that the heartbeat may be called. */
   isCurrent: boolean;
   /** The number of clusters that were evaluated. */
   clusters: number;
@@ -147,7 +147,7 @@ export function withNodes(observation: Observation, nodes: FleetAnswer['degraded
   };
 }
 
-/** Returns the result of an incomplete round of health checks. It can make alerts fire, but never resolves an alert. */
+/** Returns the result of an incomplete observation. It can make alerts fire, but never resolves an alert. */
 export function partialObservation(findings: Finding[]): Observation {
   return { findings, wouldShow: () => false, isCurrent: false, clusters: 0 };
 }

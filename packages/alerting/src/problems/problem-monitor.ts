@@ -34,18 +34,15 @@ import { Announcer } from './announcer.ts';
 import type { NotificationLog } from './notification-log.ts';
 import { partialObservation, type Finding, type Observation } from './observation.ts';
 
-/**
- * The pause between two rounds of health checks (observations). It grows with the fleet, because each round reads the state of every
- * cluster.
- */
+/** The pause between two observations. It grows with the fleet, because each observation reads the state of every cluster. */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
 /**
- * The longer pause between rounds of health checks in a process that only serves the metrics. The Prometheus alert on those metrics waits
- * for minutes before it fires anyway.
+ * The longer pause between observations in a process that only serves the metrics. The Prometheus alert on those metrics waits for minutes
+ * before it fires anyway.
  */
 const RELAXED_PAUSE_MS = { ...PAUSE_MS, each: 120, max: 120_000 };
 const STEP_MS = 1_000;
-/** How long a metrics scrape waits for a new round of health checks. After this time, the scrape gets the results of the previous round. */
+/** How long a metrics scrape waits for a new observation. After this time, the scrape gets the results of the previous one. */
 const SCRAPE_WAIT_MS = 2_000;
 /**
  * The grace period after a restart for tasks that failed before the restart. Users often restart after fixing the cause, so a task gets
@@ -126,8 +123,8 @@ export class ProblemMonitor {
   }
 
   /**
-   * Serves the metrics of problems, health checks and the last backups, and counts notifications. Returns a function that stops serving
-   * these metrics.
+   * Serves the metrics of problems, invariants and the last backups, and counts notifications. Returns a function that stops serving these
+   * metrics.
    * @param readAsStandby Reads the repository on a standby, whose observations contain only problems.
    */
   addTo(metrics: Metrics, readAsStandby?: () => Promise<StandbyReading | undefined>): () => void {
@@ -249,9 +246,9 @@ export class ProblemMonitor {
   }
 
   /**
-   * Passes the result of a health check (an observation) to the announcer, which sends the alerts. A receiver that subscribes only to
-   * failed tasks is also sent the alert about an unreachable store. It would otherwise get no notification, because tasks wait instead of
-   * failing while their store is unreachable.
+   * Passes an observation to the announcer, which sends the alerts. A receiver that subscribes only to failed tasks is also sent the alert
+   * about an unreachable store. It would otherwise get no notification, because tasks wait instead of failing while their store is
+   * unreachable.
    */
   #announce(observation: Observation): void {
     const findings = observation.findings.filter(

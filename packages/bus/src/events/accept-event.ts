@@ -1,10 +1,7 @@
 import type { Revision } from '@etcd-ops/core';
 import type { EventHeaders } from './event-message.ts';
 
-/**
- * A reader's position in a cluster's event stream, which is the JetStream stream of captured etcd changes. A row is one put or deletion. A
- * timeline is one unbroken history of revisions. A new timeline begins when the cluster is restored.
- */
+/** A reader's position in a cluster's event stream. */
 export interface Expectation {
   timeline: number;
   clusterId: bigint;

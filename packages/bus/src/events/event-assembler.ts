@@ -13,7 +13,7 @@ export type EventRead = EventMessage & {
   lastPartSequence: number;
   /** The random id of the `EventWriter` that published the message, as 32 hex digits. */
   epoch: string;
-  /** The parsed rows (puts and deletions). The field is absent for a `start` event, which only marks where capturing continues. */
+  /** The parsed rows. The field is absent for a `start` event, which only marks where capturing continues. */
   rows?: RowBlock;
   /** Frees the memory of a large row block at once. The rows must not be read afterwards. */
   free?: () => void;
@@ -23,8 +23,8 @@ export type EventRead = EventMessage & {
 
 /**
  * Turns the stored NATS messages of an event stream into decoded events. It joins messages that were split into parts, skips those that
- * `acceptEvent` rejects, and drops rows (puts and deletions) that the reader already has. A `start` event has no rows, and only says at
- * which revision the following rows begin.
+ * `acceptEvent` rejects, and drops rows that the reader already has. A `start` event has no rows, and only says at which revision the
+ * following rows begin.
  */
 export class EventAssembler {
   readonly #joiner = new PartJoiner();

@@ -1,8 +1,8 @@
 import { EtcdOpsError, type RowBlock, type LeaseRecord, type Revision } from '@etcd-ops/core';
 
 /**
- * The changes captured from etcd in the complete revisions `first` to `last`. A row is one put or deletion. If the event has no rows and
- * carries only lease TTLs, `first` equals `last` + 1.
+ * The changes captured from etcd in the complete revisions `first` to `last`. If the event has no rows and carries only lease TTLs, `first`
+ * equals `last` + 1.
  */
 export interface RowsEvent {
   kind: 'rows';
@@ -14,7 +14,7 @@ export interface RowsEvent {
   leases: LeaseRecord[];
   /** Time at which the watcher received the last row, ms since the epoch. */
   observedMs: number;
-  /** The `RevisionDigest` of the key changes in revision `last`, or null if the digest is unknown. */
+  /** The `RevisionDigest` of the rows in revision `last`, or null if the digest is unknown. */
   digest: string | null;
   digestRows: number;
   /**
@@ -29,10 +29,10 @@ export const START_CAUSES = ['first', 'fork', 'gap', 'resume', 'caught-up'] as c
 export type StartCause = (typeof START_CAUSES)[number];
 
 /**
- * A marker in the event stream, which announces that the following rows (puts and deletions) begin at `revision` + 1. The rows before the
- * marker ended at revision `after`. The marker has one of these causes:
+ * A marker in the event stream, which announces that the following rows begin at `revision` + 1. The rows before the marker ended at
+ * revision `after`. The marker has one of these causes:
  * - `first`: nothing was captured before.
- * - `fork`: etcd's history has diverged, for example after a restore, so a new backup history (timeline) begins.
+ * - `fork`: etcd's history has diverged, for example after a restore, so a new timeline begins.
  * - `gap`: etcd compacted the revisions (after, revision] before they were captured.
  * - `resume`: NATS lost the stream or its newest messages, so rows continue after the last uploaded revision.
  * - `caught-up`: the rows of (after, revision] were extracted from a full snapshot and are in the repository, so nothing is missing.

@@ -53,9 +53,9 @@ export interface FlushOptions {
 }
 
 /**
- * Flushes a cluster's backlog (the captured changes that are still in its event stream). The function requests a delta, and waits until the
- * delta is uploaded. Returns undefined once the store has all changes, and otherwise describes the missing changes. Missing changes include
- * those that were dropped from the stream, and those that are only in etcd because capture is paused.
+ * Flushes a cluster's backlog. The function requests a delta, and waits until the delta is uploaded. Returns undefined once the store has
+ * all changes, and otherwise describes the missing changes. Missing changes include those that were dropped from the stream, and those that
+ * are only in etcd because capture is paused.
  *
  * The function talks only to NATS, so a caller that flushes first needs to list the store only once.
  * @throws EtcdOpsError CANCELLED. A NATS failure is returned instead of thrown, because the uploaded backups can be used without NATS.
@@ -180,8 +180,8 @@ function whyUncaptured(capture: CaptureFacts): string | undefined {
 }
 
 /**
- * Describes the changes that are not yet uploaded, using the status that the watcher reported. The restore service has no permission to
- * read the event stream, so it depends on the watcher for the last captured revision.
+ * Describes the backlog, using the status that the watcher reported. The restore service has no permission to read the event stream, so it
+ * depends on the watcher for the last captured revision.
  */
 function describeCapture(capture: CaptureFacts, stream: StreamFacts): Partial<UnstoredChanges> {
   const { timeline, revision, seen, at } = capture;

@@ -17,7 +17,7 @@ export interface TailState {
   last?: LastEvent;
   /**
    * The newest start event in the scanned messages that requires a new full snapshot. A snapshot is required when capturing first begins,
-   * when a new history of revisions (a timeline) begins, and when revisions were lost.
+   * when a new timeline begins, and when revisions were lost.
    */
   beginning?: Beginning;
   /** The timeline and revision that a reader expects next, after it has read every valid message of the stream. */

@@ -5,7 +5,7 @@ import type { EventHeaders } from './event-message.ts';
 import { freeReceived } from './free-received.ts';
 import type { StoredEvent } from './stored-message.ts';
 
-/** An event whose NATS messages (parts) have all been read. It has the headers, the stream sequences and the joined payload. */
+/** An event whose parts have all been read. It has the headers, the stream sequences and the joined payload. */
 export interface WholeEvent {
   headers: EventHeaders;
   firstSequence: number;
@@ -21,9 +21,9 @@ export interface Skipped {
 }
 
 /**
- * Reassembles events that were split into several NATS messages (parts) to fit the server's size limit. An event is accepted only if all
- * its parts are consecutive. A writer that is replaced or disconnected may leave an event unfinished. The next writer then publishes the
- * whole event again.
+ * Reassembles events that were split into several parts to fit the server's size limit. An event is accepted only if all its parts are
+ * consecutive. A writer that is replaced or disconnected may leave an event unfinished. The next writer then publishes the whole event
+ * again.
  */
 export class PartJoiner {
   readonly #trimmedBelow: number;
@@ -47,8 +47,7 @@ export class PartJoiner {
     try {
       headers = decodeHeaders(stored.headers);
     } catch (error) {
-      // This message has a newer format. Skipping it would lose its key changes, so fail, and leave the stream to a newer version of
-      // etcd-ops.
+      // This message has a newer format. Skipping it would lose its rows, so fail, and leave the stream to a newer version of etcd-ops.
       if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) throw error;
       this.#group = undefined;
       const detail = error instanceof Error ? error.message : String(error);

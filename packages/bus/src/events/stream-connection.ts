@@ -49,8 +49,8 @@ interface SeenStream {
 
 /**
  * Checks a whole stream for missing revisions, by reading its headers like a reader that starts at the known position. An `EventWriter`
- * never skips revisions, but a damaged block, lost and reused sequences, or a manual purge can leave a hole (missing revisions). Readers
- * never accept rows after a hole. Without this check, the writer would not notice the hole, because it reads only the end of the stream.
+ * never skips revisions, but a damaged block, lost and reused sequences, or a manual purge can leave a hole. Readers never accept rows
+ * after a hole. Without this check, the writer would not notice the hole, because it reads only the end of the stream.
  *
  * A stream grows long while uploads fail, so `earlier` lets this call skip the range that a previous call checked. The range is skipped
  * only if its first and last messages are unchanged and no message is missing anywhere. Pass `all` if the headers have just been read.
@@ -80,8 +80,8 @@ export async function connectStream(
   const stored = from > to ? none() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
   for await (const whole of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
     first ??= whole.headers;
-    // A reader that has no earlier history accepts only a start event, which marks where capturing begins. Key changes are useless without
-    // a history to add them to.
+    // A reader that has no earlier history accepts only a start event, which marks where capturing begins. Rows are useless without a
+    // history to add them to.
     if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
     reader ??= new StreamFollower(expectationAt(known, whole.headers));
     // When the uploader purges an uploaded multi-part message, it keeps the last part. A missing first part is therefore normally harmless.

@@ -1,8 +1,8 @@
 /**
  * Creates and deletes the event streams, which buffer the changes captured from each etcd cluster. A cluster's stream is created before its
- * spec (its backup configuration in NATS) is written, and is deleted only after the spec is deleted. NATS reserves disk space for each
- * stream. To free that space, an uploader deletes the stream of a removed cluster once the last changes are uploaded. Any stream that the
- * uploaders did not delete is cleaned up by `apply`, or when a cluster is removed.
+ * spec is written, and is deleted only after the spec is deleted. NATS reserves disk space for each stream. To free that space, an uploader
+ * deletes the stream of a removed cluster once the last changes are uploaded. Any stream that the uploaders did not delete is cleaned up by
+ * `apply`, or when a cluster is removed.
  */
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
@@ -56,8 +56,8 @@ export async function withEventStream<T>(
 }
 
 /**
- * Returns whether the cluster's configuration (spec) was explicitly deleted from NATS. A spec that is merely absent does not count as
- * deleted, because NATS may have lost the spec, or the spec may be about to be written.
+ * Returns whether the cluster's spec was explicitly deleted from NATS. A spec that is merely absent does not count as deleted, because NATS
+ * may have lost the spec, or the spec may be about to be written.
  */
 function isRemovedCluster(bus: Bus, cluster: string): Promise<boolean> {
   return clusterSpecs(bus).wasDeleted(clusterKey(cluster));
@@ -83,8 +83,8 @@ export async function releaseStream(
 }
 
 /**
- * Deletes the streams of all removed clusters, which needs the NATS role `operator`. A stream with changes that are not uploaded yet stays,
- * but its size limit is lowered to free reserved disk space.
+ * Deletes the streams of all removed clusters, which needs the NATS role `operator`. A stream with a backlog stays, but its size limit is
+ * lowered to free reserved disk space.
  */
 export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   const jsm = await bus.slowJsm();

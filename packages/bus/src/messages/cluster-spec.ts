@@ -15,7 +15,7 @@ const recipientSchema = z
   .max(4096)
   .regex(/^age1[0-9a-z]+$/, rule({ en: 'must be an age recipient: age1...', zh: '应为 age 接收者：age1...' }));
 
-/** The age recipients (public keys) for which backups are encrypted. The private keys stay on the hosts that run restores. */
+/** The age recipients for which backups are encrypted. The private keys stay on the hosts that run restores. */
 const encryptionSpecSchema = z
   .strictObject({
     recipients: z.array(recipientSchema).min(1).max(20).exactOptional(),
@@ -93,7 +93,7 @@ const defragSchema = z.strictObject({
   minReclaimBytes: bytesSchema.default(DEFRAG_GAIN_MIN.bytes),
   /**
    * A member is skipped if defragmentation would free less than this percentage of its database file. The default comes from the settings
-   * of the service that runs defragmentation (the maintainer).
+   * of the maintainer.
    */
   minReclaimPercent: z.number().int().min(0).max(100).exactOptional(),
   /**
@@ -117,15 +117,12 @@ const compactionSchema = z
     rule({ en: 'keepMs or keepRevisions must be given', zh: '必须给出 keepMs 或 keepRevisions' }),
   );
 
-/**
- * Settings for test restores. A test restore rebuilds the database from a chain (a full snapshot and its deltas), and compares its hash
- * with a HashKV result that was recorded from the live cluster. The settings call a recorded hash a witness.
- */
+/** Settings for test restores. */
 const proofSchema = z.strictObject({
   /** The schedule of test restores. Each one restores the newest backups into a temporary directory, and hashes the result. */
   schedule: cronSchema.default(SPEC_DEFAULTS['proof.schedule']),
   enabled: z.boolean().default(true),
-  /** Enables the consistency check, which compares each full snapshot with the deltas before it. */
+  /** Enables the edge proof of each full snapshot. */
   edge: z.boolean().default(true),
   /**
    * How hashes are recorded from etcd:
@@ -185,8 +182,8 @@ const labelKeySchema = z.string().regex(
 );
 
 /**
- * The fields of a cluster's backup configuration (its spec). They are exported separately, so that other schemas can omit some of them. The
- * rules that involve several fields are in `checkClusterSpec`.
+ * The fields of a cluster's spec. They are exported separately, so that other schemas can omit some of them. The rules that involve several
+ * fields are in `checkClusterSpec`.
  */
 export const clusterSpecFields = z.strictObject({
   version: z.literal(1),
@@ -236,9 +233,8 @@ export const clusterSpecFields = z.strictObject({
   /** Maximum bytes of captured changes that may wait in NATS for upload. The watcher stops capturing changes at this limit. */
   eventBytesMax: bytesSchema.default(1024 * 1024 * 1024),
   /**
-   * Confirms that this cluster may take over a repository whose backups have diverged from the cluster's history. Until then, a marker
-   * called a fence blocks the cluster's backups. Set this field to the fence's id, which `status` shows. Only the fence with that id is
-   * lifted.
+   * Confirms that this cluster may take over a repository whose backups have diverged from the cluster's history. Until then, a fence
+   * blocks the cluster's backups. Set this field to the fence's id, which `status` shows. Only the fence with that id is lifted.
    */
   takeOver: z.string().min(1).max(64).exactOptional(),
   /** Labels for grouping clusters, such as `env: production`. They have no effect on behaviour. */

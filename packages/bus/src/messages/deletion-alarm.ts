@@ -6,9 +6,8 @@ import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSche
 const countSchema = z.number().int().min(0);
 
 /**
- * The settings that decide when a mass deletion raises an alarm. An alarm also pins the revision before the deletion, which means that the
- * backups of that revision do not expire. An alarm's weight is its severity, from 0 to 2. Absent fields have the values of
- * `ALARM_DEFAULTS`.
+ * The settings that decide when a mass deletion raises an alarm. An alarm also pins the revision before the deletion. An alarm's weight
+ * ranges from 0 to 2. Absent fields have the values of `ALARM_DEFAULTS`.
  */
 export const deletionAlarmSpecSchema = z.strictObject({
   enabled: z.boolean().exactOptional(),
@@ -17,12 +16,9 @@ export const deletionAlarmSpecSchema = z.strictObject({
   percentMin: z.number().int().min(1).max(100).exactOptional(),
   /** Namespaces, CRDs and keys whose deletion raises no alarm. `*` matches any text. */
   ignore: z.array(z.string().min(1).max(1_024)).max(100).exactOptional(),
-  /** How long the revision before the deletion is pinned (protected from retention). */
+  /** How long the revision before the deletion is pinned. */
   pinMs: periodMsSchema.exactOptional(),
-  /**
-   * Maximum number of revisions that alarms may pin (protect from retention) at a time, or 0 for none. Severe alarms may pin up to twice
-   * this number.
-   */
+  /** Maximum number of revisions that alarms may pin at a time, or 0 for none. Severe alarms may pin up to twice this number. */
   pinsMax: z.number().int().min(0).max(100).exactOptional(),
   /** Maximum number of alarms per hour. Beyond this limit, only severe deletions raise an alarm, and the others are just counted. */
   alarmsPerHourMax: z.number().int().min(1).max(50).exactOptional(),
@@ -152,8 +148,8 @@ export const deletionWatchSchema = z.object({
   /** The key prefixes of the Kubernetes API servers in this etcd, such as `/registry`. */
   registries: z.array(z.string()),
   /**
-   * The deltas up to `revision` for which no summary (an index of deletions) has been stored yet. These deltas contain only routine
-   * deletions, such as the keys of expired leases.
+   * The deltas up to `revision` for which no summary has been stored yet. These deltas contain only routine deletions, such as the keys of
+   * expired leases.
    */
   pending: z
     .object({ first: revisionSchema, deltas: countSchema, bytes: countSchema, creations: z.string() })

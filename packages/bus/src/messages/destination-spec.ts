@@ -27,8 +27,8 @@ const destinationSchema = z.strictObject({
   /** How often to check for new objects to copy. */
   periodMs: periodMsSchema.default(300_000),
   /**
-   * Makes the destination an off-site copy, which has three effects. When a backup is pinned (protected from retention) or unpinned, the
-   * change is copied too. Each scheduled test restore also tests the destination. The destination accepts copies from only one store.
+   * Makes the destination an off-site copy, which has three effects. When a backup is pinned or unpinned, the change is copied too. Each
+   * scheduled test restore also tests the destination. The destination accepts copies from only one store.
    */
   replica: z.boolean().exactOptional(),
 });

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
- * Returns a hash of the public keys for which a cluster's backups are encrypted. The order of the keys does not matter. This hash is
+ * Returns a hash of the recipients for which a cluster's backups are encrypted. The order of the recipients does not matter. This hash is
  * recorded in the result of each full snapshot task, so that the scheduler can detect a key rotation.
  */
 export function encryptionDigest({ encryption }: Pick<ClusterSpec, 'encryption'>): string {

@@ -22,8 +22,8 @@ export const instanceSchema = z.object({
   /** Digests of the tasks that recently failed because of the files on this machine. */
   failedTasks: z.array(z.string()),
   /**
-   * The files with encryption recipients (public keys) on this instance. Encrypting with an outdated file causes no error, so the instances
-   * compare their files with each other to detect outdated files.
+   * The files with encryption recipients on this instance. Encrypting with an outdated file causes no error, so the instances compare their
+   * files with each other to detect outdated files.
    */
   recipients: z.array(z.object({ path: z.string(), digest: z.string(), modifiedAt: isoTimeSchema })),
 });

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './tasks/task-base.ts';
 
-/** The health of an etcd cluster, as last observed by its watcher (the service that captures its changes). */
+/** The health of an etcd cluster, as last observed by its watcher. */
 const etcdFactsSchema = z.object({
   at: isoTimeSchema,
   members: z

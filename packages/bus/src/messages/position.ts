@@ -7,8 +7,8 @@ export const positionSchema = z.object({
   version: z.literal(1),
   timeline: timelineSchema,
   /**
-   * The ID of the etcd cluster that wrote these changes, if the repository records one for this history (timeline). The ID is copied here
-   * so that clients need not read the repository.
+   * The ID of the etcd cluster that wrote these changes, if the repository records one for this timeline. The ID is copied here so that
+   * clients need not read the repository.
    */
   clusterId: hexIdSchema.exactOptional(),
   revision: revisionSchema,

@@ -24,7 +24,7 @@ export const databaseOutcomeSchema = z.object({
     .describe('what exceeds the quota, so that etcd will refuse writes: history or live-keys'),
 });
 
-/** How recent the newest backups are in the history (timeline) that is being restored. */
+/** How recent the newest backups are in the timeline that is being restored. */
 export const backupFreshnessSchema = z.object({
   backupsEnd: z.object({ revision: revisionSchema, at: z.string().nullable().describe('null if unknown') }),
   etcdLastSeen: z

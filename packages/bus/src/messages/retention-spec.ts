@@ -36,8 +36,8 @@ export const retentionSchema = z
     extendLocks: z.boolean().exactOptional(),
     gcPeriodMs: periodMsSchema.default(parseDuration(SPEC_DEFAULTS['retention.gcPeriodMs'])),
     /**
-     * The delay between marking a backup file for deletion and deleting it. A process that has only read access to the store cannot protect
-     * the files that it reads from deletion. Such a process must finish reading within this delay.
+     * The delay between marking a backup file for deletion and deleting it. A process that has only read access to the store cannot write a
+     * hold on the files that it reads. Such a process must finish reading within this delay.
      */
     graceMs: z
       .number()

@@ -2,8 +2,7 @@ import { EtcdOpsError, storeLocationKey } from '@etcd-ops/core';
 import type { ClusterSpec } from './cluster-spec.ts';
 
 /**
- * Returns a cluster's primary store, or the store of the named destination (an additional copy of its backups). `remedy` is the advice in
- * the error for an unknown name.
+ * Returns a cluster's primary store, or the store of the named destination. `remedy` is the advice in the error for an unknown name.
  * @throws EtcdOpsError CONFIG_INVALID when the cluster has no such destination.
  */
 export function storeOf(
@@ -45,9 +44,9 @@ export function mistakenFolders(
 }
 
 /**
- * Returns a copy of a cluster's configuration (spec) with `store` as its primary store. If the spec also lists `store` as a secondary
- * store, that entry is removed. This happens when the spec itself was read from the secondary store, because the spec that is saved there
- * still describes the original setup.
+ * Returns a copy of a cluster's spec with `store` as its primary store. If the spec also lists `store` as a secondary store, that entry is
+ * removed. This happens when the spec itself was read from the secondary store, because the spec that is saved there still describes the
+ * original setup.
  */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
   const destinations = spec.destinations?.filter((one) => storeLocationKey(one.store) !== storeLocationKey(store));

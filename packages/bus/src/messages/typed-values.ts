@@ -44,7 +44,7 @@ export const typedDurationSchema = textSchema.transform(
   parseWith((text) => (DURATION_PATTERN.test(text) ? text : `${parseDuration(text)}ms`)),
 );
 
-/** A revision, optionally followed by the number of its backup history (timeline), as in `184467@2`. */
+/** A revision, optionally followed by its timeline, as in `184467@2`. */
 export const typedRevisionSchema = z
   .union([revisionSchema.min(1), textSchema])
   .transform(

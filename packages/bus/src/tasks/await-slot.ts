@@ -41,10 +41,9 @@ const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
 
 /**
- * Waits until this worker has a slot (capacity to run one more task), and keeps the task unacknowledged meanwhile. From time to time, the
- * function hands the task back to the queue if another worker is asking for tasks. The function records why the task is waiting, and marks
- * this delivery of the task as `released`. A `released` delivery does not count against the task's limit of attempts, even if this worker
- * dies.
+ * Waits until this worker has a slot, and keeps the task unacknowledged meanwhile. From time to time, the function hands the task back to
+ * the queue if another worker is asking for tasks. The function records why the task is waiting, and marks this delivery of the task as
+ * `released`. A `released` delivery does not count against the task's limit of attempts, even if this worker dies.
  * @returns `returned` if the task was handed back to the queue. Returns a failure if a user's request has waited too long for an
  * unreachable backup store.
  */

@@ -13,9 +13,8 @@ import { taskSubject } from '../names.ts';
 export type DispatchOutcome = 'accepted' | 'busy' | 'duplicate';
 
 /**
- * Puts a task into the work queue. By default, the NATS message ID of a scheduled task is built from its scheduled time (`tick`). NATS
- * drops duplicate IDs, so the task is queued only once even if several schedulers send it. For other tasks, the message ID is the task's
- * ID.
+ * Puts a task into the work queue. By default, the NATS message ID of a scheduled task is built from its `tick`. NATS drops duplicate IDs,
+ * so the task is queued only once even if several schedulers send it. For other tasks, the message ID is the task's ID.
  * @throws EtcdOpsError BUS_MESSAGE_INVALID, BUS_FAILED, or BUS_UNREACHABLE. After BUS_UNREACHABLE, the task may have been queued
  * nevertheless.
  */

@@ -3,8 +3,8 @@ import type { Bus } from '../connection.ts';
 import { taskDurable, TASKS_STREAM, type TaskKind } from '../names.ts';
 
 /**
- * Returns whether any worker is waiting for, or running, a task of this kind in a pool (a label that routes tasks to certain hosts). A
- * worker cannot be detected in the brief time between two of its pull requests, so check again before acting on `false`.
+ * Returns whether any worker is waiting for, or running, a task of this kind in a pool. A worker cannot be detected in the brief time
+ * between two of its pull requests, so check again before acting on `false`.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function isPoolServed(bus: Bus, { kind, pool }: { kind: TaskKind; pool: string }): Promise<boolean> {

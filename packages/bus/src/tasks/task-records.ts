@@ -18,7 +18,7 @@ const CAS_TRIES_MAX = 8;
 /**
  * Maintains the records that are stored outside the task queue: the attempts at each task, the last finished task of each kind, the task
  * history, and dead letters. The field `released` counts the deliveries of a task that were not attempts, for example because the task only
- * waited. A `tick` is the scheduled time of a task.
+ * waited.
  */
 export class TaskRecords {
   readonly #bus: Bus;
@@ -119,9 +119,8 @@ export class TaskRecords {
   }
 
   /**
-   * Records the last finished task. The recorded scheduled time (tick) only moves forward, so a task that is redelivered late cannot
-   * replace the record of a newer run. `before` is the entry that was read when the task began. If that entry is still current, no second
-   * read is needed.
+   * Records the last finished task. The recorded tick only moves forward, so a task that is redelivered late cannot replace the record of a
+   * newer run. `before` is the entry that was read when the task began. If that entry is still current, no second read is needed.
    */
   async recordLastDone(task: Task, done: LastDone, before?: Stored<LastDone>): Promise<void> {
     const key = lastDoneKeyOf(task);
@@ -179,8 +178,8 @@ export function withoutWaiting(record: AttemptState | undefined): AttemptState {
 
 /**
  * Returns whether the record of the last finished task shows that this task is already done. The queue may redeliver finished tasks. After
- * a NATS server crash, it may even redeliver acknowledged tasks. If the recorded scheduled time is in the future, it is ignored, because
- * the clock must have been set back since it was written.
+ * a NATS server crash, it may even redeliver acknowledged tasks. If the recorded tick is in the future, it is ignored, because the clock
+ * must have been set back since it was written.
  */
 export function isAlreadyDone(task: Task, last: LastDone | undefined, nowMs: number): boolean {
   if (last === undefined) return false;

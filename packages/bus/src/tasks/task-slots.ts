@@ -77,8 +77,8 @@ export interface SlotDemand {
 }
 
 /**
- * A task's request for a slot (permission to run). The request waits in line until the task gets the slot. Disposing of the request removes
- * it from the line, or frees the slot.
+ * A task's request for a slot. The request waits in line until the task gets the slot. Disposing of the request removes it from the line,
+ * or frees the slot.
  */
 export interface SlotClaim extends Disposable {
   readonly granted: Promise<void>;

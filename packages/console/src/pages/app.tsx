@@ -40,8 +40,8 @@ const AuditPage = lazily<object>(async () => (await import('./records/audit-page
 /**
  * The console's router. It shows a page of the fleet or of one cluster, depending on the URL.
  *
- * In the code, a `Route` is the parsed URL, and a `Moment` is a point in time. The `at` field of a route names the point in time to show.
- * Without `at`, pages show the current state.
+ * In the code, a `Route` is the parsed URL. The `at` field of a route names the point in time to show. Without `at`, pages show the current
+ * state.
  */
 export function App(): ReactNode {
   const wanted = useRoute();

@@ -18,8 +18,8 @@ const RECHECK_POLLS = 180;
 const REPORTS_TO_CONFIRM = 3;
 
 /**
- * Detects whether the local etcd has diverged from the etcd that the active writer (the daemon or fleet that holds the repository's lease)
- * backs up. Both a standby and a fleet that waits for the lease use this check. The check does not compare the clocks of different hosts.
+ * Detects whether the local etcd has diverged from the etcd that the active writer backs up. Both a standby and a fleet that waits for the
+ * lease use this check. The check does not compare the clocks of different hosts.
  *
  * A single difference is only a suspicion: the cluster may have been restored, in which case a standby must take over. The divergence is
  * confirmed if the difference persists while both etcd clusters keep running. That is, the local etcd runs without interruption, and the
@@ -63,8 +63,8 @@ export class DivergenceCheck {
    */
   judge({ timeline, seenAt, headRevision = Infinity }: Writer, stored: StoredEnd | undefined): HistoryOutcome {
     if (this.#series === undefined) return 'unknown';
-    // If the active daemon has started a new backup history (timeline), the last backed-up revision belongs to the previous history. That
-    // revision says nothing about the etcd that the daemon backs up now.
+    // If the active daemon has started a new timeline, the last backed-up revision belongs to the previous timeline. That revision says
+    // nothing about the etcd that the daemon backs up now.
     let end = stored !== undefined && timeline <= stored.timeline ? stored : undefined;
     // If the local etcd was restored with a revision bump, its history is compacted, so its changes cannot be compared with the backups.
     // Compare the revisions instead: if the active daemon's etcd stays behind the local etcd, the two have diverged.

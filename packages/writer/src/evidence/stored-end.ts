@@ -18,7 +18,7 @@ export interface StoredEnd {
 
 const TIMEOUT_MS = 5_000;
 
-/** Returns whether the cluster id of the local etcd has changed since this host was fenced (blocked from writing to the repository). */
+/** Returns whether the cluster id of the local etcd has changed since this host was fenced. */
 export function isEtcdReplaced(
   fence: { clusterId?: string | undefined },
   now: Pick<StoredEnd, 'clusterId'> | undefined,
@@ -28,7 +28,7 @@ export function isEtcdReplaced(
 
 /**
  * Compares the changes of the last backed-up revision with that revision in an etcd member, by default a member at the configured
- * endpoints. It needs no decryption key. Returns undefined if the cluster's newest history (timeline) has no backups yet.
+ * endpoints. It needs no decryption key. Returns undefined if the cluster's newest timeline has no backups yet.
  * @throws EtcdOpsError STORE_..., ETCD_..., CANCELLED.
  */
 export async function compareStoredEnd(

@@ -21,11 +21,11 @@ export interface Situation {
   lastWriter?: 'this' | 'unconfirmed' | 'other';
   /** The number of consecutive polls in which etcd answered and no other daemon was active, so that the active role was vacant. */
   vacantPolls?: number;
-  /** True if the daemon's embedded NATS server should now be checked for captured changes that are not uploaded yet. */
+  /** True if the daemon's embedded NATS server should now be checked for a backlog. */
   hasBacklog?: boolean;
   /**
    * The host of another daemon that has priority over this one. That daemon has either been active for longer, or has caused this host to
-   * be fenced (blocked from writing to the repository).
+   * be fenced.
    */
   rival?: string | undefined;
   /** A standby host that can capture changes while this host cannot, and that should therefore become active. */

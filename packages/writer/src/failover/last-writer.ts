@@ -66,8 +66,8 @@ export class LastWriterCheck {
 
   /**
    * Marks the writer record of a crashed daemon as ended, after the changes that it captured have been uploaded. Otherwise restores would
-   * keep warning that this host may have changes that are not uploaded. The renewal count in the record is unchanged. The method does
-   * nothing if a running process may still renew the record.
+   * keep warning that this host may have a backlog. The renewal count in the record is unchanged. The method does nothing if a running
+   * process may still renew the record.
    */
   async endRecord(): Promise<void> {
     const [{ writers, signal }, own] = [this.#options, this.#own];

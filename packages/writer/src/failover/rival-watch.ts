@@ -28,7 +28,7 @@ export class RivalWatch {
 
   /**
    * Returns the host of another daemon that has priority over this one, if there is any. That daemon has either held the repository's lease
-   * for longer, or has caused this host to be fenced (blocked from writing). `own` is the id in this daemon's writer record.
+   * for longer, or has caused this host to be fenced. `own` is the id in this daemon's writer record.
    */
   async find(own: string, signal?: AbortSignal): Promise<string | undefined> {
     const { writers, fenceFiles, pollPeriodMs, clock } = this.#options;

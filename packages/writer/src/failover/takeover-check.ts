@@ -38,8 +38,8 @@ const ETCD_TIMEOUT_MS = 5_000;
 
 /**
  * Decides at each poll whether a standby may take over the backups. It may if no other daemon holds the repository's lease and this host is
- * not fenced. A host is fenced (blocked from writing) by a file in its state directory. This check creates that file when the local etcd
- * differs from the backed-up etcd, and removes the file when the two match again.
+ * not fenced. A host is fenced by a file in its state directory. This check creates that file when the local etcd differs from the
+ * backed-up etcd, and removes the file when the two match again.
  */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
@@ -76,7 +76,7 @@ export class TakeoverCheck {
   async #findActiveHost(): Promise<string | undefined> {
     const { cluster, writers, fenceFiles, own, signal } = this.#options;
     const isFenced = (await fenceFiles.readRefusal()) !== undefined;
-    // This host is no longer fenced (blocked from writing), so discard the samples that suggested that its etcd had diverged.
+    // This host is no longer fenced, so discard the samples that suggested that its etcd had diverged.
     if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
     this.#wasFenced = isFenced;
     await using etcd = await this.#connect();

@@ -55,8 +55,8 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
 }
 
 /**
- * If this host is fenced (blocked from writing to the cluster's repository), checks whether it may write again. While the store or etcd is
- * unreachable, the host stays fenced. An unreadable fence file is left as it is, and `WriterFence` reports it at the next write.
+ * If this host is fenced, checks whether it may write again. While the store or etcd is unreachable, the host stays fenced. An unreadable
+ * fence file is left as it is, and `WriterFence` reports it at the next write.
  */
 export async function reviewCluster(spec: ClusterSpec, files: FenceFiles, signal: AbortSignal): Promise<void> {
   const fencing = await files.readFencing().catch(() => undefined);

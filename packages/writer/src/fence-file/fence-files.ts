@@ -22,8 +22,8 @@ const writerStateSchema = z.object({
   /** Set if the captured changes in this daemon's NATS stream are older than the backups. The stream is then removed at the next start. */
   isOutdated: z.boolean().optional(),
   /**
-   * The host name, backup history (timeline) and revision that a daemon with this state directory most recently wrote into its writer
-   * record in the store. If this host is a clone, `host` is the name of the original host.
+   * The host name, timeline and revision that a daemon with this state directory most recently wrote into its writer record in the store.
+   * If this host is a clone, `host` is the name of the original host.
    */
   wrote: z.object({ host: z.string(), timeline: z.number(), revision: z.number() }).optional(),
 });
@@ -31,8 +31,8 @@ export type WriterState = z.infer<typeof writerStateSchema>;
 
 const fencingSchema = z.object({
   /**
-   * Why the host is fenced (blocked from writing to the repository). `cloned` means that another process writes under the id of this host's
-   * daemon. `diverged` means that another running daemon or fleet backs up a different history.
+   * Why the host is fenced. `cloned` means that another process writes under the id of this host's daemon. `diverged` means that another
+   * running daemon or fleet backs up a different history.
    */
   reason: z.enum(FENCE_REASONS),
   host: z.string(),
@@ -44,10 +44,7 @@ const fencingSchema = z.object({
   isProven: z.boolean().optional(),
   /** The cluster id of the local etcd at the time when it was found to have diverged. */
   clusterId: z.string().optional(),
-  /**
-   * The number of the backup history (timeline) that the other active daemon writes. It is set only in the state `disputing`, in which two
-   * hosts have diverged histories and the user has not yet chosen one.
-   */
+  /** The number of the timeline that the other active daemon writes. It is set only in the state `disputing`. */
   disputes: z.number().optional(),
 });
 export type Fencing = z.infer<typeof fencingSchema>;

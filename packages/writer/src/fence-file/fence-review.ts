@@ -19,11 +19,11 @@ interface Review {
   store: ObjectStore;
   cluster: string;
   files: FenceFiles;
-  /** How the last backed-up revision compares with the local etcd. Undefined if the cluster's newest history (timeline) has no backups. */
+  /** How the last backed-up revision compares with the local etcd. Undefined if the cluster's newest timeline has no backups. */
   end: StoredEnd | undefined;
   /**
-   * The current time. At worst, a wrong clock lets this host write to the repository too early. The host is then blocked (fenced) again if
-   * the other daemon is running.
+   * The current time. At worst, a wrong clock lets this host write to the repository too early. The host is then fenced again if the other
+   * daemon is running.
    */
   nowMs: number;
 }
@@ -31,10 +31,7 @@ interface Review {
 /** `readOther` returns the other daemon's writer record in the store. If there are several, it returns the most recently renewed one. */
 type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
 
-/**
- * Checks whether the fence file, which blocks this host from writing, must be changed or removed. It collects the evidence, and applies at
- * most one rule of `fence-rules.ts`.
- */
+/** Checks whether the fence file must be changed or removed. It collects the evidence, and applies at most one rule of `fence-rules.ts`. */
 export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
   const state = fenceStateOf(fencing);
   const reviewed = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
@@ -50,7 +47,7 @@ export async function reviewFence(fencing: Fencing, review: Review): Promise<voi
 /**
  * Returns whether this host was the active host until the daemon with the given writer record took over. The answer comes from the state
  * directory, but a clone has a copy of that directory, and would get the same answer. The result is therefore false if this host looks like
- * a clone: its name differs from the name in the state directory, or the other daemon uses the same id and backup history (timeline).
+ * a clone: its name differs from the name in the state directory, or the other daemon uses the same id and timeline.
  */
 export function wasDisplaced(state: WriterState | undefined, { host, writer, timeline }: WriterRecord): boolean {
   if (state?.wrote?.host !== hostname()) return false;
@@ -88,8 +85,8 @@ async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
 
 async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }: Reviewed): Promise<FenceEvidence> {
   if (end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes)) return { dispute: 'obsolete' };
-  // When two hosts have diverged histories, this host marks its backups with a pin, which protects them from deletion. The user chooses the
-  // other host's history by removing that pin, and `displaced` is then undefined.
+  // In a dispute, this host marks its backups with a pin. The user chooses the other host's history by removing that pin, and `displaced`
+  // is then undefined.
   const displaced = await readDisplacedHost(store, cluster, fencing.disputes!);
   if (displaced === undefined) return { dispute: 'lost' };
   if (!displaced.isChosen) return { dispute: 'open' };

@@ -134,8 +134,8 @@ export class WriterFence {
   }
 
   /**
-   * Blocks (fences) this host if a rule in `fence-rules.ts` matches the evidence, and then returns the error with which writes are refused.
-   * `host` is the host of the competing daemon.
+   * Fences this host if a rule in `fence-rules.ts` matches the evidence, and then returns the error with which writes are refused. `host`
+   * is the host of the competing daemon.
    */
   async #applyRules(evidence: FenceEvidence, host: string): Promise<EtcdOpsError | undefined> {
     const rule = findFenceRule('file', 'free', evidence);

@@ -22,8 +22,8 @@ export interface FenceReviewerOptions {
   spec: Pick<ClusterSpec, 'name' | 'endpoints' | 'takeOver'>;
   clock: Pick<Clock, 'now'>;
   /**
-   * How this installation blocks (fences) itself from writing when its etcd has a diverged history: with a local `file`, or with a `record`
-   * in the store. With `file`, this class never creates such a record, but can still remove an existing one.
+   * How this installation fences itself when its etcd has a diverged history: with a local `file`, or with a `record` in the store. With
+   * `file`, this class never creates such a record, but can still remove an existing one.
    */
   fence: FenceKind;
 }
@@ -42,8 +42,8 @@ export interface FenceReview {
 }
 
 /**
- * Creates and lifts the fence record of a daemon or fleet (a writer) that is waiting for the repository's lease. This record blocks a
- * writer whose etcd has a diverged history. Without it, that writer would take over the repository as soon as the active writer pauses.
+ * Creates and lifts the fence record of a writer that is waiting for the repository's lease. This record fences a writer whose etcd has a
+ * diverged history. Without it, that writer would take over the repository as soon as the active writer pauses.
  */
 export class FenceReviewer {
   readonly #options: FenceReviewerOptions;

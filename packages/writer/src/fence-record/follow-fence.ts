@@ -12,7 +12,7 @@ export interface FollowFenceOptions {
   spec: ClusterSpec;
   context: ServiceContext;
   repositoryLease: RepositoryLeaseKeeper;
-  /** How this installation is blocked from writing if its etcd has a diverged history: by a local `file`, or by a `record` in the store. */
+  /** How this installation is fenced if its etcd has a diverged history: by a local `file`, or by a `record` in the store. */
   fence: FenceKind;
   /** Returns whether this watcher is the one in its fleet that is responsible for checking the fence record. */
   isOurs?: () => boolean;
@@ -21,7 +21,7 @@ export interface FollowFenceOptions {
 
 /**
  * While the watcher is waiting for the repository's lease, regularly checks whether the cluster's fence record must be created or lifted.
- * That record blocks this installation from writing. The function runs until the signal is aborted, and never fails.
+ * The function runs until the signal is aborted, and never fails.
  */
 export async function followFence(options: FollowFenceOptions): Promise<void> {
   const { spec, context, repositoryLease, fence, isOurs, signal } = options;

@@ -44,7 +44,7 @@ export interface RecordContent {
   readonly isKnown: boolean;
   /** Called each time the watcher has connected to etcd. */
   noteConnected(seen: ObservedCluster): void;
-  /** Called when the watcher has compared etcd with the backups, and so knows which timeline (backup history) it continues. */
+  /** Called when the watcher has compared etcd with the backups, and so knows which timeline it continues. */
   noteCompared(seen: ObservedCluster, history: { timeline: number; isNew: boolean }): { isNewTimeline: boolean };
   /** Called before each renewal, so that the fields can be initialised from the writer record in the store. */
   load(readStored: () => Promise<WriterRecord | undefined>): Promise<void>;

@@ -149,7 +149,7 @@ describe('two writers', () => {
     await second.take('same-cluster');
     expect(await states()).toEqual({ [FIRST]: 'writes', [SECOND]: 'writes' });
     await second.take('unproven');
-    // Their cluster was restored: the senior one starts the new history.
+    // Their cluster was restored: the senior one starts the new timeline.
     await first.take('other-history');
     await expect(second.take('other-history')).rejects.toEqual(inUse);
   });

@@ -146,15 +146,15 @@ export class RepositoryLease {
     const rivals = this.#rivalsIn(found, kinship);
     if (this.isHeld) {
       // Two writers of one cluster may notice at the same time that the cluster was restored. The writer that has been active for longer
-      // starts the new backup history (timeline), and the other writer joins that history.
+      // starts the new timeline, and the other writer joins it.
       const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
       if (senior.length > 0) throw this.#inUse(senior);
       return;
     }
     const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
     if (found.some(({ fence }) => fence !== undefined)) {
-      // If both writers back up the same cluster, lift the fence record, which blocks this writer from taking over. Otherwise that record
-      // would block this writer again after the next outage.
+      // If both writers back up the same cluster, lift the fence record. Otherwise that record would fence this writer again after the next
+      // outage.
       const rule = findFenceRule('record', 'fenced', { isKnownSameCluster: !isBlocked });
       if (rule?.to !== 'free') throw this.#inUse(rivals);
       await liftFence(this.#options.store, { ...this.#options.facts(), signal });
@@ -341,7 +341,7 @@ export class RepositoryLease {
 
   /**
    * Withdraws this installation's request for the lease after it was refused. The earlier writer record is put back, because that record
-   * shows which backup history (timeline) belongs to this cluster.
+   * shows which timeline belongs to this cluster.
    */
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;

@@ -28,10 +28,7 @@ export type DeletedRequest = z.infer<typeof deletedRequestSchema>;
 /** The state of a deletion: still in progress, complete, or undone because some (`partly-back`) or all (`back`) of its keys exist again. */
 const stateSchema = z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']);
 
-/**
- * An accident is a group of deletions that happened in quick succession. Its counts cover all these deletions, including those that are not
- * listed.
- */
+/** The counts of an accident cover all its deletions, including those that are not listed. */
 export const listedAccidentSchema = z.object({
   id: deletionIdSchema.describe('the id to pass to undelete --deletion'),
   parts: countSchema.describe('number of deletions in the group'),

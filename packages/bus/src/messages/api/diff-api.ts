@@ -3,7 +3,7 @@ import { comparedSideSchema, continuesSchema, keysShape, keyTextSchema, pageShap
 import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
 import { optionalWarningsShape } from '../warnings-shape.ts';
 
-/** A point in time, given as a timestamp, a revision, `latest`, or `184467@2` for a revision in backup history (timeline) 2. */
+/** A point in time, given as a timestamp, a revision, `latest`, or `184467@2` for a revision in timeline 2. */
 const momentWordSchema = z.string().min(1).max(64);
 
 /** `etcdops.diff`: returns the keys that were created, changed and deleted between two points in time. */
@@ -34,8 +34,8 @@ export const diffAnswerSchema = z.object({
       change: z.enum(['created', 'changed', 'deleted']),
       revision: revisionSchema.exactOptional(),
       /**
-       * Set if a restore has undone the change, so that `latest` does not include it. The value identifies the history before that restore
-       * (the timeline).
+       * Set if a restore has undone the change, so that `latest` does not include it. The value identifies the timeline before that
+       * restore.
        */
       timeline: timelineSchema.exactOptional(),
       bytes: z.number().int().min(0),

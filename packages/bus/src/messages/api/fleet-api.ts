@@ -46,7 +46,7 @@ const finishedSchema = z.object({
   failure: failureSchema.exactOptional(),
 });
 
-/** The newest test restore. A test restore compares the restored data with hashes that were recorded from etcd. */
+/** The newest test restore. */
 const provenSchema = z.object({
   at: isoTimeSchema,
   /** `failed` means that a restore would not reproduce the cluster's data. `open` means that there is no hash to compare with yet. */
@@ -58,8 +58,8 @@ const provenSchema = z.object({
 });
 
 /**
- * The open alarms about deletions in etcd. An alarm protects a backup from before the deletion against expiry. The alarm stays open until
- * the deletion is undone, or that protection is removed.
+ * The open alarms about deletions in etcd. An alarm pins a backup from before the deletion. The alarm stays open until the deletion is
+ * undone, or that pin is removed.
  */
 const openAlarmsSchema = z.object({
   open: z.number().int().min(1),
@@ -104,9 +104,9 @@ const lastStoredSchema = z.object({
   /** Time of the last test restore whose result matched the cluster's data. Tests from before a restore of the cluster count too. */
   provenMs: z.number().min(0).exactOptional(),
   proofFailedMs: z.number().min(0).exactOptional(),
-  /** When the cluster's oldest backup history (timeline) began. A new history begins after each restore. */
+  /** When the cluster's oldest timeline began. */
   beganMs: z.number().min(0).exactOptional(),
-  /** True if the cluster's current history (its newest timeline) began with a restore from a snapshot. */
+  /** True if the cluster's newest timeline began with a restore from a snapshot. */
   isRestored: z.boolean().exactOptional(),
 });
 

@@ -37,13 +37,13 @@ export type HistoryRequest = z.infer<typeof historyRequestSchema>;
 export const historyAnswerSchema = z.object({
   read: z.literal('history'),
   ...optionalWarningsShape,
-  /** The number of the backup history (timeline) that was read. Only the first page of the reply has this field. */
+  /** The number of the timeline that was read. Only the first page of the reply has this field. */
   timeline: timelineSchema.exactOptional(),
   /** The same fields as in `etcd-ops history -o json`. */
   history: z.array(
     z.object({
       revision: revisionSchema,
-      /** The backup history (timeline) to which the revision belongs. It is set only for a revision from before a restore. */
+      /** The timeline to which the revision belongs. It is set only for a revision from before a restore. */
       timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
       /**

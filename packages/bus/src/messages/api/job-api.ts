@@ -4,7 +4,7 @@ import { progressSchema } from '../tasks/progress.ts';
 import { isoTimeSchema, nameSchema, rawSummarySchema } from '../tasks/task-base.ts';
 import { waitingForSchema } from '../tasks/waiting-for.ts';
 
-/** `etcdops.job`: returns the state of a job, which is a queued request. The job is selected by its id or by its cluster. */
+/** `etcdops.job`: returns the state of a job. The job is selected by its id or by its cluster. */
 export const jobRequestSchema = z.strictObject({
   id: nameSchema.exactOptional(),
   cluster: nameSchema.exactOptional(),

@@ -100,7 +100,7 @@ export const statusAnswerSchema = z.object({
       /** How far the event stream has been uploaded. The next delta begins at this position. */
       position: positionSchema.exactOptional(),
       durable: durableStateSchema.exactOptional(),
-      /** The captured changes in the cluster's event stream that are not uploaded yet. */
+      /** The backlog in the cluster's event stream. */
       events: z
         .object({ messages: z.number().int(), bytes: z.number().int(), lastSequence: z.number().int() })
         .exactOptional(),

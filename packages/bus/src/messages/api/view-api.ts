@@ -24,10 +24,7 @@ export type ViewName = (typeof VIEWS)[number];
 export const viewRequestSchema = z.strictObject({
   cluster: nameSchema,
   view: z.enum(VIEWS),
-  /**
-   * The backed-up state to read, as `<revision>@<timeline>`. For example, `48210377@2` is a revision in the cluster's second backup
-   * history.
-   */
+  /** The backed-up state to read, as `<revision>@<timeline>`. For example, `48210377@2` is a revision in the cluster's second timeline. */
   moment: z.string().max(64).exactOptional(),
   query: z.record(z.string(), z.unknown()).exactOptional(),
 });

@@ -12,8 +12,7 @@ export const fullTaskSchema = z.object({
    */
   after: revisionSchema.exactOptional(),
   /**
-   * Set if the full snapshot is taken only so that a restore needs fewer deltas. The snapshot is then marked as `interim` in its metadata
-   * file (the manifest).
+   * Set if the full snapshot is taken only so that a restore needs fewer deltas. The snapshot is then marked as `interim` in its manifest.
    */
   interim: z.literal(true).exactOptional(),
   /** Disables I/O throttling, because a recovery is waiting for this full snapshot. */

@@ -26,9 +26,9 @@ export const taskBaseShape = {
   version: z.literal(1),
   id: nameSchema,
   cluster: nameSchema,
-  /** The worker pool that may run the task. A pool is a group of hosts with the same label, and `any` allows every host. */
+  /** The worker pool that may run the task. `any` allows every host. */
   pool: nameSchema.default('any'),
-  /** The scheduled time of the task, called its tick. A task runs at most once per tick. */
+  /** The task's scheduled time. A task runs at most once per tick. */
   tick: isoTimeSchema.exactOptional(),
   createdAt: isoTimeSchema,
 };

@@ -6,7 +6,7 @@ import { verifyTaskSchema } from './verify-task.ts';
 import { taskBaseShape } from './task-base.ts';
 import { destinationNameSchema } from '../destination-spec.ts';
 
-/** Copies a cluster's backups to one of its secondary stores (a destination), and applies that store's retention policy. */
+/** Copies a cluster's backups to one of its destinations, and applies that store's retention policy. */
 const copyTaskSchema = z.object({
   ...taskBaseShape,
   kind: z.literal('copy'),
@@ -35,8 +35,8 @@ const mergeTaskSchema = z.object({
   kind: z.literal('merge'),
   cause: z.enum(['schedule', 'request']),
   /**
-   * If set, the task does not merge small deltas. It instead builds an extra (interim) full snapshot from the newest full snapshot and its
-   * deltas. The restore service of etcd-ops 0.2 ignores this field, so its task result has no `base`.
+   * If set, the task does not merge small deltas. It instead builds an interim full snapshot from the newest chain. The restore service of
+   * etcd-ops 0.2 ignores this field, so its task result has no `base`.
    */
   interim: z.literal(true).exactOptional(),
 });

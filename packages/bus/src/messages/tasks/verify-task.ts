@@ -2,9 +2,8 @@ import { z } from 'zod';
 import { revisionSchema, taskBaseShape, timelineSchema } from './task-base.ts';
 
 /**
- * Verifies a cluster's backups, chain by chain. A chain is a full snapshot with the deltas after it. `quick` checks names and sizes, and
- * `read` reads every byte. `prove` runs a test restore in a temporary directory, hashes the database, and records the result in the
- * repository.
+ * Verifies a cluster's backups, chain by chain. `quick` checks names and sizes, and `read` reads every byte. `prove` runs a test restore in
+ * a temporary directory, hashes the database, and records the result in the repository.
  */
 export const verifyTaskSchema = z.object({
   ...taskBaseShape,
