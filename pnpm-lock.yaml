@@ -219,7 +219,7 @@ overrides:
 pnpmfileChecksum: sha256-pRFluOw6QqgCQ83eAwz/XRFReKMmPQCMaFHWyY8zgx4=
 
 patchedDependencies:
-  '@grpc/grpc-js@1.14.7': 9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc
+  '@grpc/grpc-js@1.14.7': 5bfb5b10d11a983c779bc179a7109340094880bb811fe710a6f58e03b5ba468d
   nats@2.29.3: fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b
 
 importers:
@@ -353,7 +353,7 @@ importers:
         version: link:../undo
       '@grpc/grpc-js':
         specifier: 'catalog:'
-        version: 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
+        version: 1.14.7(patch_hash=5bfb5b10d11a983c779bc179a7109340094880bb811fe710a6f58e03b5ba468d)
       diff:
         specifier: 'catalog:'
         version: 10.0.1
@@ -805,7 +805,7 @@ importers:
         version: link:../undo
       '@grpc/grpc-js':
         specifier: 'catalog:'
-        version: 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
+        version: 1.14.7(patch_hash=5bfb5b10d11a983c779bc179a7109340094880bb811fe710a6f58e03b5ba468d)
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -5116,7 +5116,7 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  '@grpc/grpc-js@1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)':
+  '@grpc/grpc-js@1.14.7(patch_hash=5bfb5b10d11a983c779bc179a7109340094880bb811fe710a6f58e03b5ba468d)':
     dependencies:
       '@grpc/proto-loader': 0.8.1
       '@js-sdsl/ordered-map': 4.4.2
@@ -6163,7 +6163,7 @@ snapshots:
 
   etcd3@1.1.2:
     dependencies:
-      '@grpc/grpc-js': 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
+      '@grpc/grpc-js': 1.14.7(patch_hash=5bfb5b10d11a983c779bc179a7109340094880bb811fe710a6f58e03b5ba468d)
       '@grpc/proto-loader': 0.7.15
       bignumber.js: 9.3.1
       cockatiel: 3.2.1

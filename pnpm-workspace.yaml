@@ -91,6 +91,7 @@ overrides:
   'tar-stream>bare-fs': '-'
 patchedDependencies:
   # It announces an IP address as the name of a TLS server. RFC 6066 forbids that, and Node 26 throws (DEP0123).
+  # Closing a channel leaves a pending connection open, which keeps a command from exiting while a member does not respond.
   '@grpc/grpc-js@1.14.7': patches/@grpc__grpc-js@1.14.7.patch
   # An attempt to connect that took too long goes on, and becomes a second connection of the client (nats-io/nats.js, issue 64).
   # Its timeouts count the delay of a process that lacks CPU (see `ResponseTimer` in core).

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import { stretched } from '@etcd-ops/core';
 import { credentials, type ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
@@ -57,31 +56,5 @@ export function channelCredentials(
 ): ChannelCredentials {
   if (!address.secure || material === undefined) return credentials.createInsecure();
   const rejectUnauthorized = tls?.insecureSkipVerify !== true;
-  return endingHandshakes(credentials.createFromSecureContext(material.context, { rejectUnauthorized }));
-}
-
-/**
- * Wraps credentials so that closing the channel also aborts pending TLS handshakes. grpc-js does not abort them, because
- * `Http2SubchannelConnector.shutdown` closes only established sessions. If a member is frozen, its host accepts the TCP connection but the
- * handshake never completes, so the socket would keep this process alive indefinitely.
- */
-function endingHandshakes(secure: ChannelCredentials): ChannelCredentials {
-  const create = secure['_createSecureConnector'].bind(secure);
-  secure['_createSecureConnector'] = (...args) => {
-    const connector = create(...args);
-    const handshaking = new Set<Socket>();
-    return {
-      waitForReady: () => connector.waitForReady(),
-      getCallCredentials: () => connector.getCallCredentials(),
-      connect: (socket) => {
-        handshaking.add(socket);
-        return connector.connect(socket).finally(() => handshaking.delete(socket));
-      },
-      destroy: () => {
-        for (const socket of handshaking) socket.destroy();
-        connector.destroy();
-      },
-    };
-  };
-  return secure;
+  return credentials.createFromSecureContext(material.context, { rejectUnauthorized });
 }
