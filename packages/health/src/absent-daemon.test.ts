@@ -78,6 +78,14 @@ test('a restarted daemon that claims the lease is not missing', () => {
   expect(isUnattended(lease)).toBe(false);
 });
 
+test.for([
+  [10, 'cp2'],
+  [300, 'cp1'],
+] as const)('beside a claim of cp1, a stop of cp2 that is %i s old names %s', ([ageS, host]) => {
+  const lease = leaseOf([writer(1, { state: 'claims' }), writer(ageS, { ...STOPPED, host: 'cp2' })]);
+  expect(lease).toMatchObject({ state: 'released', host, successors: ['cp1'] });
+});
+
 test('a host does not count on its own standby after that has exited', () => {
   const lease = leaseOf([writer(10, STOPPED)], [standby(hostname())]);
   expect(judgeAbsence({ state: 'exited' }, [lease]).problems).toMatchObject([{ id: 'no-daemon' }]);

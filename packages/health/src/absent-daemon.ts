@@ -65,8 +65,10 @@ export function judgeLease({ inventory, writers, standbys }: LeaseRecords, nowMs
   if (running[0] !== undefined) {
     return { state: 'cut-off', host: running[0].record.host, since: running[0].record.seenAt };
   }
-  // A restarted daemon replaces its own record with a claim, so the claim may be the only record.
-  const last = lastWriter(writers) ?? live[0];
+  // A restarted daemon replaces its own record with a claim. The other records may then be missing, or be from an earlier failover.
+  const newest = lastWriter(writers);
+  const isOld = newest?.record.state === 'ended' && nowMs - newest.modifiedAtMs >= HANDOVER_MS;
+  const last = newest === undefined || isOld ? (live[0] ?? newest) : newest;
   if (last === undefined) return { state: 'unused' };
   const { host, state, graceMs, isRemoved } = last.record;
   const since = new Date(last.modifiedAtMs).toISOString();
