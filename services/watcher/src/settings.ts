@@ -81,7 +81,7 @@ export const watcherSettings = z.object({
     'When the watcher stops capturing a cluster, it waits at most this long for the changes in its memory to be published to NATS.',
   ),
   writerRenewMs: integerSetting({ min: 500, max: 3_600_000, default: 60_000 }).describe(
-    'Interval at which the active daemon writes a heartbeat record to the backup store, to show standbys that it is still running. The interval is extended if one watcher captures more than 60 clusters. After a crash, a standby takes over within three intervals.',
+    'Interval at which the active daemon renews its lease in the backup store, to show standbys that it is still running. The interval is extended if one watcher captures more than 60 clusters. After a crash, the lease expires within three intervals, and a standby then takes over.',
   ),
   ownerRenewMs: integerSetting({ min: 100, max: 60_000, default: 1_500 }).describe(
     'Interval at which a watcher sends its heartbeat and renews its claim on the clusters whose changes it captures.',
