@@ -146,8 +146,9 @@ export function judgeAbsence(
   );
   const [first] = perCluster[0]!;
   const isSharedByAll = first !== undefined && perCluster.every(([problem]) => problem?.id === first.id);
-  if (!isSharedByAll)
+  if (!isSharedByAll) {
     return { problems: askedProblem === undefined ? [] : [askedProblem], ofClusters: perCluster, isNormal };
+  }
   // The host of one cluster's last daemon says nothing about the other clusters.
   const haveSameFacts = perCluster.every(([problem]) => isDeepStrictEqual(problem!.facts, first.facts));
   const sharedProblem: HealthProblem = haveSameFacts || first.id !== 'no-daemon' ? first : UNATTENDED;

@@ -105,8 +105,9 @@ export function describeAccidents(
     );
     const id = accidentId(accident[0].id);
     const facts = { id, parts: accident.length };
-    if (isWholeAccident(one))
+    if (isWholeAccident(one)) {
       return accident.length > 1 || isCutOff ? [{ ...facts, ...(isCutOff && { isCutOff }) }] : [];
+    }
     const ownRemovals = new Set(one.deletion.removals);
     const other = stillDeleted.find((removal) => !ownRemovals.has(removal));
     if (other === undefined) return [];

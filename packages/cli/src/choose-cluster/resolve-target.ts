@@ -119,8 +119,9 @@ export async function resolveTarget(call: Call, host: TargetHost): Promise<Targe
   for (const line of preamble(
     { variables: variablesNote, found: hasFilledInTarget ? found : {}, target },
     { options, uses },
-  ))
+  )) {
     host.tell(line);
+  }
   if (uses.flushes === true) {
     options = { ...options, capturedBy: await findCapture({ options, cluster: found.cluster }, call, host) };
   }

@@ -114,8 +114,9 @@ function variablesFor(
   if (options.etcdPasswordFile !== undefined || user === undefined) delete fromVariables.etcdPassword;
   const password = options.etcdPasswordFile ?? options.etcdPassword ?? fromVariables.etcdPassword;
   // Ignore a user without a password unless there is a terminal. etcdctl would prompt for the password, but a daemon cannot.
-  if (user?.includes(':') === false && password === undefined && !process.stdin.isTTY)
+  if (user?.includes(':') === false && password === undefined && !process.stdin.isTTY) {
     delete fromVariables.etcdUsername;
+  }
   return fromVariables;
 }
 
@@ -136,8 +137,9 @@ async function selectCompatibleValues(
 ): Promise<{ used: VariableValues; reason: LocalizedText }> {
   const { clusterName } = options;
   const stored = await readStoredSpec(store, clusterName);
-  if (stored === undefined && !(await repositoryExists(store, clusterName)))
+  if (stored === undefined && !(await repositoryExists(store, clusterName))) {
     return { used: fromVariables, reason: NO_REASON };
+  }
   const recorded = stored?.spec;
   const known = new Set((recorded?.endpoints ?? ENDPOINTS_DEFAULT).map(addressOf));
   const wanted = options.endpoints ?? (fromVariables.endpoints as string[] | undefined) ?? ENDPOINTS_DEFAULT;
@@ -147,8 +149,9 @@ async function selectCompatibleValues(
     const recordedAddresses = [...known].join(', ');
     // If etcdctl's environment variables are ignored, the default endpoint is used. If the default endpoint does not belong to the
     // backed-up cluster either, the user must specify --endpoints.
-    if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint))))
+    if (!ENDPOINTS_DEFAULT.some((endpoint) => known.has(addressOf(endpoint)))) {
       throw otherCluster(clusterName, recordedAddresses);
+    }
     const reason = {
       en: `the repository ${clusterName} contains backups of the cluster at ${recordedAddresses}. To back up another cluster, use --endpoints`,
       zh: `仓库 ${clusterName} 存放的是 ${recordedAddresses} 的备份；如需更换集群，请使用 --endpoints`,

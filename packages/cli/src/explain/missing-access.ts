@@ -12,8 +12,9 @@ export async function explainByAccess(error: EtcdOpsError, call: FailedCall, hos
   if (!isOfOwnConnection(error, call)) return error;
   const credentialsError = findMissingCredentials(error);
   const { target } = call;
-  if (credentialsError !== undefined)
+  if (credentialsError !== undefined) {
     return target.areEndpointsBorrowed === true ? credentialsError : withRemedyOf(credentialsError, error);
+  }
   // A command that has got as far as changing the cluster gives its own remedy, which must be kept.
   const mayReplaceRemedy = error.remedy === generalRemedy(error.code) || usesOfCall(call).etcd === 'alone';
   if (target.areEndpointsBorrowed !== true || !mayReplaceRemedy) return error;

@@ -64,8 +64,9 @@ export async function chooseStateDir(
   const formerStateDir = stateDirectory(options);
   const daemons = [...registeredDaemons(environment), ...stoppedDaemons(environment)];
   const wasHost = draft.earlier.has('standby') || service?.settings.has('bucket') === true;
-  if (!existsSync(formerStateDir) || !(wasHost || daemons.some(({ stateDir }) => stateDir === formerStateDir)))
+  if (!existsSync(formerStateDir) || !(wasHost || daemons.some(({ stateDir }) => stateDir === formerStateDir))) {
     return undefined;
+  }
   // A symbolic link on a shared file system could point to any directory of this host, so a linked directory is not moved.
   const isLinked =
     relative(realpathSync(storeSpec.bucket), realpathSync(formerStateDir)) !==

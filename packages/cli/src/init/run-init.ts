@@ -119,8 +119,9 @@ async function planAndApply(given: InitOptions, commands: readonly Command[]): P
     show(`${renderPlan(plan, result, language)}\n`);
     let shownWarningCount = 0;
     const showWarnings = (): void => {
-      for (const warning of context.warnings.slice(shownWarningCount))
+      for (const warning of context.warnings.slice(shownWarningCount)) {
         show(`${renderWarning(warning[language], language)}\n`);
+      }
       shownWarningCount = context.warnings.length;
     };
     showWarnings();

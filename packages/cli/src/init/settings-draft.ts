@@ -68,8 +68,9 @@ export class SettingsDraft {
   /** Sets a value, and removes the settings that conflict with it. */
   set(key: string, value: string | readonly string[]): void {
     const conflicts = (one: string, other: string) => DAEMON_COMMAND.flags[one]?.conflicts?.includes(flagName(other));
-    for (const other of this.values.keys())
+    for (const other of this.values.keys()) {
       if (conflicts(key, other) || conflicts(other, key)) this.values.delete(other);
+    }
     this.values.set(key, [value].flat());
   }
 

@@ -58,8 +58,9 @@ export function settleLocations(
         throw otherAccount(location.account);
       }
       const oldPathProblem = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
-      if (oldPathProblem !== undefined && (givenProvider === undefined || givenProvider === 'Local'))
+      if (oldPathProblem !== undefined && (givenProvider === undefined || givenProvider === 'Local')) {
         problems.push(oldPathProblem);
+      }
       options[keys.bucket] = bucket;
       if (hasOwnProvider) options[keys.provider] = provider;
       if (folder === undefined) continue;

@@ -27,8 +27,9 @@ export async function findRepositories(
   known: { specs: readonly Pick<ClusterSpec, 'name' | 'store'>[]; reported: readonly string[] },
 ): Promise<FoundRepositories> {
   const namedRepository = await readRepository(options);
-  if (hasBackups(namedRepository) || namedRepository.status.repository === undefined)
+  if (hasBackups(namedRepository) || namedRepository.status.repository === undefined) {
     return { readings: [namedRepository], isImplied: false };
+  }
   const hasClusterName = options.clusterName !== DEFAULT_CLUSTER;
   const isKnownToDaemon = [...known.reported, ...known.specs.map(({ name }) => name)].includes(options.clusterName);
   const isDefaultBucket = basename(options.bucket) === DEFAULT_BUCKET;

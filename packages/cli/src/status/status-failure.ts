@@ -22,8 +22,9 @@ export function statusFailure(
   if (services.state === 'silent') return notAnswering(stateDir, error);
   const withoutActiveDaemon = readings.filter(({ lease }) => lease.state !== 'held' && lease.state !== 'unknown');
   const storeError = readings.find(({ lease }) => lease.state === 'unknown')?.backups;
-  if (storeError instanceof EtcdOpsError && withoutActiveDaemon.length === 0 && services.state !== 'exited')
+  if (storeError instanceof EtcdOpsError && withoutActiveDaemon.length === 0 && services.state !== 'exited') {
     return unlessPrinted(storeError);
+  }
   if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon'))) {
     return notActiveYet();
   }

@@ -39,8 +39,9 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   if (name === undefined) return primary;
   if (name === offsite?.name) return offsite.store;
   const displacedTimeline = /^displaced-(\d+)$/.exec(name)?.[1];
-  if (offsite !== undefined && displacedTimeline !== undefined)
+  if (offsite !== undefined && displacedTimeline !== undefined) {
     return displacedStore(primary, cluster, Number(displacedTimeline));
+  }
   if (offsite !== undefined) {
     throw notInSettings(name, { en: `Use --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
   }

@@ -21,8 +21,9 @@ export function undeleteRequestOf(options: UndeleteCommandOptions, words: readon
   const selectionMethods = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter(
     (way) => way !== undefined,
   );
-  if (selectionMethods.length > 1 || (selectionMethods.length === 0 && Object.keys(deletions).length === 0))
+  if (selectionMethods.length > 1 || (selectionMethods.length === 0 && Object.keys(deletions).length === 0)) {
     throw ambiguousSelection();
+  }
   return { ...sharedRequestOf(options, words, Object.keys(undeleteOptionsShape)), ...deletions };
 }
 

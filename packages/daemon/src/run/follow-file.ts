@@ -26,8 +26,9 @@ export function followFile(path: string, followed: Followed): Disposable {
   // Poll the file instead of watching it. Editors, ConfigMaps and rsync replace a file in different ways, and a watch on the replaced file
   // would miss the change.
   watchFile(path, { interval: POLL_MS, persistent: false }, (now, before) => {
-    if (now.mtimeMs !== before.mtimeMs || now.ino !== before.ino || now.size !== before.size)
+    if (now.mtimeMs !== before.mtimeMs || now.ino !== before.ino || now.size !== before.size) {
       scheduleReload('the file changed');
+    }
   });
   process.on('SIGHUP', onSignal);
   return {

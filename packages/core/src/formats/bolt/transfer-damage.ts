@@ -46,8 +46,9 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
       );
     }
     const databaseBytes = pageBytes(descriptor, path);
-    if (databaseBytes === undefined || size === databaseBytes || size >= databaseBytes + TRAILER_BYTES)
+    if (databaseBytes === undefined || size === databaseBytes || size >= databaseBytes + TRAILER_BYTES) {
       return undefined;
+    }
     const expectedBytes = databaseBytes + TRAILER_BYTES;
     return damaged(`is truncated: it has ${size} bytes, but the whole snapshot had ${expectedBytes}`);
   } finally {

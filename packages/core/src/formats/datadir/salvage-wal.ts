@@ -225,8 +225,9 @@ class RunBuilder {
 
   /** Handles a raft term in the log. A leader of a later term may have replaced uncommitted entries in the unreadable part. */
   #seeTerm(term: number): void {
-    if (this.#commitAtInterruption !== undefined && term > (this.#last?.term ?? term))
+    if (this.#commitAtInterruption !== undefined && term > (this.#last?.term ?? term)) {
       this.#dropAbove(this.#commitAtInterruption);
+    }
   }
 
   #dropAbove(index: number): void {

@@ -272,8 +272,9 @@ function classifyByFileNames(dataDir: string, separateWalDir: string | undefined
     const inside = entriesOf(join(dataDir, 'member'));
     const hasOnlyEtcdFiles =
       inside !== 'file' && inside.every((name) => MEMBER_ENTRY.test(name) || name === RECEIPT_NAME);
-    if (!hasOnlyEtcdFiles)
+    if (!hasOnlyEtcdFiles) {
       return { kind: 'foreign', reason: `${dataDir}/member contains files that etcd does not write` };
+    }
     return inside.length === 0 && walNames.length === 0 ? { kind: 'missing' } : undefined;
   }
   if (names.length > 0) {

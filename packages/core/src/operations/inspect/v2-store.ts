@@ -26,8 +26,9 @@ export function v2KeysOf(json: Buffer): V2Keys {
   if (json.length === 0) return userKeys;
   const root = childrenOf(asObject(asObject(JSON.parse(json.toString('utf8')))['Root']));
   const unvisited: { path: string; node: Record<string, unknown> }[] = [];
-  if (root !== undefined && Object.hasOwn(root, USER_ROOT))
+  if (root !== undefined && Object.hasOwn(root, USER_ROOT)) {
     unvisited.push({ path: '', node: asObject(root[USER_ROOT]) });
+  }
   for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
     const children = childrenOf(next.node);
     if (children === undefined) {

@@ -69,8 +69,9 @@ class LzwDecoder {
       this.#ended = true;
       return 0;
     }
-    if (code > this.#highest + (this.#previousCode === undefined ? 0 : 1))
+    if (code > this.#highest + (this.#previousCode === undefined ? 0 : 1)) {
       throw damaged(`the code ${code} is not defined`);
+    }
     // A code may name the entry that this step defines. It then stands for the previous bytes, followed by their first byte.
     const isNew = code > this.#highest;
     let length = isNew ? 1 : 0;

@@ -214,8 +214,9 @@ async function writeMerged(
         await yielder.tick(block.bytes.length);
       }
       leases.add(await reader.leases());
-      while ((leaseObjects[0]?.revision ?? Infinity) <= reader.facts.lastRevision)
+      while ((leaseObjects[0]?.revision ?? Infinity) <= reader.facts.lastRevision) {
         leases.add(leaseObjects.shift()!.records);
+      }
       for (const { revision, observedMs } of await reader.times()) {
         if (revision >= first && revision <= last) encoder.addTime(revision, observedMs);
       }

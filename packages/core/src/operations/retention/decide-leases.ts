@@ -34,8 +34,9 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
     if (mergedIntoDeltas.has(entry)) {
       return { remove: true, code: 'superseded', reason: 'a larger delta holds the same records' };
     }
-    if (entry.revision > newestRevision)
+    if (entry.revision > newestRevision) {
       return { remove: false, code: 'unrecorded', reason: 'nothing newer replaces it yet' };
+    }
     return { remove: true, code: 'unneeded', reason: 'no kept full needs it' };
   };
   return leases.map((entry) => {

@@ -73,8 +73,9 @@ function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEnt
   // Find the last restorable revision. Records of later revisions are kept, because a future full snapshot may make those revisions
   // restorable.
   const lastRestorable = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
-  for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0))
+  for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0)) {
     if (entry.last > lastRestorable) kept.add(entry);
+  }
   return summaries.filter((entry) => !kept.has(entry) && entry.timeline <= (newest?.timeline ?? 0));
 }
 

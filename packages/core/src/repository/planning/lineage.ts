@@ -44,8 +44,9 @@ function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: numb
   const inherited = stretchesTo(inventory, source, cut);
   // Retention may have deleted the backups from which the cluster was restored. In that case, use only the current timeline. Its first full
   // snapshot still contains the restored keys.
-  if (!rangesOf(inherited.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to))
+  if (!rangesOf(inherited.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) {
     return ownTimelineOnly;
+  }
   return cut < to ? [...inherited, { timeline, after: cut, to }] : inherited;
 }
 

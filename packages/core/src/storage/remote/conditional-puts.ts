@@ -50,8 +50,9 @@ export class ConditionalPuts {
     if (first === 'exists') this.#honoursCondition = 'yes';
     if (first !== 'unsupported') {
       // The object is already stored, so an error in the test does not fail the put. The next put repeats the test.
-      if (first === 'created')
+      if (first === 'created') {
         this.#honoursCondition = await this.#isHonoured(key, body, signal).catch(() => undefined);
+      }
       return first;
     }
     this.#honoursCondition = 'no';

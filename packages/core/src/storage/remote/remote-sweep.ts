@@ -25,8 +25,9 @@ export async function sweepUploads(
     for (const upload of page.uploads) {
       const ageMs = nowMs - upload.startedAtMs;
       if (ageMs <= olderThanMs) continue;
-      if (ageMs < AGE_FACTOR_MAX * olderThanMs && (await mayBeActive(bucket, upload, nowMs - olderThanMs, signal)))
+      if (ageMs < AGE_FACTOR_MAX * olderThanMs && (await mayBeActive(bucket, upload, nowMs - olderThanMs, signal))) {
         continue;
+      }
       await bucket.abortUpload({ key: upload.key, uploadId: upload.uploadId }, { signal });
       swept++;
     }
