@@ -39,6 +39,8 @@ export const FLEET_FAULTS = {
       fleet.services.freeze('watcher');
     },
     ...WITHOUT_CAPTURE,
+    // A frozen process does not answer Prometheus either.
+    ids: [...OF_NO_CAPTURE, 'EtcdOpsServiceDown'],
   },
   'watcher-keeps-crashing': {
     async strike(fleet) {
