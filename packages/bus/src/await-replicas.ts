@@ -19,6 +19,7 @@ export async function awaitReplicas(bus: Bus, name: string): Promise<void> {
   const requireCurrent = async (): Promise<void> => {
     const { config, cluster: { leader = '', replicas = [] } = {} } = await streams.info(name);
     const settled = replicas.filter(({ current, offline }) => current || offline);
+    // The 1 is the leader, which `replicas` does not list.
     if (leader === '' || settled.length + 1 < config.num_replicas) throw notCurrent(name);
   };
   await retryRead(bus, `Reading the stream ${name}`, requireCurrent, CATCH_UP_MS);

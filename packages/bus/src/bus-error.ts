@@ -118,7 +118,7 @@ export function toBusError(error: unknown, what: string): EtcdOpsError {
       cause: error,
     });
   }
-  if (error instanceof NatsError && isRefusedLogin(error)) {
+  if (error instanceof NatsError && isAccessDenied(error)) {
     return new EtcdOpsError('BUS_UNREACHABLE', {
       message: {
         en: `${what}: NATS rejected the credentials, or the NATS user is missing a permission`,
@@ -139,11 +139,11 @@ export const CONNECTING = 'Connecting to NATS at';
 
 /** Returns whether NATS `refused` this user or is `unreachable`. Returns undefined if a request got as far as NATS and was permitted. */
 export function natsAccessFailure(error: EtcdOpsError): 'refused' | 'unreachable' | undefined {
-  if (error.cause instanceof NatsError && isRefusedLogin(error.cause)) return 'refused';
+  if (error.cause instanceof NatsError && isAccessDenied(error.cause)) return 'refused';
   return error.message.startsWith(CONNECTING) ? 'unreachable' : undefined;
 }
 
-function isRefusedLogin(error: NatsError): boolean {
+function isAccessDenied(error: NatsError): boolean {
   return error.isAuthError() || error.isPermissionError();
 }
 

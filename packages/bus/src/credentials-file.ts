@@ -28,7 +28,7 @@ export type OnSecret = (secret: string) => void;
 /** Authenticates with the nkey seed in a file, which is read again at each connection. */
 export function nkeyFileAuthenticator(path: string, onSecret?: OnSecret): Authenticator {
   return reloadingAuthenticator(path, (bytes) => {
-    const authenticate = nkeyAuthenticator(new TextEncoder().encode(lineOf(bytes, onSecret)));
+    const authenticate = nkeyAuthenticator(new TextEncoder().encode(decodeSecretLine(bytes, onSecret)));
     authenticate('');
     return authenticate;
   });
@@ -37,20 +37,20 @@ export function nkeyFileAuthenticator(path: string, onSecret?: OnSecret): Authen
 /** Authenticates with the password in a file, which is read again at each connection. */
 export function passwordFileAuthenticator(path: string, user: string, onSecret?: OnSecret): Authenticator {
   return reloadingAuthenticator(path, (bytes) =>
-    usernamePasswordAuthenticator(user, secretOf(decodePassword(bytes), onSecret)),
+    usernamePasswordAuthenticator(user, registerSecret(decodePassword(bytes), onSecret)),
   );
 }
 
 /** Authenticates with the token in a file, which is read again at each connection. */
 export function tokenFileAuthenticator(path: string, onSecret?: OnSecret): Authenticator {
-  return reloadingAuthenticator(path, (bytes) => tokenAuthenticator(lineOf(bytes, onSecret)));
+  return reloadingAuthenticator(path, (bytes) => tokenAuthenticator(decodeSecretLine(bytes, onSecret)));
 }
 
-function lineOf(bytes: Uint8Array, onSecret: OnSecret | undefined): string {
-  return secretOf(decodeLines(bytes).trim(), onSecret);
+function decodeSecretLine(bytes: Uint8Array, onSecret: OnSecret | undefined): string {
+  return registerSecret(decodeLines(bytes).trim(), onSecret);
 }
 
-function secretOf(secret: string, onSecret: OnSecret | undefined): string {
+function registerSecret(secret: string, onSecret: OnSecret | undefined): string {
   // Treat an empty file as unreadable, because a file that is being rewritten in place is briefly empty.
   if (secret === '') throw new Error('empty');
   onSecret?.(secret);
@@ -62,11 +62,11 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
     try {
       return parse(readFileSync(path));
     } catch (cause) {
-      const isMissing = cause instanceof Error && 'syscall' in cause;
+      const isUnreadable = cause instanceof Error && 'syscall' in cause;
       const problem =
         cause instanceof NotTextError
           ? { en: `, line ${cause.line}: ${cause.message}`, zh: `第 ${cause.line} 行：${cause.reason.zh}` }
-          : isMissing
+          : isUnreadable
             ? { en: ' cannot be read', zh: '无法读取' }
             : { en: ' contains no credentials', zh: '中没有凭证' };
       // Do not pass on the NATS library's message, because it would quote the secret contents of the file.
@@ -75,17 +75,17 @@ function reloadingAuthenticator(path: string, parse: (bytes: Uint8Array) => Auth
           en: `The NATS credentials file ${path}${problem.en}`,
           zh: `NATS 凭证文件 ${path} ${problem.zh}`,
         },
-        ...(isMissing ? { cause } : {}),
+        ...(isUnreadable ? { cause } : {}),
       });
     }
   };
-  let last = read();
+  let lastValid = read();
   return (nonce) => {
     try {
-      last = read();
+      lastValid = read();
     } catch {
       // Keep the previously read credentials, which may still be valid. The file may be half written or briefly missing.
     }
-    return last(nonce);
+    return lastValid(nonce);
   };
 }

@@ -8,6 +8,7 @@ import { readTolerantly, withUnknown, type Read, type UnknownField } from './mes
 import { bucketStream } from './names.ts';
 import { BUS_READS } from './retry-read.ts';
 
+/** The body of a delete marker that `suspend` wrote. */
 const SUSPENDED = 'suspended';
 
 export interface Stored<T> {
@@ -43,7 +44,7 @@ const CONSUMER_TRIES_MAX = 4;
 const QUICK_CONSUMER_TRIES = 5;
 
 /** Caches KV handles per client and bucket. Opening a handle costs a request, and a fleet may have a thousand clusters. */
-const VIEWS = new WeakMap<JetStreamClient, Map<string, Promise<KV>>>();
+const KV_HANDLES = new WeakMap<JetStreamClient, Map<string, Promise<KV>>>();
 
 /**
  * Reads and writes JSON documents of one schema in a NATS key-value (KV) bucket. Reads go to the leader of the bucket's stream, because
@@ -63,19 +64,19 @@ export class Documents<T> {
 
   /** @throws EtcdOpsError BUS_MESSAGE_INVALID when the stored document has another schema, BUS_VERSION_UNKNOWN. */
   async get(key: string): Promise<Stored<T> | undefined> {
-    const entry = await this.#try(`Reading ${key}`, (kv) => kv.get(key));
+    const entry = await this.#withKv(`Reading ${key}`, (kv) => kv.get(key));
     return entry === null || entry.operation !== 'PUT' ? undefined : this.#decode(entry);
   }
 
   /** Whether the key was deleted, as opposed to never written. */
   async wasDeleted(key: string): Promise<boolean> {
-    const entry = await this.#try(`Reading ${key}`, (kv) => kv.get(key));
+    const entry = await this.#withKv(`Reading ${key}`, (kv) => kv.get(key));
     return entry !== null && entry.operation !== 'PUT';
   }
 
   /** Returns when the key was last written or deleted, by the clock of the NATS server. */
   async changedMs(key: string): Promise<number | undefined> {
-    return (await this.#try(`Reading ${key}`, (kv) => kv.get(key)))?.created.getTime();
+    return (await this.#withKv(`Reading ${key}`, (kv) => kv.get(key)))?.created.getTime();
   }
 
   /** Returns the new revision, or undefined when the key already exists. */
@@ -92,12 +93,13 @@ export class Documents<T> {
   }
 
   put(key: string, value: T): Promise<number> {
-    return this.#try(`Writing ${key}`, (kv) => kv.put(key, this.#encode(key, value)));
+    return this.#withKv(`Writing ${key}`, (kv) => kv.put(key, this.#encode(key, value)));
   }
 
   /** Deletes the key. If `revision` is given, returns false when the key has already been deleted or changed. */
   async delete(key: string, revision?: number): Promise<boolean> {
     const options = revision === undefined ? {} : { previousSeq: revision };
+    // `kv.delete` returns no revision, so the 1 only marks success.
     const done = await this.#compareAndSet(`Deleting ${key}`, async (kv) => (await kv.delete(key, options), 1));
     return done !== undefined;
   }
@@ -115,13 +117,13 @@ export class Documents<T> {
   }
 
   async isSuspended(key: string): Promise<boolean> {
-    const entry = await this.#try(`Reading ${key}`, (kv) => kv.get(key));
+    const entry = await this.#withKv(`Reading ${key}`, (kv) => kv.get(key));
     return entry?.operation === 'DEL' && entry.string() === SUSPENDED;
   }
 
   /** Returns a text that changes with each write to the bucket, also if NATS has lost messages and reuses their sequences. */
   async version(): Promise<string> {
-    const { created, state } = await this.#try('Asking for its state', () =>
+    const { created, state } = await this.#withKv('Asking for its state', () =>
       leaderInfo(this.#bus, bucketStream(this.#bucket)),
     );
     return [created, state.last_seq, state.last_ts, state.messages].join();
@@ -129,7 +131,7 @@ export class Documents<T> {
 
   /** Returns the TTL of the bucket's entries, or 0 if they never expire. */
   async ttlMs(): Promise<number> {
-    return (await this.#try('Asking for its settings', (kv) => kv.status())).ttl;
+    return (await this.#withKv('Asking for its settings', (kv) => kv.status())).ttl;
   }
 
   /**
@@ -138,12 +140,13 @@ export class Documents<T> {
    */
   async keys(prefix = ''): Promise<string[]> {
     const listed = new Set(await this.#keysOfReplica(prefix));
-    const subject = `$KV.${this.#bucket}.`;
-    const missed = await this.#try('Listing keys', async (kv) => {
-      const { config, state } = await leaderInfo(this.#bus, bucketStream(this.#bucket), `${subject}${prefix}>`);
+    const subjectPrefix = `$KV.${this.#bucket}.`;
+    // A replica may lag, so the keys that it did not list are read from the leader.
+    const missed = await this.#withKv('Listing keys', async (kv) => {
+      const { config, state } = await leaderInfo(this.#bus, bucketStream(this.#bucket), `${subjectPrefix}${prefix}>`);
       if (config.num_replicas === 1) return [];
       // The subjects of the stream still include those of deleted keys.
-      const written = Object.keys(state.subjects ?? {}).map((one) => one.slice(subject.length));
+      const written = Object.keys(state.subjects ?? {}).map((subject) => subject.slice(subjectPrefix.length));
       return await fetchAll(
         written.filter((key) => !listed.has(key)),
         (key) => kv.get(key),
@@ -191,11 +194,17 @@ export class Documents<T> {
    * frequent polling.
    */
   async few(prefix: string): Promise<Stored<T>[]> {
-    const subject = `$KV.${this.#bucket}.`;
-    const entries = await this.#try(`Reading ${prefix}`, async (kv) => {
+    const subjectPrefix = `$KV.${this.#bucket}.`;
+    const entries = await this.#withKv(`Reading ${prefix}`, async (kv) => {
       const { streams } = await this.#bus.jsm();
-      const { state } = await streams.info(bucketStream(this.#bucket), { subjects_filter: `${subject}${prefix}>` });
-      return await fetchAll(Object.keys(state.subjects ?? {}), (one) => kv.get(one.slice(subject.length)), BUS_READS);
+      const { state } = await streams.info(bucketStream(this.#bucket), {
+        subjects_filter: `${subjectPrefix}${prefix}>`,
+      });
+      return await fetchAll(
+        Object.keys(state.subjects ?? {}),
+        (subject) => kv.get(subject.slice(subjectPrefix.length)),
+        BUS_READS,
+      );
     });
     return this.select(entries.filter((entry) => entry !== null));
   }
@@ -212,7 +221,7 @@ export class Documents<T> {
   select(entries: readonly KvEntry[], keys?: RegExp): Stored<T>[] {
     return entries
       .filter(({ key }) => keys?.test(key) ?? true)
-      .map((entry) => this.#change(entry))
+      .map((entry) => this.#toChange(entry))
       .flatMap((change) => (change.kind === 'put' ? [change.entry] : []));
   }
 
@@ -235,18 +244,18 @@ export class Documents<T> {
     stop = () => iterator.stop();
     if (isComplete) stop();
     const silence = new ResponseTimer(() => iterator.stop(), this.#bus.requestTimeoutMs + SILENCE_MS);
-    const found = new Map<string, KvEntry>();
+    const entriesByKey = new Map<string, KvEntry>();
     try {
       for await (const entry of iterator) {
         silence.refresh();
-        found.set(entry.key, entry);
+        entriesByKey.set(entry.key, entry);
       }
     } catch (error) {
       throw toBusError(error, `Reading the bucket ${this.#bucket}`);
     } finally {
       silence.clear();
     }
-    if (isComplete) return [...found.values()];
+    if (isComplete) return [...entriesByKey.values()];
     throw toBusError(new Error('the server stopped before the last entry'), `Reading the bucket ${this.#bucket}`);
   }
 
@@ -272,7 +281,7 @@ export class Documents<T> {
     try {
       for await (const entry of iterator) {
         if (signal.aborted) return;
-        yield this.#change(entry);
+        yield this.#toChange(entry);
       }
     } catch (error) {
       throw toBusError(error, `Watching the bucket ${this.#bucket}`);
@@ -282,7 +291,7 @@ export class Documents<T> {
     }
   }
 
-  #change(entry: KvEntry): Change<T> {
+  #toChange(entry: KvEntry): Change<T> {
     if (entry.operation !== 'PUT') return { kind: 'deleted', key: entry.key };
     try {
       return { kind: 'put', entry: this.#decode(entry) };
@@ -328,7 +337,7 @@ export class Documents<T> {
     }
   }
 
-  async #try<R>(what: string, call: (kv: KV) => Promise<R>): Promise<R> {
+  async #withKv<R>(what: string, call: (kv: KV) => Promise<R>): Promise<R> {
     try {
       return await call(await this.#kv());
     } catch (error) {
@@ -357,14 +366,14 @@ export class Documents<T> {
   }
 
   #kv(js = this.#bus.js): Promise<KV> {
-    const views = VIEWS.get(js) ?? new Map<string, Promise<KV>>();
-    VIEWS.set(js, views);
-    const known = views.get(this.#bucket);
-    if (known !== undefined) return known;
+    const handles = KV_HANDLES.get(js) ?? new Map<string, Promise<KV>>();
+    KV_HANDLES.set(js, handles);
+    const cached = handles.get(this.#bucket);
+    if (cached !== undefined) return cached;
     // bindOnly makes the client read from the leader.
-    const view = js.views.kv(this.#bucket, { bindOnly: true });
-    views.set(this.#bucket, view);
-    view.catch(() => views.delete(this.#bucket));
-    return view;
+    const handle = js.views.kv(this.#bucket, { bindOnly: true });
+    handles.set(this.#bucket, handle);
+    handle.catch(() => handles.delete(this.#bucket));
+    return handle;
   }
 }

@@ -3,7 +3,7 @@ import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 import { bucketStream, CLUSTERS_BUCKET } from './names.ts';
 
-const KNOWN = new WeakMap<Bus, { disconnects: number; id: Promise<string> }>();
+const CACHED_IDS = new WeakMap<Bus, { disconnects: number; id: Promise<string> }>();
 
 /**
  * Returns the id of the installation, as 16 hex digits. All services on one NATS get the same id, and the id changes if NATS loses its
@@ -12,13 +12,13 @@ const KNOWN = new WeakMap<Bus, { disconnects: number; id: Promise<string> }>();
  * @throws EtcdOpsError BUS_UNREACHABLE, BUS_FAILED
  */
 export async function fleetId(bus: Bus): Promise<string> {
-  const known = KNOWN.get(bus);
+  const cached = CACHED_IDS.get(bus);
   // Use the cached id only if there was no disconnect since it was read. After a disconnect, the server may have come back without its
   // data.
-  if (known?.disconnects === bus.disconnects) return await known.id;
+  if (cached?.disconnects === bus.disconnects) return await cached.id;
   const id = readSpecSource(bus).then(({ fleet }) => fleet);
-  KNOWN.set(bus, { disconnects: bus.disconnects, id });
-  id.catch(() => KNOWN.delete(bus));
+  CACHED_IDS.set(bus, { disconnects: bus.disconnects, id });
+  id.catch(() => CACHED_IDS.delete(bus));
   return await id;
 }
 

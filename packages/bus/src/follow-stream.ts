@@ -62,13 +62,13 @@ async function* consume(
   for (let isCaughtUp = false; ;) {
     // Existing messages are pulled in batches, and new messages one at a time, because a pull for a batch would wait until the batch is
     // full.
-    const wanted = isCaughtUp ? { batch: 1, expiresMs: PULL_MS } : { batch: BATCH_MESSAGES_MAX, expiresMs: 0 };
-    const { messages, end } = await pull(bus, { stream, consumer, ...wanted, signal });
+    const limits = isCaughtUp ? { batch: 1, expiresMs: PULL_MS } : { batch: BATCH_MESSAGES_MAX, expiresMs: 0 };
+    const { messages, end } = await pull(bus, { stream, consumer, ...limits, signal });
     for (const message of messages) {
-      const facts = deliveryOf(message);
-      if (facts.delivery !== delivered + 1) return;
-      delivered = facts.delivery;
-      yield { sequence: facts.sequence, headers: message.headers, data: message.data, pending: facts.pending };
+      const metadata = parseReplySubject(message);
+      if (metadata.delivery !== delivered + 1) return;
+      delivered = metadata.delivery;
+      yield { sequence: metadata.sequence, headers: message.headers, data: message.data, pending: metadata.pending };
     }
     if (end !== 'full' && end !== 'empty') return;
     isCaughtUp = messages.length === 0;
@@ -105,8 +105,12 @@ async function createConsumer(bus: Bus, options: FollowOptions, from: number): P
 }
 
 /** Parses `$JS.ACK.<stream>.<consumer>.<tries>.<sequence>.<delivery>.<time>.<pending>`, or the longer form with domain and account. */
-function deliveryOf(message: Msg): { sequence: number; delivery: number; pending: number } {
+function parseReplySubject(message: Msg): { sequence: number; delivery: number; pending: number } {
   const tokens = (message.reply ?? '').split('.');
-  const at = tokens.length === 9 ? 5 : 7;
-  return { sequence: Number(tokens[at]), delivery: Number(tokens[at + 1]), pending: Number(tokens[at + 3]) };
+  const sequenceIndex = tokens.length === 9 ? 5 : 7;
+  return {
+    sequence: Number(tokens[sequenceIndex]),
+    delivery: Number(tokens[sequenceIndex + 1]),
+    pending: Number(tokens[sequenceIndex + 3]),
+  };
 }

@@ -24,7 +24,7 @@ import { clusterSpecs } from './state.ts';
  * etcd with an empty repository. If the backups are still there, the services continue them as they do after a loss of NATS.
  *
  * Nothing is deleted if the cluster was only suspended, or if its event stream was not released. That stream may hold a backlog, and only
- * the last results keep it from being uploaded to an unmounted disk.
+ * the last task results keep it from being uploaded to an unmounted disk.
  */
 export async function forgetRemovedCluster(bus: Bus, cluster: string): Promise<void> {
   const [specs, key] = [clusterSpecs(bus), clusterKey(cluster)];
@@ -54,8 +54,8 @@ function recordsOf(cluster: string): (readonly [stream: string, subject: string]
   return [
     ...kinds
       .flatMap((kind) => withChildren(`etcdops.task.${kind}.*.${token}`))
-      .map((one) => [TASKS_STREAM, one] as const),
-    ...keys.map((one) => [bucketStream(STATE_BUCKET), stateSubject(one)] as const),
+      .map((subject) => [TASKS_STREAM, subject] as const),
+    ...keys.map((key) => [bucketStream(STATE_BUCKET), stateSubject(key)] as const),
     ...kinds.map((kind) => [HISTORY_STREAM, doneSubject(kind, cluster)] as const),
   ];
 }

@@ -1,3 +1,7 @@
+/**
+ * Everything that etcd-ops sends through or keeps in NATS: the event streams of captured changes, the task queue, the state in KV buckets,
+ * the request API, the NATS permissions, and the daemon's private nats-server. docs/internals/MESSAGES.md specifies the messages.
+ */
 export { awaitReplicas } from './await-replicas.ts';
 export { Bus, connectBus, withoutCredentials, type BusOptions } from './connection.ts';
 export { type Stored } from './documents.ts';

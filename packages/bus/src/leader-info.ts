@@ -2,17 +2,17 @@ import { readUntil, stretched } from '@etcd-ops/core';
 import type { StreamInfo } from 'nats';
 import type { Bus } from './connection.ts';
 
-const ASK_AGAIN_MS = 100;
+const RETRY_PAUSE_MS = 100;
 
 /** Reads the state of a stream from its leader, with the message counts of the matching `subjects`. Throws if only followers answer. */
 export async function leaderInfo(bus: Bus, stream: string, subjects?: string): Promise<StreamInfo> {
   const { streams } = await bus.jsm();
   const info = await readUntil(
     () => streams.info(stream, subjects === undefined ? undefined : { subjects_filter: subjects }),
-    (one) => !isOfFollower(one),
-    { everyMs: ASK_AGAIN_MS, timeoutMs: stretched(bus.requestTimeoutMs) },
+    (answer) => !isFromFollower(answer),
+    { everyMs: RETRY_PAUSE_MS, timeoutMs: stretched(bus.requestTimeoutMs) },
   );
-  if (isOfFollower(info)) throw new Error('the leader of the stream did not answer');
+  if (isFromFollower(info)) throw new Error('the leader of the stream did not answer');
   return info;
 }
 
@@ -22,6 +22,6 @@ export async function leaderInfo(bus: Bus, stream: string, subjects?: string): P
  * omits itself from `replicas` if it knows the leader. An answer that lists the leader in `replicas` therefore comes from a follower.
  * Sources: `jsStreamInfoRequest` in server/jetstream_api.go and `clusterInfo` in server/jetstream_cluster.go of nats-server 2.10.
  */
-function isOfFollower({ config, cluster: { leader, replicas = [] } = {} }: StreamInfo): boolean {
+function isFromFollower({ config, cluster: { leader, replicas = [] } = {} }: StreamInfo): boolean {
   return config.num_replicas > 1 && (!leader || replicas.some(({ name }) => name === leader));
 }

@@ -78,6 +78,7 @@ export function taskSubject(task: TaskAddress): string {
 
 /** Returns a subject filter for all tasks of one kind, cluster and destination, regardless of their ids. */
 export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
+  // The id is a placeholder. If the subject ends with it, that last token becomes a wildcard.
   const subject = taskSubject({ ...lane, id: 'id' });
   return KINDS_WITH_ID.includes(lane.kind) ? subject.replace(/(?<![^.])[^.]+$/, '*') : subject;
 }
@@ -93,6 +94,7 @@ function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cl
 /** Returns the cluster name in a subject of the task queue, the task history or the dead letters. */
 export function clusterOfTask(subject: string): string | undefined {
   const tokens = subject.split('.');
+  // Only the subjects of the task queue have a pool before the cluster.
   return decodeClusterName(tokens[tokens[1] === 'task' ? 4 : 3] ?? '');
 }
 

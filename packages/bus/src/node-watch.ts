@@ -14,13 +14,13 @@ import {
 } from './names.ts';
 import { BUS_READS } from './retry-read.ts';
 
-const OF_BOTH_ACCOUNTS = [TASKS_STREAM, HISTORY_STREAM, bucketStream(STATE_BUCKET)];
-const CORE_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(CLUSTERS_BUCKET), bucketStream(OWNERS_BUCKET)];
-const OPS_STREAMS = [...OF_BOTH_ACCOUNTS, bucketStream(JOBS_BUCKET)];
+const STREAMS_IN_BOTH_ACCOUNTS = [TASKS_STREAM, HISTORY_STREAM, bucketStream(STATE_BUCKET)];
+const CORE_STREAMS = [...STREAMS_IN_BOTH_ACCOUNTS, bucketStream(CLUSTERS_BUCKET), bucketStream(OWNERS_BUCKET)];
+const OPS_STREAMS = [...STREAMS_IN_BOTH_ACCOUNTS, bucketStream(JOBS_BUCKET)];
 /**
  * Each check of the NATS nodes reads about this many healthy streams. If there are more streams, successive checks take them in rotation.
  */
-const STREAMS_IN_TURN = 50;
+const STREAMS_PER_CHECK = 50;
 /**
  * A follower that has not responded for this long counts as down. Followers respond every second, but NATS may take minutes to mark a
  * killed node as offline.
@@ -36,17 +36,17 @@ export interface StreamReading {
 /** Finds the NATS nodes that are down or lagging. It queries the leaders of our streams, so it needs no NATS system account. */
 export class NodeWatch {
   #readings = new Map<string, StreamReading>();
-  #looks = 0;
+  #checkCount = 0;
   #isKnown = false;
 
   /** The nodes that are down or lagging, or undefined while no stream responds. */
   get degraded(): DegradedNode[] | undefined {
     if (!this.#isKnown) return undefined;
     const replicas = [...this.#readings.values()].flatMap(({ degraded }) => degraded);
-    return [...Map.groupBy(replicas, ({ node }) => node)].map(([node, own]) => ({
+    return [...Map.groupBy(replicas, ({ node }) => node)].map(([node, nodeReplicas]) => ({
       node,
-      isDown: own.some(({ isDown }) => isDown),
-      forMs: Math.round(monotonicMs() - Math.min(...own.map(({ sinceMs }) => sinceMs))),
+      isDown: nodeReplicas.some(({ isDown }) => isDown),
+      forMs: Math.round(monotonicMs() - Math.min(...nodeReplicas.map(({ sinceMs }) => sinceMs))),
     }));
   }
 
@@ -56,8 +56,8 @@ export class NodeWatch {
       ...[...CORE_STREAMS, ...clusters.map(eventsStream)].map((name) => ({ account: bus, name, key: name })),
       ...OPS_STREAMS.map((name) => ({ account: ops, name, key: `ops.${name}` })),
     ].filter(({ account }) => account.isClustered);
-    const turns = Math.ceil(streams.length / STREAMS_IN_TURN);
-    const turn = this.#looks++ % turns;
+    const turns = Math.ceil(streams.length / STREAMS_PER_CHECK);
+    const turn = this.#checkCount++ % turns;
     const readings = new Map<string, StreamReading>();
     let isKnown = bus.connected && streams.length === 0;
     const read = async ([index, { account, name, key }]: [number, (typeof streams)[number]]): Promise<void> => {
@@ -83,14 +83,14 @@ export function readReplicas(
   before: StreamReading | undefined,
   nowMs: number,
 ): StreamReading {
-  const written = state.last_seq - (before?.lastSequence ?? state.last_seq);
+  const writtenSinceCheck = state.last_seq - (before?.lastSequence ?? state.last_seq);
   const degraded = (cluster?.replicas ?? []).flatMap(({ name: node, current, offline, active, lag }) => {
     // A follower that has never been in contact with the stream's leader has 0 in `active`.
     const isDown = offline || millis(active) > SILENT_MS || (!current && active === 0);
     // Do not report a follower if the only messages that it is missing were written since the last check. Under load, even a healthy
     // follower is rarely fully up to date.
-    if (!isDown && (current || (lag > 0 && lag < written))) return [];
-    return [{ node, isDown, sinceMs: before?.degraded.find((one) => one.node === node)?.sinceMs ?? nowMs }];
+    if (!isDown && (current || (lag > 0 && lag < writtenSinceCheck))) return [];
+    return [{ node, isDown, sinceMs: before?.degraded.find((replica) => replica.node === node)?.sinceMs ?? nowMs }];
   });
   return { lastSequence: state.last_seq, degraded };
 }

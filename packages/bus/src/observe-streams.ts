@@ -26,16 +26,16 @@ export async function observeStreams(
     for await (const name of streams.names()) if (isWanted(name)) listed.push(name);
     return listed;
   });
-  const found = new Map<string, ObservedStream>();
+  const observed = new Map<string, ObservedStream>();
   const read = async (name: string): Promise<void> => {
     try {
       const { config, state } = await streams.info(name);
       const size = { bytesMax: config.max_bytes, replicas: config.num_replicas };
-      found.set(name, { ...size, bytes: state.bytes, isOfLaterVersion: isOfLaterTopology(config) });
+      observed.set(name, { ...size, bytes: state.bytes, isOfLaterVersion: isOfLaterTopology(config) });
     } catch (error) {
       if (!isApiError(error, API_ERROR.streamNotFound)) throw error;
     }
   };
   await fetchAll(names, (name) => retryRead(bus, `Reading the stream ${name}`, () => read(name)), BUS_READS);
-  return found;
+  return observed;
 }

@@ -58,8 +58,9 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
     callback: (error, message) => {
       if (error !== null) return end('lost');
       const status = message.headers?.code ?? 0;
+      // A status message has the inbox as its subject, whereas a stored message keeps its original subject.
       if (status !== 0 && message.subject === inbox) {
-        return status === HEARTBEAT_STATUS ? silence.refresh() : end(endOf(status, message.headers!.description));
+        return status === HEARTBEAT_STATUS ? silence.refresh() : end(toPullEnd(status, message.headers!.description));
       }
       messages.push(message);
       silence.refresh();
@@ -103,7 +104,7 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
 }
 
 /** Status codes: 404 no messages; 408 expired; 409 byte limit reached, deleted, shutdown, leadership change or limits; 503 no responder. */
-function endOf(status: number, description: string): Pulled['end'] {
+function toPullEnd(status: number, description: string): Pulled['end'] {
   if (status === 503) return 'gone';
   if (status === 409 && /max ?bytes|batch completed/i.test(description)) return 'full';
   if (status === 409) return /deleted/i.test(description) ? 'gone' : 'lost';

@@ -27,10 +27,10 @@ export async function readActions(
         throw error;
       }
     };
-    const found = await Promise.all(
+    const entries = await Promise.all(
       Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => read(last - index)),
     );
-    return { actions: found.flat(), ...(first > Math.max(1, state.first_seq) ? { next: first } : {}) };
+    return { actions: entries.flat(), ...(first > Math.max(1, state.first_seq) ? { next: first } : {}) };
   } catch (error) {
     throw toBusError(error, `Reading ${AUDIT_STREAM}`);
   }

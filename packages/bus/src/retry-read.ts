@@ -4,7 +4,7 @@ import type { Bus } from './connection.ts';
 
 /** The concurrency limit of `fetchAll` for reads from NATS. A thousand sequential reads would take a second. */
 export const BUS_READS = { readsAhead: 16 };
-const PATIENCE_MS = { election: 30_000, loneServer: 10_000 };
+const DEADLINE_MS = { election: 30_000, loneServer: 10_000 };
 
 /**
  * Retries a read until NATS returns a result, NATS refuses the read, or the connection is lost. Retries are needed because a stream does
@@ -15,7 +15,7 @@ export async function retryRead<T>(
   bus: Bus,
   what: string,
   read: () => Promise<T>,
-  deadlineMs = bus.isClustered ? PATIENCE_MS.election : PATIENCE_MS.loneServer,
+  deadlineMs = bus.isClustered ? DEADLINE_MS.election : DEADLINE_MS.loneServer,
 ): Promise<T> {
   const shouldRetry = (error: unknown): boolean => {
     const { code, cause } = toBusError(error, what);

@@ -45,24 +45,26 @@ const GATHER_MS = 4_000;
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function runningServices(bus: Bus): Promise<RunningServices> {
-  const found = await Promise.all([findScheduler, findWatcher, findWorkers].map((find) => poll(() => find(bus))));
-  return Object.assign({}, ...found) as RunningServices;
+  const results = await Promise.all([findScheduler, findWatcher, findWorkers].map((find) => poll(() => find(bus))));
+  return Object.assign({}, ...results) as RunningServices;
 }
 
 async function poll(find: () => Promise<RunningServices>): Promise<RunningServices> {
   const seen: RunningServices = {};
-  const seesAll = async (): Promise<boolean> => {
-    for (const [name, isThere] of Object.entries(await find())) seen[name] = isThere || seen[name] === true;
+  const areAllRunning = async (): Promise<boolean> => {
+    for (const [name, isRunning] of Object.entries(await find())) seen[name] = isRunning || seen[name] === true;
     return !Object.values(seen).includes(false);
   };
-  await pollUntil(seesAll, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX });
+  await pollUntil(areAllRunning, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS_MAX });
   return seen;
 }
 
 /** Detects a running scheduler by its NATS consumer. No other service has a consumer that follows all task results. */
 async function findScheduler(bus: Bus): Promise<RunningServices> {
   const { consumers, isComplete } = await listConsumers(bus, HISTORY_STREAM);
-  const scheduler = consumers.some((one) => one.config.filter_subject === DONE_SUBJECTS && one.num_waiting > 0);
+  const scheduler = consumers.some(
+    (consumer) => consumer.config.filter_subject === DONE_SUBJECTS && consumer.num_waiting > 0,
+  );
   return scheduler || isComplete ? { scheduler } : {};
 }
 
@@ -74,9 +76,9 @@ async function findWorkers(bus: Bus): Promise<RunningServices> {
   const { consumers, isComplete } = await listConsumers(bus, TASKS_STREAM);
   const workers = Object.entries(WORKERS).map(([name, kinds]): [string, boolean] => [
     name,
-    consumers.some((one) => kinds.some((kind) => kind === one.name) && hasActiveWorker(one)),
+    consumers.some((consumer) => kinds.some((kind) => kind === consumer.name) && hasActiveWorker(consumer)),
   ]);
-  return Object.fromEntries(workers.filter(([, isThere]) => isThere || isComplete));
+  return Object.fromEntries(workers.filter(([, isRunning]) => isRunning || isComplete));
 }
 
 function hasActiveWorker({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
@@ -98,7 +100,7 @@ async function listConsumers(bus: Bus, stream: string): Promise<{ consumers: Con
       });
       const page = answer.json<ConsumerPage>();
       if (page.error !== undefined) return { consumers, isComplete: false };
-      consumers.push(...page.consumers.filter((one) => one !== null));
+      consumers.push(...page.consumers.filter((consumer) => consumer !== null));
       isComplete &&= (page.missing ?? []).length === 0;
       offset += page.limit;
       if (offset >= page.total) return { consumers, isComplete };

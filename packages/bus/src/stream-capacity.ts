@@ -66,9 +66,9 @@ export async function measureUnreservedBytes(
   let [low, high] = [0, wantedBytes];
   let bytes = wantedBytes;
   do {
-    const answer = await fits(bytes);
-    if (answer === undefined) return undefined;
-    if (answer) low = bytes;
+    const doesFit = await fits(bytes);
+    if (doesFit === undefined) return undefined;
+    if (doesFit) low = bytes;
     else high = bytes;
     bytes = Math.floor((low + high) / 2);
   } while (high - low > MIB);

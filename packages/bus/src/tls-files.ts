@@ -34,8 +34,8 @@ function identityCheck(servers: readonly string[]) {
   );
   const addresses = hosts.map((host) => host.replaceAll(/[[\]]/g, '')).filter((host) => isIP(host) !== 0);
   return (host: string, certificate: PeerCertificate): Error | undefined => {
-    const problems = [...(host === 'localhost' ? addresses : []), host].map((one) =>
-      checkServerIdentity(one, certificate),
+    const problems = [...(host === 'localhost' ? addresses : []), host].map((name) =>
+      checkServerIdentity(name, certificate),
     );
     return problems.includes(undefined) ? undefined : problems[0];
   };

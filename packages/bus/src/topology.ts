@@ -99,7 +99,7 @@ function queueConfigs(options: TopologyOptions): Config[] {
   const { replicas } = options;
   return [
     {
-      ...stream(TASKS_STREAM, [TASK_SUBJECTS], replicas, options.tasksBytesMax ?? 32 * MIB),
+      ...streamConfig(TASKS_STREAM, [TASK_SUBJECTS], replicas, options.tasksBytesMax ?? 32 * MIB),
       retention: RetentionPolicy.Workqueue,
       max_msgs_per_subject: 1,
       discard: DiscardPolicy.New,
@@ -107,13 +107,13 @@ function queueConfigs(options: TopologyOptions): Config[] {
       duplicate_window: nanos(DUPLICATE_WINDOW_MS),
     },
     {
-      ...stream(DEAD_STREAM, [DEAD_SUBJECTS], replicas, 32 * MIB),
+      ...streamConfig(DEAD_STREAM, [DEAD_SUBJECTS], replicas, 32 * MIB),
       discard: DiscardPolicy.Old,
       max_msgs_per_subject: 100,
       max_age: nanos(90 * DAY_MS),
     },
     {
-      ...stream(HISTORY_STREAM, [DONE_SUBJECTS], replicas, 64 * MIB),
+      ...streamConfig(HISTORY_STREAM, [DONE_SUBJECTS], replicas, 64 * MIB),
       discard: DiscardPolicy.Old,
       max_age: nanos(90 * DAY_MS),
     },
@@ -130,10 +130,10 @@ export async function ensureConsoleTopology(bus: Bus, replicas?: number): Promis
 
 function consoleConfigs(replicas?: number): Config[] {
   return [
-    bucket(USERS_BUCKET, replicas, CONSOLE_BYTES_MAX, 1),
-    { ...bucket(ENDED_BUCKET, replicas, CONSOLE_BYTES_MAX, 1), max_age: nanos(SESSION_AGE_MS_MAX) },
+    bucketConfig(USERS_BUCKET, replicas, CONSOLE_BYTES_MAX, 1),
+    { ...bucketConfig(ENDED_BUCKET, replicas, CONSOLE_BYTES_MAX, 1), max_age: nanos(SESSION_AGE_MS_MAX) },
     {
-      ...stream(AUDIT_STREAM, [AUDIT_SUBJECTS], replicas, 32 * MIB),
+      ...streamConfig(AUDIT_STREAM, [AUDIT_SUBJECTS], replicas, 32 * MIB),
       discard: DiscardPolicy.Old,
       max_age: nanos(90 * DAY_MS),
     },
@@ -144,14 +144,14 @@ function consoleConfigs(replicas?: number): Config[] {
 function bucketConfigs(options: TopologyOptions): Config[] {
   const { replicas } = options;
   const bytesMax = 32 * MIB;
-  const clusters = bucket(CLUSTERS_BUCKET, replicas, bytesMax, 5);
+  const clusters = bucketConfig(CLUSTERS_BUCKET, replicas, bytesMax, 5);
   const owners = {
-    ...bucket(OWNERS_BUCKET, replicas, bytesMax, 1),
+    ...bucketConfig(OWNERS_BUCKET, replicas, bytesMax, 1),
     max_age: nanos(OWNER_TTL_MS),
     duplicate_window: nanos(OWNER_TTL_MS),
   };
-  const state = bucket(STATE_BUCKET, replicas, bytesMax, 1);
-  const jobs = { ...bucket(JOBS_BUCKET, replicas, bytesMax, 1), max_age: nanos(JOBS_AGE_MS) };
+  const state = bucketConfig(STATE_BUCKET, replicas, bytesMax, 1);
+  const jobs = { ...bucketConfig(JOBS_BUCKET, replicas, bytesMax, 1), max_age: nanos(JOBS_AGE_MS) };
   switch (options.part ?? 'all') {
     case 'all':
       return [clusters, owners, state, jobs];
@@ -176,7 +176,7 @@ export interface EventStreamOptions {
  */
 export async function ensureEventStream(bus: Bus, cluster: string, options: EventStreamOptions): Promise<void> {
   await ensureStream(bus, {
-    ...stream(eventsStream(cluster), [eventsSubject(cluster)], options.replicas, options.bytesMax),
+    ...streamConfig(eventsStream(cluster), [eventsSubject(cluster)], options.replicas, options.bytesMax),
     // A full stream refuses new messages, so that no acknowledged message is ever dropped. The watcher then waits.
     discard: DiscardPolicy.New,
     allow_direct: true,
@@ -201,7 +201,7 @@ function fixedConfigs(part: TopologyPart, hasConsole: boolean): Config[] {
 export async function ensureStreamSize(bus: Bus, name: string, { bytesMax, replicas }: StreamSize): Promise<void> {
   const cluster = clusterOfStream(name);
   if (cluster !== undefined) return await ensureEventStream(bus, cluster, { bytesMax, replicas });
-  const config = fixedConfigs('all', true).find((one) => one.name === name)!;
+  const config = fixedConfigs('all', true).find((candidate) => candidate.name === name)!;
   await ensureStream(bus, { ...config, max_bytes: bytesMax, num_replicas: replicas });
 }
 
@@ -216,7 +216,7 @@ export async function removeEventStream(bus: Bus, cluster: string): Promise<void
   }
 }
 
-function stream(name: string, subjects: string[], replicas: number | undefined, bytesMax: number): Config {
+function streamConfig(name: string, subjects: string[], replicas: number | undefined, bytesMax: number): Config {
   return {
     name,
     subjects,
@@ -233,9 +233,9 @@ function stream(name: string, subjects: string[], replicas: number | undefined, 
  * Returns the stream configuration of a KV bucket. It is what the NATS client would create, but without direct gets, which replicas could
  * answer with stale values.
  */
-function bucket(name: string, replicas: number | undefined, bytesMax: number, history: number): Config {
+function bucketConfig(name: string, replicas: number | undefined, bytesMax: number, history: number): Config {
   return {
-    ...stream(bucketStream(name), [`$KV.${name}.>`], replicas, bytesMax),
+    ...streamConfig(bucketStream(name), [`$KV.${name}.>`], replicas, bytesMax),
     discard: DiscardPolicy.New,
     max_msgs_per_subject: history,
     allow_rollup_hdrs: true,
@@ -255,8 +255,8 @@ const ADJUSTABLE = [
   'num_replicas',
 ] as const;
 /** Settings chosen by the user, not by the version of etcd-ops. */
-const CHOSEN: readonly (keyof StreamConfig)[] = ['num_replicas'];
-const CHOSEN_OF_EVENTS: readonly (keyof StreamConfig)[] = [...CHOSEN, 'max_bytes'];
+const USER_SETTINGS: readonly (keyof StreamConfig)[] = ['num_replicas'];
+const USER_SETTINGS_OF_EVENT_STREAM: readonly (keyof StreamConfig)[] = [...USER_SETTINGS, 'max_bytes'];
 /** Settings that are never adjusted. An existing stream with other values is refused. */
 const ESSENTIAL = ['retention', 'storage', 'discard', 'discard_new_per_subject', 'allow_rollup_hdrs'] as const;
 
@@ -270,15 +270,16 @@ async function ensureStream(bus: Bus, config: Config): Promise<void> {
     } catch (error) {
       // While a NATS node is down, the request to create a stream may time out although the stream is created. So read the stream again
       // before treating the error as a failure.
-      const raced = isApiError(error, API_ERROR.streamNameInUse);
+      const isCreatedMeanwhile = isApiError(error, API_ERROR.streamNameInUse);
       const waitMs = isOverCapacity(error) ? CAPACITY_WAIT_MS : PEERS_WAIT_MS;
       if (isApiError(error, API_ERROR.noPeers) && performance.now() < startMs + waitMs) {
+        // Waiting for nodes has its own deadline, so it does not use up the attempts.
         attempt = 0;
         await delay(PEERS_PAUSE_MS);
         continue;
       }
-      const final = (isDefiniteRefusal(error) && !raced) || error instanceof EtcdOpsError;
-      if (final || attempt >= TRIES_MAX) throw toBusError(error, `Preparing the stream ${config.name}`);
+      const isFinal = (isDefiniteRefusal(error) && !isCreatedMeanwhile) || error instanceof EtcdOpsError;
+      if (isFinal || attempt >= TRIES_MAX) throw toBusError(error, `Preparing the stream ${config.name}`);
       await delay(attempt * 100);
     }
   }
@@ -308,11 +309,11 @@ async function compareOrAdjust(
   { config: echoed, state }: StreamInfo,
 ): Promise<void> {
   const isNewer = isOfLaterTopology(echoed);
-  const chosen = isEventsStream(wanted.name) ? CHOSEN_OF_EVENTS : CHOSEN;
+  const userSettings = isEventsStream(wanted.name) ? USER_SETTINGS_OF_EVENT_STREAM : USER_SETTINGS;
   if (!isNewer) assertEssentials(wanted, echoed);
   const changes: Partial<StreamUpdateConfig> = {};
   for (const field of ADJUSTABLE) {
-    if (isNewer && !chosen.includes(field)) continue;
+    if (isNewer && !userSettings.includes(field)) continue;
     // Do not lower the size limit of an event stream below its current size, because NATS would drop the oldest events to meet the new
     // limit.
     if (field === 'max_bytes' && isEventsStream(wanted.name) && state.bytes > wanted.max_bytes!) continue;
@@ -324,20 +325,22 @@ async function compareOrAdjust(
   const adjusted = (await jsm.streams.update(wanted.name, changes)).config;
   if (!isNewer) assertEssentials(wanted, adjusted);
   for (const field of Object.keys(changes) as (typeof ADJUSTABLE)[number][]) {
-    if ((adjusted[field] ?? false) !== wanted[field]) throw differs(wanted, field, adjusted[field]);
+    if ((adjusted[field] ?? false) !== wanted[field]) throw mismatchError(wanted, field, adjusted[field]);
   }
 }
 
 function assertEssentials(wanted: Config, echoed: StreamConfig): void {
   for (const field of ESSENTIAL) {
     if (wanted[field] === undefined || (echoed[field] ?? false) === wanted[field]) continue;
-    throw differs(wanted, field, echoed[field]);
+    throw mismatchError(wanted, field, echoed[field]);
   }
-  if (echoed.subjects.join(' ') !== wanted.subjects?.join(' ')) throw differs(wanted, 'subjects', echoed.subjects);
+  if (echoed.subjects.join(' ') !== wanted.subjects?.join(' ')) {
+    throw mismatchError(wanted, 'subjects', echoed.subjects);
+  }
 }
 
-function differs(wanted: Config, field: keyof StreamConfig, found: unknown): EtcdOpsError {
-  const values = `${field} is ${JSON.stringify(found)}, but must be ${JSON.stringify(wanted[field])}`;
+function mismatchError(wanted: Config, field: keyof StreamConfig, actual: unknown): EtcdOpsError {
+  const values = `${field} is ${JSON.stringify(actual)}, but must be ${JSON.stringify(wanted[field])}`;
   return new EtcdOpsError('BUS_FAILED', {
     message: `The NATS stream ${wanted.name} has settings that etcd-ops cannot use: ${values}`,
     remedy: {

@@ -46,14 +46,14 @@ export type Verdict =
 export function acceptEvent(expected: Expectation | undefined, event: EventHeaders): Verdict {
   if (event.kind === 'start') return acceptStart(expected, event);
   const { timeline, clusterId } = event;
-  const state = expected ?? { timeline, clusterId, revision: event.first };
-  if (clusterId !== state.clusterId) return { verdict: 'skip', reason: 'foreign-cluster' };
-  if (timeline !== state.timeline) return { verdict: 'skip', reason: 'foreign-timeline' };
-  if (event.first > state.revision) return { verdict: 'skip', reason: 'beyond' };
-  const next = { timeline, clusterId, revision: Math.max(state.revision, event.last + 1) };
+  const position = expected ?? { timeline, clusterId, revision: event.first };
+  if (clusterId !== position.clusterId) return { verdict: 'skip', reason: 'foreign-cluster' };
+  if (timeline !== position.timeline) return { verdict: 'skip', reason: 'foreign-timeline' };
+  if (event.first > position.revision) return { verdict: 'skip', reason: 'beyond' };
+  const next = { timeline, clusterId, revision: Math.max(position.revision, event.last + 1) };
   // A message may carry new lease TTLs even if all its rows are duplicates.
-  if (event.last < state.revision && event.leaseCount === 0) return { verdict: 'skip', reason: 'overlap' };
-  return { verdict: 'accept', keepFrom: state.revision, next };
+  if (event.last < position.revision && event.leaseCount === 0) return { verdict: 'skip', reason: 'overlap' };
+  return { verdict: 'accept', keepFrom: position.revision, next };
 }
 
 function acceptStart(expected: Expectation | undefined, event: EventHeaders): Verdict {
@@ -66,6 +66,6 @@ function acceptStart(expected: Expectation | undefined, event: EventHeaders): Ve
   }
   // The cause `caught-up` means that the changes which the watcher missed have been extracted from a full snapshot. If the extracted
   // changes begin at this reader's position, the history has no gap.
-  const known = event.cause === 'caught-up' && event.after !== undefined ? event.after + 1 : next.revision;
-  return { verdict: 'reset', contiguous: timeline === expected.timeline && known <= expected.revision, next };
+  const resumesAt = event.cause === 'caught-up' && event.after !== undefined ? event.after + 1 : next.revision;
+  return { verdict: 'reset', contiguous: timeline === expected.timeline && resumesAt <= expected.revision, next };
 }

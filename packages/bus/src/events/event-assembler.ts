@@ -40,15 +40,15 @@ export class EventAssembler {
 
   push(stored: StoredEvent): { event?: EventRead; skipped: Skipped[] } {
     const { whole, skipped } = this.#joiner.push(stored);
-    const all = skipped === undefined ? [] : [skipped];
-    if (whole === undefined) return { skipped: all };
+    const skippedParts = skipped === undefined ? [] : [skipped];
+    if (whole === undefined) return { skipped: skippedParts };
     try {
-      const answer = this.#accept(whole);
-      return 'reason' in answer ? { skipped: [...all, answer] } : { event: answer, skipped: all };
+      const result = this.#accept(whole);
+      return 'reason' in result ? { skipped: [...skippedParts, result] } : { event: result, skipped: skippedParts };
     } catch (error) {
       const { firstSequence, lastSequence } = whole;
       const detail = error instanceof Error ? error.message : String(error);
-      return { skipped: [...all, { reason: 'invalid', firstSequence, lastSequence, detail }] };
+      return { skipped: [...skippedParts, { reason: 'invalid', firstSequence, lastSequence, detail }] };
     }
   }
 

@@ -14,7 +14,7 @@ const EVENT_PAYLOAD_BYTES_MAX = 2 ** 30;
 export const EVENT_PARTS_MAX = 65_536;
 
 /** The NATS header for each field of `EventHeaders`. An event carries either captured etcd changes (`rows`), or a `start` marker. */
-const NAMES = {
+const HEADER = {
   version: 'Etcdops-Version',
   kind: 'Etcdops-Kind',
   epoch: 'Etcdops-Epoch',
@@ -58,31 +58,31 @@ export function decodePayload(payload: Buffer): { rows: RowBlock; leases: LeaseR
   };
 }
 
-export function encodeHeaders(facts: EventHeaders): MsgHdrs {
+export function encodeHeaders(headers: EventHeaders): MsgHdrs {
   // Builds all headers at once. Setting them one by one makes the client search the existing headers each time, and this code may run once
   // for every etcd change.
   const values: Record<string, string[]> = {};
   const set = (name: string, value: string | number | undefined) => {
     if (value !== undefined) values[name] = [String(value)];
   };
-  set(NAMES.version, EVENT_VERSION);
-  set(NAMES.kind, facts.kind);
-  set(NAMES.epoch, facts.epoch);
-  set(NAMES.timeline, facts.timeline);
-  set(NAMES.clusterId, facts.clusterId.toString(16));
-  set(NAMES.first, facts.first);
-  set(NAMES.last, facts.last);
-  set(NAMES.rowCount, facts.rowCount);
-  set(NAMES.leaseCount, facts.leaseCount);
-  set(NAMES.digest, facts.digest ?? undefined);
-  set(NAMES.digestRows, facts.digestRows);
-  set(NAMES.observedMs, facts.observedMs);
-  set(NAMES.cause, facts.cause);
-  set(NAMES.after, facts.after);
-  set(NAMES.compacted, facts.compacted);
-  set(NAMES.leasesAskedTo, facts.leasesAskedTo);
-  set(NAMES.part, `${facts.part}/${facts.parts}`);
-  set(NAMES.payloadBytes, facts.payloadBytes);
+  set(HEADER.version, EVENT_VERSION);
+  set(HEADER.kind, headers.kind);
+  set(HEADER.epoch, headers.epoch);
+  set(HEADER.timeline, headers.timeline);
+  set(HEADER.clusterId, headers.clusterId.toString(16));
+  set(HEADER.first, headers.first);
+  set(HEADER.last, headers.last);
+  set(HEADER.rowCount, headers.rowCount);
+  set(HEADER.leaseCount, headers.leaseCount);
+  set(HEADER.digest, headers.digest ?? undefined);
+  set(HEADER.digestRows, headers.digestRows);
+  set(HEADER.observedMs, headers.observedMs);
+  set(HEADER.cause, headers.cause);
+  set(HEADER.after, headers.after);
+  set(HEADER.compacted, headers.compacted);
+  set(HEADER.leasesAskedTo, headers.leasesAskedTo);
+  set(HEADER.part, `${headers.part}/${headers.parts}`);
+  set(HEADER.payloadBytes, headers.payloadBytes);
   return MsgHdrsImpl.fromRecord(values);
 }
 
@@ -94,47 +94,47 @@ export function decodeHeaders(source: MsgHdrs | undefined): EventHeaders {
   // Copy the headers into a map, because the NATS client would search all headers at each lookup.
   const values = new Map(source);
   const text = (name: string) => values.get(name)?.[0] ?? '';
-  const version = text(NAMES.version);
+  const version = text(HEADER.version);
   if (/^\d{1,9}$/.test(version) && Number(version) > EVENT_VERSION) {
     throw newerVersion(`An event has version ${version}, and this etcd-ops reads version ${EVENT_VERSION}`);
   }
   if (version !== String(EVENT_VERSION)) throw invalid(`version ${JSON.stringify(version)}`);
-  const kind = text(NAMES.kind);
+  const kind = text(HEADER.kind);
   if (kind !== 'rows' && kind !== 'start') throw invalid(`kind ${JSON.stringify(kind)}`);
-  const [part, parts] = decodePart(text(NAMES.part));
-  const cause = START_CAUSES.find((known) => known === text(NAMES.cause));
+  const [part, parts] = decodePart(text(HEADER.part));
+  const cause = START_CAUSES.find((known) => known === text(HEADER.cause));
   if (kind === 'start' && cause === undefined) {
-    throw invalid(`a start message has the unknown cause ${JSON.stringify(text(NAMES.cause))}`);
+    throw invalid(`a start message has the unknown cause ${JSON.stringify(text(HEADER.cause))}`);
   }
   const optional = (name: string) => (text(name) === '' ? undefined : decodeInteger(name, text(name)));
-  const after = optional(NAMES.after);
-  const compacted = optional(NAMES.compacted);
-  const leasesAskedTo = optional(NAMES.leasesAskedTo);
-  const facts: EventHeaders = {
+  const after = optional(HEADER.after);
+  const compacted = optional(HEADER.compacted);
+  const leasesAskedTo = optional(HEADER.leasesAskedTo);
+  const headers: EventHeaders = {
     kind,
-    epoch: matched(NAMES.epoch, text(NAMES.epoch), /^[0-9a-f]{32}$/),
-    timeline: decodeInteger(NAMES.timeline, text(NAMES.timeline)),
-    clusterId: BigInt(`0x${matched(NAMES.clusterId, text(NAMES.clusterId), /^[0-9a-f]{1,16}$/)}`),
-    first: decodeInteger(NAMES.first, text(NAMES.first)),
-    last: decodeInteger(NAMES.last, text(NAMES.last)),
-    rowCount: decodeInteger(NAMES.rowCount, text(NAMES.rowCount)),
-    leaseCount: decodeInteger(NAMES.leaseCount, text(NAMES.leaseCount)),
-    digest: text(NAMES.digest) === '' ? null : matched(NAMES.digest, text(NAMES.digest), /^[0-9a-f]{64}$/),
-    digestRows: decodeInteger(NAMES.digestRows, text(NAMES.digestRows)),
-    observedMs: decodeInteger(NAMES.observedMs, text(NAMES.observedMs)),
+    epoch: requireMatch(HEADER.epoch, text(HEADER.epoch), /^[0-9a-f]{32}$/),
+    timeline: decodeInteger(HEADER.timeline, text(HEADER.timeline)),
+    clusterId: BigInt(`0x${requireMatch(HEADER.clusterId, text(HEADER.clusterId), /^[0-9a-f]{1,16}$/)}`),
+    first: decodeInteger(HEADER.first, text(HEADER.first)),
+    last: decodeInteger(HEADER.last, text(HEADER.last)),
+    rowCount: decodeInteger(HEADER.rowCount, text(HEADER.rowCount)),
+    leaseCount: decodeInteger(HEADER.leaseCount, text(HEADER.leaseCount)),
+    digest: text(HEADER.digest) === '' ? null : requireMatch(HEADER.digest, text(HEADER.digest), /^[0-9a-f]{64}$/),
+    digestRows: decodeInteger(HEADER.digestRows, text(HEADER.digestRows)),
+    observedMs: decodeInteger(HEADER.observedMs, text(HEADER.observedMs)),
     part,
     parts,
-    payloadBytes: decodeInteger(NAMES.payloadBytes, text(NAMES.payloadBytes)),
+    payloadBytes: decodeInteger(HEADER.payloadBytes, text(HEADER.payloadBytes)),
     ...(cause === undefined ? {} : { cause }),
     ...(after === undefined ? {} : { after }),
     ...(compacted === undefined ? {} : { compacted }),
     ...(leasesAskedTo === undefined ? {} : { leasesAskedTo }),
   };
-  if (facts.first > facts.last + 1) throw invalid(`revisions ${facts.first} to ${facts.last}`);
-  if (facts.payloadBytes > EVENT_PAYLOAD_BYTES_MAX) {
-    throw invalid(`a payload of ${facts.payloadBytes} bytes exceeds the limit`);
+  if (headers.first > headers.last + 1) throw invalid(`revisions ${headers.first} to ${headers.last}`);
+  if (headers.payloadBytes > EVENT_PAYLOAD_BYTES_MAX) {
+    throw invalid(`a payload of ${headers.payloadBytes} bytes exceeds the limit`);
   }
-  return facts;
+  return headers;
 }
 
 function decodePart(text: string): [number, number] {
@@ -147,12 +147,12 @@ function decodePart(text: string): [number, number] {
 }
 
 function decodeInteger(name: string, text: string): number {
-  const value = Number(matched(name, text, /^\d{1,16}$/));
+  const value = Number(requireMatch(name, text, /^\d{1,16}$/));
   if (!Number.isSafeInteger(value)) throw invalid(`${name} is ${text}`);
   return value;
 }
 
-function matched(name: string, text: string, shape: RegExp): string {
+function requireMatch(name: string, text: string, shape: RegExp): string {
   if (!shape.test(text)) throw invalid(`${name} is ${JSON.stringify(text.slice(0, 80))}`);
   return text;
 }

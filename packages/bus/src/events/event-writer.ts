@@ -75,12 +75,12 @@ export class EventWriter {
   readonly #stream: string;
   /** Distinguishes this writer's messages from all others, including those of earlier writers in the same process. */
   readonly #epoch = randomBytes(16).toString('hex');
-  readonly #disconnects: number;
+  readonly #disconnectsAtOpen: number;
   readonly #partBytesMax: number;
   readonly #streamBytesMax: number;
   #lastSequence: number;
   #expected: Expectation | undefined;
-  #ended: EtcdOpsError | undefined;
+  #closedBy: EtcdOpsError | undefined;
   #publishing = false;
 
   private constructor(bus: Bus, cluster: string, disconnects: number, tail: TailState) {
@@ -88,7 +88,7 @@ export class EventWriter {
     this.#cluster = cluster;
     this.#subject = eventsSubject(cluster);
     this.#stream = eventsStream(cluster);
-    this.#disconnects = disconnects;
+    this.#disconnectsAtOpen = disconnects;
     this.#partBytesMax = bus.maxPayloadBytes - HEADER_BYTES_MAX;
     this.#streamBytesMax = tail.bytesMax > 0 ? tail.bytesMax : Infinity;
     this.#lastSequence = tail.lastSequence;
@@ -129,7 +129,7 @@ export class EventWriter {
 
   /** False when a new writer has to be opened. */
   get usable(): boolean {
-    return this.#ended === undefined && this.#disconnects === this.#bus.disconnects;
+    return this.#closedBy === undefined && this.#disconnectsAtOpen === this.#bus.disconnects;
   }
 
   /**
@@ -145,9 +145,9 @@ export class EventWriter {
     if (parts > EVENT_PARTS_MAX) {
       throw new Error(`EventWriter: a message of ${payload.length} bytes needs too many parts`);
     }
-    if (payload.length + parts * HEADER_BYTES_MAX > this.#streamBytesMax) throw this.#tooLarge(payload.length);
+    if (payload.length + parts * HEADER_BYTES_MAX > this.#streamBytesMax) throw this.#tooLargeError(payload.length);
     const headers = headersOf(message, this.#epoch, payload.length, parts);
-    const next = this.#next(headers);
+    const next = this.#checkAccepted(headers);
     this.#publishing = true;
     try {
       for (let part = 1; part <= parts; part++) {
@@ -155,8 +155,8 @@ export class EventWriter {
         await this.#publishPart({ ...headers, part }, bytes, options);
       }
     } catch (error) {
-      this.#ended ??= toBusError(error, `Writing an event of ${this.#cluster}`);
-      throw this.#ended;
+      this.#closedBy ??= toBusError(error, `Writing an event of ${this.#cluster}`);
+      throw this.#closedBy;
     } finally {
       this.#publishing = false;
     }
@@ -172,11 +172,12 @@ export class EventWriter {
    * @throws EtcdOpsError BUS_*, CANCELLED
    */
   async awaitSpace(payloadBytes: number, { signal, onBlocked }: PublishOptions): Promise<void> {
-    const begun = performance.now();
+    const startMs = performance.now();
     for (;;) {
       const { bytes, bytesMax, messages } = await streamFacts(this.#bus, this.#cluster);
+      // `trimEvents` always keeps the last message, so a stream with one message cannot shrink.
       if (bytesMax <= 0 || messages <= 1 || bytes + payloadBytes + HEADER_BYTES_MAX <= bytesMax) return;
-      onBlocked?.({ reason: 'maximum bytes exceeded', blockedMs: performance.now() - begun, isPartlyStored: false });
+      onBlocked?.({ reason: 'maximum bytes exceeded', blockedMs: performance.now() - startMs, isPartlyStored: false });
       await systemClock.sleep(BLOCKED_PAUSE_MS_MAX, signal);
     }
   }
@@ -192,14 +193,14 @@ export class EventWriter {
 
   /** Closes the writer, so that further calls of `publish` fail. There are no resources to release. */
   close(): void {
-    this.#ended ??= this.#unknown('it was closed');
+    this.#closedBy ??= this.#mustReopenError('it was closed');
   }
 
   /**
    * Checks that readers would accept this message, and returns their next position. If readers would skip the message, the writer has a
    * bug.
    */
-  #next(headers: EventHeaders): Expectation {
+  #checkAccepted(headers: EventHeaders): Expectation {
     if (this.#expected === undefined && headers.kind !== 'start') {
       throw new Error('EventWriter: the first message of a stream is a start');
     }
@@ -209,11 +210,13 @@ export class EventWriter {
   }
 
   async #publishPart(headers: EventHeaders, bytes: Buffer, options: PublishOptions): Promise<void> {
-    const begun = performance.now();
+    const startMs = performance.now();
     for (let attempt = 0; ; attempt++) {
       if (options.signal?.aborted === true) throw cancelled(`Writing events of ${this.#cluster}`, options.signal);
-      if (this.#ended !== undefined) throw this.#ended;
-      if (this.#disconnects !== this.#bus.disconnects) throw this.#unknown('the connection to NATS was interrupted');
+      if (this.#closedBy !== undefined) throw this.#closedBy;
+      if (this.#disconnectsAtOpen !== this.#bus.disconnects) {
+        throw this.#mustReopenError('the connection to NATS was interrupted');
+      }
       try {
         this.#lastSequence = await this.#send(headers, bytes);
         return;
@@ -223,11 +226,11 @@ export class EventWriter {
             this.#lastSequence++;
             return;
           }
-          throw this.#fenced(error);
+          throw this.#fencedError(error);
         }
-        if (!isApiError(error, API_ERROR.storeFailed) || isDiskRefusal(error)) throw this.#outcome(error);
+        if (!isApiError(error, API_ERROR.storeFailed) || isDiskRefusal(error)) throw this.#toPublishError(error);
         // The stream is full, so the same message is retried until trimming frees space. The sequence check prevents duplicates.
-        const blockedMs = performance.now() - begun;
+        const blockedMs = performance.now() - startMs;
         options.onBlocked?.({ reason: apiErrorText(error), blockedMs, isPartlyStored: headers.part > 1 });
         await systemClock.sleep(
           backoffMs(attempt + 1, { firstMs: BLOCKED_PAUSE_MS, maxMs: BLOCKED_PAUSE_MS_MAX }),
@@ -238,17 +241,17 @@ export class EventWriter {
   }
 
   async #send(headers: EventHeaders, bytes: Buffer): Promise<number> {
-    const expected = this.#lastSequence;
+    const lastSequence = this.#lastSequence;
     const ack = await this.#orDisconnect(
       this.#bus.js.publish(this.#subject, bytes, {
         headers: encodeHeaders(headers),
-        expect: { lastSequence: expected },
+        expect: { lastSequence },
         timeout: stretched(this.#bus.requestTimeoutMs),
       }),
     );
-    if (ack.stream !== this.#stream || ack.seq !== expected + 1) {
-      throw this.#unknown(
-        `a message was stored at ${ack.stream}/${ack.seq} instead of ${this.#stream}/${expected + 1}`,
+    if (ack.stream !== this.#stream || ack.seq !== lastSequence + 1) {
+      throw this.#mustReopenError(
+        `a message was stored at ${ack.stream}/${ack.seq} instead of ${this.#stream}/${lastSequence + 1}`,
       );
     }
     return ack.seq;
@@ -258,7 +261,9 @@ export class EventWriter {
   async #orDisconnect<T>(request: Promise<T>): Promise<T> {
     const { promise: broken, reject } = Promise.withResolvers<never>();
     const stop = this.#bus.onStatus((status) => {
-      if (status.type === 'disconnected' || status.type === 'closed') reject(this.#unknown('the connection broke'));
+      if (status.type === 'disconnected' || status.type === 'closed') {
+        reject(this.#mustReopenError('the connection broke'));
+      }
     });
     broken.catch(() => {});
     try {
@@ -282,30 +287,30 @@ export class EventWriter {
     ]);
     if (stored === undefined || facts.lastSequence !== sequence) return false;
     try {
-      const found = decodeHeaders(stored.headers);
+      const storedHeaders = decodeHeaders(stored.headers);
       return (
-        found.epoch === this.#epoch &&
-        found.first === headers.first &&
-        found.last === headers.last &&
-        found.part === headers.part &&
-        found.kind === headers.kind
+        storedHeaders.epoch === this.#epoch &&
+        storedHeaders.first === headers.first &&
+        storedHeaders.last === headers.last &&
+        storedHeaders.part === headers.part &&
+        storedHeaders.kind === headers.kind
       );
     } catch {
       return false;
     }
   }
 
-  #outcome(error: unknown): EtcdOpsError {
+  #toPublishError(error: unknown): EtcdOpsError {
     if (error instanceof EtcdOpsError) return error;
     if (isDefiniteRefusal(error)) return toBusError(error, `Writing an event of ${this.#cluster}`);
-    return this.#unknown(error instanceof Error ? error.message : String(error), error);
+    return this.#mustReopenError(error instanceof Error ? error.message : String(error), error);
   }
 
   /**
    * Builds the error for a message that is larger than the whole stream may be. Without this error, the writer would wait forever for free
    * space. The first parts of the message would fill the stream, and the parts of an unfinished message are never purged.
    */
-  #tooLarge(bytes: number): EtcdOpsError {
+  #tooLargeError(bytes: number): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
       message: `A message of ${bytes} bytes does not fit into the NATS stream ${this.#stream}, which is limited to ${this.#streamBytesMax} bytes`,
       remedy: {
@@ -315,14 +320,14 @@ export class EventWriter {
     });
   }
 
-  #fenced(cause: unknown): EtcdOpsError {
+  #fencedError(cause: unknown): EtcdOpsError {
     return new EtcdOpsError('BUS_FENCED', {
       message: `Another process wrote to the NATS stream ${this.#stream} after sequence ${this.#lastSequence}`,
       cause,
     });
   }
 
-  #unknown(what: string, cause?: unknown): EtcdOpsError {
+  #mustReopenError(what: string, cause?: unknown): EtcdOpsError {
     return new EtcdOpsError('BUS_UNREACHABLE', {
       message: `Writing to the NATS stream ${this.#stream} must be restarted: ${what}`,
       ...(cause === undefined ? {} : { cause }),

@@ -68,10 +68,10 @@ export async function flushEvents(
   if (options.upTo?.kind === 'snapshot') return undefined;
   try {
     const stream = await streamFacts(bus, cluster);
-    const reason = stream.messages === 0 ? undefined : await awaitDelta(bus, cluster, stream, options);
+    const uploadProblem = stream.messages === 0 ? undefined : await awaitDelta(bus, cluster, stream, options);
     const capture = (await owners(bus).get(clusterKey(cluster)))?.value.capture;
-    const cause = reason ?? (capture && whyUncaptured(capture));
-    return cause === undefined ? undefined : { reason: cause, ...(capture && describeCapture(capture, stream)) };
+    const reason = uploadProblem ?? (capture && whyUncaptured(capture));
+    return reason === undefined ? undefined : { reason, ...(capture && describeCapture(capture, stream)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
@@ -105,22 +105,22 @@ async function awaitDelta(
   let isQueued = false;
   let refusal: string | undefined;
   for (;;) {
-    const isLastLook = isStopping ? monotonicMs() >= stopMs : timer.isOver;
+    const isLastPoll = isStopping ? monotonicMs() >= stopMs : timer.isOver;
     const position = (await positions(bus).get(positionKey(cluster)))?.value;
     if (position !== undefined && isStored(position, stream, upTo)) return undefined;
     // Also check whether the delta task has finished, because the task can succeed without advancing the recorded upload position. This
     // happens if the captured changes need no upload, for example because a full snapshot already contains them.
-    const done = (await lastDone(bus).get(lastDoneKey('delta', cluster)))?.value;
-    if (done?.taskId === task.id) {
-      if (done.ok) {
-        const after = (await positions(bus).get(positionKey(cluster)))?.value;
-        return after !== undefined && hasDropped(after, stream)
+    const lastDelta = (await lastDone(bus).get(lastDoneKey('delta', cluster)))?.value;
+    if (lastDelta?.taskId === task.id) {
+      if (lastDelta.ok) {
+        const finalPosition = (await positions(bus).get(positionKey(cluster)))?.value;
+        return finalPosition !== undefined && hasDropped(finalPosition, stream)
           ? 'the changes were dropped from NATS before they were uploaded'
           : undefined;
       }
-      return readFailure(done.summary)?.message ?? 'the upload of the changes failed';
+      return readFailure(lastDelta.summary)?.message ?? 'the upload of the changes failed';
     }
-    if (isLastLook) break;
+    if (isLastPoll) break;
     if (isQueued) {
       await systemClock.sleep(POLL_PAUSE_MS, signal);
       continue;

@@ -27,6 +27,7 @@ export interface Skipped {
  */
 export class PartJoiner {
   readonly #trimmedBelow: number;
+  /** The parts that have been read of an unfinished event. `next` is the stream sequence of its next part. */
   #group: { headers: EventHeaders; firstSequence: number; next: number; payloads: Buffer[] } | undefined;
 
   /**
@@ -61,14 +62,14 @@ export class PartJoiner {
       group.next++;
       return headers.part === headers.parts ? this.#finish(stored.sequence) : {};
     }
-    const broken = this.end();
-    const skipped = broken === undefined ? {} : { skipped: broken };
-    const trimmed = stored.sequence === this.#trimmedBelow;
-    if (headers.part !== 1 && !trimmed) {
+    const unfinished = this.end();
+    const skipped = unfinished === undefined ? {} : { skipped: unfinished };
+    const isFirstInStream = stored.sequence === this.#trimmedBelow;
+    if (headers.part !== 1 && !isFirstInStream) {
       return {
         skipped: {
           reason: 'incomplete',
-          firstSequence: broken?.firstSequence ?? stored.sequence,
+          firstSequence: unfinished?.firstSequence ?? stored.sequence,
           lastSequence: stored.sequence,
         },
       };

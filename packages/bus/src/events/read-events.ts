@@ -24,16 +24,17 @@ export interface ReadEventsOptions {
  */
 export async function* readEvents(bus: Bus, cluster: string, options: ReadEventsOptions): AsyncGenerator<EventRead> {
   const assembler = new EventAssembler(options.expected);
-  let stretch: Skipped | undefined;
+  let pending: Skipped | undefined;
   const flushSkipped = (next?: Skipped): void => {
-    if (stretch !== undefined) options.onSkipped?.(stretch);
-    stretch = next;
+    if (pending !== undefined) options.onSkipped?.(pending);
+    pending = next;
   };
   for await (const stored of storedMessages(bus, cluster, options)) {
     const { event, skipped } = 'sequence' in stored ? assembler.push(stored) : { event: undefined, skipped: [stored] };
-    for (const one of skipped) {
-      if (stretch !== undefined && isNextOf(stretch, one)) stretch = { ...stretch, lastSequence: one.lastSequence };
-      else flushSkipped(one);
+    for (const range of skipped) {
+      if (pending !== undefined && isAdjacent(pending, range)) {
+        pending = { ...pending, lastSequence: range.lastSequence };
+      } else flushSkipped(range);
     }
     if (event === undefined) continue;
     flushSkipped();
@@ -46,8 +47,8 @@ export async function* readEvents(bus: Bus, cluster: string, options: ReadEvents
  * Returns whether `next` continues a range of skipped messages. Ranges are merged, so that thousands of skipped messages after one missing
  * revision are reported only once.
  */
-function isNextOf(stretch: Skipped, next: Skipped): boolean {
-  return stretch.reason === next.reason && stretch.lastSequence + 1 === next.firstSequence;
+function isAdjacent(pending: Skipped, next: Skipped): boolean {
+  return pending.reason === next.reason && pending.lastSequence + 1 === next.firstSequence;
 }
 
 /** Returns whether skipped messages indicate damage or an unknown writer. Duplicate and unfinished messages are normal after a crash. */

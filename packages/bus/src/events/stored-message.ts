@@ -14,14 +14,14 @@ export interface StoredEvent {
 /** Reads the message with this sequence from the stream's leader. Returns undefined if there is no such message. */
 export async function messageAtLeader(bus: Bus, cluster: string, sequence: number): Promise<StoredEvent | undefined> {
   const jsm = await bus.jsm();
-  return get(cluster, () => jsm.streams.getMessage(eventsStream(cluster), { seq: sequence }));
+  return readIfStored(cluster, () => jsm.streams.getMessage(eventsStream(cluster), { seq: sequence }));
 }
 
 /** Returns the sequence of the first message at or after `sequence`, read from the leader. */
 export async function firstSequenceFrom(bus: Bus, cluster: string, sequence: number): Promise<number | undefined> {
   const jsm = await bus.jsm();
   const query: SeqMsgRequest & { next_by_subj: string } = { seq: sequence, next_by_subj: eventsSubject(cluster) };
-  return (await get(cluster, () => jsm.streams.getMessage(eventsStream(cluster), query)))?.sequence;
+  return (await readIfStored(cluster, () => jsm.streams.getMessage(eventsStream(cluster), query)))?.sequence;
 }
 
 /** Reads a message from any replica. This is fast, but a message that the replica does not have may still exist on the leader. */
@@ -52,9 +52,9 @@ async function directGet(bus: Bus, cluster: string, subject: string, body: strin
   return { sequence, headers: message.headers, payload: asBuffer(message.data) };
 }
 
-async function get(cluster: string, ask: () => Promise<StoredMsg>): Promise<StoredEvent | undefined> {
+async function readIfStored(cluster: string, request: () => Promise<StoredMsg>): Promise<StoredEvent | undefined> {
   try {
-    const message = await ask();
+    const message = await request();
     return { sequence: message.seq, headers: message.header, payload: asBuffer(message.data) };
   } catch (error) {
     if (isApiError(error, API_ERROR.messageNotFound)) return undefined;

@@ -65,17 +65,19 @@ async function* messagesOneByOne(
   cluster: string,
   range: RangeOptions,
 ): AsyncGenerator<StoredEvent | Skipped> {
-  const ahead: Promise<StoredEvent | undefined>[] = [];
-  let asked = range.from;
+  const inFlight: Promise<StoredEvent | undefined>[] = [];
+  let nextToRequest = range.from;
   try {
     for (let sequence = range.from; sequence <= range.to; sequence++) {
       if (range.signal?.aborted === true) throw cancelled('Reading events', range.signal);
-      while (asked <= range.to && ahead.length < DIRECT_IN_FLIGHT) ahead.push(messageAt(bus, cluster, asked++));
-      yield (await ahead.shift()!) ?? missing(sequence, sequence);
+      while (nextToRequest <= range.to && inFlight.length < DIRECT_IN_FLIGHT) {
+        inFlight.push(messageAt(bus, cluster, nextToRequest++));
+      }
+      yield (await inFlight.shift()!) ?? missing(sequence, sequence);
     }
   } finally {
     // These promises are no longer awaited, and an unhandled rejection would end the process.
-    for (const promise of ahead) promise.catch(() => {});
+    for (const promise of inFlight) promise.catch(() => {});
   }
 }
 
@@ -101,9 +103,9 @@ async function* messagesByConsumer(
     }
     await bus.whenConnected(range.signal);
     for await (const stored of consume(bus, cluster, { ...range, from: next })) {
-      const gone = stored.sequence > next ? await firstSequenceFrom(bus, cluster, next) : next;
+      const firstStored = stored.sequence > next ? await firstSequenceFrom(bus, cluster, next) : next;
       // A message was lost in transit, so reading resumes at that message with a new consumer.
-      if (gone !== undefined && gone < stored.sequence && gone > next) break;
+      if (firstStored !== undefined && firstStored < stored.sequence && firstStored > next) break;
       if (stored.sequence > next) yield missing(next, stored.sequence - 1);
       yield stored;
       next = stored.sequence + 1;
@@ -111,9 +113,9 @@ async function* messagesByConsumer(
     }
     if (next > range.to) return;
     // The consumer ended early: it is on a lagging replica, the connection broke, or the stream holds no more messages.
-    const after = await firstSequenceFrom(bus, cluster, next);
-    if (after === next) continue;
-    const end = Math.min((after ?? range.to + 1) - 1, range.to);
+    const nextStored = await firstSequenceFrom(bus, cluster, next);
+    if (nextStored === next) continue;
+    const end = Math.min((nextStored ?? range.to + 1) - 1, range.to);
     yield missing(next, end);
     next = end + 1;
   }
@@ -126,8 +128,8 @@ async function* consume(bus: Bus, cluster: string, range: RangeOptions): AsyncGe
   const bytesMax = Math.max(BATCH_BYTES, bus.maxPayloadBytes + ENVELOPE_BYTES_MAX);
   const consumer = await createConsumer(bus, cluster, range);
   try {
-    for (let wanted = range.to - range.from + 1; wanted > 0;) {
-      const batch = Math.min(BATCH_MESSAGES_MAX, wanted);
+    for (let remaining = range.to - range.from + 1; remaining > 0;) {
+      const batch = Math.min(BATCH_MESSAGES_MAX, remaining);
       const { messages, end } = await pull(bus, { stream, consumer, batch, bytesMax, expiresMs: 0, ...signal });
       const isFruitless = messages.length === 0;
       // Drops each message from the batch as it is yielded, to free its memory.
@@ -139,7 +141,7 @@ async function* consume(bus: Bus, cluster: string, range: RangeOptions): AsyncGe
           headers: message.headers,
           ...(range.headersOnly === true ? {} : { payload: asBuffer(message.data) }),
         };
-        wanted = range.to - sequence;
+        remaining = range.to - sequence;
       }
       if (end === 'cancelled') throw cancelled('Reading events', range.signal);
       if (end !== 'full' || isFruitless) return;

@@ -13,7 +13,7 @@ import { hasNoHole, streamFacts, type StreamFacts } from './stream-facts.ts';
  * Limits concurrent reads. After a reconnect, a watcher reads one message of up to 1 MB for each of its clusters. Too many of these reads
  * at once would break the connection, because NATS closes a connection that has 64 MB of pending data (`max_pending`).
  */
-const WHOLE_READS = new Semaphore(8);
+const PAYLOAD_READS = new Semaphore(8);
 
 /** The point up to which etcd's history is already available outside the event stream, for example in the uploaded backups. */
 export interface KnownPoint {
@@ -67,7 +67,8 @@ export async function connectStream(
   const { firstSequence, lastSequence: to, messages } = facts;
   if (messages === 0) return {};
   const seen = all === undefined ? options.earlier?.seen : undefined;
-  const isContinued = seen !== undefined && (await isStillThere(bus, cluster, { seen, known, facts }, options.signal));
+  const isContinued =
+    seen !== undefined && (await isSeenRangeUnchanged(bus, cluster, { seen, known, facts }, options.signal));
   const from = isContinued ? seen.last.sequence + 1 : firstSequence;
   let reader: StreamFollower | undefined;
   let first: EventHeaders | undefined;
@@ -77,18 +78,19 @@ export async function connectStream(
     first = seen.first;
   }
   const signal = options.signal === undefined ? {} : { signal: options.signal };
-  const stored = from > to ? none() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
-  for await (const whole of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
-    first ??= whole.headers;
+  const stored =
+    from > to ? noMessages() : storedMessages(bus, cluster, { ...signal, from, to, facts, headersOnly: true });
+  for await (const event of all?.events ?? wholeEvents(stored, isContinued ? 0 : from)) {
+    first ??= event.headers;
     // A reader that has no earlier history accepts only a start event, which marks where capturing begins. Rows are useless without a
     // history to add them to.
-    if (reader === undefined && known === undefined && whole.headers.kind !== 'start') continue;
-    reader ??= new StreamFollower(expectationAt(known, whole.headers));
+    if (reader === undefined && known === undefined && event.headers.kind !== 'start') continue;
+    reader ??= new StreamFollower(expectationAt(known, event.headers));
     // When the uploader purges an uploaded multi-part message, it keeps the last part. A missing first part is therefore normally harmless.
     // But if NATS has lost its newest messages, the purge can also delete the first part of a message that is not uploaded yet. The changes
     // in that message then cannot be read.
-    const isUnreadable = whole.firstSequence < firstSequence && whole.headers.last > (known?.revision ?? 0);
-    if (!isUnreadable) reader.push(whole);
+    const isUnreadable = event.firstSequence < firstSequence && event.headers.last > (known?.revision ?? 0);
+    if (!isUnreadable) reader.push(event);
   }
   const { last, expected, isWhole = false } = reader ?? {};
   const connection = {
@@ -106,29 +108,34 @@ export async function connectStream(
  * loses messages and reuses their sequences only at the end of a stream, so if one message is unchanged, all earlier messages are unchanged
  * too.
  */
-async function isStillThere(
+async function isSeenRangeUnchanged(
   bus: Bus,
   cluster: string,
   { seen, known, facts }: { seen: SeenStream; known: KnownPoint | undefined; facts: StreamFacts },
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const { known: before, last, expected } = seen;
-  if (known === undefined || known.timeline !== before.timeline || known.revision < before.revision) return false;
+  const { known: knownBefore, last, expected } = seen;
+  if (known === undefined || known.timeline !== knownBefore.timeline || known.revision < knownBefore.revision) {
+    return false;
+  }
   if (known.timeline === expected.timeline && known.revision >= expected.revision) return false;
-  const isSameFront = facts.firstSequence === seen.firstSequence && facts.lastSequence >= last.sequence;
-  if (!isSameFront || !hasNoHole(facts)) return false;
-  const stored = await WHOLE_READS.run(() => messageAtLeader(bus, cluster, last.sequence), signal);
+  const isRangeKept = facts.firstSequence === seen.firstSequence && facts.lastSequence >= last.sequence;
+  if (!isRangeKept || !hasNoHole(facts)) return false;
+  const stored = await PAYLOAD_READS.run(() => messageAtLeader(bus, cluster, last.sequence), signal);
   try {
-    const found = decodeHeaders(stored?.headers);
+    const headers = decodeHeaders(stored?.headers);
     return (
-      found.epoch === last.epoch && found.first === last.first && found.last === last.last && found.part === found.parts
+      headers.epoch === last.epoch &&
+      headers.first === last.first &&
+      headers.last === last.last &&
+      headers.part === headers.parts
     );
   } catch {
     return false;
   }
 }
 
-async function* none(): AsyncGenerator<never> {}
+async function* noMessages(): AsyncGenerator<never> {}
 
 /** Returns whether a reader of the stream gets to the given timeline and revision, or beyond, without a missing revision. */
 export function isReached(

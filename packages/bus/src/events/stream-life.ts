@@ -98,10 +98,10 @@ export async function releaseRemovedStreams(bus: Bus): Promise<void> {
     for await (const stream of jsm.streams.names()) streams.push(stream);
     for (const cluster of streams.map(clusterOfStream)) {
       if (cluster === undefined || managed.has(clusterKey(cluster))) continue;
-      const kept = await releaseStream(bus, cluster, purge);
-      if (kept === undefined || kept.bytes + SPARE_BYTES >= kept.bytesMax) continue;
+      const keptStream = await releaseStream(bus, cluster, purge);
+      if (keptStream === undefined || keptStream.bytes + SPARE_BYTES >= keptStream.bytesMax) continue;
       await jsm.streams
-        .update(eventsStream(cluster), { max_bytes: kept.bytes + SPARE_BYTES })
+        .update(eventsStream(cluster), { max_bytes: keptStream.bytes + SPARE_BYTES })
         .catch((error: unknown) => {
           // NATS refuses every update while it is above its storage limit, which must not prevent the removal of a cluster.
           if (!isApiError(error, API_ERROR.streamNotFound) && !isOverCapacity(error)) throw error;

@@ -226,15 +226,15 @@ export const deletionWatchSchema = z.object({
 });
 export type DeletionWatch = z.infer<typeof deletionWatchSchema>;
 
-const STANDING_MS = 86_400_000;
+const DAY_MS = 86_400_000;
 
 /** Returns the alarms of the last day, or undefined if there are none. */
 export function standingAlarms(watch: DeletionWatch | undefined, nowMs: number): StandingAlarms | undefined {
-  const recent = (watch?.alarms ?? []).filter(({ raisedMs }) => nowMs - raisedMs < STANDING_MS);
+  const recent = (watch?.alarms ?? []).filter(({ raisedMs }) => nowMs - raisedMs < DAY_MS);
   if (recent.length === 0) return undefined;
   const { count = 0, lastMs = 0 } = watch?.unreported ?? {};
   return {
     alarms: recent.map(({ alarm }) => alarm).toReversed(),
-    ...(nowMs - lastMs < STANDING_MS ? { unreported: count } : {}),
+    ...(nowMs - lastMs < DAY_MS ? { unreported: count } : {}),
   };
 }

@@ -42,10 +42,10 @@ export const destinationsSchema = z
   .array(destinationSchema)
   .max(16)
   .refine(
-    (all) => areUnique(all.map(({ name }) => name)),
+    (destinations) => areUnique(destinations.map(({ name }) => name)),
     rule({ en: 'each destination must have a unique name', zh: '每个复制目标的名称必须唯一' }),
   )
   .refine(
-    (all) => areUnique(all.map(({ store }) => storeLocationKey(store))),
+    (destinations) => areUnique(destinations.map(({ store }) => storeLocationKey(store))),
     rule({ en: 'two destinations have the same location', zh: '有两个复制目标指向同一位置' }),
   );

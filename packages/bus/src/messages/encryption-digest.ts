@@ -7,6 +7,6 @@ import type { ClusterSpec } from './cluster-spec.ts';
  */
 export function encryptionDigest({ encryption }: Pick<ClusterSpec, 'encryption'>): string {
   if (encryption === undefined) return 'none';
-  const named = [[...new Set(encryption.recipients)].toSorted(), encryption.recipientsFile];
-  return createHash('sha256').update(JSON.stringify(named)).digest('hex').slice(0, 16);
+  const settings = [[...new Set(encryption.recipients)].toSorted(), encryption.recipientsFile];
+  return createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16);
 }

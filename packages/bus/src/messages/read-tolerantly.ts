@@ -36,18 +36,20 @@ export function readTolerantly<T>(
 ): Read<T> {
   assertKnownVersion(json, where, versionMax);
   const unknown: UnknownField[] = [];
-  let read: unknown = json;
+  let document: unknown = json;
   for (let round = 1; ; round++) {
-    const parsed = schema.safeParse(read, zodOptions());
+    const parsed = schema.safeParse(document, zodOptions());
     if (parsed.success) return { value: parsed.data, unknown };
-    const added = parsed.error.issues.filter((issue) => issue.code === 'unrecognized_keys');
-    if (added.length === 0 || round > ROUNDS_MAX) {
+    const unknownKeyIssues = parsed.error.issues.filter((issue) => issue.code === 'unrecognized_keys');
+    if (unknownKeyIssues.length === 0 || round > ROUNDS_MAX) {
       const message = `${where} does not match its schema`;
       throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message, cause: parsed.error });
     }
     // Works on a copy, because the caller may still need the original.
-    if (round === 1) read = structuredClone(json);
-    for (const { path, keys } of added) unknown.push(...keys.map((key) => removeField(read, [...path, key])));
+    if (round === 1) document = structuredClone(json);
+    for (const { path, keys } of unknownKeyIssues) {
+      unknown.push(...keys.map((key) => removeField(document, [...path, key])));
+    }
   }
 }
 
@@ -62,14 +64,14 @@ export function newerVersion(message: string): EtcdOpsError {
 }
 
 function removeField(root: unknown, path: readonly PropertyKey[]): UnknownField {
-  const parent = path.slice(0, -1).reduce<unknown>(inside, root) as Record<PropertyKey, unknown>;
+  const parent = path.slice(0, -1).reduce<unknown>(childOf, root) as Record<PropertyKey, unknown>;
   const key = path.at(-1)!;
   const { [key]: value } = parent;
   delete parent[key];
   return { path, value };
 }
 
-function inside(parent: unknown, key: PropertyKey): unknown {
+function childOf(parent: unknown, key: PropertyKey): unknown {
   return (parent as Record<PropertyKey, unknown>)[key];
 }
 
@@ -81,19 +83,20 @@ export function withUnknown<T>(changed: T, before: Read<T>): unknown {
   const target = structuredClone(changed) as unknown;
   for (const { path, value } of before.unknown) {
     const key = path.at(-1)!;
-    const parent = parentIn(target, path, { changed, before: before.value });
+    const parent = findParent(target, path, { changed, before: before.value });
     if (isObject(parent) && !Array.isArray(parent) && !(key in parent)) Object.assign(parent, { [key]: value });
   }
   return target;
 }
 
-function parentIn(target: unknown, path: readonly PropertyKey[], versions: Record<string, unknown>): unknown {
+/** Returns the object in `target` that holds the field at `path`, or undefined if it is gone or lies in a list entry that has changed. */
+function findParent(target: unknown, path: readonly PropertyKey[], versions: Record<string, unknown>): unknown {
   let parent = target;
   let { changed, before } = versions;
   for (const key of path.slice(0, -1)) {
     if (!isObject(parent) || !isObject(changed) || !isObject(before)) return undefined;
     const isList = Array.isArray(parent);
-    [parent, changed, before] = [inside(parent, key), inside(changed, key), inside(before, key)];
+    [parent, changed, before] = [childOf(parent, key), childOf(changed, key), childOf(before, key)];
     if (isList && !isDeepStrictEqual(changed, before)) return undefined;
   }
   return parent;

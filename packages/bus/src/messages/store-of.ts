@@ -14,16 +14,16 @@ export function storeOf(
   },
 ): ClusterSpec['store'] {
   if (destination === undefined) return store;
-  const found = destinations.find((one) => one.name === destination);
-  if (found !== undefined) return found.store;
-  const known =
+  const match = destinations.find((candidate) => candidate.name === destination);
+  if (match !== undefined) return match.store;
+  const choices =
     destinations.length === 0
       ? 'it has no copy destinations'
-      : `its copy destinations are ${destinations.map((one) => one.name).join(', ')}`;
+      : `its copy destinations are ${destinations.map((candidate) => candidate.name).join(', ')}`;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The cluster ${name} has no destination ${destination}; ${known}`,
-      zh: `集群 ${name} 没有名为 ${destination} 的复制目标；现有：${destinations.map((one) => one.name).join('、') || '无'}`,
+      en: `The cluster ${name} has no destination ${destination}; ${choices}`,
+      zh: `集群 ${name} 没有名为 ${destination} 的复制目标；现有：${destinations.map((candidate) => candidate.name).join('、') || '无'}`,
     },
     remedy,
   });
@@ -49,6 +49,8 @@ export function mistakenFolders(
  * original setup.
  */
 export function storingIn(spec: ClusterSpec, store: ClusterSpec['store']): ClusterSpec {
-  const destinations = spec.destinations?.filter((one) => storeLocationKey(one.store) !== storeLocationKey(store));
+  const destinations = spec.destinations?.filter(
+    (candidate) => storeLocationKey(candidate.store) !== storeLocationKey(store),
+  );
   return { ...spec, store, ...(destinations && { destinations }) };
 }

@@ -12,10 +12,10 @@ const SYSTEM_DIRECTORIES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/
  * @throws EtcdOpsError BINARY_MISSING
  */
 export async function findNatsServer(env: NodeJS.ProcessEnv = processEnv()): Promise<string> {
-  const named = env['ETCD_OPS_NATS_SERVER'];
-  if (named !== undefined && named !== '') {
-    if (isExecutable(named)) return named;
-    throw missing(`ETCD_OPS_NATS_SERVER is set to ${named}, which is not an executable file`);
+  const configured = env['ETCD_OPS_NATS_SERVER'];
+  if (configured !== undefined && configured !== '') {
+    if (isExecutable(configured)) return configured;
+    throw missing(`ETCD_OPS_NATS_SERVER is set to ${configured}, which is not an executable file`);
   }
   const path = (env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
   for (const directory of [...path, ...SYSTEM_DIRECTORIES, ...(await toolDirectories(env['ETCD_OPS_TOOLS_DIR']))]) {

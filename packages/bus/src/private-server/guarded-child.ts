@@ -5,6 +5,7 @@ import { Socket } from 'node:net';
 /**
  * A shell script that starts `$1 -c $2` and stops it when stdin closes. The kernel closes that pipe when our process dies, even by SIGKILL,
  * so the server never outlives our process. A plain child process would keep running as an orphan.
+ * In the script, `c` is the server's pid, `w` is the pid of the helper that waits for stdin to close, and `s` is the server's exit status.
  */
 const WRAPPER = [
   'exec 3<&0',

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { processStart as startByCore, UNKNOWN_START } from '@etcd-ops/core';
+import { processStart as coreProcessStart, UNKNOWN_START } from '@etcd-ops/core';
 
 const run = promisify(execFile);
 
@@ -16,8 +16,9 @@ export async function processStart(pid: number): Promise<string | undefined> {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   // Treat a zombie process as gone. It has already exited, and only its exit status has not been collected yet.
   if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
-  const boot = (await readOrUndefined('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
-  return `${boot}/${fields[19]}`;
+  const bootId = (await readOrUndefined('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
+  // `fields` begins with field 3, so this is field 22, `starttime`. It counts from the boot, so it is unique only with the boot ID.
+  return `${bootId}/${fields[19]}`;
 }
 
 /** Returns the arguments of a process, joined by blanks; undefined when there is no such process. */
@@ -29,7 +30,7 @@ export async function processCommand(pid: number): Promise<string | undefined> {
 
 /** Returns whether the process exists on a system where /proc gives no details about it. */
 export function isOpaque(pid: number): boolean {
-  return startByCore(pid) === UNKNOWN_START;
+  return coreProcessStart(pid) === UNKNOWN_START;
 }
 
 async function readOrUndefined(path: string): Promise<string | undefined> {

@@ -77,13 +77,13 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
     await rm(paths.run, { recursive: true, force: true });
     await mkdir(paths.run, { mode: 0o700 });
     const token = randomBytes(32).toString('hex');
-    await writePrivately(paths.config, config(paths, token));
+    await writePrivately(paths.config, renderConfig(paths, token));
     child = await startGuarded(binary, paths.config);
     const { url, pid } = await whenListening(paths, child);
     const { once = false } = options;
     const file: ConnectionFile = { version: 1, url, token, pid, daemonPid: process.pid, ...(once && { once }) };
     await writePrivately(paths.connection, `${JSON.stringify(file)}\n`);
-    return handle({ url, token, pid, child, lock, paths });
+    return createServerHandle({ url, token, pid, child, lock, paths });
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (child?.running === true) await child.terminate(STOP_TIMEOUT_MS);
@@ -132,6 +132,7 @@ export async function readConnectionFile(stateDir: string): Promise<ConnectionFi
   try {
     const file = connectionFileSchema.parse(JSON.parse(await readFile(paths.connection, 'utf8')));
     const command = await processCommand(file.pid);
+    // The file remains after a crash, so it counts only if its server still runs, or if the process exists and cannot be inspected.
     return (command?.includes(paths.config) ?? isOpaque(file.pid)) ? file : undefined;
   } catch {
     return undefined;
@@ -175,7 +176,7 @@ function pathsBelow(stateDir: string): Paths {
  * Renders the server's configuration. The result has only settings that nats-server 2.9 knows, because the server refuses to start with an
  * unknown setting. `max_payload` keeps its default of 1 MB.
  */
-function config(paths: Paths, token: string): string {
+function renderConfig(paths: Paths, token: string): string {
   return [
     'listen: "127.0.0.1:-1"',
     `ports_file_dir: ${JSON.stringify(paths.run)}`,
@@ -256,7 +257,7 @@ async function writePrivately(path: string, text: string): Promise<void> {
   await rename(temporary, path);
 }
 
-interface Parts {
+interface ServerParts {
   url: string;
   token: string;
   pid: number;
@@ -265,7 +266,7 @@ interface Parts {
   paths: Paths;
 }
 
-function handle({ url, token, pid, child, lock, paths }: Parts): PrivateServer {
+function createServerHandle({ url, token, pid, child, lock, paths }: ServerParts): PrivateServer {
   let stopping: Promise<void> | undefined;
   const end = async () => {
     if (!(await child.terminate(STOP_TIMEOUT_MS))) {

@@ -23,12 +23,13 @@ const TRIES_MAX = 10;
 export async function lockStateDir(stateDir: string): Promise<StateLock> {
   await using locks = new AsyncDisposableStack();
   if (isLockedByKernel(locks.adopt(openSync(stateDir, 'r'), closeSync))) {
-    await liveOrHighest(stateDir);
+    // If a lock file names the holder, this call throws an error with its pid.
+    await highestStaleLock(stateDir);
     throw locked(stateDir, 'another process, which is still starting or runs in another container');
   }
   locks.adopt(await createLockFile(stateDir), (lock) => lock.release());
-  const held = locks.move();
-  return { release: () => held.disposeAsync() };
+  const acquired = locks.move();
+  return { release: () => acquired.disposeAsync() };
 }
 
 /**
@@ -58,16 +59,16 @@ async function createLockFile(stateDir: string): Promise<StateLock> {
   }
   const content = JSON.stringify({ pid: process.pid, start });
   for (let attempt = 1; attempt <= TRIES_MAX; attempt++) {
-    const highest = await liveOrHighest(stateDir);
-    const mine = highest + 1;
-    if (!(await createExclusively(stateDir, mine, content))) continue;
-    const after = (await lockNumbers(stateDir)).filter((number) => number !== mine);
-    if (after.some((number) => number > mine)) {
-      await rm(lockPath(stateDir, mine), { force: true });
+    const highest = await highestStaleLock(stateDir);
+    const ownNumber = highest + 1;
+    if (!(await createExclusively(stateDir, ownNumber, content))) continue;
+    const otherNumbers = (await lockNumbers(stateDir)).filter((number) => number !== ownNumber);
+    if (otherNumbers.some((number) => number > ownNumber)) {
+      await rm(lockPath(stateDir, ownNumber), { force: true });
       continue;
     }
-    for (const number of after) await rm(lockPath(stateDir, number), { force: true });
-    return { release: () => rm(lockPath(stateDir, mine), { force: true }) };
+    for (const number of otherNumbers) await rm(lockPath(stateDir, number), { force: true });
+    return { release: () => rm(lockPath(stateDir, ownNumber), { force: true }) };
   }
   throw locked(stateDir, 'other processes that are starting');
 }
@@ -76,7 +77,7 @@ async function createLockFile(stateDir: string): Promise<StateLock> {
  * Returns the highest lock number, 0 for none.
  * @throws STATE_DIR_LOCKED when one of the locks is held.
  */
-async function liveOrHighest(stateDir: string): Promise<number> {
+async function highestStaleLock(stateDir: string): Promise<number> {
   const numbers = await lockNumbers(stateDir);
   for (const number of numbers) {
     const holder = await readHolder(lockPath(stateDir, number));
@@ -88,8 +89,8 @@ async function liveOrHighest(stateDir: string): Promise<number> {
 }
 
 async function mayBeRunning({ pid, start }: z.infer<typeof holderSchema>): Promise<boolean> {
-  const found = await processStart(pid);
-  return found !== undefined && (found === start || [found, start].includes(UNKNOWN_START));
+  const currentStart = await processStart(pid);
+  return currentStart !== undefined && (currentStart === start || [currentStart, start].includes(UNKNOWN_START));
 }
 
 async function lockNumbers(stateDir: string): Promise<number[]> {

@@ -130,23 +130,25 @@ export const REMOVES_FIXED_STREAMS = [
 
 /**
  * Returns the subjects to deny to a role that has access to the event streams, so that the role cannot also access the streams that all
- * clusters share. `own` lists the task kinds that the role processes.
+ * clusters share. `ownKinds` lists the task kinds that the role processes.
  */
-export function keepsOffSharedStreams(own: readonly TaskKind[]): string[] {
-  const foreign = TASK_KINDS.filter((kind) => !own.includes(kind)).map((kind) => taskDurable(kind, ANY_POOL));
-  const others = SHARED_STREAMS.filter((stream) => own.length === 0 || stream !== TASKS_STREAM);
+export function keepsOffSharedStreams(ownKinds: readonly TaskKind[]): string[] {
+  const foreignConsumers = TASK_KINDS.filter((kind) => !ownKinds.includes(kind)).map((kind) =>
+    taskDurable(kind, ANY_POOL),
+  );
+  const deniedStreams = SHARED_STREAMS.filter((stream) => ownKinds.length === 0 || stream !== TASKS_STREAM);
   return [
-    ...others.flatMap((stream) => [`${API}.STREAM.MSG.GET.${stream}`, `${API}.CONSUMER.*.${stream}.>`]),
-    ...others.map((stream) => `${API}.CONSUMER.MSG.NEXT.${stream}.*`),
+    ...deniedStreams.flatMap((stream) => [`${API}.STREAM.MSG.GET.${stream}`, `${API}.CONSUMER.*.${stream}.>`]),
+    ...deniedStreams.map((stream) => `${API}.CONSUMER.MSG.NEXT.${stream}.*`),
     ...[...SHARED_STREAMS, ...BUCKET_STREAMS].flatMap((stream) => [
       `${API}.STREAM.PURGE.${stream}`,
       `${API}.DIRECT.GET.${stream}`,
       `${API}.DIRECT.GET.${stream}.>`,
     ]),
     ...BUCKET_STREAMS.map((stream) => `${API}.CONSUMER.MSG.NEXT.${stream}.*`),
-    ...(own.length === 0
+    ...(ownKinds.length === 0
       ? []
-      : foreign.flatMap((durable) =>
+      : foreignConsumers.flatMap((durable) =>
           ['INFO', 'DELETE', 'MSG.NEXT'].map((verb) => `${API}.CONSUMER.${verb}.${TASKS_STREAM}.${durable}`),
         )),
   ];

@@ -20,8 +20,8 @@ export function renderAccounts({ credentialOf, around = (_, user) => user, comme
   const lines = comment.map((line) => `# ${line}`.trimEnd());
   lines.push('accounts {');
   for (const account of ACCOUNTS) {
-    lines.push(`  ${account} {`, '    jetstream: enabled', ...indent(2, sharing(account)), '    users: [');
-    for (const role of ROLES.filter((one) => one.account === account)) {
+    lines.push(`  ${account} {`, '    jetstream: enabled', ...indent(2, renderSharing(account)), '    users: [');
+    for (const role of ROLES.filter((candidate) => candidate.account === account)) {
       const credential = credentialOf(role);
       if (credential !== undefined) lines.push(...around(role, indent(3, renderUser(role, credential))));
     }
@@ -32,11 +32,11 @@ export function renderAccounts({ credentialOf, around = (_, user) => user, comme
 }
 
 /** Renders an account's exports to the other account and its imports from there. */
-function sharing(account: Account): string[] {
+function renderSharing(account: Account): string[] {
   const other = account === 'CORE' ? 'OPS' : 'CORE';
   return [
-    ...block('exports', other, (kind, subject) => `{ ${kind}: "${subject}", accounts: [${other}] }`),
-    ...block('imports', account, (kind, subject) => `{ ${kind}: { account: ${other}, subject: "${subject}" } }`),
+    ...renderBlock('exports', other, (kind, subject) => `{ ${kind}: "${subject}", accounts: [${other}] }`),
+    ...renderBlock('imports', account, (kind, subject) => `{ ${kind}: { account: ${other}, subject: "${subject}" } }`),
   ];
 }
 
@@ -45,7 +45,7 @@ const IMPORTS: Readonly<Record<Account, Record<string, readonly string[]>>> = {
   OPS: { stream: SHOWN_IN_OPS },
 };
 
-function block(name: string, importer: Account, line: (kind: string, subject: string) => string): string[] {
+function renderBlock(name: string, importer: Account, line: (kind: string, subject: string) => string): string[] {
   const lines = Object.entries(IMPORTS[importer]).flatMap(([kind, subjects]) =>
     subjects.map((subject) => line(kind, subject)),
   );
@@ -61,11 +61,11 @@ function renderUser(role: Role, credential: Credential): string[] {
     ...indent(1, identity),
     '  permissions {',
     '    publish {',
-    ...indent(3, list('allow', role.publish)),
-    ...(role.publishDeny === undefined ? [] : indent(3, list('deny', role.publishDeny))),
+    ...indent(3, renderList('allow', role.publish)),
+    ...(role.publishDeny === undefined ? [] : indent(3, renderList('deny', role.publishDeny))),
     '    }',
     '    subscribe {',
-    ...indent(3, list('allow', role.subscribe)),
+    ...indent(3, renderList('allow', role.subscribe)),
     '    }',
     ...(role.answers === true ? [`    allow_responses { max: ${RESPONSES_MAX}, expires: "5m" }`] : []),
     '  }',
@@ -73,7 +73,7 @@ function renderUser(role: Role, credential: Credential): string[] {
   ];
 }
 
-function list(name: string, subjects: readonly string[]): string[] {
+function renderList(name: string, subjects: readonly string[]): string[] {
   const unique = [...new Set(subjects)].toSorted();
   return [`${name}: [`, ...unique.map((subject) => `  "${subject}"`), ']'];
 }
@@ -150,7 +150,7 @@ function renderCluster(cluster: NonNullable<ServerOptions['cluster']>): string[]
   const { listen, routes, tls, password, hasPool = true } = cluster;
   // Put the credentials into each route's URL. nats-server takes the credentials for a configured route from its URL, and not from
   // `authorization` (server/route.go, sendRouteConnect).
-  const signIn = password === undefined ? '' : `${ROUTES_OWNER}:${encodeURIComponent(password)}@`;
+  const userInfo = password === undefined ? '' : `${ROUTES_OWNER}:${encodeURIComponent(password)}@`;
   return [
     'cluster {',
     '  name: "etcd-ops"',

@@ -37,13 +37,13 @@ export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): 
 
 /** Implements `awaitJob` with any function that reads the job's state. */
 export async function followJob(
-  ask: () => Promise<JobAnswer>,
+  readJob: () => Promise<JobAnswer>,
   options: AwaitJobOptions,
   clock: Clock = systemClock,
 ): Promise<object> {
   let storeReachableMs = monotonicMs(clock);
   for (let lastAnswerMs = monotonicMs(clock); ;) {
-    const job = await ask().catch((error: unknown) => {
+    const job = await readJob().catch((error: unknown) => {
       if (isEtcdOpsError(error) && error.retriable && monotonicMs(clock) - lastAnswerMs < stretched(SILENT_MS_MAX)) {
         return undefined;
       }
@@ -51,10 +51,10 @@ export async function followJob(
     });
     if (job !== undefined) lastAnswerMs = monotonicMs(clock);
     if (job?.state === 'done') return job.summary ?? {};
-    if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
+    if (job?.state === 'failed' || job?.state === 'unknown') throw toJobError(job);
     if (job?.waitingFor?.reason !== 'store') storeReachableMs = monotonicMs(clock);
     else if (monotonicMs(clock) - storeReachableMs > OUTAGE_MS_MAX) {
-      throw failureOf(job, `is still queued as job ${job.id}`);
+      throw toJobError(job, `is still queued as job ${job.id}`);
     }
     if (job?.failure !== undefined) options.onFailure?.(job.failure);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
@@ -62,7 +62,7 @@ export async function followJob(
   }
 }
 
-function failureOf({ kind, cluster, failure, waitingFor }: JobAnswer, outcome = 'failed'): EtcdOpsError {
+function toJobError({ kind, cluster, failure, waitingFor }: JobAnswer, outcome = 'failed'): EtcdOpsError {
   const code = failure !== undefined && Object.hasOwn(ERROR_CODES, failure.code) ? failure.code : 'BUS_FAILED';
   const reason = failure?.message ?? waitingFor?.message ?? 'the services have no record of the job any more';
   return EtcdOpsError.relayed(code as ErrorCode, {

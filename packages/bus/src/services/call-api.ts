@@ -49,12 +49,12 @@ async function callOnce<Answer>(
   options: CallOptions<Answer>,
 ): Promise<Answer> {
   const subject = apiSubject(endpoint);
-  const added = headers();
-  added.set(PLAIN_HEADER, '1');
+  const requestHeaders = headers();
+  requestHeaders.set(PLAIN_HEADER, '1');
   let message: Msg;
   try {
     message = await bus.nc.request(subject, JSON.stringify(request), {
-      headers: added,
+      headers: requestHeaders,
       timeout: stretched(options.timeoutMs ?? TIMEOUT_MS),
     });
   } catch (error) {

@@ -4,7 +4,7 @@ import { apiSubject } from '../names.ts';
 import type { ApiErrorBody } from './api-error.ts';
 
 const ISSUES_MAX = 20;
-const NAMES_MAX = 5;
+const SUGGESTIONS_MAX = 5;
 
 /** Describes what is wrong with a request and what to write instead. */
 export function invalidRequest(
@@ -14,18 +14,19 @@ export function invalidRequest(
   const issues = error.issues
     .slice(0, ISSUES_MAX)
     .map((issue) => ({ path: issue.path.join('.'), message: issue.message }));
-  const first = issues[0] === undefined ? '' : `: ${issues[0].path} ${issues[0].message}`.replace(':  ', ': ');
-  const known = request instanceof z.ZodObject ? Object.keys(request.shape) : [];
-  const unknown = error.issues.flatMap((issue) =>
+  // An issue with the whole request has an empty path, which would leave two spaces after the colon.
+  const firstIssue = issues[0] === undefined ? '' : `: ${issues[0].path} ${issues[0].message}`.replace(':  ', ': ');
+  const knownFields = request instanceof z.ZodObject ? Object.keys(request.shape) : [];
+  const unknownFields = error.issues.flatMap((issue) =>
     issue.code === 'unrecognized_keys' && issue.path.length === 0 ? issue.keys : [],
   );
-  const meant = unknown.slice(0, NAMES_MAX).flatMap((key) => nearestName(key, known) ?? []);
+  const suggestions = unknownFields.slice(0, SUGGESTIONS_MAX).flatMap((key) => nearestName(key, knownFields) ?? []);
   const remedy =
     [
-      ...meant.map((field) => `Did you mean ${field}?`),
-      ...(meant.length < unknown.length
-        ? [`The fields of ${apiSubject(name)} are: ${known.join(', ') || 'none'}.`]
+      ...suggestions.map((field) => `Did you mean ${field}?`),
+      ...(suggestions.length < unknownFields.length
+        ? [`The fields of ${apiSubject(name)} are: ${knownFields.join(', ') || 'none'}.`]
         : []),
     ].join(' ') || 'Correct the request, and send it again.';
-  return { error: { code: 'USAGE', message: `The request is not valid${first}`, remedy, issues } };
+  return { error: { code: 'USAGE', message: `The request is not valid${firstIssue}`, remedy, issues } };
 }

@@ -39,11 +39,11 @@ export async function* readPages<Page extends AnyPage>(
     if (progress === undefined) yield page;
     else onProgress?.(progress.phase, progress.bytesDone, progress.bytesTotal, progress);
     if (next === undefined) return;
-    page = await askAgain(bus, next.slice(apiSubject('').length), answer);
+    page = await requestNextPage(bus, next.slice(apiSubject('').length), answer);
   }
 }
 
-async function askAgain<Page>(bus: Bus, endpoint: string, answer: z.ZodType<Page>): Promise<Page> {
+async function requestNextPage<Page>(bus: Bus, endpoint: string, answer: z.ZodType<Page>): Promise<Page> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await callApi(bus, endpoint, {}, { answer });
@@ -76,19 +76,23 @@ export async function* joinEntries<Entry extends { continues?: true }>(
   entries: AsyncIterable<Entry>,
   ...fields: readonly (keyof Entry & string)[]
 ): AsyncGenerator<Entry, void, undefined> {
-  let whole: Entry | undefined;
+  let unfinished: Entry | undefined;
   for await (const entry of entries) {
-    const joined: Entry = whole === undefined ? entry : withTexts(whole, entry, fields);
-    whole = entry.continues === true ? joined : undefined;
-    if (whole === undefined) yield joined;
+    const joined: Entry = unfinished === undefined ? entry : appendFields(unfinished, entry, fields);
+    unfinished = entry.continues === true ? joined : undefined;
+    if (unfinished === undefined) yield joined;
   }
 }
 
-function withTexts<Entry extends object>(whole: Entry, part: Entry, fields: readonly (keyof Entry & string)[]): Entry {
+function appendFields<Entry extends object>(
+  unfinished: Entry,
+  part: Entry,
+  fields: readonly (keyof Entry & string)[],
+): Entry {
   const texts = fields.flatMap((name) => {
-    const [before, after] = [whole[name], part[name]];
+    const [before, after] = [unfinished[name], part[name]];
     if (typeof after !== 'string') return [];
     return [[name, typeof before === 'string' ? before + after : after]];
   });
-  return { ...whole, ...Object.fromEntries(texts) };
+  return { ...unfinished, ...Object.fromEntries(texts) };
 }

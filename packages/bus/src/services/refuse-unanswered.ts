@@ -33,12 +33,12 @@ export function refuseUnanswered(
       remedy: remedyFor(message.string()),
       facts: { switchedOff: endpoint },
     });
-    const [body, added] = [errorBody(error), headers()];
-    added.set(ServiceErrorCodeHeader, String(statusOf(body)));
-    added.set(ServiceErrorHeader, error.code);
-    added.set(FACTS_HEADER, JSON.stringify(failureOf(error).facts));
+    const [body, replyHeaders] = [errorBody(error), headers()];
+    replyHeaders.set(ServiceErrorCodeHeader, String(statusOf(body)));
+    replyHeaders.set(ServiceErrorHeader, error.code);
+    replyHeaders.set(FACTS_HEADER, JSON.stringify(failureOf(error).facts));
     await delay(REFUSE_AFTER_MS, undefined, { ref: false });
-    message.respond(JSON.stringify(body), { headers: added });
+    message.respond(JSON.stringify(body), { headers: replyHeaders });
   };
   const subscription = bus.nc.subscribe(subject, {
     queue: 'switched-off',

@@ -114,7 +114,9 @@ export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<Serv
       subject: endpoint.subject ?? endpoint.name,
       handler: (error, message) => {
         // Ignore a subscription error here. The NATS library stops the service by itself, and the connection's status shows the cause.
-        if (error === null) void answer(endpoint, message, { ...options, service, limits, signal: stopping.signal });
+        if (error === null) {
+          void answerRequest(endpoint, message, { ...options, service, limits, signal: stopping.signal });
+        }
       },
       metadata: metadataOf(endpoint),
     });
@@ -128,8 +130,8 @@ export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<Serv
 
 /** Returns the metadata that `nats micro info` shows, with the request and the answer as JSON Schema. */
 function metadataOf({ description, request, answer: schema }: ApiEndpoint): Record<string, string> {
-  const jsonSchema = (of: z.ZodType, io: 'input' | 'output'): string =>
-    JSON.stringify(z.toJSONSchema(of, { io, unrepresentable: 'any' }));
+  const jsonSchema = (zodSchema: z.ZodType, io: 'input' | 'output'): string =>
+    JSON.stringify(z.toJSONSchema(zodSchema, { io, unrepresentable: 'any' }));
   return {
     ...(description === undefined ? {} : { description }),
     format: 'application/json',
@@ -144,14 +146,14 @@ interface AnswerOptions extends ServeApiOptions {
   signal: AbortSignal;
 }
 
-async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: AnswerOptions): Promise<void> {
+async function answerRequest(endpoint: ApiEndpoint, message: ServiceMsg, options: AnswerOptions): Promise<void> {
   const { limits, service } = options;
-  const begun = performance.now();
+  const startMs = performance.now();
   limits.running++;
   let body: unknown;
-  let failure: ApiErrorBody | undefined;
-  let thrown: Failure | undefined;
-  const added = headers();
+  let errorReply: ApiErrorBody | undefined;
+  let thrownFailure: Failure | undefined;
+  const replyHeaders = headers();
   const isPlain = message.headers?.has(PLAIN_HEADER) === true;
   let isValid = false;
   const isTooMany = limits.running > limits.concurrentMax;
@@ -162,28 +164,28 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
     if (request.success) {
       isValid = true;
       body = endpoint.answer.parse(await withDeadline(endpoint, request.data, received, options));
-    } else failure = invalidRequest(request.error, endpoint);
+    } else errorReply = invalidRequest(request.error, endpoint);
   } catch (caught) {
     const error = firstFailure(caught);
-    failure = errorBody(error);
-    thrown = failureOf(error);
-    if (thrown.facts !== undefined) added.set(FACTS_HEADER, JSON.stringify(thrown.facts));
+    errorReply = errorBody(error);
+    thrownFailure = failureOf(error);
+    if (thrownFailure.facts !== undefined) replyHeaders.set(FACTS_HEADER, JSON.stringify(thrownFailure.facts));
     options.onError?.(endpoint.name, error);
   }
-  if (failure !== undefined && !isValid && !isTooMany) {
+  if (errorReply !== undefined && !isValid && !isTooMany) {
     await endpoint
-      .onInvalid?.(message.string(), failure.error)
+      .onInvalid?.(message.string(), errorReply.error)
       .catch((error: unknown) => options.onError?.(endpoint.name, error));
   }
-  const reply = (failure ?? body) as Record<string, unknown>;
-  const asked = { endpoint, text: message.string(), elapsedMs: performance.now() - begun, failure: thrown };
-  const word = isPlain || isTooMany ? undefined : options.word;
-  const worded = await word?.(reply, asked).catch((error: unknown) => {
+  const reply = (errorReply ?? body) as Record<string, unknown>;
+  const answered = { endpoint, text: message.string(), elapsedMs: performance.now() - startMs, failure: thrownFailure };
+  const format = isPlain || isTooMany ? undefined : options.word;
+  const formatted = await format?.(reply, answered).catch((error: unknown) => {
     options.onError?.(endpoint.name, error);
     return undefined;
   });
   limits.running--;
-  if (!respond(message, worded ?? JSON.stringify(reply), failure, added)) {
+  if (!respond(message, formatted ?? JSON.stringify(reply), errorReply, replyHeaders)) {
     const tooLarge = new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `The reply from ${endpoint.name} is larger than the NATS server accepts (max_payload)`,
       remedy: {
@@ -191,20 +193,25 @@ async function answer(endpoint: ApiEndpoint, message: ServiceMsg, options: Answe
         zh: '请缩小请求的范围，或调大 NATS 服务器的 max_payload。',
       },
     });
-    failure = errorBody(tooLarge);
+    errorReply = errorBody(tooLarge);
     options.onError?.(endpoint.name, tooLarge);
-    respond(message, JSON.stringify(failure), failure);
+    respond(message, JSON.stringify(errorReply), errorReply);
   }
-  noteAnswer(service, endpoint.name, { elapsedMs: performance.now() - begun, errorCode: failure?.error.code });
+  correctStats(service, endpoint.name, { elapsedMs: performance.now() - startMs, errorCode: errorReply?.error.code });
 }
 
 /** Returns false when the body is larger than the server allows. */
-function respond(message: ServiceMsg, text: string, failure: ApiErrorBody | undefined, added = headers()): boolean {
+function respond(
+  message: ServiceMsg,
+  text: string,
+  errorReply: ApiErrorBody | undefined,
+  replyHeaders = headers(),
+): boolean {
   try {
-    if (failure === undefined) message.respond(text);
+    if (errorReply === undefined) message.respond(text);
     else {
-      message.respondError(statusOf(failure), failure.error.code, Buffer.from(text), {
-        headers: added,
+      message.respondError(statusOf(errorReply), errorReply.error.code, Buffer.from(text), {
+        headers: replyHeaders,
       });
     }
     return true;
@@ -223,12 +230,15 @@ async function withDeadline(
   const timeoutMs = endpoint.timeoutOf?.(request) ?? endpoint.timeoutMs ?? options.timeoutMs ?? TIMEOUT_MS;
   const deadline = responseTimeout(timeoutMs);
   const signal = AbortSignal.any([options.signal, deadline]);
-  const { promise: late, reject } = Promise.withResolvers<never>();
+  const { promise: timedOut, reject } = Promise.withResolvers<never>();
   const onAbort = () => reject(tooLate(endpoint.name, stretched(timeoutMs)));
   deadline.addEventListener('abort', onAbort, { once: true });
   try {
     // Turns a synchronous exception of the handler into a rejection.
-    return await Promise.race([Promise.resolve().then(() => endpoint.handler(request, { ...received, signal })), late]);
+    return await Promise.race([
+      Promise.resolve().then(() => endpoint.handler(request, { ...received, signal })),
+      timedOut,
+    ]);
   } finally {
     deadline.removeEventListener('abort', onAbort);
   }
@@ -268,7 +278,7 @@ function tooLate(endpoint: string, timeoutMs: number): EtcdOpsError {
  * returns before its work is done. The library also counts only thrown errors, and the wrapped handlers never throw. The library's counters
  * are not a public interface, so this function does nothing if it cannot find them.
  */
-function noteAnswer(
+function correctStats(
   service: Service,
   endpoint: string,
   outcome: { elapsedMs: number; errorCode?: string | undefined },

@@ -25,9 +25,9 @@ export function highwayHash64(key: Buffer, data: Buffer): Buffer {
     state[V0 + word] = state[MUL0 + word]! ^ key.readUInt32LE(4 * word);
     state[V1 + word] = state[MUL1 + word]! ^ key.readUInt32LE(4 * (word ^ 1));
   }
-  const whole = data.length - (data.length % PACKET_BYTES);
-  absorb(data.subarray(0, whole));
-  if (whole < data.length) absorbRest(data.subarray(whole));
+  const fullPacketBytes = data.length - (data.length % PACKET_BYTES);
+  absorb(data.subarray(0, fullPacketBytes));
+  if (fullPacketBytes < data.length) absorbRest(data.subarray(fullPacketBytes));
   for (let round = 0; round < FINAL_ROUNDS; round++) {
     // This swaps the halves of the vector, and the words of each lane.
     for (let word = 0; word < WORDS; word++) packet[word] = state[V0 + (word ^ 5)]!;
@@ -53,9 +53,9 @@ function absorbRest(rest: Buffer): void {
   for (let lane = 0; lane < WORDS; lane += 2) add(V0 + lane, length, length);
   for (let at = V1; at < V1 + WORDS; at++) state[at] = (state[at]! << length) | (state[at]! >>> (32 - length));
   const padded = Buffer.alloc(PACKET_BYTES);
-  const odd = rest.subarray(rest.copy(padded, 0, 0, length & ~3));
+  const lastBytes = rest.subarray(rest.copy(padded, 0, 0, length & ~3));
   if (length >= 16) rest.copy(padded, PACKET_BYTES - 4, length - 4);
-  else if (odd.length > 0) padded.set([odd[0]!, odd[odd.length >> 1]!, odd.at(-1)!], 16);
+  else if (lastBytes.length > 0) padded.set([lastBytes[0]!, lastBytes[lastBytes.length >> 1]!, lastBytes.at(-1)!], 16);
   absorb(padded);
 }
 

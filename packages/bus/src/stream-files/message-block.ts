@@ -34,18 +34,18 @@ export interface DamagedBytes {
 export function* readMessageBlock(block: Buffer, source: BlockSource): Generator<StoredEvent | DamagedBytes> {
   const key = createHash('sha256').update(`${source.stream}-${source.index}`).digest();
   let damagedFrom: number | undefined;
-  for (let at = 0; at < block.length;) {
-    const record = readRecord(block.subarray(at), key);
+  for (let offset = 0; offset < block.length;) {
+    const record = readRecord(block.subarray(offset), key);
     if (record === undefined) {
-      damagedFrom ??= at;
-      const subjectAt = block.indexOf(source.subject, at + HEAD_BYTES + 1);
-      at = subjectAt === -1 ? block.length : subjectAt - HEAD_BYTES;
+      damagedFrom ??= offset;
+      const subjectOffset = block.indexOf(source.subject, offset + HEAD_BYTES + 1);
+      offset = subjectOffset === -1 ? block.length : subjectOffset - HEAD_BYTES;
       continue;
     }
-    if (damagedFrom !== undefined) yield { from: damagedFrom, to: at - 1 };
+    if (damagedFrom !== undefined) yield { from: damagedFrom, to: offset - 1 };
     damagedFrom = undefined;
     if (record.message !== undefined) yield record.message;
-    at += record.length;
+    offset += record.length;
   }
   if (damagedFrom !== undefined) yield { from: damagedFrom, to: block.length - 1 };
 }

@@ -32,29 +32,29 @@ export async function* readStreamFiles(
 async function* readCluster(folder: string, cluster: string): ReturnType<typeof readStreamFiles> {
   let assembler = new EventAssembler();
   /** The sequence of the next message. It is unknown at the start and after an error. */
-  let next: number | undefined;
+  let expectedSequence: number | undefined;
   for await (const message of readMessages(folder, cluster)) {
     if (message instanceof EtcdOpsError) {
-      next = undefined;
+      expectedSequence = undefined;
       yield message;
       continue;
     }
     const { sequence } = message;
-    if (next !== undefined && sequence > next) {
+    if (expectedSequence !== undefined && sequence > expectedSequence) {
       yield damaged({
-        en: `Messages ${next} to ${sequence - 1} are missing from ${folder}`,
-        zh: `${folder} 中缺少消息 ${next} 至 ${sequence - 1}`,
+        en: `Messages ${expectedSequence} to ${sequence - 1} are missing from ${folder}`,
+        zh: `${folder} 中缺少消息 ${expectedSequence} 至 ${sequence - 1}`,
       });
     }
     // An assembler skips everything after missing revisions, so a new one reads on from here.
-    if (sequence !== next) assembler = new EventAssembler();
+    if (sequence !== expectedSequence) assembler = new EventAssembler();
     const { event, skipped } = assembler.push(message);
-    const refused = skipped.find(isAlarming);
-    next = refused === undefined ? sequence + 1 : undefined;
-    if (refused !== undefined) {
+    const alarming = skipped.find(isAlarming);
+    expectedSequence = alarming === undefined ? sequence + 1 : undefined;
+    if (alarming !== undefined) {
       yield damaged({
-        en: `Message ${sequence} in ${folder} cannot be read (${refused.reason})`,
-        zh: `无法读取 ${folder} 中的消息 ${sequence}（${refused.reason}）`,
+        en: `Message ${sequence} in ${folder} cannot be read (${alarming.reason})`,
+        zh: `无法读取 ${folder} 中的消息 ${sequence}（${alarming.reason}）`,
       });
     }
     if (event !== undefined) yield { cluster, event };
@@ -89,8 +89,8 @@ async function listFolder(
   parse: (name: string) => string | undefined,
 ): Promise<string[] | EtcdOpsError> {
   try {
-    const found = (await readdir(folder)).flatMap((name) => parse(name) ?? []);
-    if (found.length > 0) return found;
+    const parsed = (await readdir(folder)).flatMap((name) => parse(name) ?? []);
+    if (parsed.length > 0) return parsed;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unreadable(folder, error);
   }

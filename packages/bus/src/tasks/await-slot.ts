@@ -89,11 +89,11 @@ export async function awaitSlot(
       if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX) {
         return failure;
       }
-      const usualMs =
+      const offerPauseMs =
         failure === undefined ? Math.min(delivery.deliveries * OFFER_MS.perDelivery, OFFER_MS.max) : OFFER_MS.max;
-      if (monotonicMs() - offeredMs < Math.max(usualMs, slots.waiting * OFFER_MS.perWaiting)) continue;
+      if (monotonicMs() - offeredMs < Math.max(offerPauseMs, slots.waiting * OFFER_MS.perWaiting)) continue;
       offeredMs = monotonicMs();
-      if ((await findsOtherWorker(bus, task).catch(() => false)) && !signal.aborted) break;
+      if ((await isOtherWorkerPulling(bus, task).catch(() => false)) && !signal.aborted) break;
     }
     if (recorded === undefined) await records.countReleased(task, now());
     delivery.nak(0);
@@ -104,7 +104,7 @@ export async function awaitSlot(
 }
 
 /** Checks whether another worker is waiting for tasks, by counting the open pull requests. Each worker has at most one. */
-async function findsOtherWorker(bus: Bus, { kind, pool }: Task): Promise<boolean> {
+async function isOtherWorkerPulling(bus: Bus, { kind, pool }: Task): Promise<boolean> {
   const jsm = await bus.jsm();
   return (await jsm.consumers.info(TASKS_STREAM, taskDurable(kind, pool))).num_waiting > 1;
 }

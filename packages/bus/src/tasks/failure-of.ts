@@ -11,32 +11,32 @@ const FACT_LENGTH_MAX = 1024;
  */
 export function failureOf(thrown: unknown): Failure {
   const error = onThisMachine(firstFailure(thrown));
-  const also = cleanUpNote(thrown);
+  const cleanUpSuffix = cleanUpNote(thrown);
   if (isEtcdOpsError(error)) {
     const { code, message, remedy } = error;
-    const facts = sendable(error.facts);
+    const facts = sanitizeFacts(error.facts);
     const failure = {
       code,
-      message: `${message}${also}`.slice(0, 4096),
+      message: `${message}${cleanUpSuffix}`.slice(0, 4096),
       ...(Object.keys(facts).length === 0 ? {} : { facts }),
     };
     return remedy === generalRemedy(code) ? failure : { ...failure, remedy: remedy.slice(0, 1024) };
   }
   const name = error instanceof Error ? error.name : typeof error;
-  return { code: 'INTERNAL', message: `Unexpected ${name}${also}; the log of the worker has the details.` };
+  return { code: 'INTERNAL', message: `Unexpected ${name}${cleanUpSuffix}; the log of the worker has the details.` };
 }
 
 /**
  * Truncates long texts, and drops NaN and infinite numbers. JSON would encode those numbers as null, and the whole record would then be
  * unreadable.
  */
-function sendable(facts: FailureFacts): Record<string, string | number> {
-  const sent: Record<string, string | number> = {};
+function sanitizeFacts(facts: FailureFacts): Record<string, string | number> {
+  const sanitized: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(facts)) {
-    if (typeof value === 'string') sent[name] = value.slice(0, FACT_LENGTH_MAX);
-    else if (value !== undefined && Number.isFinite(value)) sent[name] = value;
+    if (typeof value === 'string') sanitized[name] = value.slice(0, FACT_LENGTH_MAX);
+    else if (value !== undefined && Number.isFinite(value)) sanitized[name] = value;
   }
-  return sent;
+  return sanitized;
 }
 
 /** Returns the failure to record for a worker that stopped without recording a cause. */

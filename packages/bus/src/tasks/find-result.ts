@@ -12,7 +12,7 @@ const BATCH = 100;
  * Maximum number of history entries to search. It covers a week with one full snapshot per minute. Older entries must be read from the
  * history directly.
  */
-const LINES_MAX = 10_000;
+const ENTRIES_MAX = 10_000;
 const CONSUMER_IDLE_MS = 10_000;
 
 /** Finds the result of a task in the task history. Returns undefined if there is none. */
@@ -31,14 +31,14 @@ export async function findResult(
     ...signal,
   });
   try {
-    for (let seen = 0; seen < LINES_MAX;) {
+    for (let searched = 0; searched < ENTRIES_MAX;) {
       const options = { stream: HISTORY_STREAM, consumer: name, batch: BATCH, expiresMs: 0, ...signal };
       const { messages, end } = await pull(bus, options);
       for (const message of messages) {
         const result = taskResultSchema.safeParse(tryParseJson(message.string())).data;
         if (result?.taskId === task.id) return result;
       }
-      seen += messages.length;
+      searched += messages.length;
       if (end !== 'full') return undefined;
     }
     return undefined;

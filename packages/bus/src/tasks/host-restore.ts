@@ -37,7 +37,7 @@ export function hostRestoreRequest(
   { member, pool, dataDir }: HostRestore,
   { initialCluster, token, changes = {} }: { initialCluster: string; token: string; changes?: RestoreChanges },
 ): Omit<PlanRequest, 'passwordHashes'> {
-  const { safeBump: _, ...common } = changes;
+  const { safeBump: _, ...otherChanges } = changes;
   const bump = bumped === undefined ? {} : { bumpRevision: bumped.by, markCompacted: true };
   return {
     cluster,
@@ -48,7 +48,7 @@ export function hostRestoreRequest(
     timeline,
     ...bump,
     clearAlarms: true,
-    ...common,
+    ...otherChanges,
     dataDirs: [{ member, dataDir }],
   };
 }

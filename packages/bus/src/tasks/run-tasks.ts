@@ -65,12 +65,12 @@ const DRAIN_TIMEOUT_MS = 20_000;
 /** Time for aborted handlers to clean up. */
 const ABORT_GRACE_MS = 2_000;
 const PULL_EXPIRES_MS = 30_000;
-const TROUBLE_PAUSE_MS = 500;
+const ERROR_PAUSE_MS = 500;
 /**
  * A worker checks the health of its NATS consumer whenever the queue appears to be empty. If the queue is never empty, the worker checks at
  * this interval instead.
  */
-const POLL_PERIOD_MS = 60_000;
+const CONSUMER_CHECK_PERIOD_MS = 60_000;
 
 /**
  * Processes tasks of one kind, and resolves after the signal is aborted. Each task goes through these steps:
@@ -125,7 +125,7 @@ class TaskLoop<K extends Task['kind']> {
   }
 
   async run(): Promise<void> {
-    await this.#firstConsumer();
+    await this.#createFirstConsumer();
     if (this.#signal.aborted) return;
     const work = this.#pullTasks().then(() => Promise.all(this.#received.values()));
     const stopRequested = Promise.withResolvers<void>();
@@ -144,7 +144,7 @@ class TaskLoop<K extends Task['kind']> {
   /**
    * Creates the consumer. A permanent error stops the worker. The call is retried while the queue is unreachable or is electing its leader.
    */
-  async #firstConsumer(): Promise<void> {
+  async #createFirstConsumer(): Promise<void> {
     while (!this.#signal.aborted) {
       const consumer = this.#ensureConsumer();
       try {
@@ -155,7 +155,7 @@ class TaskLoop<K extends Task['kind']> {
         if (!failure.retriable || this.#bus.nc.isClosed()) throw failure;
         this.#onEvent({ type: 'bus-failed', error: failure });
         this.#consumer = undefined;
-        await rest(this.#signal);
+        await pauseAfterError(this.#signal);
       }
     }
   }
@@ -172,21 +172,21 @@ class TaskLoop<K extends Task['kind']> {
   async #pullTasks(): Promise<void> {
     while (!this.#signal.aborted) {
       const consumer = this.#ensureConsumer();
-      if (await this.#step(consumer)) continue;
+      if (await this.#pullOne(consumer)) continue;
       this.#consumer = undefined;
-      await rest(this.#signal);
+      await pauseAfterError(this.#signal);
     }
   }
 
   /** Pulls one task and begins to process it. Returns false if the NATS consumer may be broken and has to be checked. */
-  async #step(ensured: Promise<string>): Promise<boolean> {
+  async #pullOne(ensured: Promise<string>): Promise<boolean> {
     try {
       await this.#bus.whenConnected(this.#signal);
       const options = { stream: TASKS_STREAM, consumer: await ensured, batch: 1, expiresMs: PULL_EXPIRES_MS };
       const { messages, end } = await pull(this.#bus, { ...options, signal: this.#signal });
       for (const message of messages) await this.#handle(new TaskDelivery(this.#bus, message));
       if (end === 'gone') this.#onEvent({ type: 'consumer-gone' });
-      if (end === 'lost') await rest(this.#signal);
+      if (end === 'lost') await pauseAfterError(this.#signal);
       // No task has arrived for a long time, so check whether the queue is empty or the consumer has lost track of tasks.
       if (end === 'empty') this.#consumer = undefined;
       return end !== 'gone';
@@ -201,10 +201,10 @@ class TaskLoop<K extends Task['kind']> {
 
   async #handle(delivery: TaskDelivery): Promise<void> {
     if (this.#signal.aborted) return this.#runner.release(delivery);
-    const settled = Promise.withResolvers<void>();
-    const ended = this.#runner.run(delivery, settled.resolve).finally(() => {
+    const endedOrWaiting = Promise.withResolvers<void>();
+    const ended = this.#runner.run(delivery, endedOrWaiting.resolve).finally(() => {
       this.#received.delete(delivery);
-      settled.resolve();
+      endedOrWaiting.resolve();
     });
     // A rejection of this task's promise can be ignored. It happens only while the NATS connection is closing, and the next pull then ends
     // too.
@@ -212,7 +212,7 @@ class TaskLoop<K extends Task['kind']> {
       delivery,
       ended.catch(() => {}),
     );
-    this.#intake.add(settled.promise);
+    this.#intake.add(endedOrWaiting.promise);
     await this.#intake.whenOpen();
   }
 
@@ -221,8 +221,9 @@ class TaskLoop<K extends Task['kind']> {
     const ms = performance.now();
     // Check the consumer after each reconnect, and also periodically. A restarted server may have lost the newest messages of its queue,
     // and the loss may become visible only later.
-    const isOld = disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > POLL_PERIOD_MS;
-    if (this.#consumer === undefined || isOld) {
+    const isCheckDue =
+      disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > CONSUMER_CHECK_PERIOD_MS;
+    if (this.#consumer === undefined || isCheckDue) {
       this.#ensuredAt = { disconnects, ms };
       const { kind, pool = ANY_POOL, ackWaitMs = ACK_WAIT_MS } = this.#options;
       this.#consumer = ensureTaskConsumer(this.#bus, {
@@ -246,6 +247,6 @@ export function growingPause(attempt: number, firstMs: number, maxMs = BACKOFF_M
 }
 
 /** A pause that ends early when the signal is aborted. */
-async function rest(signal: AbortSignal): Promise<void> {
-  await delay(TROUBLE_PAUSE_MS, undefined, { signal }).catch(() => {});
+async function pauseAfterError(signal: AbortSignal): Promise<void> {
+  await delay(ERROR_PAUSE_MS, undefined, { signal }).catch(() => {});
 }

@@ -44,15 +44,15 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
   } satisfies Partial<ConsumerConfig>;
   const jsm = await bus.jsm();
   const prepare = async (): Promise<string> => {
-    const found = await consumerConfig(bus, durable);
+    const existing = await consumerConfig(bus, durable);
     const filter = wanted.filter_subject;
-    const unreachable = found === undefined ? undefined : await findUnreachableTasks(bus, { durable, filter });
+    const unreachable = existing === undefined ? undefined : await findUnreachableTasks(bus, { durable, filter });
     if (unreachable !== undefined) {
       if (unreachable === 'unreadable') await purgeOrReport(bus, options);
       await jsm.consumers.delete(TASKS_STREAM, durable);
       await jsm.consumers.add(TASKS_STREAM, { ...wanted });
-    } else if (found === undefined) await jsm.consumers.add(TASKS_STREAM, { ...wanted });
-    else if (!isOfLaterTopology(found) && differs(found, wanted)) {
+    } else if (existing === undefined) await jsm.consumers.add(TASKS_STREAM, { ...wanted });
+    else if (!isOfLaterTopology(existing) && differs(existing, wanted)) {
       const { description, ack_wait, max_deliver, max_ack_pending } = wanted;
       const changes = { description, ack_wait, max_deliver, max_ack_pending };
       await jsm.consumers.update(TASKS_STREAM, durable, changes);
@@ -97,8 +97,8 @@ async function consumerConfig(bus: Bus, durable: string): Promise<ConsumerConfig
   }
 }
 
-function differs(found: ConsumerConfig, wanted: Partial<ConsumerConfig>): boolean {
+function differs(existing: ConsumerConfig, wanted: Partial<ConsumerConfig>): boolean {
   return (['description', 'ack_wait', 'max_deliver', 'max_ack_pending'] as const).some(
-    (field) => found[field] !== wanted[field],
+    (field) => existing[field] !== wanted[field],
   );
 }

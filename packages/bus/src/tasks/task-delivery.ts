@@ -71,11 +71,11 @@ export class TaskDelivery {
     await this.#settle('+ACK');
   }
 
-  async #settle(words: string): Promise<void> {
+  async #settle(body: string): Promise<void> {
     this.#settled = true;
     for (let attempt = 1; ; attempt++) {
       try {
-        await this.#bus.nc.request(this.#message.reply!, words, { timeout: stretched(this.#bus.requestTimeoutMs) });
+        await this.#bus.nc.request(this.#message.reply!, body, { timeout: stretched(this.#bus.requestTimeoutMs) });
         return;
       } catch (error) {
         if (attempt >= ACK_TRIES_MAX) throw toBusError(error, `Acknowledging ${this.#message.subject}`);
@@ -84,8 +84,8 @@ export class TaskDelivery {
     }
   }
 
-  #answer(words: string): void {
+  #answer(body: string): void {
     // Send nothing on a closed connection, where the call would throw. The task is then redelivered after its acknowledgement timeout.
-    if (!this.#bus.nc.isClosed()) this.#message.respond(words);
+    if (!this.#bus.nc.isClosed()) this.#message.respond(body);
   }
 }

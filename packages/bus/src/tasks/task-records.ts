@@ -33,8 +33,8 @@ export class TaskRecords {
 
   /** Returns the recorded attempts of the task with this id. */
   async attemptsAt(task: TaskAddress): Promise<Attempt | undefined> {
-    const found = await readable(this.#attempts.get(attemptKey(task)));
-    return found?.value.taskId === task.id ? found.value : undefined;
+    const stored = await ignoreUnreadable(this.#attempts.get(attemptKey(task)));
+    return stored?.value.taskId === task.id ? stored.value : undefined;
   }
 
   /**
@@ -42,9 +42,9 @@ export class TaskRecords {
    * if that task's worker died. If the record were kept, `status` would show the earlier task's failure indefinitely.
    */
   async takeOverAttempts(task: TaskAddress): Promise<Attempt | undefined> {
-    const found = await readable(this.#attempts.get(attemptKey(task)));
-    if (found === undefined || found.value.taskId === task.id) return found?.value;
-    await this.#attempts.delete(found.key, found.revision);
+    const stored = await ignoreUnreadable(this.#attempts.get(attemptKey(task)));
+    if (stored === undefined || stored.value.taskId === task.id) return stored?.value;
+    await this.#attempts.delete(stored.key, stored.revision);
     return undefined;
   }
 
@@ -115,7 +115,7 @@ export class TaskRecords {
   }
 
   async lastDoneOf(task: TaskAddress): Promise<Stored<LastDone> | undefined> {
-    return await readable(this.#lastDone.get(lastDoneKeyOf(task)));
+    return await ignoreUnreadable(this.#lastDone.get(lastDoneKeyOf(task)));
   }
 
   /**
@@ -125,16 +125,16 @@ export class TaskRecords {
   async recordLastDone(task: Task, done: LastDone, before?: Stored<LastDone>): Promise<void> {
     const key = lastDoneKeyOf(task);
     for (let attempt = 1; attempt <= CAS_TRIES_MAX; attempt++) {
-      const found = attempt === 1 && before !== undefined ? before : await readable(this.#lastDone.get(key));
-      const tick = nextTick(found?.value.tick, done);
+      const stored = attempt === 1 && before !== undefined ? before : await ignoreUnreadable(this.#lastDone.get(key));
+      const tick = nextTick(stored?.value.tick, done);
       const { tick: _, ...rest } = done;
       const value: LastDone = { ...rest, ...(tick === undefined ? {} : { tick }) };
-      // If the stored record cannot be parsed, overwrite it without a compare-and-set.
+      // A record that cannot be parsed looks absent, but makes `create` fail. From the third try, overwrite it without a compare-and-set.
       const written =
-        found === undefined
+        stored === undefined
           ? ((await this.#lastDone.create(key, value)) ??
             (attempt > 2 ? await this.#lastDone.put(key, value) : undefined))
-          : await this.#lastDone.update(key, value, found.revision);
+          : await this.#lastDone.update(key, value, stored.revision);
       if (written !== undefined) return;
     }
     throw toBusError(
@@ -192,6 +192,7 @@ function lastDoneKeyOf(task: TaskAddress): string {
   return lastDoneKey(task.kind, task.cluster, task.kind === 'copy' ? task.destination : undefined);
 }
 
+/** Returns the tick to record. A later recorded tick is kept unless it is in the future, which means that the clock was set back. */
 function nextTick(before: string | undefined, { ok, tick, finishedAt }: LastDone): string | undefined {
   if (!ok || tick === undefined) return before;
   const beforeMs = Date.parse(before ?? '');
@@ -202,9 +203,9 @@ function nextTick(before: string | undefined, { ok, tick, finishedAt }: LastDone
  * Returns undefined for a task record that cannot be parsed, for example because another version of etcd-ops wrote it. Tasks can run
  * without these records, so an unreadable record must not stop them.
  */
-async function readable<T>(found: Promise<Stored<T> | undefined>): Promise<Stored<T> | undefined> {
+async function ignoreUnreadable<T>(pendingRead: Promise<Stored<T> | undefined>): Promise<Stored<T> | undefined> {
   try {
-    return await found;
+    return await pendingRead;
   } catch (error) {
     if (isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') || isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) return undefined;
     throw error;

@@ -22,7 +22,7 @@ import type { SlotClaim, TaskSlots } from './task-slots.ts';
 import { UnreportedWork, type DoneWork } from './unreported-work.ts';
 import type { FindUnreported, TaskOutcome, TaskHandler } from './task-handler.ts';
 
-const CHECK_MS = 1_000;
+const STORE_CHECK_MS = 1_000;
 const NATS_PAUSE_MS = 1_000;
 /** Maximum number of attempts at a NATS operation. With their timeouts, all attempts together take a few minutes. */
 const NATS_TRIES_MAX = 60;
@@ -64,7 +64,9 @@ interface Received<K extends Task['kind']> {
 /** The next attempt at a task, together with the records that were read before the attempt. */
 interface NextAttempt {
   attempt: number;
+  /** The record of this task's earlier attempts. */
   earlier: AttemptState | undefined;
+  /** The record of the cluster's last finished task of this kind. */
   before: Stored<LastDone> | undefined;
 }
 
@@ -152,7 +154,7 @@ export class TaskRunner<K extends Task['kind']> {
       // Read the task's records again. While the task was waiting here, the queue may have delivered it a second time, and it may have run.
       next = await this.#prepare(received);
     }
-    if (next !== undefined) await this.#work(received, next, claim);
+    if (next !== undefined) await this.#runHandler(received, next, claim);
   }
 
   /** Reads the records of a task. Returns undefined if they show that no further attempt is needed. */
@@ -176,13 +178,14 @@ export class TaskRunner<K extends Task['kind']> {
     // Look for an unreported result before checking the limit of attempts. Work that finished in the last allowed attempt is then still
     // reported as done.
     const unreported = await this.#findUnreported(task, attempt - 1);
-    if (unreported === 'working') await this.#leave(delivery, task);
+    if (unreported === 'working') await this.#leaveToRunningWorker(delivery, task);
     else if (unreported !== undefined) await this.#finish(received, unreported, next);
     else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
     else if (attempt > this.#attemptsMax(lastDone, task)) await this.#giveUp(delivery, task, attempt - 1, failure);
     else if (attempt - 1 > (earlier?.attempts ?? 0)) {
+      // An earlier attempt left no record, for example because its worker crashed.
       const record = { attempts: attempt - 1, released: earlier?.released ?? 0, failure };
-      await this.#record(task, record);
+      await this.#recordAttempt(task, record);
       return { ...next, earlier: record };
     } else return next;
     return undefined;
@@ -195,30 +198,30 @@ export class TaskRunner<K extends Task['kind']> {
    * therefore added to `released`.
    */
   async #readAttempts({ delivery, task }: Received<K>): Promise<AttemptState | undefined> {
-    const found = await this.#records.takeOverAttempts(task);
-    if (found?.waitingFor === undefined) return found;
-    const released = delivery.deliveries - 1 - found.attempts;
-    if (released <= found.released) return found;
-    const corrected = { ...found, released };
-    await this.#record(task, corrected);
+    const recorded = await this.#records.takeOverAttempts(task);
+    if (recorded?.waitingFor === undefined) return recorded;
+    const released = delivery.deliveries - 1 - recorded.attempts;
+    if (released <= recorded.released) return recorded;
+    const corrected = { ...recorded, released };
+    await this.#recordAttempt(task, corrected);
     return corrected;
   }
 
   async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
     // Ignore a failed search for an earlier result, because the handler will hit the same error and report it.
-    const poll = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
-    const found = this.#unreported.of(task) ?? (await this.#unreported.search(task, poll));
-    if (found === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? found : undefined;
-    if (found === undefined || 'outcome' in found) return found;
+    const find = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
+    const work = this.#unreported.of(task) ?? (await this.#unreported.search(task, find));
+    if (work === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? work : undefined;
+    if (work === undefined || 'outcome' in work) return work;
     const nowMs = this.#options.now();
-    return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, durationMs: 0, outcome: found };
+    return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, durationMs: 0, outcome: work };
   }
 
   /**
    * Leaves a task to the worker that is still running it. No acknowledgement is sent, so the queue redelivers the task unless that worker
    * reports its result first. This delivery does not count as an attempt.
    */
-  async #leave(delivery: TaskDelivery, task: TaskOf<K>): Promise<void> {
+  async #leaveToRunningWorker(delivery: TaskDelivery, task: TaskOf<K>): Promise<void> {
     await this.#withRetries(delivery, () => this.#records.countReleased(task, this.#options.now()));
     this.#options.onEvent({ type: 'left', task });
   }
@@ -238,12 +241,12 @@ export class TaskRunner<K extends Task['kind']> {
     return await whileConnected(this.#bus, { signal, onFailure }, action);
   }
 
-  async #work(received: Received<K>, next: NextAttempt, claim: SlotClaim): Promise<void> {
+  async #runHandler(received: Received<K>, next: NextAttempt, claim: SlotClaim): Promise<void> {
     const { delivery, task, cancel } = received;
     const { attempt, earlier, before } = next;
     const { handler, abortSignal, now, onEvent } = this.#options;
     if (earlier?.waitingFor !== undefined) {
-      await this.#withRetries(delivery, () => this.#record(task, withoutWaiting(earlier)));
+      await this.#withRetries(delivery, () => this.#recordAttempt(task, withoutWaiting(earlier)));
     }
     const lastDone = before?.value;
     const [startedMs, timedFromMs] = [now(), monotonicMs()];
@@ -251,17 +254,17 @@ export class TaskRunner<K extends Task['kind']> {
     this.#unreported.remember(task, 'working');
     let outcome: TaskOutcome<K> | undefined;
     const publish = progressPublisher(this.#bus, task, now);
-    let isSilent = true;
+    let hasProgress = false;
     const progress: typeof publish = (report) => {
-      isSilent = false;
+      hasProgress = true;
       publish(report);
     };
     try {
       using _checks = setInterval(() => {
-        // Publish progress before the handler starts, so that the job shows as running even if the handler's first request hangs.
-        if (isSilent && isRequested(task)) progress({ phase: 'start', bytesDone: 0 });
+        // Publish progress until the handler does, so that the job shows as running even if the handler's first request hangs.
+        if (!hasProgress && isRequested(task)) progress({ phase: 'start', bytesDone: 0 });
         claim.checkStore();
-      }, CHECK_MS).unref();
+      }, STORE_CHECK_MS).unref();
       const signal = AbortSignal.any([abortSignal, cancel.signal, claim.preempted]);
       const isRedelivered = attempt > 1 || delivery.deliveries > 1;
       const context = { signal, attempt, isRedelivered, progress, ...(lastDone === undefined ? {} : { lastDone }) };
@@ -365,21 +368,21 @@ export class TaskRunner<K extends Task['kind']> {
     const failure = failureOf(error);
     const attemptsMax = this.#attemptsMax(lastDone, task);
     const isPermanent = isEtcdOpsError(error) && !error.retriable && attemptsMax < Infinity;
-    const final = attempt >= attemptsMax || isPermanent;
-    const retryInMs = final ? 0 : this.#options.backoffMs(attempt, failure);
+    const isFinal = attempt >= attemptsMax || isPermanent;
+    const retryInMs = isFinal ? 0 : this.#options.backoffMs(attempt, failure);
     this.#options.onEvent({ type: 'failed', task, attempt, failure, error, retryInMs });
     // Record the failure before anything else. If a worker later gives up on the task, it can then report this failure as the cause.
-    await this.#record(task, { attempts: attempt, released: earlier?.released ?? 0, failure });
-    if (final) await this.#giveUp(delivery, task, attempt, failure);
+    await this.#recordAttempt(task, { attempts: attempt, released: earlier?.released ?? 0, failure });
+    if (isFinal) await this.#giveUp(delivery, task, attempt, failure);
     else delivery.nak(retryInMs);
   }
 
   #attemptsMax(lastDone: LastDone | undefined, task: Task): number {
     const { attemptsMax } = this.#options;
-    const usual = typeof attemptsMax === 'number' ? attemptsMax : attemptsMax(lastDone, task);
+    const configured = typeof attemptsMax === 'number' ? attemptsMax : attemptsMax(lastDone, task);
     // If the scheduler queued this task as a retry, allow only one attempt. The scheduler queues any further retry itself, which leaves the
     // queue free for user requests between the attempts.
-    return isRepeatedTask(task.id) && usual < Infinity ? 1 : usual;
+    return isRepeatedTask(task.id) && configured < Infinity ? 1 : configured;
   }
 
   /** Adds an entry to the task history, and returns its time. */
@@ -445,13 +448,13 @@ export class TaskRunner<K extends Task['kind']> {
       const { attempts = 0, failure } = earlier ?? {};
       const released = Math.max(delivery.deliveries - attempts, (earlier?.released ?? 0) + 1);
       const record = { attempts, released, ...(failure === undefined ? {} : { failure }) };
-      await this.#record(task, record).catch(() => {});
+      await this.#recordAttempt(task, record).catch(() => {});
     }
     delivery.nak(0);
     this.#options.onEvent({ type: 'released', subject: delivery.subject });
   }
 
-  #record(task: Task, attempt: AttemptState): Promise<void> {
+  #recordAttempt(task: Task, attempt: AttemptState): Promise<void> {
     return this.#records.recordAttempt(task, attempt, this.#options.now());
   }
 

@@ -96,6 +96,7 @@ interface Entry extends SlotDemand {
   /** The size of the task, which is Infinity until it has been measured. */
   bytes: number;
   freeBytes: number;
+  /** True if the cluster did not answer in time when the task was measured. */
   isSilent?: boolean;
   measuring?: Promise<void>;
   startedMs?: number;
@@ -253,11 +254,11 @@ export class TaskSlots {
     const bytesMax = this.#startableBytesMax();
     let next: Entry | undefined;
     for (const entry of ready) {
-      const reached = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
+      const exhausted = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
       entry.waitsFor =
-        reached === undefined
+        exhausted === undefined
           ? (this.#lackOfMemory(entry, usages[0]!) ?? this.#lackOfDiskSpace(entry))
-          : lackOfSlots(reached);
+          : lackOfSlots(exhausted);
       if (entry.bytes > bytesMax && !entry.isRequested) entry.waitsFor ??= BULK_TURN;
       if (entry.waitsFor === undefined && (next === undefined || compare(entry, next) < 0)) next = entry;
     }
@@ -269,10 +270,13 @@ export class TaskSlots {
     const { bulk } = this.#options;
     if (bulk === undefined) return Infinity;
     const sinceMs = this.#availableMs() - bulk.patienceMs;
-    const recent = [...this.#running].filter((one) => one.bytes > bulk.aboveBytes && one.startedAvailableMs! > sinceMs);
+    const recent = [...this.#running].filter(
+      (entry) => entry.bytes > bulk.aboveBytes && entry.startedAvailableMs! > sinceMs,
+    );
     return recent.length < bulk.tasks ? Infinity : bulk.aboveBytes;
   }
 
+  /** Returns the usage of each limit. The first is the overall limit, whose `aboveBytes` of -1 includes every task. */
   #usages(): Usage[] {
     const { concurrencyMax, reserved = 0, sizeLimits = [] } = this.#options;
     return [{ concurrencyMax, reserved, aboveBytes: -1 }, ...sizeLimits].map((limit) => {
@@ -293,8 +297,8 @@ export class TaskSlots {
   #admits(usage: Usage, entry: Entry): boolean {
     const { concurrencyMax, reserved = 0, running, clusters, byStore } = usage;
     const { hasSeveral = () => true } = this.#options;
-    const hasSpare = entry.isRequested && !usage.hasRequest && usage.aboveBytes === this.#smallBytesMax;
-    const free = concurrencyMax - running + (hasSpare && running === concurrencyMax ? 1 : 0);
+    const mayExceedLimit = entry.isRequested && !usage.hasRequest && usage.aboveBytes === this.#smallBytesMax;
+    const free = concurrencyMax - running + (mayExceedLimit && running === concurrencyMax ? 1 : 0);
     if (free <= 0) return false;
     if (free > reserved || running === 0 || !hasSeveral('clusters')) return true;
     // The last free slots are reserved for clusters that are not slow. A task whose size is not measured yet gets none of them, because
@@ -309,8 +313,8 @@ export class TaskSlots {
     // Cap a task's estimated memory use at half of the total, so that the task can always start when no other task is running.
     const needOf = ({ bytes }: Entry): number => Math.min(memory.needOf(bytes), memory.bytesMax / 2);
     const leftBytes = [...this.#running].reduce((left, running) => left - needOf(running), memory.bytesMax);
-    const isKeptOut = this.#isDemoted(entry) || (byStore.has(entry.store) && hasSeveral('stores'));
-    const reservedBytes = isKeptOut ? memory.bytesMax * MEMORY_RESERVED : 0;
+    const mustLeaveReserve = this.#isDemoted(entry) || (byStore.has(entry.store) && hasSeveral('stores'));
+    const reservedBytes = mustLeaveReserve ? memory.bytesMax * MEMORY_RESERVED : 0;
     if (leftBytes - needOf(entry) >= Math.max(needOf(entry), reservedBytes)) return undefined;
     return {
       reason: 'memory',
@@ -325,6 +329,7 @@ export class TaskSlots {
   #lackOfDiskSpace(entry: Entry): Obstacle | undefined {
     const smallMax = this.#smallBytesMax;
     if (this.#options.usesDisk !== true || smallMax === undefined) return undefined;
+    // The peers are the running tasks of the same class, small or large.
     const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);
     const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
     if (peers.length === 0 || neededBytes <= entry.freeBytes) return undefined;

@@ -32,7 +32,7 @@ export async function findUnreachableTasks(
 ): Promise<Unreachable | undefined> {
   try {
     const check = () => checkOnce(bus, consumer);
-    return await readUntil(check, (found) => found === undefined, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS });
+    return await readUntil(check, (reason) => reason === undefined, { everyMs: POLL_PAUSE_MS, attemptsMax: POLLS });
   } catch (error) {
     // Without permission to check, continue with the consumer as it is.
     if (error instanceof NatsError && error.isPermissionError()) return undefined;
@@ -48,11 +48,11 @@ async function checkOnce(
   // Read the consumer before the queue, so that everything that the consumer has delivered must already be stored in the queue.
   const consumer = await jsm.consumers.info(TASKS_STREAM, durable);
   const { state } = await jsm.streams.info(TASKS_STREAM, { subjects_filter: filter });
-  const stored = Object.values(state.subjects ?? {}).reduce((sum, messages) => sum + messages, 0);
-  const oldest = stored === 0 ? undefined : await firstTaskFrom(bus, 1, filter);
-  if (stored > 0 && oldest === undefined) return 'unreadable';
+  const queuedCount = Object.values(state.subjects ?? {}).reduce((sum, messages) => sum + messages, 0);
+  const oldest = queuedCount === 0 ? undefined : await firstTaskFrom(bus, 1, filter);
+  if (queuedCount > 0 && oldest === undefined) return 'unreadable';
   // This check also applies to an empty queue, because the next tasks would get sequences that the consumer has already passed.
-  if (consumer.delivered.stream_seq > state.last_seq) return indexOutlivesTail(bus) ? 'unreadable' : 'forgotten';
+  if (consumer.delivered.stream_seq > state.last_seq) return trustsStaleIndex(bus) ? 'unreadable' : 'forgotten';
   if (oldest === undefined) return undefined;
   if (oldest.seq <= consumer.ack_floor.stream_seq) return 'forgotten';
   // Every task in a work queue should be either pending or delivered. If the queue has more tasks than that, the consumer has forgotten
@@ -60,14 +60,14 @@ async function checkOnce(
   // reads must be in one of three groups: delivered before the first read, delivered since then, or still pending.
   const later = await jsm.consumers.info(TASKS_STREAM, durable);
   const deliveredSince = later.delivered.consumer_seq - consumer.delivered.consumer_seq;
-  return stored <= consumer.num_ack_pending + deliveredSince + later.num_pending ? undefined : 'forgotten';
+  return queuedCount <= consumer.num_ack_pending + deliveredSince + later.num_pending ? undefined : 'forgotten';
 }
 
 /**
  * Returns whether the server is nats-server 2.9 or older. These versions trust their index of deleted messages even if the index is newer
  * than the stored messages.
  */
-function indexOutlivesTail(bus: Bus): boolean {
+function trustsStaleIndex(bus: Bus): boolean {
   return /^2\.\d\./.test(bus.nc.info?.version ?? '');
 }
 

@@ -20,7 +20,7 @@ const REMEMBERED_MAX = 1_000;
 export class UnreportedWork {
   readonly #byTask = new Map<string, DoneWork | 'working'>();
   readonly #deliveriesWhileRunning = new Map<string, number>();
-  readonly #searched = new Set<string>();
+  readonly #searching = new Set<string>();
 
   /** Records the work on a task. Only the latest thousand tasks are kept. */
   remember(task: Task, work: DoneWork | 'working'): void {
@@ -50,12 +50,12 @@ export class UnreportedWork {
    */
   async search<Found>(task: Task, find: () => Promise<Found>): Promise<Found | 'working'> {
     const key = keyOf(task);
-    if (this.#searched.has(key)) return 'working';
-    this.#searched.add(key);
+    if (this.#searching.has(key)) return 'working';
+    this.#searching.add(key);
     try {
       return await find();
     } finally {
-      this.#searched.delete(key);
+      this.#searching.delete(key);
     }
   }
 

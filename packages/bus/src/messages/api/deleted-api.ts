@@ -102,12 +102,12 @@ export const deletedListSchema = z.object({
 });
 export type DeletedList = z.infer<typeof deletedListSchema>;
 
-const { deletions, gaps, ...factsShape } = deletedListSchema.shape;
+const { deletions, gaps, ...listFieldsShape } = deletedListSchema.shape;
 
 export const deletedAnswerSchema = z.object({
   read: z.literal('deleted'),
   /** Only the first page of a paginated reply has this field. */
-  list: z.object(factsShape).exactOptional(),
+  list: z.object(listFieldsShape).exactOptional(),
   deletions,
   gaps,
   ...pageShape,

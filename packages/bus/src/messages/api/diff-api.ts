@@ -4,14 +4,14 @@ import { nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.t
 import { optionalWarningsShape } from '../warnings-shape.ts';
 
 /** A point in time, given as a timestamp, a revision, `latest`, or `184467@2` for a revision in timeline 2. */
-const momentWordSchema = z.string().min(1).max(64);
+const momentTextSchema = z.string().min(1).max(64);
 
 /** `etcdops.diff`: returns the keys that were created, changed and deleted between two points in time. */
 export const diffRequestSchema = z.strictObject({
   cluster: nameSchema,
-  from: momentWordSchema,
+  from: momentTextSchema,
   /** The later point in time. The default is `latest`. */
-  to: momentWordSchema.exactOptional(),
+  to: momentTextSchema.exactOptional(),
   ...keysShape,
   timeline: timelineSchema.exactOptional(),
   allowOlder: z.boolean().exactOptional(),

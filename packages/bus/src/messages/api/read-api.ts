@@ -1,3 +1,4 @@
+/** The fields that the requests for data from the backups share, such as `etcdops.get`, `etcdops.diff` and `etcdops.undelete`. */
 import { z } from 'zod';
 import { keySchema, namespaceSchema } from '../restore-target.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from '../tasks/task-base.ts';
@@ -11,19 +12,19 @@ export const keyTextSchema = z.string().max(4 * 65_536);
 /** Bytes in base64. */
 export const valueSchema = z.string();
 
-const wordsSchema = z.array(z.string().min(1).max(1_024)).min(1).max(100);
+const stringListSchema = z.array(z.string().min(1).max(1_024)).min(1).max(100);
 
 /** Selects one key, a prefix, or Kubernetes objects. The fields are named like the command-line flags. */
 export const keysShape = {
   key: keyTextSchema.exactOptional(),
   /** All keys with this prefix; an empty one means every key. */
   prefix: keyTextSchema.exactOptional(),
-  namespace: wordsSchema.exactOptional(),
-  kind: wordsSchema.exactOptional(),
-  objectName: wordsSchema.exactOptional(),
+  namespace: stringListSchema.exactOptional(),
+  kind: stringListSchema.exactOptional(),
+  objectName: stringListSchema.exactOptional(),
   /** Labels, as for `kubectl -l`. */
   selector: z.string().min(1).max(4_096).exactOptional(),
-  registryPrefix: wordsSchema.exactOptional(),
+  registryPrefix: stringListSchema.exactOptional(),
 };
 
 /** Selects the point in time to read from the backups. The default is the newest. The fields are named like the command-line flags. */

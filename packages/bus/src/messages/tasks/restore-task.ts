@@ -44,7 +44,7 @@ export type RestoreTask = z.infer<typeof restoreTaskSchema>;
 /** Returns the lowest task version that supports all options of this task. */
 export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTask['version'] {
   const { to, destination, snapshotFile, target, startFiles, verify } = task;
-  const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
+  const isVersion2Target = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
   return Math.max(
     task.passwordHashes !== undefined || task.refusal !== undefined ? 7 : 1,
@@ -52,7 +52,7 @@ export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTas
     target === '3.8' ? 5 : 1,
     to.kind === 'before-delete-namespace' ? 4 : 1,
     snapshotFile === true ? 3 : 1,
-    isNewMoment || destination !== undefined ? 2 : 1,
+    isVersion2Target || destination !== undefined ? 2 : 1,
     ...changes.map((name) => CHANGES_SINCE[name]),
   ) as RestoreTask['version'];
 }

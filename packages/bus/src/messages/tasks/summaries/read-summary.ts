@@ -67,7 +67,7 @@ function readValidFields<T>(schema: z.ZodType<T>, summary: object | undefined): 
   for (let rest: unknown = summary; ;) {
     const parsed = schema.safeParse(rest ?? {});
     if (parsed.success) return parsed.data;
-    rest = without(
+    rest = omitPaths(
       rest,
       parsed.error.issues.map(({ path }) => path),
     );
@@ -75,13 +75,13 @@ function readValidFields<T>(schema: z.ZodType<T>, summary: object | undefined): 
 }
 
 /** Returns a copy without the values at `paths`, or undefined if the value itself is invalid or is missing a field. */
-function without(value: unknown, paths: readonly PropertyKey[][]): unknown {
+function omitPaths(value: unknown, paths: readonly PropertyKey[][]): unknown {
   if (typeof value !== 'object' || value === null) return undefined;
   if (paths.some(([name]) => name === undefined || !Object.hasOwn(value, name))) return undefined;
   const pathsByName = Map.groupBy(paths, ([name]) => String(name));
   const kept = Object.entries(value).flatMap(([name, inner]): [string, unknown][] => {
-    const below = pathsByName.get(name)?.map((path) => path.slice(1));
-    const valid: unknown = below === undefined ? inner : without(inner, below);
+    const innerPaths = pathsByName.get(name)?.map((path) => path.slice(1));
+    const valid: unknown = innerPaths === undefined ? inner : omitPaths(inner, innerPaths);
     return valid === undefined ? [] : [[name, valid]];
   });
   return Array.isArray(value) ? kept.map(([, item]) => item) : Object.fromEntries(kept);
