@@ -17,7 +17,7 @@ const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
  */
 export class CatchUpLoop {
   readonly #options: ClusterScheduleOptions;
-  readonly #all: CatchUp[] = [];
+  readonly #catchUps: CatchUp[] = [];
 
   constructor(options: ClusterScheduleOptions) {
     this.#options = options;
@@ -25,7 +25,7 @@ export class CatchUpLoop {
 
   add(job: RecurringJob): Pick<CatchUp, 'noteDisruption'> {
     const catchUp = new CatchUp(job, this.#options);
-    this.#all.push(catchUp);
+    this.#catchUps.push(catchUp);
     return catchUp;
   }
 
@@ -33,7 +33,7 @@ export class CatchUpLoop {
   async run(): Promise<never> {
     const { clock, signal, fleetSize } = this.#options;
     const reconcile = async (): Promise<void> => {
-      for (const catchUp of this.#all) if (!signal.aborted) await catchUp.reconcile();
+      for (const catchUp of this.#catchUps) if (!signal.aborted) await catchUp.reconcile();
     };
     const everyMs = () => Math.min(Math.max(RECONCILE_MS.min, fleetSize() * RECONCILE_MS.perCluster), RECONCILE_MS.max);
     await repeatEvery(reconcile, { everyMs, atOnce: true, signal, clock });
@@ -117,11 +117,14 @@ class CatchUp {
   async #dispatch(occasion: { tickMs: number; isRepeated?: boolean }): Promise<void> {
     const { kind, destination } = this.#job;
     const { spec, port, dispatcher, signal } = this.#options;
-    const own =
+    const kindFields =
       kind === 'delta'
         ? { cause: 'period' as const, cutSequence: Math.max(1, (await port.streamState(spec.name)).headSequence) }
         : { cause: 'schedule' as const };
-    await dispatcher.dispatch({ kind, cluster: spec.name, destination, deadlineMs: 0, ...own, ...occasion }, signal);
+    await dispatcher.dispatch(
+      { kind, cluster: spec.name, destination, deadlineMs: 0, ...kindFields, ...occasion },
+      signal,
+    );
   }
 }
 

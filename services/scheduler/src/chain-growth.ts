@@ -79,7 +79,7 @@ export class ChainGrowths {
     const growth = this.#growths.get(cluster);
     if (kind === 'full' && ok) {
       const full = readSummary(kind, summary);
-      this.#begin(result, full, full.interim === true);
+      this.#beginChain(result, full, full.interim === true);
     }
     if (growth === undefined) return;
     if (kind === 'delta' && ok) {
@@ -91,7 +91,7 @@ export class ChainGrowths {
       const { base } = readSummary(kind, summary);
       if (base?.key === undefined) growth.isMergeRefused = true;
       // Ignore the merged snapshot if a newer full snapshot was uploaded in the meantime.
-      else if (measure(base).revision >= growth.baseRevision) this.#begin(result, base, true);
+      else if (measure(base).revision >= growth.baseRevision) this.#beginChain(result, base, true);
     }
   }
 
@@ -108,7 +108,7 @@ export class ChainGrowths {
     this.#growths.clear();
   }
 
-  #begin({ cluster, taskId, kind }: TaskResult, full: Uploaded, isInterim: boolean): void {
+  #beginChain({ cluster, taskId, kind }: TaskResult, full: Uploaded, isInterim: boolean): void {
     const before = this.#growths.get(cluster);
     const { revision, storedBytes, plainBytes } = measure(full);
     const growth: Growth = {
@@ -124,8 +124,8 @@ export class ChainGrowths {
     };
     // Deltas with higher revisions than the new snapshot count as following it only if the snapshot was merged from backups. A snapshot
     // from etcd may begin a new timeline, as after a restore. Those deltas would then belong to the old timeline.
-    const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
-    for (const deltas of later ?? []) addDeltas(growth, deltas);
+    const laterDeltas = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
+    for (const deltas of laterDeltas ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);
   }
 }

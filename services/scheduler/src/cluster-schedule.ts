@@ -12,10 +12,10 @@ import { ticks } from './ticks.ts';
 /** The interval at which event streams are polled grows by this much for each cluster in the fleet. It never exceeds the delta period. */
 const POLL_SPACING_MS = 10;
 /**
- * A stream that has not grown since the last poll is polled less often. The polls between two periods only look for a large backlog, for
- * which the watcher requests a delta too.
+ * The poll interval for a stream that has not grown since the last poll, as `each` per cluster up to `max`. It can be long, because polls
+ * within a delta period only look for a large backlog, for which the watcher also requests a delta.
  */
-const STILL_POLL_MS = { each: 100, max: 10_000 };
+const UNCHANGED_POLL_MS = { each: 100, max: 10_000 };
 
 /** Requests the tasks of one cluster until the signal is aborted: full snapshots, deltas, test restores and maintenance. */
 export async function runClusterSchedule(options: ClusterScheduleOptions): Promise<void> {
@@ -25,12 +25,14 @@ export async function runClusterSchedule(options: ClusterScheduleOptions): Promi
   if (options.signal.aborted) onAbort();
   // Resets the metric of the next ticks, which may still show the schedule of an earlier spec.
   for (const kind of DISPATCHED_KINDS) options.gauges.nextTick.set({ cluster: options.spec.name, kind }, 0);
-  const own = { ...options, signal: stop.signal };
-  const catchUps = new CatchUpLoop(own);
+  const loopOptions = { ...options, signal: stop.signal };
+  const catchUps = new CatchUpLoop(loopOptions);
   const loops = [
-    ...JOB_FACTORIES.map((createJobs) => () => Promise.all(createJobs(own).map((job) => runJob(job, catchUps, own)))),
-    () => scheduleDeltas(catchUps, own),
-    () => scheduleDefragmentations(own),
+    ...JOB_FACTORIES.map(
+      (createJobs) => () => Promise.all(createJobs(loopOptions).map((job) => runJob(job, catchUps, loopOptions))),
+    ),
+    () => scheduleDeltas(catchUps, loopOptions),
+    () => scheduleDefragmentations(loopOptions),
     () => catchUps.run(),
   ].map(async (loop) => {
     try {
@@ -88,18 +90,21 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   // status of an idle cluster, which gets no further delta task.
   catchUps.add({ kind: 'delta', schedule: period });
   let polledSequence: number | undefined;
-  let isStill = false;
+  let isUnchanged = false;
   // The interval is computed for each poll, because the fleet grows as its clusters are registered.
   const pollMs = (): number => {
     const clusters = options.fleetSize();
-    const stillMs = isStill ? Math.min(clusters * STILL_POLL_MS.each, STILL_POLL_MS.max) : 0;
-    return partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, clusters * POLL_SPACING_MS, stillMs));
+    const unchangedMs = isUnchanged ? Math.min(clusters * UNCHANGED_POLL_MS.each, UNCHANGED_POLL_MS.max) : 0;
+    return partOfPeriod(
+      deltaPeriodMs,
+      Math.max(settings.schedulerBytesCheckMs, clusters * POLL_SPACING_MS, unchangedMs),
+    );
   };
   const jitter = (): number =>
     jitterMs(spec.name, { clusters: options.fleetSize(), jitterMsMax: deltaPeriodMs, periodMs: deltaPeriodMs });
   let afterMs = clock.now();
-  let highestMs = afterMs;
-  let failing = false;
+  let latestPollMs = afterMs;
+  let isFailing = false;
   /** Stream sequence up to which a delta was requested. */
   let requestedSequence: number | undefined;
   for await (const pollAtMs of ticks(periodSchedule(pollMs), {
@@ -111,22 +116,22 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   })) {
     // Move the start of the period back if the clock has been set back.
     afterMs = Math.min(afterMs, pollAtMs);
-    const isRepeatedTime = pollAtMs <= highestMs;
-    highestMs = Math.max(highestMs, pollAtMs);
+    const isRepeatedTime = pollAtMs <= latestPollMs;
+    latestPollMs = Math.max(latestPollMs, pollAtMs);
     const tickMs = dueTick(period, afterMs, pollAtMs);
     gauges.nextTick.set({ cluster: spec.name, kind: 'delta' }, (period.next(pollAtMs) ?? 0) / 1_000);
     try {
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
-      isStill = cutSequence === polledSequence && state.bytes < deltaBytesMax;
+      isUnchanged = cutSequence === polledSequence && state.bytes < deltaBytesMax;
       polledSequence = cutSequence;
       // If the event stream has grown since the previous delta was requested, there are certainly new events. Only if it has not grown is
       // it necessary to read how far the uploader has got.
-      const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
-      const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
-      if (failing) logger.info('stream-seen');
-      failing = false;
+      const hasGrown = requestedSequence !== undefined && cutSequence > requestedSequence;
+      const isIdle = cause === undefined || (!hasGrown && (await port.isRecorded(spec.name, state)));
+      if (isFailing) logger.info('stream-seen');
+      isFailing = false;
       if (tickMs !== undefined) afterMs = tickMs;
       if (isIdle) continue;
       requestedSequence = cutSequence;
@@ -146,11 +151,11 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       // Log an outage once, and not every second. The delta stays due until the stream can be read again.
-      if (!failing) {
+      if (!isFailing) {
         logger.warn('stream-unseen', { error });
       }
-      failing = true;
-      isStill = false;
+      isFailing = true;
+      isUnchanged = false;
     }
   }
 }

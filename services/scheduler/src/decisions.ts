@@ -110,8 +110,9 @@ export function gcIsDue(
 ): boolean {
   if (state.lastGcMs === undefined) return state.lastFullMs !== undefined;
   if (state.lastFullMs !== undefined && state.lastFullMs > state.lastGcMs) return true;
-  const againMs = state.leftWork === true ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
-  return options.nowMs - state.lastGcMs >= againMs;
+  const intervalMs =
+    state.leftWork === true ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
+  return options.nowMs - state.lastGcMs >= intervalMs;
 }
 
 export interface CopyState {
@@ -136,12 +137,12 @@ export function copyIsDue(
 ): boolean {
   if (lastFullMs === undefined) return false;
   if (lastCopy?.tick === undefined || !lastCopy.ok) return true;
-  const seenMs = Date.parse(lastCopy.tick) - CLOCK_SKEW_MS;
-  if (Math.max(lastFullMs, lastDeltaMs, lastMergeMs) > seenMs) return true;
+  const copiedUntilMs = Date.parse(lastCopy.tick) - CLOCK_SKEW_MS;
+  if (Math.max(lastFullMs, lastDeltaMs, lastMergeMs) > copiedUntilMs) return true;
   const { retention = {} } = readSummary('copy', lastCopy.summary);
   const leftWork = leavesWork({ summary: retention });
-  const againMs = leftWork ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
-  return options.nowMs - Date.parse(lastCopy.finishedAt) >= againMs;
+  const intervalMs = leftWork ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
+  return options.nowMs - Date.parse(lastCopy.finishedAt) >= intervalMs;
 }
 
 export interface MergeState {
@@ -163,11 +164,11 @@ export function mergeIsDue(
   if (lastMerge?.ok !== true || readSummary('merge', lastMerge.summary).skipped !== undefined) return true;
   if (nowMs - Date.parse(lastMerge.finishedAt) >= sweepEveryMs) return true;
   if (lastStoredMs === undefined) return false;
-  const plannedMs = Date.parse(lastMerge.tick ?? lastMerge.finishedAt);
+  const lastMergeTickMs = Date.parse(lastMerge.tick ?? lastMerge.finishedAt);
   return windowsMs.some((windowMs) => {
-    const lastEndMs = (Math.floor(lastStoredMs / windowMs) + 1) * windowMs;
-    const overMs = Math.min(lastEndMs, Math.floor((nowMs - settleMs) / windowMs) * windowMs);
-    return overMs + settleMs > plannedMs;
+    const newestWindowEndMs = (Math.floor(lastStoredMs / windowMs) + 1) * windowMs;
+    const settledWindowEndMs = Math.min(newestWindowEndMs, Math.floor((nowMs - settleMs) / windowMs) * windowMs);
+    return settledWindowEndMs + settleMs > lastMergeTickMs;
   });
 }
 

@@ -16,9 +16,16 @@ export function kindTicks(
   options: ClusterScheduleOptions,
 ): AsyncGenerator<number> {
   const { spec, gauges, clock, signal } = options;
-  const show = (): void => gauges.nextTick.set({ cluster: spec.name, kind }, (schedule.next(clock.now()) ?? 0) / 1_000);
-  show();
-  return ticks(schedule, { clock, signal, afterMs, delayMs: createJitter(kind, schedule, options), onDue: show });
+  const exposeNextTick = (): void =>
+    gauges.nextTick.set({ cluster: spec.name, kind }, (schedule.next(clock.now()) ?? 0) / 1_000);
+  exposeNextTick();
+  return ticks(schedule, {
+    clock,
+    signal,
+    afterMs,
+    delayMs: createJitter(kind, schedule, options),
+    onDue: exposeNextTick,
+  });
 }
 
 /** Queues the task for one tick. If queueing fails, it is retried, but not beyond the next tick. */
@@ -42,8 +49,8 @@ export async function dispatchTick(
 export function createJitter(kind: DispatchedKind, schedule: Schedule, options: ClusterScheduleOptions): () => number {
   const { spec, settings, clock, fleetSize } = options;
   const next = schedule.next(clock.now());
-  const after = next === undefined ? undefined : schedule.next(next);
-  const periodMs = next === undefined || after === undefined ? Infinity : after - next;
+  const afterNext = next === undefined ? undefined : schedule.next(next);
+  const periodMs = next === undefined || afterNext === undefined ? Infinity : afterNext - next;
   // A `witness` task records etcd's HashKV for later verification. It is not urgent, so its jitter is limited only by its period.
   const jitterMsMax = kind === 'witness' ? periodMs : settings.schedulerJitterMsMax;
   return () => jitterMs(spec.name, { clusters: fleetSize(), jitterMsMax, periodMs });

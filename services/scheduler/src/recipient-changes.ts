@@ -27,7 +27,7 @@ export class RecipientChanges {
   readonly #clusters = new Map<string, Observed>();
 
   noteSpec(spec: ClusterSpec, nowMs: number): void {
-    const [observed, digest] = [this.#of(spec.name), encryptionDigest(spec)];
+    const [observed, digest] = [this.#observed(spec.name), encryptionDigest(spec)];
     if (observed.specDigest !== undefined && observed.specDigest !== digest) observed.changedAtMs = nowMs;
     observed.specDigest = digest;
   }
@@ -36,7 +36,7 @@ export class RecipientChanges {
   noteResult(result: Pick<TaskResult, 'kind' | 'ok' | 'cluster' | 'summary' | 'finishedAt'>): boolean {
     const { kind, ok, cluster, summary, finishedAt } = result;
     if (!ok || (kind !== 'full' && kind !== 'delta')) return false;
-    const observed = this.#of(cluster);
+    const observed = this.#observed(cluster);
     const recipients = readSummary(kind, summary).recipients?.toSorted().join(' ');
     if (kind === 'full' || observed.ofChain === undefined) observed.ofChain = recipients;
     if (recipients === undefined || recipients === observed.ofChain) return false;
@@ -58,7 +58,7 @@ export class RecipientChanges {
   isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
     const digest = readSummary('full', summary).encryptionDigest;
     if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
-    const observed = this.#of(spec.name);
+    const observed = this.#observed(spec.name);
     if (Date.parse(finishedAt) >= observed.changedAtMs) return false;
     // Request only one full snapshot for each change of the recipients. If the uploader's clock is behind, the new snapshot may also seem
     // older than that change, and must not trigger another snapshot.
@@ -68,7 +68,7 @@ export class RecipientChanges {
     return observed.outdated.finishedAt === finishedAt;
   }
 
-  #of(cluster: string): Observed {
+  #observed(cluster: string): Observed {
     const observed = this.#clusters.get(cluster) ?? { changedAtMs: 0, countedAtMs: new Map() };
     this.#clusters.set(cluster, observed);
     return observed;

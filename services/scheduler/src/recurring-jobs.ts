@@ -12,8 +12,8 @@ export interface RecurringJob {
   /** Returns whether a task would have anything to do now. Without this function, a task is always requested. */
   hasWork?: () => Promise<boolean>;
   /**
-   * Returns the time up to which the work for all ticks is done, or undefined while that is unknown. A job without this function does not
-   * catch up on ticks that it missed.
+   * Returns the time up to which the work for all ticks is done, 0 if no tick is covered, or undefined while that is unknown. A job
+   * without this function does not catch up on ticks that it missed.
    */
   coveredUntilMs?: (last: LastDone | undefined) => Promise<number | undefined>;
   /** Returns whether a task that succeeded must be run again, regardless of the schedule. */
@@ -26,9 +26,9 @@ export interface RecurringJob {
  * The minimum delay before a garbage collection retries objects that it could not delete. If the retention grace period is longer, it is
  * used as the delay instead.
  */
-const GC_AGAIN_MS_MIN = 60_000;
+const GC_RETRY_MS_MIN = 60_000;
 /** How long the scheduler waits for a watcher to request the first full snapshot of a new cluster. */
-const FIRST_FULL_MS = 20_000;
+const FIRST_FULL_WAIT_MS = 20_000;
 
 /** Each factory returns a cluster's jobs of one kind, and throws CONFIG_INVALID for an invalid schedule. */
 export const JOB_FACTORIES = [fulls, garbageCollections, proofs, merges, witnesses, copies];
@@ -38,7 +38,7 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
   const startMs = monotonicMs(clock);
   /** Returns whether backups are running although NATS has no record of a full snapshot, for example after NATS has lost its data. */
   const isRecordLost = async (): Promise<boolean> =>
-    monotonicMs(clock) - startMs >= FIRST_FULL_MS &&
+    monotonicMs(clock) - startMs >= FIRST_FULL_WAIT_MS &&
     (spec.snapshots.deltaPeriodMs === 0 || (await port.lastDone('delta', spec.name))?.ok === true);
   const job: RecurringJob = {
     kind: 'full',
@@ -77,7 +77,7 @@ function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
       const lastFullMs = full?.ok === true ? Date.parse(full.finishedAt) : undefined;
       const lastGcMs = gc === undefined ? undefined : Date.parse(gc.finishedAt);
       const leftWork = gc !== undefined && leavesWork(gc);
-      const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, spec.retention.graceMs, gc === undefined ? 0 : gcPauseMs(gc));
+      const retryAfterMs = Math.max(GC_RETRY_MS_MIN, spec.retention.graceMs, gc === undefined ? 0 : gcPauseMs(gc));
       const periods = { sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs };
       return gcIsDue({ lastFullMs, lastGcMs, leftWork }, { nowMs: clock.now(), ...periods });
     },
@@ -169,7 +169,7 @@ function copyJob(
         lastMergeMs: lastMergedMs(merge),
         lastCopy,
       };
-      const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, retention.graceMs);
+      const retryAfterMs = Math.max(GC_RETRY_MS_MIN, retention.graceMs);
       return copyIsDue(state, { nowMs: clock.now(), sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs });
     },
     async coveredUntilMs(last) {

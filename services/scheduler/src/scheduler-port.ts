@@ -31,8 +31,8 @@ export interface SchedulerPort {
 }
 
 export function busPort(bus: Bus): SchedulerPort {
-  const done = lastDone(bus);
-  const recorded = positions(bus);
+  const lastDoneBucket = lastDone(bus);
+  const positionBucket = positions(bus);
   /**
    * A cache with one entry per cluster. It holds the newest stream message that is known to be uploaded. It also holds the KV revision that
    * the uploader's progress record had at that time.
@@ -40,7 +40,8 @@ export function busPort(bus: Bus): SchedulerPort {
   const recordedHeads = new Map<string, { sequence: number; storedAt: string; revision: number }>();
   return {
     dispatch: (task, messageId) => dispatchTask(bus, task, { messageId }),
-    lastDone: async (kind, cluster, destination) => (await done.get(lastDoneKey(kind, cluster, destination)))?.value,
+    lastDone: async (kind, cluster, destination) =>
+      (await lastDoneBucket.get(lastDoneKey(kind, cluster, destination)))?.value,
     isQueued: (kind, cluster, destination) =>
       hasQueuedTask(bus, { kind, cluster, ...(destination && { destination }) }),
     async streamState(cluster) {
@@ -54,14 +55,14 @@ export function busPort(bus: Bus): SchedulerPort {
       // Do not read how far the uploader has got if the stream's last message is unchanged and already known to be uploaded. That is the
       // usual case, because most clusters are idle.
       if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
-      const stored = await recorded.get(positionKey(cluster));
+      const position = await positionBucket.get(positionKey(cluster));
       // The same sequence number with a different timestamp means that NATS lost its last messages and reused the number. If the uploader
       // has recorded no progress since, its record still refers to the lost message, and the new message is not uploaded.
-      if (cached?.sequence === headSequence && cached.revision === stored?.revision) return false;
+      if (cached?.sequence === headSequence && cached.revision === position?.revision) return false;
       // Require equality instead of "at least". A NATS server that lost its newest messages reuses their sequence numbers, so the stream's
       // last sequence may be below the recorded one.
-      const isRecorded = stored?.value.sequence === headSequence;
-      if (isRecorded) recordedHeads.set(cluster, { sequence: headSequence, storedAt, revision: stored.revision });
+      const isRecorded = position?.value.sequence === headSequence;
+      if (isRecorded) recordedHeads.set(cluster, { sequence: headSequence, storedAt, revision: position.revision });
       else recordedHeads.delete(cluster);
       return isRecorded;
     },

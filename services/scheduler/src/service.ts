@@ -33,7 +33,11 @@ export function createSchedulerService(
   monitoring: Monitoring = {},
 ): Service {
   const check = (): Promise<void> => requireReceivers(settings.schedulerNotifications ?? {});
-  return withPeers(context, { service: NAME, check }, (own) => new SchedulerService(own, settings, monitoring));
+  return withPeers(
+    context,
+    { service: NAME, check },
+    (peerContext) => new SchedulerService(peerContext, settings, monitoring),
+  );
 }
 
 class SchedulerService implements Service {
@@ -55,12 +59,12 @@ class SchedulerService implements Service {
   async run(signal: AbortSignal): Promise<void> {
     this.#state = 'running';
     const stop = new AbortController();
-    const both = AbortSignal.any([signal, stop.signal]);
+    const runSignal = AbortSignal.any([signal, stop.signal]);
     const { bus, clock, clusters, metrics } = this.#context;
     const logger = this.#context.logger.child({ service: NAME });
     const gauges = createSchedulerMetrics(metrics);
     const port = measuredPort(busPort(bus), gauges);
-    const stopCounting = metrics.onScrape(async () => {
+    const stopExposingQueues = metrics.onScrape(async () => {
       for (const [kind, tasks] of Object.entries(await queueDepths(bus))) {
         gauges.queued.set({ kind: kind as TaskKind }, tasks);
       }
@@ -72,7 +76,7 @@ class SchedulerService implements Service {
       registry: clusters,
       logger,
       clock,
-      signal: both,
+      signal: runSignal,
       job: async (spec, jobSignal) => {
         this.#recipients.noteSpec(spec, clock.now());
         const options = {
@@ -100,10 +104,10 @@ class SchedulerService implements Service {
       },
     });
     try {
-      await Promise.all([schedules, this.#watchChains(dispatcher, both), this.#notify(both)]);
+      await Promise.all([schedules, this.#followTaskHistory(dispatcher, runSignal), this.#notify(runSignal)]);
     } finally {
       stop.abort();
-      stopCounting();
+      stopExposingQueues();
       await Promise.allSettled([schedules]);
       this.#state = 'stopped';
     }
@@ -142,8 +146,11 @@ class SchedulerService implements Service {
     });
   }
 
-  /** Requests an unscheduled full snapshot whenever a chain of deltas has grown too long. */
-  async #watchChains(dispatcher: TickDispatcher, signal: AbortSignal): Promise<void> {
+  /**
+   * Updates the metrics and counts disruptions from the task history. Requests an unscheduled full snapshot when a chain has grown too
+   * long, or when an edge proof has failed.
+   */
+  async #followTaskHistory(dispatcher: TickDispatcher, signal: AbortSignal): Promise<void> {
     const { bus, clock, clusters, metrics } = this.#context;
     const logger = this.#context.logger.child({ service: NAME });
     const growths = new ChainGrowths();
@@ -171,7 +178,7 @@ class SchedulerService implements Service {
         logger.error('chain-full-failed', { error, cluster });
       });
     };
-    const stopShowing = metrics.onScrape(() => {
+    const stopExposingLags = metrics.onScrape(() => {
       // Reset the metric each time, so that the series of a destination that was removed from the spec disappears.
       gauges.destinationLag.reset();
       for (const { name: cluster, destinations = [] } of clusters.all()) {
@@ -223,7 +230,7 @@ class SchedulerService implements Service {
       .catch((error: unknown) => {
         if (!signal.aborted) throw error;
       })
-      .finally(stopShowing)
+      .finally(stopExposingLags)
       .finally(stopForgetting);
   }
 }

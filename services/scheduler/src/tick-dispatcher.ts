@@ -55,10 +55,10 @@ export class TickDispatcher {
   ): Promise<DispatchOutcome | 'failed'> {
     const { kind, cluster, cause, destination } = request;
     const name = request.isInterim === true ? INTERIM_TASK_NAME : kind;
-    const what = destination === undefined ? name : `${name}-${destination}`;
+    const idPrefix = destination === undefined ? name : `${name}-${destination}`;
     const tick = request.tickMs === undefined ? undefined : new Date(request.tickMs).toISOString();
     const occasion = tick ?? request.occasion ?? randomUUID();
-    const id = `${what}-${tick ?? randomUUID()}`;
+    const id = `${idPrefix}-${tick ?? randomUUID()}`;
     const task = {
       version: 1,
       id: request.isRepeated === true ? repeatedTaskId(id) : id,
@@ -74,7 +74,7 @@ export class TickDispatcher {
       // The task's fields depend on `kind`, which the compiler cannot verify here. The `bus` package validates the task at runtime.
     } as TaskInput;
     const target = destination === undefined ? cluster : `${cluster}/${destination}`;
-    const facts = {
+    const logFields = {
       cluster,
       kind,
       cause,
@@ -90,14 +90,14 @@ export class TickDispatcher {
       });
       this.#taskCounter.add({ cluster, kind, outcome });
       this.#logger[outcome === 'accepted' && kind !== 'delta' ? 'info' : 'debug']('task-dispatched', {
-        ...facts,
+        ...logFields,
         outcome,
       });
       return outcome;
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       this.#taskCounter.add({ cluster, kind, outcome: 'failed' });
-      this.#logger.error('task-dispatch-failed', { ...facts, error });
+      this.#logger.error('task-dispatch-failed', { ...logFields, error });
       return 'failed';
     }
   }

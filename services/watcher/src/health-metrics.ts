@@ -25,7 +25,7 @@ export class HealthMetrics {
   readonly #certificates = new Map<string, readonly CertificateEnd[]>();
 
   constructor(metrics: Metrics) {
-    const gauges = declare(metrics);
+    const gauges = createGauges(metrics);
     metrics.onScrape(() => this.#collect(gauges));
   }
 
@@ -44,7 +44,7 @@ export class HealthMetrics {
     this.#certificates.delete(cluster);
   }
 
-  #collect(gauges: ReturnType<typeof declare>): void {
+  #collect(gauges: ReturnType<typeof createGauges>): void {
     for (const gauge of Object.values(gauges)) gauge.reset();
     for (const [cluster, health] of this.#health) {
       const { hasLeader, membersDiffer, quotaShare, alarms } = health ?? {};
@@ -65,17 +65,17 @@ function healthOf({ leader, equal, members, majority, alarms }: Assessment): Hea
   const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
   // The periodic health poll requests no hashes, so it may stay unknown whether the members have equal data. The gauge for diverged members
   // is set to 0 if all voting members report consistent revisions.
-  const agree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
+  const votersAgree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
   return {
     hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',
-    membersDiffer: equal.value === 'no' || (agree ? false : undefined),
+    membersDiffer: equal.value === 'no' || (votersAgree ? false : undefined),
     quotaShare: shares.length === 0 ? undefined : Math.max(...shares),
     // Every member lists the alarms in its status.
     alarms: members.some(({ status }) => status !== undefined) ? alarms.map(({ kind }) => kind) : undefined,
   };
 }
 
-function declare(metrics: Metrics) {
+function createGauges(metrics: Metrics) {
   const labels = { cluster: 'cluster' } as const;
   const zeros = 'expected';
   return {

@@ -69,8 +69,8 @@ const POLL_PACE_MS = 8;
  * maintains that file, as part of the election between active and standby daemons.
  */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
-  return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (own) =>
-    createWatcher(own, settings, fence),
+  return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (peerContext) =>
+    createWatcher(peerContext, settings, fence),
   );
 }
 
@@ -159,7 +159,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
                 await capture.run(ownedSignal);
               } finally {
                 captures.delete(spec.name);
-                disown(metrics, spec.name, clusters.get(spec.name) !== undefined);
+                zeroGauges(metrics, spec.name, clusters.get(spec.name) !== undefined);
               }
             },
           });
@@ -230,9 +230,9 @@ async function manageWithoutDeltas(
   await repositoryLease.leave({ isLast: isLast() });
 }
 
-/** Stops exporting a cluster's metrics, because the cluster was removed or another watcher owns it. */
-function disown(metrics: CaptureMetrics, cluster: string, isKnown: boolean): void {
-  if (!isKnown) return;
+/** Sets the gauges of a cluster to 0 when this watcher stops capturing it. Nothing is set for a cluster that was removed. */
+function zeroGauges(metrics: CaptureMetrics, cluster: string, isConfigured: boolean): void {
+  if (!isConfigured) return;
   for (const gauge of [metrics.owned, metrics.watching, metrics.lagRevisions, metrics.lagSeconds]) {
     gauge.set({ cluster }, 0);
   }
@@ -315,11 +315,12 @@ function createOwnerKey(options: {
       // A running capture gets here if its key has expired, for example during an outage of NATS. That is not a new start.
       if (facts() === undefined) await start.read();
       const value = current();
-      const left = abandoned();
-      const taken = left === undefined ? undefined : await bucket.update(key, value, left.revision);
-      if (taken !== undefined) return taken;
-      const created = await bucket.create(key, value);
-      if (created !== undefined) return created;
+      const abandonedKey = abandoned();
+      const takenRevision =
+        abandonedKey === undefined ? undefined : await bucket.update(key, value, abandonedKey.revision);
+      if (takenRevision !== undefined) return takenRevision;
+      const createdRevision = await bucket.create(key, value);
+      if (createdRevision !== undefined) return createdRevision;
       // If the response to a renewal was lost, this watcher still owns the key, but does not know its current revision.
       const owner = await bucket.get(key);
       return owner?.value.watcher === watcher ? owner.revision : undefined;

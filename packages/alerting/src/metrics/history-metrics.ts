@@ -58,11 +58,12 @@ function noteUpload(
 }
 
 function noteVerify(metrics: HistoryMetrics, { cluster, atSeconds }: Finished, summary: TaskSummary<'verify'>): void {
-  const verified = VERIFY_VERDICTS.find((one) => one === summary.verdict);
-  if (verified !== undefined) metrics.verify.set({ cluster, verdict: verified }, atSeconds);
+  const overallVerdict = VERIFY_VERDICTS.find((one) => one === summary.verdict);
+  if (overallVerdict !== undefined) metrics.verify.set({ cluster, verdict: overallVerdict }, atSeconds);
   for (const { verdict: reported } of summary.proofs ?? []) {
     const verdict = PROOF_VERDICTS.find((one) => one === reported);
     if (verdict !== undefined) metrics.proof.set({ cluster, verdict }, atSeconds);
+    // Create the series for passed test restores with the value 0, unless it already exists.
     if (verdict === 'failed') advance(metrics.proof, { cluster, verdict: 'ok' }, 0);
   }
 }

@@ -3,7 +3,7 @@ import { areMostKeysLost, type Origin } from '@etcd-ops/core';
 import type { HistoryMetrics } from './alert-metrics.ts';
 import { findBump, FULL_WAIT_MS } from '../notify/explain-gap.ts';
 
-/** A jump in etcd's revision numbers. Either there is a gap, or a restore bumped the revision. */
+/** A jump from the revision `after` to the higher revision `before`. Either there is a gap, or a restore bumped the revision. */
 interface Jump {
   timeline: number;
   after: number;
@@ -65,27 +65,27 @@ export class LossMetrics {
     const { cluster, kind, ok } = result;
     const atMs = Date.parse(result.finishedAt);
     const { starts = [] } = readSuccess('delta', result);
-    const begun = starts
+    const newJumps = starts
       .filter(({ cause }) => cause === 'gap')
       .map(({ timeline = 1, after = 0, revision: before = after }) => ({ timeline, after, before, atMs }));
     const { timeline = 0, revision = 0, origins = [] } = losses.newestFull ?? {};
-    const waiting: Jump[] = [];
-    for (const jump of [...losses.jumps, ...begun]) {
+    const unclassified: Jump[] = [];
+    for (const jump of [...losses.jumps, ...newJumps]) {
       if (timeline === jump.timeline && findBump(origins, jump) !== undefined) continue;
       const hasFull = timeline > jump.timeline || (timeline === jump.timeline && revision > jump.after);
       const isOverdue = (kind === 'full' && !ok) || atMs - jump.atMs >= FULL_WAIT_MS;
       if (hasFull || isOverdue) this.#metrics.started.set({ cluster, cause: 'gap' }, atMs / 1_000);
-      else waiting.push(jump);
+      else unclassified.push(jump);
     }
-    losses.jumps = waiting;
+    losses.jumps = unclassified;
   }
 
   #noteFull(result: TaskResult, losses: ClusterLosses): void {
     const { cluster, summary } = result;
     const { lost } = this.#metrics;
-    const { timeline = 1, revision = 0, keys, origins = [], ...found } = readSummary('full', summary);
-    const isRestoredFromBefore = (later: number): boolean =>
-      origins.some((one) => (one.source ?? one).timeline < later);
+    const { timeline = 1, revision = 0, keys, origins = [], ...findings } = readSummary('full', summary);
+    const isRestoredFromBefore = (laterTimeline: number): boolean =>
+      origins.some((origin) => (origin.source ?? origin).timeline < laterTimeline);
     const { lostKeys, replacedIn } = losses;
     const areKeysBack = lostKeys !== undefined && keys !== undefined && !areMostKeysLost(lostKeys, { keys });
     // If the history diverged when the keys were lost, only a restore resolves the loss. A normal key count is not enough, because clients
@@ -99,12 +99,12 @@ export class LossMetrics {
       lost.set({ cluster, what: 'cluster' }, 0);
     }
     const atSeconds = Date.parse(result.finishedAt) / 1_000;
-    if (found.lostKeys !== undefined) {
+    if (findings.lostKeys !== undefined) {
       const isFork = timeline > 1 && losses.newestFull?.timeline !== timeline;
-      losses.lostKeys = { keys: found.lostKeys.before, forkedTo: isFork ? timeline : undefined };
+      losses.lostKeys = { keys: findings.lostKeys.before, forkedTo: isFork ? timeline : undefined };
       lost.set({ cluster, what: 'keys' }, atSeconds);
     }
-    if (found.otherCluster !== undefined) {
+    if (findings.otherCluster !== undefined) {
       losses.replacedIn = timeline;
       lost.set({ cluster, what: 'cluster' }, atSeconds);
     }

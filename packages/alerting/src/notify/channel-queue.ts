@@ -201,6 +201,7 @@ function isPermanent(error: unknown): boolean {
 function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
   if (limitedMs === undefined) return undefined;
+  // The value 0 means that the receiver did not say how long to wait.
   if (limitedMs) return Math.min(limitedMs, RATE_LIMIT_PAUSE_MS_MAX);
   return backoffMs(attempt, { firstMs: RATE_LIMIT_PAUSE_MS_FIRST, maxMs: RATE_LIMIT_PAUSE_MS_MAX, factor: 4 });
 }

@@ -10,11 +10,11 @@ const MESSAGES_MAX = 5;
 /** Every message has this prefix, because a bot can be configured to accept only messages with a keyword. */
 const PREFIX = '[etcd-ops] ';
 /** The bytes that a chat message reserves for its line with the number of omitted events. */
-const REST_BYTES = 120;
+const OMITTED_NOTE_BYTES = 120;
 
 /** Returns the chat messages for some events, each within the service's size limit. Deletions come first. */
 export function chatMessages(events: readonly NotifiedEvent[], format: ChatFormat, language: Language): string[] {
-  const bytesMax = format.textBytesMax - REST_BYTES - Buffer.byteLength(shownPrefix());
+  const bytesMax = format.textBytesMax - OMITTED_NOTE_BYTES - Buffer.byteLength(shownPrefix());
   const ordered = events.toSorted(
     (left, right) => Number(right.what === 'deletion') - Number(left.what === 'deletion'),
   );
@@ -25,12 +25,12 @@ export function chatMessages(events: readonly NotifiedEvent[], format: ChatForma
     if (messages.length > 0 && Buffer.byteLength(joined) <= bytesMax) messages[messages.length - 1] = joined;
     else if (messages.length < MESSAGES_MAX) messages.push(line);
     else {
-      const rest = ordered.length - index;
-      const count = {
-        en: `${rest} more: see \`etcd-ops status\`.`,
-        zh: `另有 ${rest} 条，请查看 \`etcd-ops status\`。`,
+      const omitted = ordered.length - index;
+      const omittedNote = {
+        en: `${omitted} more: see \`etcd-ops status\`.`,
+        zh: `另有 ${omitted} 条，请查看 \`etcd-ops status\`。`,
       };
-      return messages.with(messages.length - 1, `${messages.at(-1)}\n\n${withCommandPrefix(count[language])}`);
+      return messages.with(messages.length - 1, `${messages.at(-1)}\n\n${withCommandPrefix(omittedNote[language])}`);
     }
   }
   return messages;

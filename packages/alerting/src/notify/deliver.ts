@@ -23,21 +23,21 @@ export function createChannels(
   if (command !== undefined) {
     channels.push({
       name: 'command',
-      send: async (notification, signal) => await run(command, notification, timeoutMs, signal),
+      send: async (notification, signal) => await runCommand(command, notification, timeoutMs, signal),
     });
   }
   return channels;
 }
 
-async function run(
-  [program, ...words]: string[],
+async function runCommand(
+  [program, ...args]: string[],
   notification: Notification,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<void> {
   const { PATH, HOME, LANG } = processEnvironment();
   const ended = Promise.withResolvers<void>();
-  const child = spawn(program!, words, {
+  const child = spawn(program!, args, {
     stdio: ['pipe', 'ignore', 'ignore'],
     // The command gets only these environment variables, because the others may contain credentials of stores.
     env: { PATH, HOME, LANG },

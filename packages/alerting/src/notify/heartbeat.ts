@@ -30,7 +30,7 @@ export class Heartbeat {
   #dueMs = -Infinity;
   #isFailing = false;
   #hasSucceeded = false;
-  #wasPage = false;
+  #wasWebPage = false;
   #refusals: RejectedCalls = [];
 
   constructor(address: Address, options: HeartbeatOptions) {
@@ -54,10 +54,10 @@ export class Heartbeat {
     this.#dueMs = monotonicMs(clock) + INTERVAL_MS;
     try {
       const { isPage } = await callHeartbeat(this.#address, timeoutMs, signal);
-      if (isPage && !this.#wasPage) {
+      if (isPage && !this.#wasWebPage) {
         logger.warn('notify-web-page', { channel: HEARTBEAT_CHANNEL });
       }
-      this.#wasPage = isPage;
+      this.#wasWebPage = isPage;
       this.#hasSucceeded = true;
       this.#isFailing = false;
       this.#refusals = [];
@@ -87,10 +87,10 @@ export async function callHeartbeat(
 ): Promise<{ isPage: boolean }> {
   const url = await readAddress(address);
   let response: Response;
-  let answer: string;
+  let body: string;
   try {
     response = await proxiedFetch(url, { signal: AbortSignal.any([stop, responseTimeout(timeoutMs)]) });
-    answer = await readBodyStart(response);
+    body = await readBodyStart(response);
   } catch (error) {
     throw new DeliveryError(`The heartbeat URL does not respond: ${reasonOf(error)}`, true);
   }
@@ -101,11 +101,11 @@ export async function callHeartbeat(
     );
   }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
-  if (answer.startsWith('OK (not found)')) {
+  if (body.startsWith('OK (not found)')) {
     throw new DeliveryError(
       'The monitoring service does not know the heartbeat URL: it has no check with that address',
       false,
     );
   }
-  return { isPage: isWebPage(answer) };
+  return { isPage: isWebPage(body) };
 }

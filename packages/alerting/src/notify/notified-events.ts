@@ -80,17 +80,17 @@ export function eventsOfDead(
   return [event];
 }
 
-type Base = Pick<NotifiedEvent, 'at' | 'taskId' | 'taskKind'> & { cluster: string };
+type TaskFields = Pick<NotifiedEvent, 'at' | 'taskId' | 'taskKind'> & { cluster: string };
 
 function heading(cluster: string, at: string): LocalizedText {
   return { en: `${cluster}, ${formatTime(at)}:`, zh: `${cluster}，${formatTime(at)}：` };
 }
 
-function eventOfAlarm(deletion: DeletionAlarm, base: Base): LocalizedEvent {
+function eventOfAlarm(deletion: DeletionAlarm, base: TaskFields): LocalizedEvent {
   const { cluster } = base;
   const { id, at, timeline, isLastOfHour = false } = deletion;
   const { en, zh } = heading(cluster, at);
-  const last = {
+  const limitReached = {
     en: `${en} The hourly limit of deletion alarms has been reached. Run \`etcd-ops deleted\` to see further deletions.`,
     zh: `${zh}本小时的告警数已达上限，之后的删除请查看 \`etcd-ops deleted\`。`,
   };
@@ -98,13 +98,13 @@ function eventOfAlarm(deletion: DeletionAlarm, base: Base): LocalizedEvent {
     ...base,
     id: `deletion/${cluster}/${timeline}/${id}`,
     what: 'deletion',
-    text: isLastOfHour ? last : { en, zh },
+    text: isLastOfHour ? limitReached : { en, zh },
     problem: { id: 'deletion', facts: deletion },
     deletion,
   };
 }
 
-function eventsOfLoss({ lostKeys: keys, otherCluster: ids }: TaskSummary<'full'>, base: Base): LocalizedEvent[] {
+function eventsOfLoss({ lostKeys: keys, otherCluster: ids }: TaskSummary<'full'>, base: TaskFields): LocalizedEvent[] {
   const { cluster, taskId, at } = base;
   const event = (id: string, problem: HealthProblem): LocalizedEvent => {
     return { ...base, id: `loss/${id}/${cluster}/${taskId}`, what: 'fork', text: heading(cluster, at), problem };
@@ -112,23 +112,23 @@ function eventsOfLoss({ lostKeys: keys, otherCluster: ids }: TaskSummary<'full'>
   return [
     keys && event('keys', { id: 'keys-lost', facts: { keys: keys.now, keysBefore: keys.before } }),
     ids && event('cluster', { id: 'cluster-replaced', facts: { clusterId: ids.now, clusterIdBefore: ids.before } }),
-  ].filter((one) => one !== undefined);
+  ].filter((loss) => loss !== undefined);
 }
 
 function eventOfStart(
   { cause, timeline, revision, after, compacted }: NonNullable<TaskSummary<'delta'>['starts']>[number],
-  base: Base,
+  base: TaskFields,
 ): LocalizedEvent[] {
   const { cluster, at } = base;
   const id = `${cause}/${cluster}/${timeline}/${revision}`;
   if (cause === 'gap') {
     const { en, zh } = heading(cluster, at);
-    const why = {
+    const withCompaction = {
       en: `${en} etcd had compacted up to revision ${compacted}.`,
       zh: `${zh}etcd 已压缩至 revision ${compacted}。`,
     };
     const problem: HealthProblem = { id: 'gap', facts: { count: 1, after: after ?? 0, before: revision } };
-    return [{ ...base, id, what: 'gap', text: compacted === undefined ? { en, zh } : why, problem }];
+    return [{ ...base, id, what: 'gap', text: compacted === undefined ? { en, zh } : withCompaction, problem }];
   }
   if (cause !== 'fork') return [];
   const text = {
@@ -147,7 +147,7 @@ function proofsThatFailed(
     const en = 'a full snapshot does not match the previous full snapshot plus its deltas';
     return [{ reason: { en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' } }];
   }
-  const chains = proofs
+  const failedRestores = proofs
     .filter((proof) => proof.verdict === 'failed' && !(proof.isDamaged === true && damage !== undefined))
     .map(({ to, outcome }) => {
       const unusable = outcome?.failure?.problem;
@@ -157,8 +157,8 @@ function proofsThatFailed(
       };
       return { reason: unusable === undefined ? differs : { en: unusable, zh: unusable } };
     });
-  if (damage !== undefined) return [...chains, { damage }];
-  if (chains.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return chains;
+  if (damage !== undefined) return [...failedRestores, { damage }];
+  if (failedRestores.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return failedRestores;
   return [{ reason: { en: `the verification ended with the verdict ${verdict}`, zh: `验证结果为 ${verdict}` } }];
 }
 
@@ -167,9 +167,9 @@ export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording
   const head = text[wording.language];
   if (problem === undefined) return { ...event, text: withCommandPrefix(head).slice(0, TEXT_LENGTH_MAX) };
   const { id, command, manual, severity, message } = describeProblem(problem, { ...wording, cluster });
-  const whole = withCommandPrefix(`${head} ${renderProblem(problem, cluster, wording)}`).slice(0, TEXT_LENGTH_MAX);
-  const opened = isUserRequest(event) ? {} : ({ key: alertKey({ cluster, problem }), state: 'open' } as const);
-  return { ...event, text: whole, problem: { id, command, manual, severity, message, ...opened } };
+  const fullText = withCommandPrefix(`${head} ${renderProblem(problem, cluster, wording)}`).slice(0, TEXT_LENGTH_MAX);
+  const alertFields = isUserRequest(event) ? {} : ({ key: alertKey({ cluster, problem }), state: 'open' } as const);
+  return { ...event, text: fullText, problem: { id, command, manual, severity, message, ...alertFields } };
 }
 
 /**

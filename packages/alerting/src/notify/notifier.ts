@@ -44,10 +44,10 @@ export interface NotifierOptions {
 type EventSource = {
   stream: string;
   filter: string;
-  read: (text: string, at: Line) => LocalizedEvent[];
+  read: (text: string, position: MessagePosition) => LocalizedEvent[];
 };
-/** One message of a JetStream stream. */
-type Line = { subject: string; sequence: number };
+/** Identifies a message in a JetStream stream. `readBatch` calls such a message a line. */
+type MessagePosition = { subject: string; sequence: number };
 
 const EVENT_SOURCES: readonly EventSource[] = [
   { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, read: eventsOfResult },
@@ -65,7 +65,7 @@ export async function runNotifier(options: NotifierOptions): Promise<void> {
 async function follow(source: EventSource, options: NotifierOptions): Promise<void> {
   const { bus, signal, clock, logger, monitor } = options;
   const reader = { stream: source.stream, filter: source.filter, durable: NOTIFY_DURABLE, ackWaitMs: ACK_WAIT_MS };
-  const waiting = new Set<Promise<unknown>>();
+  const unfinishedBatches = new Set<Promise<unknown>>();
   const attempt = async (): Promise<void> => {
     await ensureReader(bus, reader);
     while (!signal.aborted) {
@@ -75,14 +75,14 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
       }
       const batch = await readBatch(bus, { ...reader, linesMax: LINES_MAX, waitMs: WAIT_MS, signal });
       const oldestMs = clock.now() - AGE_MS_MAX;
-      const byLine = new Map(
+      const eventsBySequence = new Map(
         batch.lines.map(({ text, ...line }) => [
           line.sequence,
           source.read(text, line).filter(({ at }) => Date.parse(at) >= oldestMs),
         ]),
       );
-      const hasEvents = (sequence: number): boolean => byLine.get(sequence)!.length > 0;
-      const events = await withoutFailuresOfRemoved(bus, [...byLine.values()].flat());
+      const hasEvents = (sequence: number): boolean => eventsBySequence.get(sequence)!.length > 0;
+      const events = await withoutFailuresOfRemoved(bus, [...eventsBySequence.values()].flat());
       const { gaps = [], others = [] } = Object.groupBy(events, ({ what }) => (what === 'gap' ? 'gaps' : 'others'));
       const deliveries = await send(others, options);
       const finish = async (): Promise<void> => {
@@ -95,8 +95,8 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
       // snapshot. Nothing is lost in a crash, because JetStream redelivers unacknowledged messages.
       const finished = finish()
         .catch(() => undefined)
-        .finally(() => waiting.delete(finished));
-      waiting.add(finished);
+        .finally(() => unfinishedBatches.delete(finished));
+      unfinishedBatches.add(finished);
       await batch.filter((sequence) => !hasEvents(sequence)).settle();
     }
   };
@@ -108,7 +108,7 @@ async function follow(source: EventSource, options: NotifierOptions): Promise<vo
   }).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
-  await Promise.all(waiting);
+  await Promise.all(unfinishedBatches);
 }
 
 /** Drops the failures of tasks whose cluster has been removed, unless a user is waiting for the task. */
@@ -136,19 +136,19 @@ async function send(
     event.problem === undefined || isUserRequest(event) ? [] : [{ cluster: event.cluster, problem: event.problem }];
   // A task failure is not sent if an alert already reports its cause.
   const isCovered = (event: LocalizedEvent): boolean =>
-    event.what === 'failure' && findingsOf(event).some((one) => monitor.covers(one));
+    event.what === 'failure' && findingsOf(event).some((finding) => monitor.covers(finding));
   const events = all.filter((event) => wanted.has(event.what) && !isCovered(event));
   const deliveries: Promise<void>[] = [];
   // One JetStream message can produce several events.
   for (let from = 0; from < events.length && !signal.aborted; from += EVENTS_MAX) {
     const part = events.slice(from, from + EVENTS_MAX);
-    const begun = sender.deliver(
+    const channelDeliveries = sender.deliver(
       part.map((event) => renderEvent(event, monitor.wording)),
       (channel) => part.flatMap(findingsOf).forEach((finding) => monitor.noteEvent(finding, [channel])),
       signal,
     );
-    deliveries.push(...begun);
-    await Promise.race(begun);
+    deliveries.push(...channelDeliveries);
+    await Promise.race(channelDeliveries);
   }
   return deliveries;
 }

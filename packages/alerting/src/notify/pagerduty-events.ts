@@ -27,8 +27,8 @@ export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[]
   const present = incidents?.present ?? problem?.key ?? id;
   const ended = incidents?.ended ?? (what === 'test' || problem?.state === 'ended' ? [present] : []);
   // The key is hashed, because it may exceed PagerDuty's limit of 255 characters.
-  const alertOf = (key: string) => ({ routing_key: routingKey, dedup_key: `etcd-ops/${hash('sha256', key)}` });
-  const resolves = ended.map((key) => ({ ...alertOf(key), event_action: 'resolve' }));
+  const incidentFields = (key: string) => ({ routing_key: routingKey, dedup_key: `etcd-ops/${hash('sha256', key)}` });
+  const resolves = ended.map((key) => ({ ...incidentFields(key), event_action: 'resolve' }));
   if (problem?.state === 'ended') return resolves;
   const payload = {
     summary: cut(`[etcd-ops] ${text.split('\n', 1)[0]}`, SUMMARY_BYTES_MAX),
@@ -40,5 +40,5 @@ export function pagerDutyEvents(event: PagedEvent, routingKey: string): object[]
     class: problem?.id ?? what,
     custom_details: { text },
   };
-  return [{ ...alertOf(present), event_action: 'trigger', client: 'etcd-ops', payload }, ...resolves];
+  return [{ ...incidentFields(present), event_action: 'trigger', client: 'etcd-ops', payload }, ...resolves];
 }

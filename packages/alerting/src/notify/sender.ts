@@ -31,9 +31,9 @@ export class Sender {
   async findKinds(): Promise<ChannelKinds> {
     const { webhook } = this.#options.settings;
     // Ignore a file that cannot be read here. The delivery that needs the file reports the error.
-    const read = webhook && (await readWebhook(webhook).catch(() => undefined));
-    if (read?.format === 'pagerduty') return { webhook: 'pager' };
-    return read?.chat === undefined ? {} : { webhook: 'chat' };
+    const target = webhook && (await readWebhook(webhook).catch(() => undefined));
+    if (target?.format === 'pagerduty') return { webhook: 'pager' };
+    return target?.chat === undefined ? {} : { webhook: 'chat' };
   }
 
   /**
@@ -61,11 +61,11 @@ export class Sender {
 
   /** Makes one delivery attempt with the events that `compose` builds just before the call. Returns whether the receiver accepted any. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
-    const taken = await this.#queues.get(channel)!.offer(compose, signal);
+    const accepted = await this.#queues.get(channel)!.offer(compose, signal);
     // Every channel gets the same alerts, so the metric counts them for only one channel, which is the last working channel in the list.
     // That is the notification command if one is configured, and the command gets each alert separately instead of in groups.
-    const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
-    if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
-    return taken.length > 0;
+    const countedChannel = this.channels.findLast((name) => this.#queues.get(name)!.failure === undefined);
+    if (channel === countedChannel) this.#counter?.add({ result: 'told' }, accepted.length);
+    return accepted.length > 0;
   }
 }

@@ -14,14 +14,14 @@ export function isMicrosoftWorkflow({ hostname }: URL): boolean {
  * commands are shown unchanged.
  */
 export function teamsMessage(texts: readonly string[]): object {
-  const attachments = texts.map((whole) => ({
+  const attachments = texts.map((cardText) => ({
     contentType: 'application/vnd.microsoft.card.adaptive',
     contentUrl: null,
     content: {
       $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
       type: 'AdaptiveCard',
       version: '1.2',
-      body: whole
+      body: cardText
         .split('\n')
         .filter(Boolean)
         .map((text) => ({ type: 'RichTextBlock', inlines: [{ type: 'TextRun', text }] })),

@@ -21,14 +21,14 @@ export interface TestedChannel {
  */
 export async function sendTestNotification(
   settings: Notifications,
-  { clock, signal, text: given }: { clock: Clock; signal: AbortSignal; text?: string | undefined },
+  { clock, signal, text: customText }: { clock: Clock; signal: AbortSignal; text?: string | undefined },
 ): Promise<TestedChannel[]> {
   const id = randomBytes(16).toString('hex');
-  const usual = {
+  const defaultText = {
     en: `This is a test notification from ${hostname()}. No action is needed.`,
     zh: `这是一条测试通知，来自 ${hostname()}。无需任何操作。`,
   }[settings.language ?? 'en'];
-  const text = given?.slice(0, TEXT_LENGTH_MAX) || usual;
+  const text = customText?.slice(0, TEXT_LENGTH_MAX) || defaultText;
   const at = new Date(clock.now()).toISOString();
   const notification: Notification = { version: 1, id, happenings: [{ id: `test/${id}`, what: 'test', at, text }] };
   const tested: TestedChannel[] = [];

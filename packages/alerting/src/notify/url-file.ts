@@ -41,27 +41,27 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
     });
     return joined;
   }
-  const found = lines.find(({ value }) => /^https?:/i.test(value) && URL.canParse(value));
-  if (found === undefined) {
+  const urlLine = lines.find(({ value }) => /^https?:/i.test(value) && URL.canParse(value));
+  if (urlLine === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `${path} contains no http or https URL`, zh: `${path} 中没有 http 或 https 的 URL` },
     });
   }
   // A URL's query string may contain spaces, so a space does not end the URL. Further text on the URL's line counts as extra only if it is
   // a second URL or a DingTalk secret.
-  const extra = lines.find((line) => line !== found || /\s(?:https?:\/\/|SEC)/.test(line.value));
+  const extra = lines.find((line) => line !== urlLine || /\s(?:https?:\/\/|SEC)/.test(line.value));
   if (extra !== undefined) {
     throw new AmbiguousUrlError(path, extra.number);
   }
-  return new URL(found.value);
+  return new URL(urlLine.value);
 }
 
 /** Joins a URL that is wrapped over several lines, up to the first comment. Version 0.5 accepted such files. */
 function joinLines(text: string): URL | undefined {
   const [first = '', ...rest] = plainValue(text).split('\n#', 1)[0]!.split('\n').map(plainValue).filter(Boolean);
-  const whole = first + rest.join('');
+  const joined = first + rest.join('');
   const isWrapped = /^https?:\S*$/i.test(first) && rest.every((line) => CONTINUATION.test(line));
-  return isWrapped && URL.canParse(whole) ? new URL(whole) : undefined;
+  return isWrapped && URL.canParse(joined) ? new URL(joined) : undefined;
 }
 
 /**

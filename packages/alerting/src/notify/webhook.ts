@@ -31,7 +31,7 @@ export class Webhook {
   readonly #settings: WebhookSettings & Pick<Notifications, 'timeoutMs' | 'language'>;
   readonly #clock: Clock;
   readonly #logger: Logger | undefined;
-  #lastMs = -Infinity;
+  #lastCallMs = -Infinity;
   /** The progress of the current notification, so that a retry continues with the first message that was not accepted. */
   #progress = { id: '', messages: 0 };
 
@@ -56,11 +56,11 @@ export class Webhook {
       this.#progress = { id: notification.id, messages: 0 };
     }
     for (const compose of this.#callsOf(notification, webhook).slice(this.#progress.messages)) {
-      const pauseMs = chat === undefined ? 0 : this.#lastMs + chat.paceMs - monotonicMs(this.#clock);
+      const pauseMs = chat === undefined ? 0 : this.#lastCallMs + chat.paceMs - monotonicMs(this.#clock);
       if (pauseMs > 0) {
         await this.#clock.sleep(pauseMs, signal);
       }
-      await this.#post(compose(), webhook, signal).finally(() => (this.#lastMs = monotonicMs(this.#clock)));
+      await this.#post(compose(), webhook, signal).finally(() => (this.#lastCallMs = monotonicMs(this.#clock)));
       this.#progress.messages++;
     }
   }
@@ -68,7 +68,7 @@ export class Webhook {
   /**
    * Returns functions that build the HTTP requests. Each request is built just before it is sent, because its signature contains the time.
    */
-  #callsOf(notification: Notification, { url, format, chat, secret }: ReadWebhook): (() => Call)[] {
+  #callsOf(notification: Notification, { url, format, chat, secret }: LoadedWebhook): (() => Call)[] {
     const textsFor = (service: ChatFormat): string[] =>
       chatMessages(notification.happenings, service, this.#settings.language ?? 'en');
     if (chat !== undefined) {
@@ -89,7 +89,7 @@ export class Webhook {
     return [() => ({ url, body: { ...notification, ...(mayBeTeams && teamsMessage(textsFor(CHATS.teams))) } })];
   }
 
-  async #post({ url, body }: Call, { headers, format, chat }: ReadWebhook, signal: AbortSignal): Promise<void> {
+  async #post({ url, body }: Call, { headers, format, chat }: LoadedWebhook, signal: AbortSignal): Promise<void> {
     let response: Response;
     let answer: string;
     try {
@@ -107,12 +107,12 @@ export class Webhook {
     }
     const status = Number(chat?.failure?.exec(answer)?.[1] ?? response.status);
     if (status >= 300) {
-      const askedMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
+      const retryAfterMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
       const isTransient = status >= 500 || status === 408 || status === 429;
       throw new DeliveryError(
         `The webhook returned HTTP ${status}`,
         isTransient,
-        format !== 'json' && status === 429 ? askedMs : undefined,
+        format !== 'json' && status === 429 ? retryAfterMs : undefined,
       );
     }
     if (chat !== undefined) {
@@ -160,23 +160,24 @@ export async function readBodyStart({ body }: Response): Promise<string> {
  */
 function requireAccepted(answer: string, { title, codeFields, rateCodes, causes }: ChatFormat): void {
   if (codeFields.length === 0) return;
-  const fields = fieldsOf(answer);
-  const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((one) => one !== undefined)), 10);
+  const fields = parseFields(answer);
+  const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((value) => value !== undefined)), 10);
   if (code === 0) return;
   if (Number.isNaN(code)) {
     throw new DeliveryError(`The webhook returned HTTP 200, but the response is not in the format of ${title}`, true);
   }
   const refusal = `${title} rejected the message with the code ${code}`;
+  // The delay 0 reports a rate limit for which the service gives no waiting time.
   if (rateCodes.includes(code)) throw new DeliveryError(`${refusal}: too many messages`, true, 0);
   // DingTalk and WeCom return -1 when they are busy.
   throw new DeliveryError(causes[code] === undefined ? refusal : `${refusal}: ${causes[code]}`, code === -1);
 }
 
-function fieldsOf(answer: string): Record<string, number | string | undefined> {
+function parseFields(answer: string): Record<string, number | string | undefined> {
   return { ...(tryParseJson(answer) as object | undefined) };
 }
 
-interface ReadWebhook {
+interface LoadedWebhook {
   url: URL;
   headers: Headers;
   format: NonNullable<WebhookSettings['format']>;
@@ -193,15 +194,17 @@ export async function readWebhook({
   secretFile,
   format,
   ...address
-}: WebhookSettings): Promise<ReadWebhook> {
+}: WebhookSettings): Promise<LoadedWebhook> {
   const url = await readAddress(address);
-  const headers = new Headers(headersFile === undefined ? {} : headersIn(await readSmall(headersFile), headersFile));
+  const headers = new Headers(
+    headersFile === undefined ? {} : parseHeaders(await readSettingsFile(headersFile), headersFile),
+  );
   headers.set('content-type', 'application/json');
   const name = format ?? chatFormatOf(url) ?? (isPagerDuty(url) ? 'pagerduty' : 'json');
-  const secret = secretFile === undefined ? undefined : readValue(await readSmall(secretFile), 'word');
-  if (secret === '') throw unusable({ en: `${secretFile} contains no secret`, zh: `${secretFile} 中没有密钥` });
+  const secret = secretFile === undefined ? undefined : readValue(await readSettingsFile(secretFile), 'word');
+  if (secret === '') throw configError({ en: `${secretFile} contains no secret`, zh: `${secretFile} 中没有密钥` });
   if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(name)) {
-    throw unusable({
+    throw configError({
       en: `Only the formats dingtalk, feishu and pagerduty take a secret, but this webhook has the format ${name}`,
       zh: `只有 dingtalk、feishu 与 pagerduty 格式使用密钥，而此 webhook 的格式是 ${name}`,
     });
@@ -217,7 +220,7 @@ export async function readWebhook({
 
 /** @throws EtcdOpsError CONFIG_INVALID */
 export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' | 'urlFile'>): Promise<URL> {
-  return url === undefined ? parseUrlFile(await readSmall(urlFile!), urlFile!) : new URL(url);
+  return url === undefined ? parseUrlFile(await readSettingsFile(urlFile!), urlFile!) : new URL(url);
 }
 
 /**
@@ -226,13 +229,13 @@ export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' 
  */
 export async function readUrlWarnings({ webhook, heartbeat }: Notifications): Promise<LocalizedText[]> {
   const warnings: LocalizedText[] = [];
-  for (const path of [webhook?.urlFile, heartbeat?.urlFile].filter((one) => one !== undefined)) {
-    await orError(async () => parseUrlFile(await readSmall(path), path, (warning) => warnings.push(warning)));
+  for (const path of [webhook?.urlFile, heartbeat?.urlFile].filter((file) => file !== undefined)) {
+    await orError(async () => parseUrlFile(await readSettingsFile(path), path, (warning) => warnings.push(warning)));
   }
   return warnings;
 }
 
-function headersIn(text: string, path: string): [string, string][] {
+function parseHeaders(text: string, path: string): [string, string][] {
   const lines = text
     .trim()
     .split('\n')
@@ -240,7 +243,7 @@ function headersIn(text: string, path: string): [string, string][] {
   return lines.map((line, index): [string, string] => {
     const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*(?![ \t])([\t\x20-\x7e]*)$/.exec(line);
     if (match === null) {
-      throw unusable({
+      throw configError({
         en: `Line ${index + 1} of ${path} is not 'Name: value'`,
         zh: `${path} 第 ${index + 1} 行不是 'Name: value' 的形式`,
       });
@@ -249,17 +252,17 @@ function headersIn(text: string, path: string): [string, string][] {
   });
 }
 
-async function readSmall(path: string): Promise<string> {
+async function readSettingsFile(path: string): Promise<string> {
   try {
     return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (cause) {
-    throw unusable(
+    throw configError(
       { en: `The file ${path} in the notification settings cannot be read`, zh: `无法读取通知设置的文件 ${path}` },
       cause,
     );
   }
 }
 
-function unusable(message: LocalizedText, cause?: unknown): EtcdOpsError {
+function configError(message: LocalizedText, cause?: unknown): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', { message, cause });
 }

@@ -18,7 +18,7 @@ export function groupForChat(
   all: readonly LoggedAlert[],
   { channel, nowMs }: { channel: string; nowMs: number },
 ): LoggedAlert[][] {
-  const firing = Map.groupBy(
+  const firingByGroup = Map.groupBy(
     all.filter(({ endedAt }) => endedAt === undefined),
     groupKey,
   );
@@ -27,9 +27,9 @@ export function groupForChat(
     const first = alerts[0]!;
     const intervalMs = GROUP_INTERVAL_MS[first.group?.isOneCause === true ? 'oneCause' : 'alike'];
     const isRecent = ({ beganAt, endedAt = beganAt }: LoggedAlert): boolean => nowMs - Date.parse(endedAt) < intervalMs;
-    const others = firing.get(groupKey(first)) ?? [];
-    if (first.endedAt !== undefined) return others.length === 0 || !alerts.every(isRecent);
-    const sent = others.filter(({ sentTo }) => sentTo.includes(channel));
+    const firingInGroup = firingByGroup.get(groupKey(first)) ?? [];
+    if (first.endedAt !== undefined) return firingInGroup.length === 0 || !alerts.every(isRecent);
+    const sent = firingInGroup.filter(({ sentTo }) => sentTo.includes(channel));
     return !sent.some(isRecent) || (alerts.some(isCritical) && !sent.some(isCritical));
   });
 }

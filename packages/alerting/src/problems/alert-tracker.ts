@@ -32,15 +32,16 @@ export interface ActiveAlert extends Finding {
 
 /** Tracks how long each problem has been present or absent, which decides when its alert fires and is resolved. */
 export class AlertTracker {
-  readonly #seen = new Map<string, ActiveAlert>();
+  readonly #active = new Map<string, ActiveAlert>();
   #flaps = new FlapDetector();
   #firing = new Map<string, LoggedAlert>();
   #flappingKeys = new Set<string>();
   #absentSinceMs = new Map<string, number>();
-  #lastMs = 0;
+  #observedMs = 0;
+  /** How far the wall clock was ahead of the monotonic clock at the last observation. */
   #wallAheadMs: number | undefined;
   /** The most recent jumps of the wall clock. A timestamp below a jump's `toMs` was taken before that jump. */
-  #steps: { stepMs: number; toMs: number }[] = [];
+  #clockSteps: { stepMs: number; toMs: number }[] = [];
 
   /**
    * Shifts the recorded times when the wall clock is stepped, so that a step neither fires nor delays an alert. The tracker records
@@ -50,8 +51,8 @@ export class AlertTracker {
     const stepMs = Math.round(wallAheadMs - (this.#wallAheadMs ?? wallAheadMs));
     this.#wallAheadMs = wallAheadMs;
     if (Math.abs(stepMs) < CLOCK_STEP_MS_MIN) return;
-    this.#steps = [...this.#steps, { stepMs, toMs: this.#lastMs + stepMs }].slice(-CLOCK_STEPS_KEPT);
-    for (const active of this.#seen.values()) {
+    this.#clockSteps = [...this.#clockSteps, { stepMs, toMs: this.#observedMs + stepMs }].slice(-CLOCK_STEPS_KEPT);
+    for (const active of this.#active.values()) {
       active.firstMs += stepMs;
       active.lastMs += stepMs;
     }
@@ -64,28 +65,30 @@ export class AlertTracker {
    * could be read.
    */
   note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {
-    this.#lastMs = nowMs;
+    this.#observedMs = nowMs;
     const firing = new Map(open.map((alert) => [alert.key, alert]));
     this.#flaps.forget(new Set([...this.#firing.keys()].filter((key) => !firing.has(key))));
     this.#firing = firing;
     const present = Map.groupBy(observation.findings, alertKey);
     for (const [key, findings] of present) this.#notePresent(key, findings);
-    for (const [key, { problem, lastMs }] of this.#seen) {
+    for (const [key, { problem, lastMs }] of this.#active) {
       // Drop the pending alert for an outage as soon as the outage ends, because it may have been only a leader election. Other pending
       // alerts are kept if their problem disappears briefly, as it does in a crash loop.
-      if (!present.has(key) && (OUTAGE_IDS.includes(problem.id) || nowMs - lastMs >= CLEAR_MS)) this.#seen.delete(key);
+      if (!present.has(key) && (OUTAGE_IDS.includes(problem.id) || nowMs - lastMs >= CLEAR_MS)) {
+        this.#active.delete(key);
+      }
     }
     const absent = open.filter(
       (alert) => !present.has(alert.key) && observation.wouldShow(alert) && !hasWorsened(alert, observation.findings),
     );
     this.#absentSinceMs = new Map(absent.map(({ key }) => [key, this.#absentSinceMs.get(key) ?? nowMs]));
-    const isInhibited = (one: Finding): boolean =>
-      one.isExpected === true ||
-      this.#isLateByStep(one.problem) ||
-      inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
+    const isInhibited = (finding: Finding): boolean =>
+      finding.isExpected === true ||
+      this.#isLateByStep(finding.problem) ||
+      inhibitingKeys(finding).some((key) => present.has(key) || firing.has(key));
     // An alert is suppressed while another alert reports its cause. Its wait before firing begins only when that cause is resolved.
-    for (const active of this.#seen.values()) if (isInhibited(active)) active.firstMs = nowMs;
-    this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));
+    for (const active of this.#active.values()) if (isInhibited(active)) active.firstMs = nowMs;
+    this.#noteFlapping(this.present().filter((active) => !isInhibited(active)));
   }
 
   /**
@@ -95,61 +98,68 @@ export class AlertTracker {
   #isLateByStep(problem: HealthProblem): boolean {
     if (problem.id !== 'not-stored' || problem.facts.failure !== undefined) return false;
     const storedMs = Date.parse(problem.since ?? '');
-    const movedMs = this.#steps.reduce(
+    const movedMs = this.#clockSteps.reduce(
       (ms, { stepMs, toMs }) => (ms < toMs ? Math.min(ms + stepMs, toMs) : ms),
       storedMs,
     );
-    return movedMs > storedMs && this.#lastMs - movedMs <= UNSTORED_MS;
+    return movedMs > storedMs && this.#observedMs - movedMs <= UNSTORED_MS;
   }
 
   #notePresent(key: string, findings: readonly Finding[]): void {
-    const nowMs = this.#lastMs;
+    const nowMs = this.#observedMs;
     const worst = findings
       .map((finding) => ({ ...finding, scope: problemScope(finding.problem) }))
-      .reduce((one, other) => (other.scope.impact > one.scope.impact ? other : one));
+      .reduce((left, right) => (right.scope.impact > left.scope.impact ? right : left));
     const { problem, scope } = worst;
-    const [before, alert] = [this.#seen.get(key), this.#firing.get(key)];
+    const [before, alert] = [this.#active.get(key), this.#firing.get(key)];
     // An alert fires only after its problem has lasted for some time. Restart that wait if the problem has become more or less severe than
     // its alert reported.
     const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
     // Also restart the wait before firing if different members are affected, because a rolling restart takes down one member after the
     // other.
-    const isSame = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
+    const isUnchanged = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
     // Measure an outage from the start time that the watcher reports, because a large fleet is observed only at long intervals.
     const sinceMs = (OUTAGE_IDS.includes(problem.id) && Date.parse(problem.since ?? '')) || nowMs;
-    this.#seen.set(key, { ...worst, key, firstMs: isSame ? before.firstMs : Math.min(sinceMs, nowMs), lastMs: nowMs });
+    this.#active.set(key, {
+      ...worst,
+      key,
+      firstMs: isUnchanged ? before.firstMs : Math.min(sinceMs, nowMs),
+      lastMs: nowMs,
+    });
   }
 
   #noteFlapping(alerts: readonly ActiveAlert[]): void {
-    this.#flaps.note(alerts, this.#lastMs);
+    this.#flaps.note(alerts, this.#observedMs);
     const firing = new Set(this.#firing.keys());
-    for (const one of alerts) if (!isDueToFire(one)) one.flappingSinceMs = this.#flaps.flappingSinceMs(one, firing);
+    for (const active of alerts) {
+      if (!isDueToFire(active)) active.flappingSinceMs = this.#flaps.flappingSinceMs(active, firing);
+    }
     this.#flappingKeys = this.#flaps.flappingKeys();
   }
 
   /** Returns the alerts whose problems were present in the last observation, each with its worst problem. */
   present(): ActiveAlert[] {
-    return [...this.#seen.values()].filter(({ lastMs }) => lastMs === this.#lastMs);
+    return [...this.#active.values()].filter(({ lastMs }) => lastMs === this.#observedMs);
   }
 
   has(key: string): boolean {
-    return this.#seen.has(key);
+    return this.#active.has(key);
   }
 
   /** Returns when a problem disappeared, once it has stayed absent long enough. */
   endedMs(key: string): number | undefined {
     const sinceMs = this.#flappingKeys.has(key) ? undefined : this.#absentSinceMs.get(key);
-    return sinceMs !== undefined && this.#lastMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
+    return sinceMs !== undefined && this.#observedMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
   }
 
   /** Returns the lower severity or smaller extent of a firing alert's problem, once the improvement has lasted long enough. */
   reducedScope(alert: LoggedAlert): Scope | undefined {
-    const seen = this.#seen.get(alert.key);
-    if (seen === undefined || this.#flappingKeys.has(alert.key) || seen.lastMs - seen.firstMs < REDUCED_MS) {
+    const active = this.#active.get(alert.key);
+    if (active === undefined || this.#flappingKeys.has(alert.key) || active.lastMs - active.firstMs < REDUCED_MS) {
       return undefined;
     }
     const sent = alertScope(alert);
-    return exceeds(sent, seen.scope) && !exceeds(seen.scope, sent) ? seen.scope : undefined;
+    return exceeds(sent, active.scope) && !exceeds(active.scope, sent) ? active.scope : undefined;
   }
 }
 

@@ -31,7 +31,7 @@ const RELOAD_MS = { shared: 300_000, unshared: 20_000 };
  */
 const EVENT_MEMORY_MS = { task: 60_000, repository: 600_000 };
 /** A resolved alert that no receiver accepts is dropped after a day. */
-const END_AGE_MS_MAX = 86_400_000;
+const RESOLVED_AGE_MS_MAX = 86_400_000;
 
 export interface AnnouncerOptions {
   notificationLog: NotificationLog;
@@ -60,16 +60,16 @@ export class Announcer {
    * records that delivery.
    */
   readonly #reported = new Map<string, { channels: readonly string[]; scope: Scope; untilMs: number }>();
-  readonly #read: { term: unknown; atMs: number } = { term: undefined, atMs: -Infinity };
+  readonly #lastRead: { term: unknown; atMs: number } = { term: undefined, atMs: -Infinity };
   /** The delivery that each channel has queued or in progress. */
-  readonly #calls = new Map<string, Promise<void>>();
+  readonly #deliveries = new Map<string, Promise<void>>();
   #logTail: Promise<unknown> = Promise.resolve();
   #kinds: ChannelKinds = {};
   /**
    * Set when the process is exiting. Alerts are then sent without the usual delay for grouping, because there is no later chance to send
    * them.
    */
-  #isLast = false;
+  #isExiting = false;
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
@@ -115,16 +115,18 @@ export class Announcer {
   async step(term: unknown, signal: AbortSignal, isLast = false): Promise<void> {
     const { notificationLog, clock, sender } = this.#options;
     const hasAlerts = this.#tracker.present().length + notificationLog.alerts.size > 0;
-    if (term !== undefined && (hasAlerts || term !== this.#read.term)) this.#kinds = await sender.findKinds();
-    this.#isLast = isLast;
-    const isStale = monotonicMs(clock) - this.#read.atMs >= RELOAD_MS[notificationLog.isShared ? 'shared' : 'unshared'];
+    if (term !== undefined && (hasAlerts || term !== this.#lastRead.term)) this.#kinds = await sender.findKinds();
+    this.#isExiting = isLast;
+    const isStale =
+      monotonicMs(clock) - this.#lastRead.atMs >= RELOAD_MS[notificationLog.isShared ? 'shared' : 'unshared'];
     const decide = (alerts: ReadonlyMap<string, LoggedAlert>): Changes =>
       term === undefined ? new Map() : this.#decide(alerts, isLast);
-    const mustRead = term === undefined ? isStale && !notificationLog.isShared : isStale || term !== this.#read.term;
-    this.#read.term = term;
+    const mustRead =
+      term === undefined ? isStale && !notificationLog.isShared : isStale || term !== this.#lastRead.term;
+    this.#lastRead.term = term;
     if (mustRead || decide(notificationLog.alerts).size > 0) {
       if (!(await this.#serialize(() => notificationLog.change(decide)))) return;
-      this.#read.atMs = monotonicMs(clock);
+      this.#lastRead.atMs = monotonicMs(clock);
     }
     if (term === undefined) return;
     for (const [key, { scope, channels }] of this.#reported) {
@@ -133,18 +135,18 @@ export class Announcer {
       if (isRecorded) this.#reported.delete(key);
     }
     for (const channel of this.#claimedMessages().keys()) {
-      if (this.#calls.has(channel)) continue;
-      const call = this.#send(channel, signal).catch(this.#options.onError);
-      this.#calls.set(
+      if (this.#deliveries.has(channel)) continue;
+      const delivery = this.#send(channel, signal).catch(this.#options.onError);
+      this.#deliveries.set(
         channel,
-        call.finally(() => this.#calls.delete(channel)),
+        delivery.finally(() => this.#deliveries.delete(channel)),
       );
     }
   }
 
   /** Waits until all started deliveries have finished and are recorded. */
   async flush(): Promise<void> {
-    await Promise.all(this.#calls.values());
+    await Promise.all(this.#deliveries.values());
   }
 
   /** Runs changes of the notification log one at a time, because each change reads the log and then writes it. */
@@ -177,14 +179,16 @@ export class Announcer {
       const reported = this.#reportedTo(key, active.scope);
       const causes = inhibitingKeys(active);
       // Several clusters may have a problem with the same cause. When the alert of one cluster fires, the other pending alerts fire too.
-      const joins = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
-      if (!(isLast || reported.length > 0 || joins || isDueToFire(active))) continue;
+      const firesWithGroup = dueGroups.has(group?.key ?? '') && !causes.some((cause) => this.#tracker.has(cause));
+      if (!(isLast || reported.length > 0 || firesWithGroup || isDueToFire(active))) continue;
       // Skip an alert if the alert for its cause is already firing. Another sending process may have logged that alert just now.
       if (reported.length === 0 && causes.some((cause) => isFiring(alerts.get(cause)))) continue;
       fired.push({ ...toLoggedAlert(active, wording), sentTo: [...reported] });
     }
     const hasPager = Object.values(this.#kinds).includes('pager');
-    const changes: Changes = new Map((hasPager ? assignIncidents(fired, alerts) : fired).map((one) => [one.key, one]));
+    const changes: Changes = new Map(
+      (hasPager ? assignIncidents(fired, alerts) : fired).map((alert) => [alert.key, alert]),
+    );
     for (const [key, alert] of alerts) {
       const next = changes.has(key)
         ? alert
@@ -206,7 +210,7 @@ export class Announcer {
   /** Updates a logged alert. Returns the same object if nothing has changed, and undefined if the alert is dropped. */
   #update(alert: LoggedAlert): LoggedAlert | undefined {
     if (alert.endedAt !== undefined) {
-      return this.#options.clock.now() - Date.parse(alert.endedAt) > END_AGE_MS_MAX ? undefined : alert;
+      return this.#options.clock.now() - Date.parse(alert.endedAt) > RESOLVED_AGE_MS_MAX ? undefined : alert;
     }
     const endedMs = this.#tracker.endedMs(alert.key);
     if (endedMs !== undefined) return { ...alert, endedAt: new Date(endedMs).toISOString(), sentTo: [] };
@@ -226,11 +230,11 @@ export class Announcer {
       .filter((alert) => present.has(alert.key) === isFiring(alert))
       .toSorted((left, right) => urgency(right) - urgency(left));
     const due = new Map<string, LoggedAlert[][]>();
-    for (const channel of sender.channels.filter((one) => sender.isReady(one))) {
+    for (const channel of sender.channels.filter((name) => sender.isReady(name))) {
       const unsent = sendable.filter((alert) => !this.#sentTo(alert).includes(channel));
       let messages = unsent.map((alert) => [alert]);
       if (this.#kinds[channel] === 'pager') messages = groupForPager(unsent);
-      if (this.#kinds[channel] === 'chat' && !this.#isLast) {
+      if (this.#kinds[channel] === 'chat' && !this.#isExiting) {
         messages = groupForChat(unsent, all, { channel, nowMs: clock.now() });
       }
       if (messages.length > 0) due.set(channel, messages.slice(0, EVENTS_MAX));
@@ -241,8 +245,8 @@ export class Announcer {
   #claimedMessages(): Map<string, LoggedAlert[][]> {
     const { notificationLog, clock } = this.#options;
     const all = [...notificationLog.alerts.values()];
-    const own = all.filter(({ claim }) => claim?.by === this.#id && claim.untilMs > clock.now());
-    return this.#dueMessages(own, all);
+    const claimed = all.filter(({ claim }) => claim?.by === this.#id && claim.untilMs > clock.now());
+    return this.#dueMessages(claimed, all);
   }
 
   async #send(channel: string, signal: AbortSignal): Promise<void> {
@@ -273,7 +277,8 @@ export class Announcer {
       if (alert?.beganAt !== beganAt || alert.endedAt !== endedAt) continue;
       const sentTo = union(alert.sentTo, [channel]);
       const { claim: _, ...unclaimed } = alert;
-      if (sender.channels.some((one) => !sentTo.includes(one))) changes.set(key, { ...alert, sentTo });
+      // Once every channel has the alert, release the claim of a firing alert, and remove a resolved alert from the log.
+      if (sender.channels.some((name) => !sentTo.includes(name))) changes.set(key, { ...alert, sentTo });
       else changes.set(key, endedAt === undefined ? { ...unclaimed, sentTo } : undefined);
     }
     if (changes.size > 0) await notificationLog.record(changes);

@@ -31,7 +31,7 @@ export function hasWorsened(
   { cluster, id }: Pick<LoggedAlert, 'cluster' | 'id'>,
   findings: readonly Finding[],
 ): boolean {
-  const keys = findings.filter((one) => one.cluster === cluster).map(alertKey);
+  const keys = findings.filter((finding) => finding.cluster === cluster).map(alertKey);
   return (WORSE_FORMS[id] ?? []).some((group) => keys.some((key) => key.startsWith(causeKey(cluster, group))));
 }
 
@@ -47,6 +47,7 @@ export function pendingMs(problem: HealthProblem): number {
 export function causeKey(cluster: string | undefined, cause: string): string {
   return `${cluster ?? ''}/${cause}`;
 }
+
 /**
  * Returns the key that identifies an alert, as `<cluster>/<group>` or `<cluster>/<group>/<subject>`. The group and the subject come from
  * the rule for this kind of problem. The rule's `group` joins related kinds of problem into one alert. The rule's `per` names a field of

@@ -18,6 +18,7 @@ const SAMPLE_MS_MAX = 30_000;
 /** A flapping problem is resolved when it has been absent for this long, as with `keep_firing_for` in Prometheus. */
 const KEEP_FIRING_MS = 120_000;
 
+/** One occurrence of a problem. */
 interface Episode {
   fromMs: number;
   toMs: number;
@@ -64,11 +65,12 @@ export class FlapDetector {
 
   /** Returns the keys of the alerts that keep firing while their problem is absent, because it has returned often and recently. */
   flappingKeys(): Set<string> {
-    const unsettled = [...this.#series.values()].filter((episodes) => {
+    const flapping = [...this.#series.values()].filter((episodes) => {
+      // Adjacent episodes are one occurrence whose alert key has changed, so they count once.
       const separate = episodes.filter(({ fromMs }, index) => fromMs !== episodes[index - 1]?.toMs);
       return separate.length >= EPISODES_MIN && this.#nowMs! - episodes.at(-1)!.toMs < KEEP_FIRING_MS;
     });
-    return new Set(unsettled.flat().map(({ key }) => key));
+    return new Set(flapping.flat().map(({ key }) => key));
   }
 
   /**

@@ -17,21 +17,21 @@ export function assignIncidents(
   logged: ReadonlyMap<string, LoggedAlert>,
 ): LoggedAlert[] {
   const worstOfGroup = new Map<string | undefined, LoggedAlert>();
-  const note = (alert: LoggedAlert): LoggedAlert => {
+  const trackWorst = (alert: LoggedAlert): LoggedAlert => {
     const worst = worstOfGroup.get(alert.group?.key);
-    if (alert.group?.isOneCause && (worst === undefined || compare(alert, worst) > 0)) {
+    if (alert.group?.isOneCause && (worst === undefined || compareSeverity(alert, worst) > 0)) {
       worstOfGroup.set(alert.group.key, alert);
     }
     return alert;
   };
-  for (const alert of logged.values()) if (alert.endedAt === undefined) note(alert);
+  for (const alert of logged.values()) if (alert.endedAt === undefined) trackWorst(alert);
   return fired
-    .toSorted((left, right) => compare(right, left))
+    .toSorted((left, right) => compareSeverity(right, left))
     .map((alert) => {
       const earlier = logged.get(alert.key);
       const key = chooseKey(alert, earlier, worstOfGroup.get(alert.group?.key));
-      const others = earlier === undefined ? [] : keysOf(earlier).filter((one) => one !== key);
-      return note({ ...alert, incidents: [...others, key].slice(-KEYS_KEPT) });
+      const earlierKeys = earlier === undefined ? [] : incidentKeys(earlier).filter((earlierKey) => earlierKey !== key);
+      return trackWorst({ ...alert, incidents: [...earlierKeys, key].slice(-KEYS_KEPT) });
     });
 }
 
@@ -39,7 +39,7 @@ function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: 
   const { key, group, beganAt, impact, extent, sentTo } = alert;
   // A notification about a failed task may already have opened an incident under this alert's key. If so, reuse that incident.
   if (sentTo.length > 0) return key;
-  if (worst !== undefined && worst.key !== key && compare(alert, worst) <= 0) return incidentOf(worst);
+  if (worst !== undefined && worst.key !== key && compareSeverity(alert, worst) <= 0) return currentIncident(worst);
   if (earlier !== undefined && earlier.endedAt === undefined) return `${key} ${beganAt} ${impact} ${extent.length}`;
   // The alert's key is included, because the group's key alone would be the same in other installations that use the same store.
   return group?.isOneCause === true ? `${key} ${group.key}` : key;
@@ -50,12 +50,12 @@ function chooseKey(alert: LoggedAlert, earlier: LoggedAlert | undefined, worst: 
  * alert.
  */
 export function withIncidentOfEvent(alert: LoggedAlert): LoggedAlert {
-  return keysOf(alert).includes(alert.key) ? alert : { ...alert, incidents: [alert.key, ...keysOf(alert)] };
+  return incidentKeys(alert).includes(alert.key) ? alert : { ...alert, incidents: [alert.key, ...incidentKeys(alert)] };
 }
 
 /** Returns one list of alerts for each message to a pager. */
 export function groupForPager(unsent: readonly LoggedAlert[]): LoggedAlert[][] {
-  return [...Map.groupBy(unsent, (alert) => `${incidentOf(alert)}/${alert.endedAt === undefined}`).values()];
+  return [...Map.groupBy(unsent, (alert) => `${currentIncident(alert)}/${alert.endedAt === undefined}`).values()];
 }
 
 /**
@@ -63,22 +63,22 @@ export function groupForPager(unsent: readonly LoggedAlert[]): LoggedAlert[][] {
  * more.
  */
 export function incidentsOf(message: readonly LoggedAlert[], all: Iterable<LoggedAlert>): Incidents {
-  const open = new Set([...all].filter(({ endedAt }) => endedAt === undefined).map(incidentOf));
+  const open = new Set([...all].filter(({ endedAt }) => endedAt === undefined).map(currentIncident));
   return {
-    present: incidentOf(message[0]!),
-    ended: [...new Set(message.flatMap(keysOf))].filter((key) => !open.has(key)),
+    present: currentIncident(message[0]!),
+    ended: [...new Set(message.flatMap(incidentKeys))].filter((key) => !open.has(key)),
   };
 }
 
-function keysOf({ key, incidents = [key] }: LoggedAlert): string[] {
+function incidentKeys({ key, incidents = [key] }: LoggedAlert): string[] {
   return incidents;
 }
 
-function incidentOf(alert: LoggedAlert): string {
-  return keysOf(alert).at(-1) ?? alert.key;
+function currentIncident(alert: LoggedAlert): string {
+  return incidentKeys(alert).at(-1) ?? alert.key;
 }
 
-function compare(left: LoggedAlert, right: LoggedAlert): number {
+function compareSeverity(left: LoggedAlert, right: LoggedAlert): number {
   const bySeverity = Number(left.severity === 'critical') - Number(right.severity === 'critical');
   return bySeverity || alertScope(left).impact - alertScope(right).impact;
 }

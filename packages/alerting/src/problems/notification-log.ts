@@ -27,6 +27,7 @@ export class NotificationLog {
   readonly #shared: SharedLog | undefined;
   readonly #file: string | undefined;
   #alerts = new Map<string, LoggedAlert>();
+  /** The keys of the alerts whose changes are not yet written to the shared storage. */
   #unshared = new Set<string>();
 
   constructor({ shared, file }: { shared?: SharedLog | undefined; file?: string | undefined }) {
@@ -43,7 +44,7 @@ export class NotificationLog {
   }
 
   get hasAlertOfHost(): boolean {
-    return [...this.#alerts.values()].some(isOfHost);
+    return [...this.#alerts.values()].some(isHostAlert);
   }
 
   async load(): Promise<void> {
@@ -61,7 +62,7 @@ export class NotificationLog {
    * Records completed deliveries. Unlike the method `change`, this takes effect even if another process has written to the log meanwhile.
    */
   async record(changes: Changes): Promise<void> {
-    this.#alerts = changed(this.#alerts, changes);
+    this.#alerts = withChanges(this.#alerts, changes);
     for (const key of changes.keys()) this.#unshared.add(key);
     await this.#save();
     await this.change(() => new Map());
@@ -72,43 +73,48 @@ export class NotificationLog {
    * has written in the meantime.
    */
   async change(decide: (alerts: ReadonlyMap<string, LoggedAlert>) => Changes): Promise<boolean> {
-    const before = this.#text();
-    let isReached = await this.#read();
+    const before = this.#toJson();
+    let isReachable = await this.#mergeShared();
     const changes = decide(this.#alerts);
-    const next = changed(this.#alerts, changes);
-    if (isReached && changes.size + this.#unshared.size > 0) {
+    const next = withChanges(this.#alerts, changes);
+    if (isReachable && changes.size + this.#unshared.size > 0) {
       try {
-        if ((await this.#shared?.write([...next.values()].filter((alert) => !isOfHost(alert)))) === false) return false;
+        const isWritten = await this.#shared?.write([...next.values()].filter((alert) => !isHostAlert(alert)));
+        if (isWritten === false) return false;
       } catch {
-        isReached = false;
+        isReachable = false;
       }
     }
     this.#alerts = next;
-    this.#unshared = new Set(isReached ? [] : [...this.#unshared, ...changes.keys()]);
-    if (this.#text() !== before) await this.#save();
+    this.#unshared = new Set(isReachable ? [] : [...this.#unshared, ...changes.keys()]);
+    if (this.#toJson() !== before) await this.#save();
     return true;
   }
 
-  async #read(): Promise<boolean> {
+  /** Loads the shared log, and keeps the local changes on top of it. Returns false if the shared storage is unreachable. */
+  async #mergeShared(): Promise<boolean> {
     try {
-      const found = await this.#shared?.read();
-      const own: Changes = new Map([...this.#unshared].map((key) => [key, this.#alerts.get(key)]));
-      if (found === undefined) for (const key of this.#alerts.keys()) this.#unshared.add(key);
-      else this.#alerts = changed(byKey([...found, ...[...this.#alerts.values()].filter(isOfHost)]), own);
+      const sharedAlerts = await this.#shared?.read();
+      const localChanges: Changes = new Map([...this.#unshared].map((key) => [key, this.#alerts.get(key)]));
+      if (sharedAlerts === undefined) for (const key of this.#alerts.keys()) this.#unshared.add(key);
+      else {
+        const hostAlerts = [...this.#alerts.values()].filter(isHostAlert);
+        this.#alerts = withChanges(byKey([...sharedAlerts, ...hostAlerts]), localChanges);
+      }
       return true;
     } catch {
       return false;
     }
   }
 
-  #text(): string {
+  #toJson(): string {
     return JSON.stringify({ notices: [...this.#alerts.values()], unshared: [...this.#unshared] });
   }
 
   async #save(): Promise<void> {
     if (this.#file === undefined) return;
     try {
-      await writeFile(`${this.#file}.new`, this.#text(), { mode: 0o600 });
+      await writeFile(`${this.#file}.new`, this.#toJson(), { mode: 0o600 });
       await rename(`${this.#file}.new`, this.#file);
     } catch {
       // The error is ignored, because the alert about a full or lost disk must still be sent.
@@ -120,7 +126,7 @@ export class NotificationLog {
  * Returns whether an alert concerns this host's disk. Such an alert is not shared, because another host cannot see the problem and would
  * resolve the alert.
  */
-function isOfHost({ id }: LoggedAlert): boolean {
+function isHostAlert({ id }: LoggedAlert): boolean {
   return id in DISK_PROBLEMS;
 }
 
@@ -128,7 +134,7 @@ function byKey(alerts: readonly LoggedAlert[]): Map<string, LoggedAlert> {
   return new Map(alerts.map((alert) => [alert.key, alert]));
 }
 
-function changed(alerts: ReadonlyMap<string, LoggedAlert>, changes: Changes): Map<string, LoggedAlert> {
+function withChanges(alerts: ReadonlyMap<string, LoggedAlert>, changes: Changes): Map<string, LoggedAlert> {
   const next = new Map(alerts);
   for (const [key, alert] of changes) {
     if (alert === undefined) next.delete(key);

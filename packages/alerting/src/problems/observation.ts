@@ -169,11 +169,12 @@ export function judgeClusters(
   const lastStored = new Map<string, LastStored>();
   for (const facts of clusters) {
     const { cluster, repository } = facts.report;
-    const { problems, invariants: own } = judgeCluster(facts, { nowMs });
-    invariants.set(cluster, own);
+    const { problems, invariants: clusterInvariants } = judgeCluster(facts, { nowMs });
+    invariants.set(cluster, clusterInvariants);
     if (repository?.lastStored !== undefined) lastStored.set(cluster, repository.lastStored);
     for (const problem of problems) {
       if (ruleOf(problem).isFleetWide) {
+        // A fleet-wide problem is reported once, so it is taken only from the first cluster.
         if (facts === clusters[0]) findings.push({ problem });
         continue;
       }
@@ -185,9 +186,10 @@ export function judgeClusters(
   // Keep sending heartbeats if the heartbeat is the only failing notification channel. Otherwise etcd-ops could never notice that the
   // heartbeat works again.
   const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
-  const allowsCall = (own: Invariants): boolean =>
-    isProtected(areOthersDelivered === true ? { ...own, alerts: 'yes' } : own);
-  const isCurrent = known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(allowsCall);
+  const allowsHeartbeat = (clusterInvariants: Invariants): boolean =>
+    isProtected(areOthersDelivered === true ? { ...clusterInvariants, alerts: 'yes' } : clusterInvariants);
+  const isCurrent =
+    known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(allowsHeartbeat);
   return {
     findings,
     wouldShow: visibilityCheck(known, areServicesKnown),
@@ -201,10 +203,10 @@ export function judgeClusters(
 
 function sharedCauseCheck(clusters: readonly ClusterFacts[]): (finding: Finding) => boolean {
   return ({ cluster, problem }) => {
-    const own = groupOf(problem, clusters.find(({ report }) => report.cluster === cluster)?.report);
+    const group = groupOf(problem, clusters.find(({ report }) => report.cluster === cluster)?.report);
     return (
-      own.isOneCause &&
-      clusters.some(({ report }) => report.cluster !== cluster && groupOf(problem, report).key === own.key)
+      group.isOneCause &&
+      clusters.some(({ report }) => report.cluster !== cluster && groupOf(problem, report).key === group.key)
     );
   };
 }

@@ -64,6 +64,7 @@ export function resolvedEvent(alerts: readonly LoggedAlert[], what: Kind, { lang
     .toSorted()
     .at(-1)!;
   const [from, to] = [formatTime(beganAt), formatTime(at)];
+  // The message is empty for a deletion alert of an encrypted repository, because `repositoryLog` does not store key names.
   const message = alert.message || { en: 'Keys were deleted.', zh: '有 key 被删除。' }[language];
   const text = {
     en: `ENDED ${name}, ${to}: The problem that began at ${from} has ended. It was: ${message}`,

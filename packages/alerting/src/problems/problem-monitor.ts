@@ -34,7 +34,7 @@ import { Announcer } from './announcer.ts';
 import type { NotificationLog } from './notification-log.ts';
 import { partialObservation, type Finding, type Observation } from './observation.ts';
 
-/** The pause between two observations. It grows with the fleet, because each observation reads the state of every cluster. */
+/** The pause between two observations. It grows by `each` per cluster, because an observation reads the state of every cluster. */
 const PAUSE_MS = { min: 5_000, each: 25, max: 25_000 };
 /**
  * The longer pause between observations in a process that only serves the metrics. The Prometheus alert on those metrics waits for minutes
@@ -128,36 +128,37 @@ export class ProblemMonitor {
    * @param readAsStandby Reads the repository on a standby, whose observations contain only problems.
    */
   addTo(metrics: Metrics, readAsStandby?: () => Promise<StandbyReading | undefined>): () => void {
-    const gauges = createHistoryMetrics(metrics);
-    const { problem: gauge, invariant, notifications } = createProblemMetrics(metrics);
+    const historyGauges = createHistoryMetrics(metrics);
+    const { problem: problemGauge, invariant: invariantGauge, notifications } = createProblemMetrics(metrics);
     this.sender?.countIn(notifications);
     return metrics.onScrape(async () => {
       const { clock } = this.#options;
-      let ofStandby: StandbyReading | undefined;
+      let standbyReading: StandbyReading | undefined;
       const readings = Promise.all([
-        monotonicMs(clock) >= this.#dueMs ? this.#observe() : undefined,
-        readAsStandby?.().then((read) => (ofStandby = read)),
+        monotonicMs(clock) >= this.#nextObservationMs ? this.#observe() : undefined,
+        readAsStandby?.().then((reading) => (standbyReading = reading)),
       ]);
       await withTimeout(readings, stretched(SCRAPE_WAIT_MS), { clock });
-      const { invariants, findings, lastStored = ofStandby?.lastStored } = this.#latest;
-      if (readAsStandby !== undefined) forgetLastStored(gauges);
-      for (const [cluster, last] of lastStored ?? []) noteLastStored(gauges, cluster, last);
-      invariant.reset();
+      const { invariants, findings, lastStored = standbyReading?.lastStored } = this.#latest;
+      if (readAsStandby !== undefined) forgetLastStored(historyGauges);
+      for (const [cluster, last] of lastStored ?? []) noteLastStored(historyGauges, cluster, last);
+      invariantGauge.reset();
       // A standby daemon may have read the repository minutes ago. If a problem was observed since then, trust the problem over that old
       // data.
-      const isQuiet = findings.every(({ problem }) =>
+      const trustsStandbyReading = findings.every(({ problem }) =>
         ['disk-low', 'etcd-disk-low', 'nats-set-aside'].includes(problem.id),
       );
-      for (const [cluster, all] of invariants ?? (isQuiet ? ofStandby?.invariants : undefined) ?? []) {
+      const standbyInvariants = trustsStandbyReading ? standbyReading?.invariants : undefined;
+      for (const [cluster, states] of invariants ?? standbyInvariants ?? []) {
         for (const id of INVARIANT_IDS) {
-          if (all[id] !== 'unknown') invariant.set({ cluster, id }, Number(all[id] === 'yes'));
+          if (states[id] !== 'unknown') invariantGauge.set({ cluster, id }, Number(states[id] === 'yes'));
         }
       }
-      gauge.reset();
+      problemGauge.reset();
       for (const { cluster = '', problem } of findings) {
-        gauge.set({ cluster, id: problem.id, severity: kindOf(problem.id).severity }, 1);
+        problemGauge.set({ cluster, id: problem.id, severity: kindOf(problem.id).severity }, 1);
         const { breaks } = ruleOf(problem);
-        if (breaks !== undefined && cluster !== '') invariant.set({ cluster, id: breaks }, 0);
+        if (breaks !== undefined && cluster !== '') invariantGauge.set({ cluster, id: breaks }, 0);
       }
     });
   }
@@ -196,7 +197,7 @@ export class ProblemMonitor {
     await Promise.all([
       repeat(async () => {
         if (monotonicMs(clock) - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
-        if (monotonicMs(clock) >= this.#dueMs || this.#awaitsConfirmation) void this.#observe();
+        if (monotonicMs(clock) >= this.#nextObservationMs || this.#awaitsConfirmation) void this.#observe();
       }),
       announcer && repeat(() => announcer.step(term(), signal)),
     ]);
@@ -219,7 +220,7 @@ export class ProblemMonitor {
     return this.#latest.isCurrent && this.#heartbeat?.isDue === true;
   }
 
-  get #dueMs(): number {
+  get #nextObservationMs(): number {
     const isUrgent =
       this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isActiveSender);
     const { min, each, max } = isUrgent ? PAUSE_MS : RELAXED_PAUSE_MS;

@@ -38,10 +38,10 @@ export async function publishDelivery(
   let step = 0;
   const publish = async (): Promise<void> => {
     if (settings !== undefined && step++ % CHECK_STEPS === 0) {
-      const known = new Map(unusable.map(({ channel, since }) => [channel, since]));
+      const failingSince = new Map(unusable.map(({ channel, since }) => [channel, since]));
       unusable = (await checkReceivers(settings)).map(({ channel, reason }) => ({
         channel,
-        since: known.get(channel) ?? new Date(clock.now()).toISOString(),
+        since: failingSince.get(channel) ?? new Date(clock.now()).toISOString(),
         reason: reason.slice(0, MESSAGE_LENGTH_MAX),
       }));
     }
@@ -49,15 +49,18 @@ export async function publishDelivery(
       .filter(({ since, isPermanent }) => isPermanent || clock.now() - Date.parse(since) >= transientMs)
       .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }))
       .concat(monitor.heartbeatRefusals, unusable)
-      .filter((one, index, all) => all.findIndex(({ channel }) => channel === one.channel) === index)
-      .map((one) => {
-        const isOfFile = machine !== undefined && unusable.some(({ channel }) => channel === one.channel);
-        return isOfFile ? { ...one, reason: `On ${machine}: ${one.reason}`.slice(0, MESSAGE_LENGTH_MAX) } : one;
+      .filter((failure, index, all) => all.findIndex(({ channel }) => channel === failure.channel) === index)
+      .map((failure) => {
+        const isLocalFault = machine !== undefined && unusable.some(({ channel }) => channel === failure.channel);
+        return isLocalFault
+          ? { ...failure, reason: `On ${machine}: ${failure.reason}`.slice(0, MESSAGE_LENGTH_MAX) }
+          : failure;
       });
     const state = JSON.stringify([bus.disconnects, failures]);
     if (monitor.sender !== undefined && !monitor.isActiveSender) published = undefined;
     else if (state !== published && bus.connected) {
       const delivery = { failures, ...(monitor.sender === undefined && { hasNoReceiver: true as const }) };
+      // A write for which this NATS user has no permission is not retried.
       const isSettled = await recordDelivery(bus, delivery).then(() => true, isNotPermitted);
       if (isSettled) published = state;
     }

@@ -16,7 +16,7 @@ const BYTES_MAX = 1024 * 1024;
  * How many outdated versions of the notification log are kept in the store. The versions are numbered. A process that has read an outdated
  * version tries to create the version with the next number. That write must fail, which it does only if that version still exists.
  */
-const RECORDS_KEPT = 4;
+const VERSIONS_KEPT = 4;
 
 /**
  * Stores the notification log in the repository, which is the only storage that daemons with private NATS servers share. Each write creates
@@ -47,7 +47,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
         return false;
       }
       // A store with Object Lock rejects the deletion, and a later write tries again.
-      if (keys.length > RECORDS_KEPT) void store.delete(keys.slice(0, -RECORDS_KEPT)).catch(() => undefined);
+      if (keys.length > VERSIONS_KEPT) void store.delete(keys.slice(0, -VERSIONS_KEPT)).catch(() => undefined);
       return true;
     },
   };

@@ -19,7 +19,7 @@ export class SenderLease {
   readonly #standsBack: () => boolean;
   readonly #id = randomUUID();
   #revision: number | undefined;
-  #missed = 0;
+  #missedRenewals = 0;
   #terms = 0;
   #isHeld = false;
 
@@ -44,7 +44,7 @@ export class SenderLease {
   async contend(): Promise<void> {
     if (this.#standsBack()) return await this.release();
     const isHeld = await this.#tryAcquire().catch((error: unknown) => {
-      this.#missed = 0;
+      this.#missedRenewals = 0;
       // Decide whether to send notifications although the lease could not be read or written. The holder of the lease keeps sending. A
       // scheduler that has never been able to read the lease also sends. With the NATS permissions of version 0.4, no scheduler may use the
       // lease. All schedulers then send, but their shared JetStream consumer delivers each event to only one of them.
@@ -66,21 +66,21 @@ export class SenderLease {
   async #tryAcquire(): Promise<boolean> {
     if (!this.#bus.connected) throw new Error('NATS is unreachable');
     const leases = senderLeases(this.#bus);
-    const found = await leases.get(SENDER_KEY);
+    const entry = await leases.get(SENDER_KEY);
     // After NATS has lost its data, the previous holder gets the lease first, because only that scheduler still has the record of what was
     // sent.
     const isFree =
-      found === undefined
+      entry === undefined
         ? this.#isHeld || this.#revision === undefined
-        : (found.value.holder ?? this.#id) === this.#id;
-    this.#missed = found === undefined || found.revision === this.#revision ? this.#missed + 1 : 0;
-    this.#revision = found?.revision ?? this.#revision;
-    if (!isFree && this.#missed < MISSED_RENEWALS_MAX) return false;
+        : (entry.value.holder ?? this.#id) === this.#id;
+    this.#missedRenewals = entry === undefined || entry.revision === this.#revision ? this.#missedRenewals + 1 : 0;
+    this.#revision = entry?.revision ?? this.#revision;
+    if (!isFree && this.#missedRenewals < MISSED_RENEWALS_MAX) return false;
     const lease = { version: 1, holder: this.#id } as const;
-    const written = await (found === undefined
+    const writtenRevision = await (entry === undefined
       ? leases.create(SENDER_KEY, lease)
-      : leases.update(SENDER_KEY, lease, found.revision));
-    this.#revision = written ?? this.#revision;
-    return written !== undefined;
+      : leases.update(SENDER_KEY, lease, entry.revision));
+    this.#revision = writtenRevision ?? this.#revision;
+    return writtenRevision !== undefined;
   }
 }

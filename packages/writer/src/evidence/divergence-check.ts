@@ -26,8 +26,10 @@ const REPORTS_TO_CONFIRM = 3;
  * active writer keeps getting answers from the etcd that it backs up.
  */
 export class DivergenceCheck {
+  /** The first and the newest sample of an unbroken series. `timeline` is the backups' timeline when the series first compared them. */
   #series: { first: EtcdSample; now: EtcdSample; timeline?: number } | undefined;
-  #last: { polls: number; seenAt: string; end: StoredEnd | undefined; verdict: HistoryOutcome } | undefined;
+  /** The last result of `judge`. `polls` counts the samples since then. */
+  #lastComparison: { polls: number; seenAt: string; end: StoredEnd | undefined; verdict: HistoryOutcome } | undefined;
   /**
    * What the active daemon has reported since the local etcd was first seen to differ from the backups. `answers` has the times at which
    * that daemon's etcd responded, and `ends` has the last revisions that it uploaded.
@@ -41,20 +43,20 @@ export class DivergenceCheck {
   note(sample: EtcdSample | undefined): void {
     if (sample !== undefined && this.#series !== undefined && continues(this.#series.now, sample)) {
       this.#series.now = sample;
-      if (this.#last !== undefined) this.#last.polls++;
+      if (this.#lastComparison !== undefined) this.#lastComparison.polls++;
       return;
     }
     this.#series = sample && { first: sample, now: sample };
-    this.#last = undefined;
+    this.#lastComparison = undefined;
   }
 
   /** Returns whether another comparison with the backups could change the verdict. */
   isDue({ seenAt, headRevision }: Pick<WriterRecord, 'seenAt' | 'headRevision'>): boolean {
-    if (this.#last === undefined) return true;
-    const { end, verdict, polls } = this.#last;
+    if (this.#lastComparison === undefined) return true;
+    const { end, verdict, polls } = this.#lastComparison;
     if (end?.rows === 'other' && verdict === 'unknown') return true;
     const isIdle = end?.rows !== 'other' && end?.revision === (headRevision ?? this.#series?.now.revision);
-    return this.#last.seenAt !== seenAt && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
+    return this.#lastComparison.seenAt !== seenAt && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
   }
 
   /**
@@ -73,9 +75,11 @@ export class DivergenceCheck {
     // A matching old change does not show that the local etcd is the one being backed up, because a clone also has all changes from before
     // it was cloned. The verdict `same` needs a matching change that was made while this check was sampling the local etcd.
     const isSame = end?.rows === 'same' && (isOfNewTimeline || end.revision > this.#series.first.revision);
-    const hasLasted =
-      end?.rows === 'other' && this.#last?.end?.rows === 'other' && this.#last.end.timeline === end.timeline;
-    if (!hasLasted) this.#suspicion = { answers: new Set(), ends: new Set() };
+    const stillDiffers =
+      end?.rows === 'other' &&
+      this.#lastComparison?.end?.rows === 'other' &&
+      this.#lastComparison.end.timeline === end.timeline;
+    if (!stillDiffers) this.#suspicion = { answers: new Set(), ends: new Set() };
     const { answers, ends } = this.#suspicion;
     // Ignore the time 0, which a daemon reports if it has not reached etcd since it started.
     if (answers.size < REPORTS_TO_CONFIRM && Date.parse(seenAt) !== 0) answers.add(seenAt);
@@ -83,8 +87,8 @@ export class DivergenceCheck {
     // Require at least two responses from the active daemon's etcd. New deltas alone do not show that this etcd is still running, because
     // they may contain changes that were captured before a restore and uploaded late.
     const isProven = answers.size > 1 && Math.max(answers.size, ends.size) >= REPORTS_TO_CONFIRM;
-    this.#last = { polls: 0, seenAt, end, verdict: isSame ? 'same' : isProven ? 'other' : 'unknown' };
-    return this.#last.verdict;
+    this.#lastComparison = { polls: 0, seenAt, end, verdict: isSame ? 'same' : isProven ? 'other' : 'unknown' };
+    return this.#lastComparison.verdict;
   }
 }
 

@@ -45,10 +45,10 @@ export async function compareStoredEnd(
   const { timeline, revision } = end;
   // Use a linearizable read. After it, a member of the backed-up cluster has applied every change that is in the backups.
   const local = await member.linearizableRead();
-  const found = { timeline, revision, clusterId: local.clusterId.toString(16) };
-  if (local.clusterId !== end.clusterId || local.revision < revision) return { ...found, rows: 'other' };
+  const position = { timeline, revision, clusterId: local.clusterId.toString(16) };
+  if (local.clusterId !== end.clusterId || local.revision < revision) return { ...position, rows: 'other' };
   const rows = await compareHistory(member, end, { signal, timeoutMs: TIMEOUT_MS });
   // A compaction at exactly this revision may have removed the revision's tombstones, so the difference may not be a real one.
   const isIncomplete = rows === 'other' && (await member.readAt(revision - 1)) !== 'ok';
-  return { ...found, rows: isIncomplete ? 'unknown' : rows };
+  return { ...position, rows: isIncomplete ? 'unknown' : rows };
 }

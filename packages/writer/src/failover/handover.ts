@@ -52,8 +52,8 @@ export class Handover {
    * than the reserved disk space, it counts as less suited only if it has already handed over the active role once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
-    const [able] = await this.#readAble(false);
-    return this.lack === 'reserve' && !hasYielded ? undefined : able?.host;
+    const [capable] = await this.#readCapableStandbys(false);
+    return this.lack === 'reserve' && !hasYielded ? undefined : capable?.host;
   }
 
   /**
@@ -62,13 +62,13 @@ export class Handover {
    * after the fault began, that it can capture changes.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
-    const [sinceMs, before] = [this.#sinceMs, this.lack];
-    const able = await this.#readAble(isWatching);
-    if (sinceMs === undefined || this.lack !== before) return undefined;
-    return able.find(({ modifiedAtMs }) => this.lack !== 'etcd' || modifiedAtMs > sinceMs)?.host;
+    const [sinceMs, previousLack] = [this.#sinceMs, this.lack];
+    const capable = await this.#readCapableStandbys(isWatching);
+    if (sinceMs === undefined || this.lack !== previousLack) return undefined;
+    return capable.find(({ modifiedAtMs }) => this.lack !== 'etcd' || modifiedAtMs > sinceMs)?.host;
   }
 
-  async #readAble(isWatching: boolean): Promise<{ host: string; modifiedAtMs: number }[]> {
+  async #readCapableStandbys(isWatching: boolean): Promise<{ host: string; modifiedAtMs: number }[]> {
     const { cluster, writers } = this.#options;
     this.lack = await this.#findLack(this.#options, isWatching);
     if (this.lack === undefined) {

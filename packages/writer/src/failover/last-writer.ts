@@ -51,8 +51,8 @@ export class LastWriterCheck {
   /** If the last result was `unconfirmed`, the error that prevented the store from confirming that this host wrote last. */
   doubt: EtcdOpsError | undefined;
   readonly #options: LastWriterOptions;
-  #last: LastWriter | undefined;
-  #own: WriterEntry | undefined;
+  #lastResult: LastWriter | undefined;
+  #ownEntry: WriterEntry | undefined;
 
   constructor(options: LastWriterOptions) {
     this.#options = options;
@@ -60,8 +60,10 @@ export class LastWriterCheck {
 
   /** Returns which host wrote last. Once the result is `other`, the store is not queried again. */
   async read(): Promise<LastWriter> {
-    if (this.#last !== 'other') this.#last = (await this.#mayBeThisHost()) ? await this.#ask() : 'other';
-    return this.#last;
+    if (this.#lastResult !== 'other') {
+      this.#lastResult = (await this.#mayBeThisHost()) ? await this.#askStore() : 'other';
+    }
+    return this.#lastResult;
   }
 
   /**
@@ -70,14 +72,14 @@ export class LastWriterCheck {
    * process may still renew the record.
    */
   async endRecord(): Promise<void> {
-    const [{ writers, signal }, own] = [this.#options, this.#own];
-    if (this.#last !== 'this' || own?.record.state !== 'writes' || own.record.host !== hostname()) return;
-    if (!hasEnded(own) && isLiveWriter(own, writers.storeNowMs)) return;
+    const [{ writers, signal }, entry] = [this.#options, this.#ownEntry];
+    if (this.#lastResult !== 'this' || entry?.record.state !== 'writes' || entry.record.host !== hostname()) return;
+    if (!hasEnded(entry) && isLiveWriter(entry, writers.storeNowMs)) return;
     // Set `due` and omit `silentMs`. For readers of the record, this combination means that etcd has not answered since the daemon
     // restarted.
-    const { silentMs: _, ...record } = own.record;
+    const { silentMs: _, ...record } = entry.record;
     const due = record.headRevision === undefined ? {} : { due: { revision: record.headRevision, at: record.seenAt } };
-    await (await writers.openStore()).put(own.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
+    await (await writers.openStore()).put(entry.key, encodeWriter({ ...due, ...record, state: 'ended' }), { signal });
   }
 
   /**
@@ -91,9 +93,9 @@ export class LastWriterCheck {
     return state === undefined || state.wrote !== undefined;
   }
 
-  async #ask(): Promise<LastWriter> {
+  async #askStore(): Promise<LastWriter> {
     const { cluster, writers, signal } = this.#options;
-    const timeoutMs = this.#last === undefined ? TIMEOUT_MS.first : TIMEOUT_MS.later;
+    const timeoutMs = this.#lastResult === undefined ? TIMEOUT_MS.first : TIMEOUT_MS.later;
     try {
       const listing = writers.list(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
       const entries = await answerWithin(listing, timeoutMs + OPENING_MS);
@@ -110,23 +112,23 @@ export class LastWriterCheck {
 
   async #compareRecords(entries: readonly WriterEntry[]): Promise<LastWriter> {
     const { cluster, writers, own, clock, signal } = this.#options;
-    const mine = entries.find(({ writer }) => writer === own);
-    this.#own = mine;
+    const ownEntry = entries.find(({ writer }) => writer === own);
+    this.#ownEntry = ownEntry;
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
-    if (mine === undefined || writers.active(others) !== undefined) return 'other';
-    if (others.some(({ modifiedAtMs }) => modifiedAtMs > mine.modifiedAtMs)) return 'other';
-    const isRenamed = mine.record.host !== hostname();
-    if (!isRenamed && hasEnded(mine)) return 'this';
+    if (ownEntry === undefined || writers.active(others) !== undefined) return 'other';
+    if (others.some(({ modifiedAtMs }) => modifiedAtMs > ownEntry.modifiedAtMs)) return 'other';
+    const isRenamed = ownEntry.record.host !== hostname();
+    if (!isRenamed && hasEnded(ownEntry)) return 'this';
     // A daemon that has not renewed its lease may have crashed, or the store may be rejecting writes. Test a write to find out which. If
     // the store rejects writes, that daemon may still be running, and this host may be a clone of its host.
-    if (!hasEnded(mine) && renewalDueMs(mine) < clock.now()) {
+    if (!hasEnded(ownEntry) && renewalDueMs(ownEntry) < clock.now()) {
       await probeWriting(
         await writers.openStore(),
         cluster.name,
         AbortSignal.any([signal, responseTimeout(TIMEOUT_MS.later)]),
       );
     }
-    if (!writers.mayBeSilenced(mine.record, { mayHaveRestarted: isRenamed })) return 'this';
+    if (!writers.mayBeSilenced(ownEntry.record, { mayHaveRestarted: isRenamed })) return 'this';
     this.doubt = new WriterWait();
     return 'unconfirmed';
   }

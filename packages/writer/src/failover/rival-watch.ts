@@ -39,11 +39,11 @@ export class RivalWatch {
     if (clock.now() - this.#polledAtMs > 2 * pollPeriodMs) this.#polls = 0;
     this.#polledAtMs = clock.now();
     if (++this.#polls > POLLS_PER_LISTING && this.#polls % POLLS_PER_LISTING !== 0) return undefined;
-    const first = writers.active(await writers.list(signal));
-    if (first?.writer === own) return undefined;
+    const longestActive = writers.active(await writers.list(signal));
+    if (longestActive?.writer === own) return undefined;
     // This daemon does not hold the repository's lease, so list the writer records in every poll. For example, a daemon that is
     // still waiting for the previous daemon's lease has no record yet, so a standby may become active at any time.
     this.#polls = 0;
-    return first?.record.host;
+    return longestActive?.record.host;
   }
 }

@@ -87,9 +87,9 @@ export class TakeoverCheck {
     if (writers.active(entries)?.writer === own) entries = await writers.list(signal);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     const active = writers.active(others);
-    const last = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
-    if (chosen && last && (active === undefined ? !isFenced : this.#divergence.isDue(last.record))) {
-      await this.#reviewFence(last.record, chosen.member, { isActive: active !== undefined });
+    const lastWriter = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
+    if (chosen && lastWriter && (active === undefined ? !isFenced : this.#divergence.isDue(lastWriter.record))) {
+      await this.#reviewFence(lastWriter.record, chosen.member, { isActive: active !== undefined });
     }
     const refusal = await fenceFiles.readRefusal();
     this.#wasFenced = isFenced || refusal !== undefined;
@@ -99,9 +99,15 @@ export class TakeoverCheck {
       const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
       throw repositoryInUse(await writers.openStore(), facts, [active]);
     }
-    if (active === undefined && last?.record.clusterId === clusterId) await this.#waitForOriginal(last.record);
-    const wroteLast = entries.some((one) => one.writer === own && one.modifiedAtMs >= (last?.modifiedAtMs ?? 0));
-    if (active === undefined && last !== undefined && !wroteLast) return await this.#waitAfterOutage(last.record);
+    if (active === undefined && lastWriter?.record.clusterId === clusterId) {
+      await this.#waitForOriginal(lastWriter.record);
+    }
+    const wroteLast = entries.some(
+      (entry) => entry.writer === own && entry.modifiedAtMs >= (lastWriter?.modifiedAtMs ?? 0),
+    );
+    if (active === undefined && lastWriter !== undefined && !wroteLast) {
+      return await this.#waitAfterOutage(lastWriter.record);
+    }
     writers.refusal = undefined;
     return active?.record.host;
   }
@@ -116,8 +122,8 @@ export class TakeoverCheck {
   async #waitAfterOutage(record: WriterRecord): Promise<string | undefined> {
     const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
     if (state === 'ended' && host === hostname()) return undefined;
-    const probed = await orError(async () => await probeWriting(await writers.openStore(), cluster.name, signal));
-    writers.refusal = isEtcdOpsError(probed) ? probed : undefined;
+    const probeResult = await orError(async () => await probeWriting(await writers.openStore(), cluster.name, signal));
+    writers.refusal = isEtcdOpsError(probeResult) ? probeResult : undefined;
     if (writers.refusal !== undefined) throw writers.refusal;
     return writers.mayBeSilenced(record, { mayHaveRestarted: true }) ? host : undefined;
   }
@@ -187,8 +193,8 @@ export class TakeoverCheck {
     });
     if (rule === undefined) return;
     if (rule.to === 'free') this.#waitsForOriginalUntilMs = -Infinity;
-    const found = { host: record.host, isProven: true, clusterId: end?.clusterId };
-    const content = { at: new Date().toISOString(), ...fencing, ...found };
+    const divergence = { host: record.host, isProven: true, clusterId: end?.clusterId };
+    const content = { at: new Date().toISOString(), ...fencing, ...divergence };
     await applyFenceRule(rule, { store, cluster: cluster.name, files, state, content });
   }
 }

@@ -104,8 +104,11 @@ export class WriterPoll {
    */
   headAtRisk(): StandbyRecord['seen'] {
     if (this.#head === undefined) return undefined;
-    const isAttended = this.#entries.some((one) => this.#isActive(one) && renewalDueMs(one) > this.storeNowMs);
-    return isAttended && monotonicMs(this.#clock) - this.#head.atMs < HEAD_AGE_MS_MAX ? undefined : this.#head.seen;
+    const hasRenewingWriter = this.#entries.some(
+      (entry) => this.#isActive(entry) && renewalDueMs(entry) > this.storeNowMs,
+    );
+    const isHeadRecent = monotonicMs(this.#clock) - this.#head.atMs < HEAD_AGE_MS_MAX;
+    return hasRenewingWriter && isHeadRecent ? undefined : this.#head.seen;
   }
 
   /** Among the daemons or fleets that are active, returns the one that has been active for longest. */
@@ -126,11 +129,11 @@ export class WriterPoll {
     if (followed === undefined) return await this.list(signal);
     if (this.storeNowMs < renewalDueMs(followed) && nowMs - this.#readMs < ageMsMax) return this.#entries;
     const store = await this.openStore();
-    const [read] = await readWriters(store, this.#cluster, [followed], { signal });
-    const isRenewed = read !== undefined && !isDeepStrictEqual(read.record, followed.record);
-    const entry = isRenewed ? { ...read, ...(await store.stat(read.key)) } : read;
-    if (entry !== undefined) this.#note(entry, this.#readMs);
-    this.#entries = this.#entries.flatMap((one) => (one.key === followed.key ? (entry ?? []) : one));
+    const [reread] = await readWriters(store, this.#cluster, [followed], { signal });
+    const isRenewed = reread !== undefined && !isDeepStrictEqual(reread.record, followed.record);
+    const entry = isRenewed ? { ...reread, ...(await store.stat(reread.key)) } : reread;
+    if (entry !== undefined) this.#correctStoreClock(entry, this.#readMs);
+    this.#entries = this.#entries.flatMap((cached) => (cached.key === followed.key ? (entry ?? []) : cached));
     if (entry === undefined || !this.#isActive(entry) || this.storeNowMs >= renewalDueMs(entry)) {
       return await this.list(signal);
     }
@@ -148,14 +151,14 @@ export class WriterPoll {
     const unchanged = this.#entries.filter(
       ({ key, bytes, modifiedAtMs, record }) =>
         record.state !== 'claims' &&
-        listed.some((one) => one.key === key && one.bytes === bytes && one.modifiedAtMs === modifiedAtMs),
+        listed.some((object) => object.key === key && object.bytes === bytes && object.modifiedAtMs === modifiedAtMs),
     );
-    const changed = listed.filter(({ key }) => !unchanged.some((one) => one.key === key));
-    const read = await readWriters(store, this.#cluster, changed, { signal });
-    read.sort((left, right) => left.modifiedAtMs - right.modifiedAtMs);
-    if (this.#listedMs === -Infinity) this.#allowForSkew(read.at(-1));
-    for (const entry of read) this.#note(entry, this.#listedMs);
-    this.#entries = [...unchanged, ...read];
+    const changed = listed.filter(({ key }) => !unchanged.some((entry) => entry.key === key));
+    const downloaded = await readWriters(store, this.#cluster, changed, { signal });
+    downloaded.sort((left, right) => left.modifiedAtMs - right.modifiedAtMs);
+    if (this.#listedMs === -Infinity) this.#allowForSkew(downloaded.at(-1));
+    for (const entry of downloaded) this.#correctStoreClock(entry, this.#listedMs);
+    this.#entries = [...unchanged, ...downloaded];
     this.#readMs = beganMs;
     this.#listedMs = beganMs;
     return this.#entries;
@@ -168,19 +171,19 @@ export class WriterPoll {
   #allowForSkew(newest: WriterEntry | undefined): void {
     if (newest?.record.state !== 'writes') return;
     const { record, modifiedAtMs } = newest;
-    const lacksMs = renewalDueMs({ record, modifiedAtMs: this.storeNowMs }) - (modifiedAtMs + record.ttlMs);
-    if (lacksMs > 0 && lacksMs < SKEW_MS_MAX) this.#storeAheadMs -= lacksMs;
+    const shortfallMs = renewalDueMs({ record, modifiedAtMs: this.storeNowMs }) - (modifiedAtMs + record.ttlMs);
+    if (shortfallMs > 0 && shortfallMs < SKEW_MS_MAX) this.#storeAheadMs -= shortfallMs;
   }
 
   /**
    * Corrects the estimate of the store's clock from a record's modification time. A changed record was written between the previous read
    * and now, so its time gives an upper and a lower bound for the clock difference.
    */
-  #note({ key, record, modifiedAtMs }: WriterEntry, beforeMs: number): void {
-    const known = this.#entries.find((one) => one.key === key)?.record;
-    if (known !== undefined && !isDeepStrictEqual(known, record)) {
+  #correctStoreClock({ key, record, modifiedAtMs }: WriterEntry, previousReadMs: number): void {
+    const previous = this.#entries.find((entry) => entry.key === key)?.record;
+    if (previous !== undefined && !isDeepStrictEqual(previous, record)) {
       this.#hasSeenRenewal = true;
-      this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - beforeMs);
+      this.#storeAheadMs = Math.min(this.#storeAheadMs, modifiedAtMs + ROUNDING_MS - previousReadMs);
       if (this.storeNowMs < renewalDueMs({ record, modifiedAtMs })) this.#outage = undefined;
     }
     this.#storeAheadMs = Math.max(this.#storeAheadMs, modifiedAtMs - monotonicMs(this.#clock));

@@ -16,11 +16,11 @@ type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'isBacklo
  */
 export function withFences(context: ServiceContext, options: FenceOptions): ServiceContext {
   const { clusters, stateDir, clock, logger } = context;
-  const views = new WeakMap<ObjectStore, ObjectStore>();
+  const fencedStores = new WeakMap<ObjectStore, ObjectStore>();
   const unwrapped = new WeakMap<ObjectStore, ObjectStore>();
-  const createView = (store: ObjectStore, location: string): ObjectStore => {
+  const wrap = (store: ObjectStore, location: string): ObjectStore => {
     const fences = new Map<string, WriterFence>();
-    const view = fencedStore(store, (key) => {
+    const fenced = fencedStore(store, (key) => {
       const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
       const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
       // Writes to a secondary store are not checked, because such a store has no record of which daemon is active.
@@ -40,15 +40,15 @@ export function withFences(context: ServiceContext, options: FenceOptions): Serv
       fences.set(cluster, fence);
       return fence;
     });
-    views.set(store, view);
-    unwrapped.set(view, store);
-    return view;
+    fencedStores.set(store, fenced);
+    unwrapped.set(fenced, store);
+    return fenced;
   };
   return {
     ...context,
     openStore: async (spec) => {
       const store = await context.openStore(spec);
-      return views.get(store) ?? createView(store, storeLocationKey(spec));
+      return fencedStores.get(store) ?? wrap(store, storeLocationKey(spec));
     },
     successesOf: (store) => context.successesOf(unwrapped.get(store) ?? store),
   };

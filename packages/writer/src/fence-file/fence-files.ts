@@ -151,33 +151,33 @@ export class FenceFiles {
   }
 
   refusal({ reason, host, at, disputes }: Fencing): EtcdOpsError {
-    const [cluster, path, own] = [this.#cluster, this.fencePath, hostname()];
+    const [cluster, path, ownHost] = [this.#cluster, this.fencePath, hostname()];
     const why = {
       cloned: {
         en: `the daemon on ${host} uses the same daemon id, so one of the two hosts is a clone`,
         zh: `${host} 上的守护进程使用相同的守护进程 ID，因此两台主机中有一台是克隆`,
       },
       diverged: {
-        en: `the history of the etcd on ${own} has diverged from the history that the daemon on ${host} backs up`,
+        en: `the history of the etcd on ${ownHost} has diverged from the history that the daemon on ${host} backs up`,
         zh: `其 etcd 的历史与 ${host} 上的守护进程所备份的历史已分叉`,
       },
     }[reason];
     return new EtcdOpsError('REPOSITORY_IN_USE', {
       message: {
-        en: `The host ${own} is fenced (blocked) and writes nothing to the repository ${cluster}: ${why.en}`,
-        zh: `主机 ${own} 已被隔离，不会向仓库 ${cluster} 写入任何内容：${why.zh}`,
+        en: `The host ${ownHost} is fenced (blocked) and writes nothing to the repository ${cluster}: ${why.en}`,
+        zh: `主机 ${ownHost} 已被隔离，不会向仓库 ${cluster} 写入任何内容：${why.zh}`,
       },
       remedy: (say) =>
         disputes !== undefined
           ? {
-              en: `Another host has taken over the repository. The etcd histories of the two hosts have diverged, and you must choose one. Until you do, ${own} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command for each choice.`,
-              zh: `另一台主机已接管该仓库。在您从两个历史中做出选择之前，${own} 会备份到目录 displaced-${disputes}。请运行 ${say.command('status')} 查看用于选择的命令。`,
+              en: `Another host has taken over the repository. The etcd histories of the two hosts have diverged, and you must choose one. Until you do, ${ownHost} backs up to the directory displaced-${disputes}. Run ${say.command('status')} to see the command for each choice.`,
+              zh: `另一台主机已接管该仓库。在您从两个历史中做出选择之前，${ownHost} 会备份到目录 displaced-${disputes}。请运行 ${say.command('status')} 查看用于选择的命令。`,
             }
           : {
-              en: `If ${own} is a clone, stop its daemon or give it a different --cluster-name. If ${own} runs the real cluster, stop the daemon on ${host}, and then delete ${path}.`,
-              zh: `若 ${own} 是克隆，请停止其守护进程，或用 --cluster-name 为它另起名称。若 ${own} 上运行的才是真正的集群，请先停止 ${host} 上的守护进程，再删除 ${path}。`,
+              en: `If ${ownHost} is a clone, stop its daemon or give it a different --cluster-name. If ${ownHost} runs the real cluster, stop the daemon on ${host}, and then delete ${path}.`,
+              zh: `若 ${ownHost} 是克隆，请停止其守护进程，或用 --cluster-name 为它另起名称。若 ${ownHost} 上运行的才是真正的集群，请先停止 ${host} 上的守护进程，再删除 ${path}。`,
             },
-      facts: { cluster, host, ownHost: own, path, at },
+      facts: { cluster, host, ownHost, path, at },
       isFinal: true,
     });
   }

@@ -29,19 +29,19 @@ interface Review {
 }
 
 /** `readOther` returns the other daemon's writer record in the store. If there are several, it returns the most recently renewed one. */
-type Reviewed = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
+type FenceContext = Review & { fencing: Fencing; readOther: () => Promise<WriterEntry | undefined> };
 
 /** Checks whether the fence file must be changed or removed. It collects the evidence, and applies at most one rule of `fence-rules.ts`. */
 export async function reviewFence(fencing: Fencing, review: Review): Promise<void> {
   const state = fenceStateOf(fencing);
-  const reviewed = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
+  const context = { ...review, fencing, readOther: lazily(() => readNewestWriter(review)) };
   const observe = state === 'disputing' ? observeDispute : observeFence;
   // Read from the store only the evidence that the rules need. Otherwise the failure of an unnecessary request could keep this host
   // blocked.
   const rule =
     findFenceRule('file', state, { isEtcdReplaced: isEtcdReplaced(fencing, review.end) }) ??
-    findFenceRule('file', state, await observe(reviewed));
-  if (rule !== undefined) await applyFenceRule(rule, { ...reviewed, state, content: fencing });
+    findFenceRule('file', state, await observe(context));
+  if (rule !== undefined) await applyFenceRule(rule, { ...context, state, content: fencing });
 }
 
 /**
@@ -59,9 +59,9 @@ async function readNewestWriter({ store, cluster }: Review): Promise<WriterEntry
   return (await readWriters(store, cluster, listed.slice(-1)))[0];
 }
 
-async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
-  const { store, cluster, files, end, nowMs, fencing } = reviewed;
-  const other = await reviewed.readOther();
+async function observeFence(context: FenceContext): Promise<FenceEvidence> {
+  const { store, cluster, files, end, nowMs, fencing } = context;
+  const other = await context.readOther();
   const isRejected = async (timeline: number): Promise<boolean> =>
     (await readDisplacedHost(store, cluster, timeline))?.isChosen === true;
   if (end?.rows === 'other') {
@@ -83,7 +83,14 @@ async function observeFence(reviewed: Reviewed): Promise<FenceEvidence> {
   };
 }
 
-async function observeDispute({ store, cluster, end, nowMs, fencing, readOther }: Reviewed): Promise<FenceEvidence> {
+async function observeDispute({
+  store,
+  cluster,
+  end,
+  nowMs,
+  fencing,
+  readOther,
+}: FenceContext): Promise<FenceEvidence> {
   if (end !== undefined && (end.rows === 'same' || end.timeline !== fencing.disputes)) return { dispute: 'obsolete' };
   // In a dispute, this host marks its backups with a pin. The user chooses the other host's history by removing that pin, and `displaced`
   // is then undefined.

@@ -80,13 +80,13 @@ export class WriterFence {
   readonly key: string;
   readonly #options: WriterFenceOptions;
   /** The `renewalId` of each writer record that this process wrote recently. */
-  #written: string[] = [];
+  #ownRenewalIds: string[] = [];
   /** The `renewalId` of the stored record that passed the last check. */
-  #accepted: string | undefined;
-  #count = 0;
+  #acceptedRenewalId: string | undefined;
+  #renewalCount = 0;
   #admittedMs = -Infinity;
   #checking: Promise<void> | undefined;
-  #outdated: EtcdOpsError | undefined;
+  #outdatedError: EtcdOpsError | undefined;
 
   constructor(options: WriterFenceOptions) {
     this.#options = options;
@@ -112,12 +112,12 @@ export class WriterFence {
     // Continue from the count in the state directory, even if the store has no writer record of this daemon. A missing record may reappear,
     // for example when a disk is remounted. If the count had restarted, that record would have a higher count, and the state directory
     // would look outdated.
-    this.#count ||= saved?.count ?? 0;
-    const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
-    this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
+    this.#renewalCount ||= saved?.count ?? 0;
+    const renewal = { count: ++this.#renewalCount, nonce: randomBytes(8).toString('hex') };
+    this.#ownRenewalIds = [...this.#ownRenewalIds.slice(1 - OWN_RECORDS_MAX), renewal.nonce];
     const { state, host, timeline, headRevision: revision } = record;
-    const isOfWriter = state === 'writes' || (state === 'ended' && saved?.wrote?.host === host);
-    const wrote = isOfWriter && revision !== undefined ? { host, timeline, revision } : saved?.wrote;
+    const countsAsWrite = state === 'writes' || (state === 'ended' && saved?.wrote?.host === host);
+    const wrote = countsAsWrite && revision !== undefined ? { host, timeline, revision } : saved?.wrote;
     await files.saveState({ writer, count: renewal.count, wrote });
     const isRejected = state === 'writes' && (await this.#fenceIfRejected(timeline).catch(() => false));
     return encodeWriter({ ...record, ...(process && { process }), renewal, state: isRejected ? 'ended' : state });
@@ -152,12 +152,12 @@ export class WriterFence {
   }
 
   async #check(): Promise<void> {
-    const refusal = this.#outdated ?? this.#options.uploadPause?.() ?? (await this.#options.files.readRefusal());
+    const refusal = this.#outdatedError ?? this.#options.uploadPause?.() ?? (await this.#options.files.readRefusal());
     if (refusal !== undefined) throw refusal;
     if ((await this.#options.isBacklogReplaced?.(this.#options.cluster)) === true) this.#stopAsOutdated();
     const record = await this.#readForeign();
-    if (record !== undefined && renewalId(record) !== this.#accepted) await this.#takeOverFrom(record);
-    this.#accepted = record && renewalId(record);
+    if (record !== undefined && renewalId(record) !== this.#acceptedRenewalId) await this.#takeOverFrom(record);
+    this.#acceptedRenewalId = record && renewalId(record);
     this.#admittedMs = this.#options.clock.now();
   }
 
@@ -167,27 +167,27 @@ export class WriterFence {
     const saved = await files.readState().then((state) => (state?.writer === writer ? state : undefined));
     const count = record.renewal?.count ?? 0;
     const isOutdated = saved !== undefined && count > saved.count;
-    const isNewcomer = this.#written.length === 0;
+    const hasNotWrittenYet = this.#ownRenewalIds.length === 0;
     const hasRestartedServices =
-      isNewcomer && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process);
+      hasNotWrittenYet && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process);
     // A host that may be a clone normally waits, so that its original has time to boot. `snapshot --once` skips that wait, because the
     // command is interactive. It is recognised here by having no `onOutdated` callback.
     const mayBeClone =
-      isNewcomer && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOriginal(record);
+      hasNotWrittenYet && onOutdated !== undefined && saved?.wrote?.host !== hostname() && isPossibleOriginal(record);
     const isKnownEnded = hasRestartedServices || saved?.outlived === renewalId(record);
     const isIdInUse = !isKnownEnded && (await this.#isInUse(record, mayBeClone));
     const refusal = await this.#applyRules({ isIdInUse }, record.host);
     if (refusal !== undefined) throw refusal;
-    this.#count = Math.max(this.#count, count, saved?.count ?? 0);
+    this.#renewalCount = Math.max(this.#renewalCount, count, saved?.count ?? 0);
     if (!isOutdated || onOutdated === undefined) return;
     await files.saveState({ writer, count, outlived: renewalId(record), isOutdated, wrote: saved.wrote });
     this.#stopAsOutdated();
   }
 
   #stopAsOutdated(): never {
-    this.#outdated = stopping('The state directory is older than the repository');
+    this.#outdatedError = stoppingError('The state directory is older than the repository');
     this.#options.onOutdated?.();
-    throw this.#outdated;
+    throw this.#outdatedError;
   }
 
   /** Returns whether another process still uses this daemon's id. If necessary, it waits to see whether the writer record is renewed. */
@@ -202,19 +202,19 @@ export class WriterFence {
     const timeoutMs = Math.max(Math.min(renewalMs, limitMs), mayBeClone ? ORIGINAL_BOOT_MS : 0);
     if (timeoutMs <= 0) return false;
     onWaiting(record.host);
-    const ends = new Set<number>();
+    const seenEndRevisions = new Set<number>();
     const isAlive = async (): Promise<boolean> => {
       if (renewalId((await this.#readForeign()) ?? record) !== renewalId(record)) return true;
       // The other process is also running if it uploads new deltas whose history differs from the local etcd. Such deltas may appear sooner
       // than its next renewal.
       const end = mayBeClone && renewalMs > 0 ? await compare().catch(() => undefined) : undefined;
-      return end !== undefined && ends.add(end.revision).size > 1 && end.rows === 'other';
+      return end !== undefined && seenEndRevisions.add(end.revision).size > 1 && end.rows === 'other';
     };
     try {
       return (await pollUntil(isAlive, { everyMs: WATCH_PERIOD_MS, timeoutMs, clock, signal })) === true;
     } catch (error) {
       throw signal.aborted
-        ? stopping('The daemon was stopped while it waited for the previously active daemon')
+        ? stoppingError('The daemon was stopped while it waited for the previously active daemon')
         : error;
     }
   }
@@ -223,7 +223,7 @@ export class WriterFence {
   async #readForeign(): Promise<WriterRecord | undefined> {
     const { store, cluster, writer } = this.#options;
     const [entry] = await readWriters(store, cluster, [{ key: this.key, writer, bytes: 0, modifiedAtMs: 0 }]);
-    return entry === undefined || this.#written.includes(renewalId(entry.record)) ? undefined : entry.record;
+    return entry === undefined || this.#ownRenewalIds.includes(renewalId(entry.record)) ? undefined : entry.record;
   }
 }
 
@@ -231,7 +231,7 @@ export class WriterFence {
  * Builds the error for a daemon that is stopping. A task that ends with this error returns to its queue. The task is therefore not reported
  * as failed when the daemon starts again.
  */
-function stopping(message: string): EtcdOpsError {
+function stoppingError(message: string): EtcdOpsError {
   return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });
 }
 

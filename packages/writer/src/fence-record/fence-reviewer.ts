@@ -64,32 +64,39 @@ export class FenceReviewer {
    */
   async review({ store, writer, etcd, signal }: FenceReview): Promise<void> {
     const cluster = this.#options.spec.name;
-    const own = { cluster, writer, signal };
+    const request = { cluster, writer, signal };
     this.#divergence.note(etcd?.head);
-    const entries = await readWriters(store, cluster, await listWriters(store, cluster, own), own);
+    const entries = await readWriters(store, cluster, await listWriters(store, cluster, request), request);
     const other = lastWriter(entries.filter((entry) => entry.writer !== writer));
     if (other === undefined) return;
-    const fence = await readFence(store, own);
+    const fence = await readFence(store, request);
     const state = fence === undefined ? 'free' : 'fenced';
     const clusterId = etcd?.head.clusterId.toString(16);
-    const known = this.#readRecords(other, fence, clusterId);
+    const recordEvidence = this.#evidenceFromRecords(other, fence, clusterId);
     // First try the fencing rules with only the records in the store. Compare etcd with the backups only if no rule matches, because that
     // comparison has to list the repository.
     const rule =
-      findFenceRule('record', state, known) ??
-      findFenceRule('record', state, { ...known, ...(etcd && (await this.#compare(other, etcd, state, known))) });
+      findFenceRule('record', state, recordEvidence) ??
+      findFenceRule('record', state, {
+        ...recordEvidence,
+        ...(etcd && (await this.#compare(other, etcd, state, recordEvidence))),
+      });
     if (rule?.to === 'fenced' && clusterId !== undefined) {
-      await saveFence(store, own, {
+      await saveFence(store, request, {
         ...(fence ?? this.#createFence(entries, other, { writer, clusterId })),
         clusterId,
       });
     } else if (rule?.to === 'free' && fence !== undefined) {
       this.forget();
-      await liftFence(store, own);
+      await liftFence(store, request);
     }
   }
 
-  #readRecords(other: WriterEntry, fence: FenceRecord | undefined, clusterId: string | undefined): FenceEvidence {
+  #evidenceFromRecords(
+    other: WriterEntry,
+    fence: FenceRecord | undefined,
+    clusterId: string | undefined,
+  ): FenceEvidence {
     const { spec, clock } = this.#options;
     const nowMs = clock.now();
     return {
@@ -120,12 +127,12 @@ export class FenceReviewer {
     { writer, clusterId }: { writer: string; clusterId: string },
   ): FenceRecord {
     const { spec, clock } = this.#options;
-    const isOfThisEtcd = ({ record }: WriterEntry): boolean =>
+    const backsUpThisEtcd = ({ record }: WriterEntry): boolean =>
       record.clusterId === clusterId && record.endpoints.some((endpoint) => spec.endpoints.includes(endpoint));
     // A fleet gets a new ID when it loses its NATS data, so its earlier writer records may have a different ID. Such a record is recognised
     // by its etcd endpoints instead. That works only if the competing daemon or fleet uses different endpoints.
     const isOwnEarlier = (entry: WriterEntry): boolean =>
-      entry.writer === writer || (isOfThisEtcd(entry) && !isOfThisEtcd(other));
+      entry.writer === writer || (backsUpThisEtcd(entry) && !backsUpThisEtcd(other));
     const wasDisplaced = entries.some((entry) => entry.record.state !== 'claims' && isOwnEarlier(entry));
     // The id begins with a letter, so that YAML reads it as a string.
     const id = `f${randomBytes(4).toString('hex')}`;

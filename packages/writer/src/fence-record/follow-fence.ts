@@ -30,8 +30,8 @@ export async function followFence(options: FollowFenceOptions): Promise<void> {
   const review = async (): Promise<void> => {
     // Normally this check runs only after the watcher has noticed a competing daemon or fleet. A cluster without deltas has no etcd watch,
     // so for such a cluster the check runs whenever this installation does not hold the lease.
-    const waits = !repositoryLease.isHeld && (repositoryLease.isOpposed || spec.snapshots.deltaPeriodMs === 0);
-    if (!waits || isOurs?.() === false) return reviewer.forget();
+    const waitsForLease = !repositoryLease.isHeld && (repositoryLease.isOpposed || spec.snapshots.deltaPeriodMs === 0);
+    if (!waitsForLease || isOurs?.() === false) return reviewer.forget();
     const store = await context.openStore(spec.store);
     await using loan = await context.etcd.borrow(spec, { signal }).catch(() => undefined);
     const chosen = await loan?.cluster.chooseForWatch({ signal }).catch(() => undefined);

@@ -66,16 +66,17 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   const { spec, bus, store, clock, logger, clusterId, signal } = options;
   const { revision, anchor, compared, isWatched, timeline } = full;
   const cluster = { clusterId: clusterId.toString(16), timeline };
-  const own = { ...cluster, endpoints: spec.endpoints };
-  const rivals = (await findRivals(options)).filter((entry) => !isAtSameAddress(entry, own));
-  const isKnown = compared && anchor !== undefined && revision <= anchor.revision;
-  const isProven = async (): Promise<boolean> =>
+  const ownEtcd = { ...cluster, endpoints: spec.endpoints };
+  const rivals = (await findRivals(options)).filter((entry) => !isAtSameAddress(entry, ownEtcd));
+  const addsNoRevision = compared && anchor !== undefined && revision <= anchor.revision;
+  const isSameCluster = async (): Promise<boolean> =>
     options.isGuest === true ? await isCapturedByWriter(full, options) : provesOneCluster(full, options);
-  if (rivals.length > 0 && !isKnown && !(await isProven())) throw refused(rivals, options);
-  if (isWatched || (rivals.length > 0 && isKnown)) return;
+  if (rivals.length > 0 && !addsNoRevision && !(await isSameCluster())) throw inUseError(rivals, options);
+  if (isWatched || (rivals.length > 0 && addsNoRevision)) return;
   const writer = await fleetId(bus);
-  const list = await options.etcd?.memberList({ signal }).catch(() => undefined);
-  const members = list && membershipFields(nextMembership(await tryReadRecordedCluster(store, spec.name), list));
+  const memberList = await options.etcd?.memberList({ signal }).catch(() => undefined);
+  const members =
+    memberList && membershipFields(nextMembership(await tryReadRecordedCluster(store, spec.name), memberList));
   const lease = new RepositoryLease({
     store,
     facts: () =>
@@ -91,7 +92,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
 export async function refusalOfForeignCluster(options: GuardedFull): Promise<Error | undefined> {
   try {
     const rivals = await findRivals(options, { returning: true });
-    return rivals.length === 0 ? undefined : refused(rivals, options);
+    return rivals.length === 0 ? undefined : inUseError(rivals, options);
   } catch (error) {
     options.logger.debug('writers-unseen', { reason: describeError(error) });
     return undefined;
@@ -114,9 +115,9 @@ function provesOneCluster(
   if (isWatched) return false;
   const heads = FIRST_HEADS.get(options.bus) ?? new Map<string, number>();
   FIRST_HEADS.set(options.bus, heads);
-  const first = heads.get(options.spec.name);
-  if (first === undefined) heads.set(options.spec.name, revision);
-  return first !== undefined && compared && anchor !== undefined && anchor.revision > first;
+  const firstHead = heads.get(options.spec.name);
+  if (firstHead === undefined) heads.set(options.spec.name, revision);
+  return firstHead !== undefined && compared && anchor !== undefined && anchor.revision > firstHead;
 }
 
 /**
@@ -132,11 +133,11 @@ async function isCapturedByWriter(
   const timeoutMs = Math.min(2 * spec.snapshots.deltaPeriodMs + GUEST_WAIT_MS.extra, GUEST_WAIT_MS.max);
   const read = async () => await repositoryHead(await withFreshEnd(store, spec.name), spec.name);
   const polling = { everyMs: GUEST_WAIT_MS.poll, pausesFirst: true, timeoutMs, signal, clock };
-  const head = await readUntil(read, (found) => found?.timeline !== timeline || found.revision >= revision, polling);
+  const head = await readUntil(read, (end) => end?.timeline !== timeline || end.revision >= revision, polling);
   return head?.timeline === timeline && head.revision >= revision;
 }
 
-function refused(
+function inUseError(
   rivals: Awaited<ReturnType<typeof findRivals>>,
   { spec, store, clusterId, clock }: GuardedFull,
 ): Error {

@@ -69,7 +69,7 @@ interface Beginning {
 /** The lease expires after this many renewal intervals. */
 const MISSED_RENEWALS_MAX = 3;
 /** The first renewal of the lease is delayed by at most the renewal interval divided by this number. */
-const FIRST_RENEWAL_SHARE = 20;
+const FIRST_RENEWAL_DIVISOR = 20;
 const RETRIES_PER_RENEWAL = 3;
 /**
  * The maximum grace period after a clean stop. During this period, a daemon that backs up a different etcd cluster does not take over the
@@ -167,15 +167,15 @@ export class RepositoryLeaseKeeper {
     const lease = await this.#open();
     this.#options.content.noteConnected(seen);
     if (lease.isHeld) return;
-    const own = listed.find(({ writer }) => writer === this.#writer);
-    const others = listed.some((one) => one !== own) ? await lease.others(signal) : [];
+    const ownEntry = listed.find(({ writer }) => writer === this.#writer);
+    const others = listed.some((entry) => entry !== ownEntry) ? await lease.others(signal) : [];
     if (this.#headAtConflict === Infinity) this.#headAtConflict = seen.headRevision;
     if (others.length > 0) {
       this.#headAtConflict ??= seen.headRevision;
-    } else if (own !== undefined && !lease.wasRefused && !this.#hasSteppedDown) {
+    } else if (ownEntry !== undefined && !lease.wasRefused && !this.#hasSteppedDown) {
       // Continue this fleet's existing lease without a request to the store. When a watcher dies, hundreds of clusters move to other
       // watchers at once, and each would need a request.
-      lease.adopt(this.#ageMs(own, listed));
+      lease.adopt(this.#ageMs(ownEntry, listed));
     }
   }
 
@@ -206,7 +206,7 @@ export class RepositoryLeaseKeeper {
     const { context, renewMs, logger, content } = this.#options;
     // Make the first renewal early, because the writer record in the store may still say that this installation has stopped. A random delay
     // keeps the clusters of a fleet from renewing at the same time.
-    const firstMs = renewMs() / FIRST_RENEWAL_SHARE;
+    const firstMs = renewMs() / FIRST_RENEWAL_DIVISOR;
     for (let attempt = 1, pauseMs = firstMs * Math.random(); !signal.aborted; attempt++) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
       if (signal.aborted) return;
@@ -250,10 +250,10 @@ export class RepositoryLeaseKeeper {
     const { timeline, revision } = next.point;
     this.#options.content.noteCompared(seen, { timeline, isNew: false });
     if (this.isHeld) return;
-    const conflict = this.#headAtConflict;
-    if (conflict !== undefined && next.isCompared === true && revision > conflict) {
+    const headAtConflict = this.#headAtConflict;
+    if (headAtConflict !== undefined && next.isCompared === true && revision > headAtConflict) {
       await this.#acquire('same-cluster', signal);
-    } else if (conflict === undefined || seen.headRevision > revision) {
+    } else if (headAtConflict === undefined || seen.headRevision > revision) {
       await this.admit(signal);
     }
   }
@@ -303,9 +303,9 @@ export class RepositoryLeaseKeeper {
   }
 
   /** Returns the age of a record. The current time is the later of this host's clock and the newest time in the listing. */
-  #ageMs(own: ListedWriter, listed: readonly ListedWriter[]): number {
+  #ageMs(ownEntry: ListedWriter, listed: readonly ListedWriter[]): number {
     const nowMs = Math.max(this.#options.context.clock.now(), ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
-    return nowMs - own.modifiedAtMs;
+    return nowMs - ownEntry.modifiedAtMs;
   }
 
   /** Returns the lease for the fleet's current id. That id changes when NATS loses its data. */
@@ -319,8 +319,8 @@ export class RepositoryLeaseKeeper {
       store: await context.openStore(spec.store),
       facts: () => {
         const { cluster, seenAtMs } = content.fields();
-        const own = { writer: this.#writer, isAlone: isAlone() };
-        return writerFacts(spec, { ...own, seenAtMs, cluster: { ...cluster, ...this.#removal } });
+        const installation = { writer: this.#writer, isAlone: isAlone() };
+        return writerFacts(spec, { ...installation, seenAtMs, cluster: { ...cluster, ...this.#removal } });
       },
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,

@@ -79,7 +79,7 @@ const STAT_TIMEOUT_MS = 3_000;
 export class RepositoryLease {
   readonly #options: RepositoryLeaseOptions;
   readonly #monotonicMs: () => number;
-  readonly #meter = new SkewMeter(() => ({ wallMs: this.#options.clock.now(), monotonicMs: this.#monotonicMs() }));
+  readonly #skewMeter = new SkewMeter(() => ({ wallMs: this.#options.clock.now(), monotonicMs: this.#monotonicMs() }));
   #since = '';
   #heldUntilMs = -Infinity;
   /** How far the wall clock was ahead of the monotonic one when the record was last written or adopted. */
@@ -121,7 +121,7 @@ export class RepositoryLease {
 
   /** Set while this host's clock is known to differ from the store's. */
   get clockSkew(): ClockSkew | undefined {
-    const { aheadSeconds } = this.#meter;
+    const { aheadSeconds } = this.#skewMeter;
     return aheadSeconds === undefined ? undefined : { host: this.#options.facts().host, aheadSeconds };
   }
 
@@ -142,17 +142,17 @@ export class RepositoryLease {
   async take(kinship: Kinship, signal?: AbortSignal): Promise<void> {
     if (this.isHeld && kinship !== 'other-history') return;
     const returning = !this.isHeld && (kinship === 'other-history' || this.#wasRefused);
-    const found = await this.others(signal, { returning });
-    const rivals = this.#rivalsIn(found, kinship);
+    const others = await this.others(signal, { returning });
+    const rivals = this.#filterRivals(others, kinship);
     if (this.isHeld) {
       // Two writers of one cluster may notice at the same time that the cluster was restored. The writer that has been active for longer
       // starts the new timeline, and the other writer joins it.
-      const senior = rivals.filter(({ record }) => isSenior(record, this.#record('writes')));
+      const senior = rivals.filter(({ record }) => isSenior(record, this.#buildRecord('writes')));
       if (senior.length > 0) throw this.#inUse(senior);
       return;
     }
     const isBlocked = kinship !== 'same-cluster' && rivals.length > 0;
-    if (found.some(({ fence }) => fence !== undefined)) {
+    if (others.some(({ fence }) => fence !== undefined)) {
       // If both writers back up the same cluster, lift the fence record. Otherwise that record would fence this writer again after the next
       // outage.
       const rule = findFenceRule('record', 'fenced', { isKnownSameCluster: !isBlocked });
@@ -178,7 +178,7 @@ export class RepositoryLease {
     if (!this.#isConfirmed) {
       // If this process continued an existing lease with `adopt`, check for other writers before renewing it for the first time. The lease
       // may date from before a clean shutdown, and another writer may have taken over since.
-      const rivals = this.#rivalsIn(await this.others(signal), 'unproven');
+      const rivals = this.#filterRivals(await this.others(signal), 'unproven');
       if (rivals.length > 0) {
         this.#heldUntilMs = -Infinity;
         throw this.#inUse(rivals);
@@ -215,9 +215,11 @@ export class RepositoryLease {
     const { store, facts, clock } = this.#options;
     const { cluster, writer } = facts();
     const listed = await listWriters(store, cluster, { signal });
-    const own = listed.find((one) => one.writer === writer);
-    if (own !== undefined && this.#writtenAtMs !== undefined) this.#storeAheadMs = own.modifiedAtMs - this.#writtenAtMs;
-    const others = listed.filter((one) => one.writer !== writer);
+    const ownEntry = listed.find((entry) => entry.writer === writer);
+    if (ownEntry !== undefined && this.#writtenAtMs !== undefined) {
+      this.#storeAheadMs = ownEntry.modifiedAtMs - this.#writtenAtMs;
+    }
+    const others = listed.filter((entry) => entry.writer !== writer);
     const nowMs = this.#storeAheadMs === undefined ? clock.now() : this.#monotonicMs() + this.#storeAheadMs;
     const all = await readWriters(store, cluster, others, { signal });
     const live = all.filter((entry) => isLiveWriter(entry, nowMs) || (returning && mayReturn(entry, nowMs)));
@@ -235,11 +237,11 @@ export class RepositoryLease {
   ): Promise<void> {
     for (let poll = 1; ; poll++) {
       const others = await this.others(signal, { returning });
-      const rivals = this.#rivalsIn(others, kinship);
+      const rivals = this.#filterRivals(others, kinship);
       if (kinship !== 'same-cluster' && rivals.length > 0) throw this.#inUse(rivals);
       const claims = others.filter(({ record }) => record.state === 'claims');
       const { writer } = this.#options.facts();
-      const winners = claims.filter((one) => one.writer < writer);
+      const winners = claims.filter((entry) => entry.writer < writer);
       if (winners.length > 0) throw this.#inUse(winners);
       if (claims.length === 0 || poll > 1) return;
       await this.#options.clock.sleep(SETTLE_MS, signal);
@@ -247,31 +249,31 @@ export class RepositoryLease {
   }
 
   /** Returns the active writers that may back up a different cluster. */
-  #rivalsIn(entries: readonly WriterEntry[], kinship: Kinship): WriterEntry[] {
-    const own = this.#options.facts();
+  #filterRivals(entries: readonly WriterEntry[], kinship: Kinship): WriterEntry[] {
+    const ownFacts = this.#options.facts();
     return entries.filter(
-      (entry) => entry.record.state !== 'claims' && (kinship === 'other-history' || !isAtSameAddress(entry, own)),
+      (entry) => entry.record.state !== 'claims' && (kinship === 'other-history' || !isAtSameAddress(entry, ownFacts)),
     );
   }
 
-  #record(state: WriterRecord['state']): WriterRecord {
+  #buildRecord(state: WriterRecord['state']): WriterRecord {
     const { facts, ttlMs, clock } = this.#options;
     if (this.#since === '') this.#since = new Date(clock.now()).toISOString();
-    const life = state === 'claims' ? CLAIM_TTL_MS : ttlMs();
-    const own = facts();
-    const firstTimeline = Math.min(this.#firstTimeline, own.timeline);
-    const skew = this.#meter.period && { skew: this.#meter.period };
-    const former = this.stored && formerHead(this.stored, own);
+    const recordTtlMs = state === 'claims' ? CLAIM_TTL_MS : ttlMs();
+    const ownFacts = facts();
+    const firstTimeline = Math.min(this.#firstTimeline, ownFacts.timeline);
+    const skew = this.#skewMeter.period && { skew: this.#skewMeter.period };
+    const former = this.stored && formerHead(this.stored, ownFacts);
     return {
       version: 1,
       kind: 'writer',
-      ...own,
+      ...ownFacts,
       ...skew,
       ...(former && { former }),
       firstTimeline,
       state,
       since: this.#since,
-      ttlMs: life,
+      ttlMs: recordTtlMs,
     };
   }
 
@@ -282,7 +284,7 @@ export class RepositoryLease {
       (await this.own(signal).catch((error: unknown) => {
         if (signal?.aborted === true || isEtcdOpsError(error, 'CANCELLED')) throw error;
       })) ?? null;
-    this.#meter.period = this.#previousRecord?.skew;
+    this.#skewMeter.period = this.#previousRecord?.skew;
     // Ignore a record in the state `claims`. Its writer had only asked for the lease, and may never have uploaded anything.
     if (this.#previousRecord === null || this.#previousRecord.state === 'claims') return;
     this.#firstTimeline = this.#previousRecord.firstTimeline ?? this.#previousRecord.timeline;
@@ -295,11 +297,11 @@ export class RepositoryLease {
   async #writeAndCompareClocks(signal: AbortSignal | undefined): Promise<void> {
     const { store, facts } = this.#options;
     const began = await this.#write('writes', signal);
-    if (began === undefined || !this.#meter.isDue) return;
+    if (began === undefined || !this.#skewMeter.isDue) return;
     // If this request fails, the comparison of the clocks remains due, and the next renewal repeats it.
-    const asked = store.stat(writerKey(facts())).catch(() => undefined);
-    const stored = await withTimeout(asked, STAT_TIMEOUT_MS, { signal });
-    const hasChanged = stored !== undefined && this.#meter.note(began, stored.modifiedAtMs);
+    const statRequest = store.stat(writerKey(facts())).catch(() => undefined);
+    const stored = await withTimeout(statRequest, STAT_TIMEOUT_MS, { signal });
+    const hasChanged = stored !== undefined && this.#skewMeter.note(began, stored.modifiedAtMs);
     if (hasChanged && this.isHeld) await this.#write('writes', signal);
   }
 
@@ -307,11 +309,11 @@ export class RepositoryLease {
   async #write(
     state: WriterRecord['state'],
     signal?: AbortSignal,
-    more: Pick<WriterRecord, 'graceMs'> = {},
+    extraFields: Pick<WriterRecord, 'graceMs'> = {},
   ): Promise<ClockReading | undefined> {
     const { store, onProblem } = this.#options;
     await this.#loadPreviousRecord(signal);
-    const record = { ...this.#record(state), ...more };
+    const record = { ...this.#buildRecord(state), ...extraFields };
     const [atMs, wallMs] = [this.#monotonicMs(), this.#options.clock.now()];
     try {
       await store.put(writerKey(record), encodeWriter(record), signal === undefined ? {} : { signal });
@@ -346,7 +348,7 @@ export class RepositoryLease {
   async #withdraw(): Promise<void> {
     const { store, facts } = this.#options;
     const key = writerKey(facts());
-    const { graceMs: _, ...before } = this.#previousRecord ?? this.#record('claims');
+    const { graceMs: _, ...before } = this.#previousRecord ?? this.#buildRecord('claims');
     this.#writtenAtMs = this.#monotonicMs();
     const undone =
       before.state === 'claims' ? store.delete([key]) : store.put(key, encodeWriter({ ...before, state: 'ended' }));
@@ -372,6 +374,6 @@ function formerHead(before: WriterRecord, now: WriterFacts): WriterRecord['forme
   return hasLost && before.state !== 'claims' ? { timeline, ...seen } : before.former;
 }
 
-function isSenior(one: WriterRecord, other: WriterRecord): boolean {
-  return one.since === other.since ? one.writer < other.writer : one.since < other.since;
+function isSenior(record: WriterRecord, other: WriterRecord): boolean {
+  return record.since === other.since ? record.writer < other.writer : record.since < other.since;
 }

@@ -29,14 +29,14 @@ export interface WriterOfCluster {
 
 /** Builds the content of the writer record, which shows other installations who is backing up into a repository. */
 export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, cluster }: WriterOfCluster): WriterFacts {
-  const own = isAlone ? ownProcess() : undefined;
+  const thisProcess = isAlone ? ownProcess() : undefined;
   const machine = machineId();
   return {
     cluster: spec.name,
     writer,
     host: hostname(),
     ...(machine === undefined ? {} : { machine }),
-    ...(own && { process: own }),
+    ...(thisProcess && { process: thisProcess }),
     endpoints: spec.endpoints,
     deltaPeriodMs: spec.snapshots.deltaPeriodMs,
     ...cluster,

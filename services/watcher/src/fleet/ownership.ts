@@ -65,10 +65,10 @@ export async function contendForOwnership(options: OwnershipOptions): Promise<vo
   // NATS sends no event when a KV key expires, so watchers poll. The jitter prevents them from all trying at the same time.
   const waitForNextAttempt = async (): Promise<void> => {
     const woken = new AbortController();
-    const forget = spread?.onFree(() => woken.abort(WOKEN));
+    const stopListening = spread?.onFree(() => woken.abort(WOKEN));
     const pauseMs = spread === undefined ? contendMs : (spread.delayMs() ?? FALLBACK_POLL_MS);
     await clock.sleep(pauseMs * (1 + 0.2 * random()), AbortSignal.any([signal, woken.signal])).catch(() => undefined);
-    forget?.();
+    stopListening?.();
   };
   while (!signal.aborted) {
     const isWanted = spread?.mayAcquire() ?? true;
@@ -80,7 +80,7 @@ export async function contendForOwnership(options: OwnershipOptions): Promise<vo
     }
     spread?.acquired();
     try {
-      await own(revision, options);
+      await runAsOwner(revision, options);
     } finally {
       spread?.released();
     }
@@ -97,11 +97,11 @@ async function tryCreate({ logger }: OwnershipOptions, key: OwnerKey): Promise<n
   });
 }
 
-async function own(firstRevision: number, options: OwnershipOptions): Promise<void> {
+async function runAsOwner(firstRevision: number, options: OwnershipOptions): Promise<void> {
   const { key, clock, renewMs, signal } = options;
   const lost = new AbortController();
   const stop = AbortSignal.any([signal, lost.signal]);
-  const ended = new AbortController();
+  const workEnded = new AbortController();
   let pause = new AbortController();
   const renewNow = (): void => pause.abort(WOKEN);
   const work = options
@@ -109,9 +109,9 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
     .catch((error: unknown) => {
       if (!isEtcdOpsError(error, 'CANCELLED')) throw error;
     })
-    .finally(() => ended.abort());
+    .finally(() => workEnded.abort());
   let revision: number | undefined = firstRevision;
-  const ending = AbortSignal.any([stop, ended.signal]);
+  const ending = AbortSignal.any([stop, workEnded.signal]);
   ending.addEventListener('abort', renewNow, { once: true });
   while (!ending.aborted) {
     await clock.sleep(renewMs(), pause.signal).catch(() => undefined);
@@ -129,6 +129,7 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
       break;
     }
     try {
+      // If the key has expired, create it again. The revision stays undefined if another watcher has acquired the key.
       revision = (revision === undefined ? undefined : await key.renew(revision)) ?? (await key.create());
       if (revision === undefined) {
         options.logger.info('owner-other', {});

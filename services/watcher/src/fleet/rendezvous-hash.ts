@@ -8,12 +8,12 @@ const FNV_PRIME = 0x01000193;
  */
 export function rankOf(key: string, own: string, others: Iterable<string>): number {
   const score = scoreOf(key, own);
-  let before = 0;
+  let rank = 0;
   for (const other of others) {
-    const theirs = scoreOf(key, other);
-    if (theirs > score || (theirs === score && other > own)) before++;
+    const otherScore = scoreOf(key, other);
+    if (otherScore > score || (otherScore === score && other > own)) rank++;
   }
-  return before;
+  return rank;
 }
 
 /** Computes an FNV-1a hash with a final mixing step, so that names that differ only in their last letters get unrelated scores. */

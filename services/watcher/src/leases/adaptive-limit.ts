@@ -14,7 +14,7 @@ const BACK_OFF = 0.7;
  * The lowest value of the concurrency limit. A limit below 1 means the fraction of time that may be spent on requests. Requests are then
  * sent one at a time, with pauses between them.
  */
-const SHARE_MIN = 0.01;
+const LIMIT_MIN = 0.01;
 const RECOVERY = 1.5;
 /**
  * The maximum pause between requests. Ten small requests a second do not burden etcd. With longer pauses, a lease's TTL might not be
@@ -25,7 +25,7 @@ const PAUSE_MS_MAX = 100;
 /**
  * Limits the number of concurrent requests to etcd based on their latency. Load that slows these requests also slows etcd's other clients.
  *
- * Latencies are averaged over rounds of several responses. The limit grows by one after each fast round. It shrinks by a third after a
+ * Latencies are averaged over rounds of several responses. The limit grows by one after each fast round. It shrinks by 30% after a
  * round that was clearly slower than the fastest round. When the limit is below 1, requests are sent one at a time with pauses between
  * them.
  */
@@ -38,7 +38,7 @@ export class AdaptiveLimit {
   #generationAnswers = 0;
   #generationBeganMs: number;
   /** The baseline latency, which is the lowest mean latency of a round since the baseline was last reset. */
-  #normalMs = Infinity;
+  #baselineMs = Infinity;
 
   /** `now` must be a monotonic clock. */
   constructor(max: number, now: () => number = () => performance.now()) {
@@ -57,20 +57,20 @@ export class AdaptiveLimit {
   }
 
   answered(latencyMs: number): void {
-    const isOld = this.#now() - this.#generationBeganMs > GENERATION_MS;
-    if (++this.#generationAnswers >= GENERATION_ANSWERS || isOld) this.#beginGeneration();
+    const isGenerationOver = this.#now() - this.#generationBeganMs > GENERATION_MS;
+    if (++this.#generationAnswers >= GENERATION_ANSWERS || isGenerationOver) this.#beginGeneration();
     this.#roundMs += latencyMs;
-    const isResting = this.#limit < 1;
+    const isPausing = this.#limit < 1;
     // Until the baseline latency is known, the limit grows with each response or round.
-    const isKnown = this.#normalMs < Infinity || this.#generationAnswers >= ROUND_ANSWERS_MIN;
-    const wanted = isResting || !isKnown ? this.current : Math.max(ROUND_ANSWERS_MIN, this.current);
-    if (++this.#roundAnswers < wanted) return;
+    const hasBaseline = this.#baselineMs < Infinity || this.#generationAnswers >= ROUND_ANSWERS_MIN;
+    const roundSize = isPausing || !hasBaseline ? this.current : Math.max(ROUND_ANSWERS_MIN, this.current);
+    if (++this.#roundAnswers < roundSize) return;
     const meanMs = this.#roundMs / this.#roundAnswers;
-    if (this.#roundAnswers >= ROUND_ANSWERS_MIN) this.#normalMs = Math.min(this.#normalMs, meanMs);
+    if (this.#roundAnswers >= ROUND_ANSWERS_MIN) this.#baselineMs = Math.min(this.#baselineMs, meanMs);
     this.#limit =
-      meanMs > this.#normalMs * BUSY_FACTOR + BUSY_SLACK_MS
-        ? Math.max(SHARE_MIN, this.#limit * BACK_OFF)
-        : Math.min(this.#max, isResting ? this.#limit * RECOVERY : this.#limit + 1);
+      meanMs > this.#baselineMs * BUSY_FACTOR + BUSY_SLACK_MS
+        ? Math.max(LIMIT_MIN, this.#limit * BACK_OFF)
+        : Math.min(this.#max, isPausing ? this.#limit * RECOVERY : this.#limit + 1);
     this.#endRound();
   }
 
@@ -87,7 +87,7 @@ export class AdaptiveLimit {
   #beginGeneration(): void {
     this.#generationAnswers = 0;
     this.#generationBeganMs = this.#now();
-    this.#normalMs = Infinity;
+    this.#baselineMs = Infinity;
     this.#limit = 1;
     this.#endRound();
   }

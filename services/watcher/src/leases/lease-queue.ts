@@ -1,5 +1,5 @@
 /** Consumed entries at the front of the array are removed in batches of this size, because each removal moves the whole array. */
-const SPARE_MAX = 1_024;
+const CONSUMED_MAX = 1_024;
 
 /** A bounded first-in, first-out queue. */
 export class LeaseQueue {
@@ -25,7 +25,7 @@ export class LeaseQueue {
   shift(): bigint | undefined {
     if (this.#head === this.#ids.length) return undefined;
     const id = this.#ids[this.#head++];
-    if (this.#head > SPARE_MAX && this.#head * 2 > this.#ids.length) {
+    if (this.#head > CONSUMED_MAX && this.#head * 2 > this.#ids.length) {
       this.#ids = this.#ids.slice(this.#head);
       this.#head = 0;
     }

@@ -10,7 +10,7 @@ import type { LeaseSource } from './lease-source.ts';
 
 /** Maximum fraction of time spent listing all leases, because etcd locks its lease table (the lessor) during each listing. */
 const LISTING_SHARE_MAX = 0.01;
-const ASK_TRIES_MAX = 3;
+const REQUEST_ATTEMPTS_MAX = 3;
 /** Maximum number of lease records that wait to be published. At this limit, no further TTLs are requested. */
 const RECORDS_MAX = 65_536;
 /** Maximum number of known leases that are queued for a recheck of their TTL. */
@@ -60,9 +60,9 @@ export class LeaseTracker {
   #earlyRechecks = { sinceMs: -Infinity, count: 0 };
   #nextListingMs: number;
   /** True if the TTLs of all existing leases that are not yet known must be requested. */
-  #wantsAll = false;
-  #nextAllMs = 0;
-  #listing = false;
+  #needsAllTtls = false;
+  #nextAllTtlsMs = 0;
+  #isListing = false;
   #stopped = false;
   #skippedCount = 0;
 
@@ -87,7 +87,7 @@ export class LeaseTracker {
       perSecondMax: options.leaseAsksPerSecondMax,
       atOnceMax: options.leaseAsksMax,
       now: options.now,
-      onAgain: () => this.#askNext(),
+      onAgain: () => this.#sendRequests(),
     });
     this.#nextListingMs = options.now() + options.leaseListPeriodMs;
   }
@@ -123,16 +123,16 @@ export class LeaseTracker {
 
   /** Requests the TTLs of leases that an earlier watcher saw, but did not fetch. */
   missed(ids: Iterable<bigint>): void {
-    const added = [...ids].filter((id) => this.#add(id));
+    const added = [...ids].filter((id) => this.#enqueue(id));
     this.#unsettled.found(added);
-    this.#askNext();
+    this.#sendRequests();
   }
 
   /** Requests the TTL of every existing lease as soon as the queue is empty. */
   askAll(): void {
-    this.#wantsAll = true;
+    this.#needsAllTtls = true;
     // Start now, because a one-off backup may end before the next call of `listIfDue`.
-    void this.#listAll();
+    void this.#requestAllTtls();
   }
 
   /** Records that a put at this revision uses the lease. This is on the hot path. */
@@ -147,14 +147,14 @@ export class LeaseTracker {
         return;
       }
       this.#unsettled.noteSeen(id, revision);
-    } else if (this.#add(id)) {
+    } else if (this.#enqueue(id)) {
       this.#unsettled.noteSeen(id, revision);
     } else {
       // The queue is full. This lease will be found by listing all leases, once the queue is empty again.
       this.#unsettled.markIncomplete(revision - 1);
-      this.#wantsAll = true;
+      this.#needsAllTtls = true;
     }
-    this.#askNext();
+    this.#sendRequests();
   }
 
   /** Records that a key was deleted, so leases may have ended. This is on the hot path. */
@@ -168,15 +168,16 @@ export class LeaseTracker {
    * as the recheck. The id may have been granted again since, so the response may describe a lease that has ended.
    */
   #recheck(id: bigint, known: KnownLease, isDue: boolean): boolean {
+    // A negative TTL means that the first request for this lease has not been answered yet.
     if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
-    if (!(isDue || this.#mayAskEarly()) || !this.#rechecks.push(id)) return false;
+    if (!(isDue || this.#mayRecheckEarly()) || !this.#rechecks.push(id)) return false;
     known.epoch = this.#epoch;
     known.deletions = this.#keyDeletionCount;
     this.#deferred.delete(id);
     return true;
   }
 
-  #mayAskEarly(): boolean {
+  #mayRecheckEarly(): boolean {
     const nowMs = this.#now();
     if (nowMs - this.#earlyRechecks.sinceMs >= 1_000) this.#earlyRechecks = { sinceMs: nowMs, count: 0 };
     return this.#earlyRechecks.count++ < EARLY_RECHECKS_PER_SECOND;
@@ -187,7 +188,7 @@ export class LeaseTracker {
     const taken = this.#records.splice(0, countMax);
     // Do not mark a lease as done if its TTL request failed. The next watcher that captures this cluster then requests the TTL again.
     for (const { id, source } of taken) if (source !== 'unknown') this.#unsettled.settled(id);
-    this.#askNext();
+    this.#sendRequests();
     return taken;
   }
 
@@ -199,18 +200,18 @@ export class LeaseTracker {
     const startedMs = this.#now();
     if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
     this.#recheckDeferred(false);
-    // `#listAll` checks this flag too. Checking it here avoids creating one promise per second for each cluster.
-    if (this.#wantsAll) await this.#listAll();
-    if (this.#listing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
+    // `#requestAllTtls` checks this flag too. Checking it here avoids creating one promise per second for each cluster.
+    if (this.#needsAllTtls) await this.#requestAllTtls();
+    if (this.#isListing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
     this.#tombstonesSeen = false;
     this.#epoch++;
     this.#recheckDeferred(true);
-    await this.#list(async () => {
+    await this.#runListing(async () => {
       const live = new Set(await this.#source.leases());
       for (const id of this.#known.ids()) {
         if (!live.has(id)) this.#waiting.push(id);
       }
-      this.#askNext();
+      this.#sendRequests();
     });
   }
 
@@ -220,40 +221,40 @@ export class LeaseTracker {
       if (known === undefined) this.#deferred.delete(id);
       else this.#recheck(id, known, isDue);
     }
-    this.#askNext();
+    this.#sendRequests();
   }
 
   #retryUnknown(): void {
-    for (const id of this.#unknown.takeAll()) this.#add(id);
-    this.#askNext();
+    for (const id of this.#unknown.takeAll()) this.#enqueue(id);
+    this.#sendRequests();
   }
 
-  async #listAll(): Promise<void> {
-    if (!this.#wantsAll || this.#listing || this.#waiting.size > 0 || this.#now() < this.#nextAllMs) return;
-    await this.#list(async () => {
+  async #requestAllTtls(): Promise<void> {
+    if (!this.#needsAllTtls || this.#isListing || this.#waiting.size > 0 || this.#now() < this.#nextAllTtlsMs) return;
+    await this.#runListing(async () => {
       const live = await this.#source.leases();
-      this.#wantsAll = false;
+      this.#needsAllTtls = false;
       this.missed(live.filter((id) => this.#known.get(id) === undefined));
     });
   }
 
-  async #list(poll: () => Promise<void>): Promise<void> {
+  async #runListing(poll: () => Promise<void>): Promise<void> {
     const startedMs = this.#now();
-    this.#listing = true;
+    this.#isListing = true;
     try {
       await poll();
     } catch (error) {
       this.#onError(error);
     } finally {
-      this.#listing = false;
+      this.#isListing = false;
       const tookMs = this.#now() - startedMs;
       this.#nextListingMs = this.#now() + Math.max(this.#limits.leaseListPeriodMs, tookMs / LISTING_SHARE_MAX);
-      this.#nextAllMs = this.#nextListingMs;
+      this.#nextAllTtlsMs = this.#nextListingMs;
     }
   }
 
   /** Queues a TTL request for a lease. Returns false if the lease is already known, or if the queue is full. */
-  #add(id: bigint): boolean {
+  #enqueue(id: bigint): boolean {
     if (this.#known.get(id) !== undefined) return false;
     if (!this.#waiting.push(id)) {
       this.#skippedCount++;
@@ -276,11 +277,11 @@ export class LeaseTracker {
     this.#stopped = true;
     this.#rateLimit.stop();
     const untaken = this.#records.splice(0).map(({ id }) => id);
-    const again = [...this.#rechecks.takeAll(), ...this.#deferred];
-    return [...untaken, ...this.#inFlight, ...this.#waiting.takeAll(), ...this.#unknown.takeAll(), ...again];
+    const rechecks = [...this.#rechecks.takeAll(), ...this.#deferred];
+    return [...untaken, ...this.#inFlight, ...this.#waiting.takeAll(), ...this.#unknown.takeAll(), ...rechecks];
   }
 
-  #askNext(): void {
+  #sendRequests(): void {
     while (!this.#stopped && this.#inFlight.size < this.#concurrency.current && this.#records.length < RECORDS_MAX) {
       if (this.#waiting.size + this.#rechecks.size === 0 || !this.#rateLimit.isAllowed()) return;
       const id = this.#waiting.shift() ?? this.#rechecks.shift()!;
@@ -289,7 +290,7 @@ export class LeaseTracker {
       this.#rateLimit.spend();
       void this.#requestTtl(id).finally(() => {
         this.#inFlight.delete(id);
-        this.#askNext();
+        this.#sendRequests();
         // A caller may be waiting until all requests are answered. Notify it after the final response, even if that response changed
         // nothing.
         if (this.pendingCount === 0) this.#onRecord();
@@ -305,18 +306,18 @@ export class LeaseTracker {
         const answeredMs = performance.now();
         this.#concurrency.answered(answeredMs - askedMs);
         this.#rateLimit.pauseUntil(answeredMs + this.#concurrency.delayMs(answeredMs - askedMs));
-        this.#answered(id, answer);
+        this.#handleResponse(id, answer);
         return;
       } catch (error) {
         this.#concurrency.failed();
-        if (tries < ASK_TRIES_MAX) continue;
-        this.#unanswered(id, error);
+        if (tries < REQUEST_ATTEMPTS_MAX) continue;
+        this.#handleFailure(id, error);
         return;
       }
     }
   }
 
-  #answered(id: bigint, answer: { grantedTtlSeconds: number; ttlSeconds: number; revision: number }): void {
+  #handleResponse(id: bigint, answer: { grantedTtlSeconds: number; ttlSeconds: number; revision: number }): void {
     this.#unknown.answered(id);
     const gone = answer.ttlSeconds < 0;
     const grantedTtlSeconds = gone ? 0 : answer.grantedTtlSeconds;
@@ -338,10 +339,10 @@ export class LeaseTracker {
       known.grantedTtlSeconds = grantedTtlSeconds;
       known.confirmations = 0;
     }
-    this.#learned({ id, grantedTtlSeconds, askedAtRevision: answer.revision, source: gone ? 'gone' : 'ttl' });
+    this.#addRecord({ id, grantedTtlSeconds, askedAtRevision: answer.revision, source: gone ? 'gone' : 'ttl' });
   }
 
-  #unanswered(id: bigint, error: unknown): void {
+  #handleFailure(id: bigint, error: unknown): void {
     const hex = BigInt.asUintN(64, id).toString(16);
     if (!this.#unknown.wasReported(id)) {
       this.#onError(new Error(`Could not read the TTL of lease ${hex}: ${describeError(error)}`, { cause: error }));
@@ -350,12 +351,12 @@ export class LeaseTracker {
     const recorded = this.#known.get(id)?.grantedTtlSeconds ?? -1;
     this.#known.delete(id);
     if (recorded < 0 && !this.#unknown.wasReported(id)) {
-      this.#learned({ id, grantedTtlSeconds: 0, askedAtRevision: 0, source: 'unknown' });
+      this.#addRecord({ id, grantedTtlSeconds: 0, askedAtRevision: 0, source: 'unknown' });
     }
     this.#unknown.add(id, this.#now());
   }
 
-  #learned(record: LeaseRecord): void {
+  #addRecord(record: LeaseRecord): void {
     if (this.#stopped) return;
     this.#records.push(record);
     this.#onRecord();

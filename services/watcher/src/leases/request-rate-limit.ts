@@ -1,3 +1,4 @@
+/** The shortest wait after a refusal. The bucket holds at least the tokens that are earned in this time. */
 const PACE_MS = 10;
 
 /** A token bucket for requests to etcd, which can also be paused while etcd is slow. */
@@ -8,7 +9,7 @@ export class RequestRateLimit {
   readonly #onAgain: () => void;
   /** Number of requests allowed now. */
   #tokens: number;
-  #allowedAtMs: number;
+  #refilledAtMs: number;
   /** The time at which the pause ends, on the same monotonic clock that measures latencies. */
   #pausedUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -21,15 +22,15 @@ export class RequestRateLimit {
     this.#now = now;
     this.#onAgain = onAgain;
     this.#tokens = this.#burst;
-    this.#allowedAtMs = now();
+    this.#refilledAtMs = now();
   }
 
   /** Returns whether a request is allowed now. If it returns false, `onAgain` is called when requests are allowed again. */
   isAllowed(): boolean {
     const nowMs = this.#now();
-    const earned = (Math.max(0, nowMs - this.#allowedAtMs) / 1_000) * this.#perSecondMax;
+    const earned = (Math.max(0, nowMs - this.#refilledAtMs) / 1_000) * this.#perSecondMax;
     this.#tokens = Math.min(this.#burst, this.#tokens + earned);
-    this.#allowedAtMs = nowMs;
+    this.#refilledAtMs = nowMs;
     const delayMs = this.#pausedUntilMs - performance.now();
     if (this.#tokens >= 1 && delayMs <= 0) return true;
     if (this.#timer === undefined) {

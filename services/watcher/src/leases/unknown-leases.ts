@@ -1,7 +1,7 @@
 import { nextBackoffMs } from '@etcd-ops/core';
 import { LeaseQueue } from './lease-queue.ts';
 
-/** Delay before a failed TTL request is retried. The longer delay applies while etcd does not respond at all. */
+/** The first delay before failed TTL requests are retried. It grows up to the maximum until etcd answers a request. */
 const RETRY_MS = 5_000;
 const RETRY_MS_MAX = 60_000;
 

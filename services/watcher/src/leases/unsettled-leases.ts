@@ -12,7 +12,7 @@ export class UnsettledLeases {
    * Leases that are used by puts which were already captured, but whose TTLs must still be requested. Either a previous watcher did not
    * publish their TTLs, or the leases did not fit into the queue.
    */
-  readonly #older = new Set<bigint>();
+  readonly #missed = new Set<bigint>();
   /** An upper limit for the result of `upTo`. It applies while missed leases are being searched for, or their TTLs are being fetched. */
   #floor: Revision | undefined;
   #isSearching = false;
@@ -23,7 +23,7 @@ export class UnsettledLeases {
 
   settled(id: bigint): void {
     this.#firstSeen.delete(id);
-    this.#older.delete(id);
+    this.#missed.delete(id);
     this.#clearFloorIfSettled();
   }
 
@@ -35,7 +35,7 @@ export class UnsettledLeases {
 
   /** Ends the search that `markIncomplete` began. `ids` is the complete list of leases whose TTLs were missed. */
   found(ids: Iterable<bigint>): void {
-    for (const id of ids) this.#older.add(id);
+    for (const id of ids) this.#missed.add(id);
     this.#isSearching = false;
     this.#clearFloorIfSettled();
   }
@@ -47,6 +47,6 @@ export class UnsettledLeases {
   }
 
   #clearFloorIfSettled(): void {
-    if (!this.#isSearching && this.#older.size === 0) this.#floor = undefined;
+    if (!this.#isSearching && this.#missed.size === 0) this.#floor = undefined;
   }
 }

@@ -79,16 +79,16 @@ async function detectOutage(
   // Opening the store is not awaited, because that may be the step that hangs.
   opening.then((opened) => (store = opened)).catch(() => undefined);
   const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
-  const staysSilent = async (): Promise<boolean> => {
+  const hasNoResponse = async (): Promise<boolean> => {
     const before = successes();
     await sleepForResponse(context.clock, PROBE_WAIT_MS, signal);
     return successes() === before;
   };
   for (;;) {
-    if (!(await staysSilent())) continue;
+    if (!(await hasNoResponse())) continue;
     // The result is not needed, because the count of successful requests shows whether the store responded.
     opening.then((opened) => listWriters(opened, spec.name, { signal })).catch(() => undefined);
-    if (await staysSilent()) {
+    if (await hasNoResponse()) {
       return new EtcdOpsError('STORE_UNREACHABLE', { message: `The backup store of ${spec.name} does not respond` });
     }
   }

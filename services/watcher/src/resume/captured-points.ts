@@ -33,12 +33,12 @@ export async function readRepositoryPoint(
   const head = await readInventoryHead(store, inventory);
   if (head === undefined) return undefined;
   const { timeline, revision, digest, clusterId, newestTimeline } = head;
-  const hasFull = inventory.timelines.some((found) => found.timeline === timeline && found.fulls.length > 0);
-  const deltas = inventory.timelines.find((found) => found.timeline === timeline)?.deltas ?? [];
+  const hasFull = inventory.timelines.some((entry) => entry.timeline === timeline && entry.fulls.length > 0);
+  const deltas = inventory.timelines.find((entry) => entry.timeline === timeline)?.deltas ?? [];
   const endsInDelta = deltas.some(({ last }) => last === revision);
   const revisionBytes = meanRevisionBytes(deltas);
-  const facts = { timeline, revision, digest, clusterId, newestTimeline, hasFull, endsInDelta };
-  return revisionBytes === undefined ? facts : { ...facts, revisionBytes };
+  const point = { timeline, revision, digest, clusterId, newestTimeline, hasFull, endsInDelta };
+  return revisionBytes === undefined ? point : { ...point, revisionBytes };
 }
 
 /** Returns the mean size of a revision in the newest deltas, or undefined if there are no deltas. */

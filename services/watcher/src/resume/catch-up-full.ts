@@ -27,10 +27,10 @@ export interface CaughtUp {
 }
 
 function findCaughtUp(inventory: Inventory, point: CapturedPoint): CaughtUp | undefined {
-  const found = findFullBeyond(inventory, point);
-  if (found === undefined) return undefined;
-  const { compactRevision, lastRevisionDigest: digest } = found.full.manifest;
-  return { kind: found.kind, revision: found.full.revision, compactRevision, digest };
+  const beyond = findFullBeyond(inventory, point);
+  if (beyond === undefined) return undefined;
+  const { compactRevision, lastRevisionDigest: digest } = beyond.full.manifest;
+  return { kind: beyond.kind, revision: beyond.full.revision, compactRevision, digest };
 }
 
 /**
@@ -46,41 +46,41 @@ export async function catchUpByFull(
   onWaiting: () => Promise<void>,
 ): Promise<CaughtUp | 'forked'> {
   const { context, spec, telemetry, settings, signal } = tools;
-  const poll = async (): Promise<CaughtUp | undefined> =>
+  const findInRepository = async (): Promise<CaughtUp | undefined> =>
     findCaughtUp(await readInventory(await context.openStore(spec.store), spec.name, { signal }), point);
-  const before = await poll();
-  if (before !== undefined) return before;
+  const existing = await findInRepository();
+  if (existing !== undefined) return existing;
   const delayMs = settings.fullRequestDelayMs;
-  let done: LastDone | undefined;
-  const pollWhenDone = async (): Promise<CaughtUp | undefined> => {
+  let lastTask: LastDone | undefined;
+  const findAfterNewTask = async (): Promise<CaughtUp | undefined> => {
     const newest = (await lastDone(context.bus).get(lastDoneKey('full', telemetry.cluster)))?.value;
-    if (newest === undefined || newest.finishedAt === done?.finishedAt) return undefined;
-    done = newest;
-    return await poll();
+    if (newest === undefined || newest.finishedAt === lastTask?.finishedAt) return undefined;
+    lastTask = newest;
+    return await findInRepository();
   };
-  let found: CaughtUp | undefined;
+  let caughtUp: CaughtUp | undefined;
   // Check whether a suitable snapshot already exists. The task queue may be busy with a snapshot that this watcher requested during an
   // earlier connection to etcd.
-  const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
+  const isStored = async (): Promise<boolean> => (caughtUp = await findAfterNewTask()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
   // Limit the wait, so that a busy task queue or an unreachable NATS cannot block the capture of this cluster for ever.
   // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This is the user's limit for a whole snapshot.
   const limit = AbortSignal.timeout(limitMs);
-  const limited = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
-  const taskId = await requestFull({ ...request, ...limited }).catch((cause: unknown) => {
+  const requestLimits = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
+  const taskId = await requestFull({ ...request, ...requestLimits }).catch((cause: unknown) => {
     if (!limit.aborted || signal.aborted) throw cause;
     const message = `The continuous backup has fallen behind etcd, and needs a full snapshot to catch up. The snapshot could not be requested within ${limitMs} ms`;
     throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
   });
-  let hasEnded = false;
+  let hasOwnTaskEnded = false;
   const probe = async () => {
-    found ??= await pollWhenDone();
-    if (found !== undefined) return found;
-    hasEnded ||= done !== undefined && done.taskId === taskId;
+    caughtUp ??= await findAfterNewTask();
+    if (caughtUp !== undefined) return caughtUp;
+    hasOwnTaskEnded ||= lastTask !== undefined && lastTask.taskId === taskId;
     // Keep waiting if the snapshot ran out of disk space, because the scheduler retries it. A new request would fail immediately, and send
     // another notification.
-    if (hasEnded && !isOutOfSpaceFailure(readFailureFields(done!.summary))) return notCaughtUp(done!);
+    if (hasOwnTaskEnded && !isOutOfSpaceFailure(readFailureFields(lastTask!.summary))) return forkedOrThrow(lastTask!);
     await onWaiting();
     return undefined;
   };
@@ -92,7 +92,7 @@ export async function catchUpByFull(
   });
 }
 
-function notCaughtUp(done: LastDone): 'forked' {
+function forkedOrThrow(done: LastDone): 'forked' {
   const { code, message = 'unknown' } = readFailureFields(done.summary);
   if (code === 'CLUSTER_FORKED') return 'forked';
   throw new EtcdOpsError('ETCD_FAILED', {

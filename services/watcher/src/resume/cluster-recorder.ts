@@ -103,8 +103,8 @@ export class ClusterRecorder implements RecordContent {
 
   /** Records the revision that the watch has reached. It is often newer than the revision that etcd reported in its latest response. */
   noteCaptured({ timeline, revision }: { timeline: number; revision: number }): void {
-    const isOfRecord = timeline === (this.#cluster?.timeline ?? timeline);
-    if (isOfRecord && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
+    const isRecordedTimeline = timeline === (this.#cluster?.timeline ?? timeline);
+    if (isRecordedTimeline && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
   }
 
   /**
@@ -117,6 +117,7 @@ export class ClusterRecorder implements RecordContent {
     const due = this.#head.noteStalled();
     const isRecorded = (due?.revision ?? 0) <= (repositoryLease.stored?.due?.revision ?? 0);
     if (isRecorded || !repositoryLease.isHeld || monotonicMs(clock) < this.#nextStalledWriteMs) return;
+    // Block further writes until this one has finished.
     this.#nextStalledWriteMs = Infinity;
     await repositoryLease.renewNow(signal);
     this.#nextStalledWriteMs = monotonicMs(clock) + repositoryLease.renewMs / STALLED_WRITES_PER_RENEWAL;
@@ -211,9 +212,9 @@ export class ClusterRecorder implements RecordContent {
    */
   #continuePrevious(record: WriterRecord | undefined): void {
     if (record === undefined || record.state === 'claims') return;
-    const isOwn = record.renewal === undefined || record.host === hostname();
-    this.#head.inherit(record, isOwn);
-    if (record.state === 'ended' && (this.seen === undefined || !isOwn)) return;
+    const isFromThisHost = record.renewal === undefined || record.host === hostname();
+    this.#head.inherit(record, isFromThisHost);
+    if (record.state === 'ended' && (this.seen === undefined || !isFromThisHost)) return;
     const { clusterId, timeline, auth } = record;
     this.#cluster = { clusterId, timeline, ...(auth && record.state === 'writes' && { auth }), ...this.#cluster };
     this.#hasLoaded = true;
@@ -237,12 +238,12 @@ export class ClusterRecorder implements RecordContent {
    * values that are already in the repository are kept.
    */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
-    const own = this.#cluster ?? { clusterId: '0', timeline: 1 };
+    const observed = this.#cluster ?? { clusterId: '0', timeline: 1 };
     const recorded = this.#recorded;
-    if (recorded === undefined) return own;
+    if (recorded === undefined) return observed;
     const clusterId = recorded.clusterId.toString(16);
-    const isOutdated = this.#hasCompared || own.timeline > recorded.timeline;
-    const cluster = isOutdated ? own : { ...own, clusterId, timeline: recorded.timeline };
+    const isRecordOutdated = this.#hasCompared || observed.timeline > recorded.timeline;
+    const cluster = isRecordOutdated ? observed : { ...observed, clusterId, timeline: recorded.timeline };
     return cluster.clusterId === clusterId ? { ...cluster, ...membershipFields(recorded) } : cluster;
   }
 }

@@ -46,7 +46,7 @@ type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'w
  * The maximum number of attempts to read a consistent state. The uploader uploads events and trims the stream at the same time, so the
  * state may change between two reads.
  */
-const POLLS_MAX = 5;
+const ATTEMPTS_MAX = 5;
 
 /**
  * Finds the last captured revision, which is normally at the end of the event stream. If the stream has lost messages, the result is the
@@ -97,23 +97,23 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
 async function findByContent(last: LastEvent | undefined, tools: Tools): Promise<CaptureEnd> {
   const { context, spec, telemetry, memory, writer, signal } = tools;
   const { cluster, logger } = telemetry;
-  for (let poll = 1; ; poll++) {
+  for (let attempt = 1; ; attempt++) {
     const state = await readDurablePoint(context.bus, cluster);
     const repository = await readRepositoryPoint(context, spec);
     const writers = await listWriters(await context.openStore(spec.store), spec.name, { signal });
-    const found = { state, repository, revisionBytes: repository?.revisionBytes, writers };
+    const sources = { state, repository, revisionBytes: repository?.revisionBytes, writers };
     const durable = findResumePoint({ stream: undefined, state, repository });
-    if (last === undefined) return { ...found, resume: durable };
+    if (last === undefined) return { ...sources, resume: durable };
     const stream = pointOfEvent(last);
     const connection = await connectStream(context.bus, cluster, durable, { signal, earlier: memory.stream });
     memory.stream = connection;
-    if (isReached(connection, stream)) return { ...found, resume: findResumePoint({ stream, state, repository }) };
+    if (isReached(connection, stream)) return { ...sources, resume: findResumePoint({ stream, state, repository }) };
     // Read the last uploaded revision again. The uploader removes messages from the stream after uploading them, and that is not a loss.
-    const after = await readDurablePoint(context.bus, cluster);
-    if (after?.revision !== state?.revision && poll < POLLS_MAX) continue;
+    const stateAfter = await readDurablePoint(context.bus, cluster);
+    if (stateAfter?.revision !== state?.revision && attempt < ATTEMPTS_MAX) continue;
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);
     logger.error('stream-hole', { captured: stream.revision, durable: durable?.revision, reached: reached?.revision });
     writer.writeFor(connection.expected);
-    return { ...found, resume: findResumePoint({ stream: undefined, state: reached, repository }) };
+    return { ...sources, resume: findResumePoint({ stream: undefined, state: reached, repository }) };
   }
 }

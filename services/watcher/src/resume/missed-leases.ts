@@ -17,22 +17,27 @@ export async function askMissedLeases(
   signal: AbortSignal,
 ): Promise<void> {
   const kept = memory.takeLeases();
-  const asked = last === undefined ? undefined : leasesAskedTo(last);
-  const after = Math.min(asked ?? 0, resumeRevision);
+  const askedTo = last === undefined ? undefined : leasesAskedTo(last);
+  const after = Math.min(askedTo ?? 0, resumeRevision);
   if (after === resumeRevision && kept.length === 0) return;
   leases.markIncomplete(after);
-  let named: Set<bigint> | undefined;
+  let leaseIds: Set<bigint> | undefined;
   let reason: string | undefined;
   try {
-    if (last !== undefined && asked !== undefined) {
-      named = await readLeasesAbove(context.bus, telemetry.cluster, { after, last, signal });
+    if (last !== undefined && askedTo !== undefined) {
+      leaseIds = await readLeasesAbove(context.bus, telemetry.cluster, { after, last, signal });
     }
   } catch (error) {
     reason = describeError(error);
   }
-  telemetry.logger.info('leases-asked-again', { asked, captured: resumeRevision, named: named?.size, reason });
-  if (named === undefined) leases.askAll();
-  else leases.missed([...kept, ...named]);
+  telemetry.logger.info('leases-asked-again', {
+    asked: askedTo,
+    captured: resumeRevision,
+    named: leaseIds?.size,
+    reason,
+  });
+  if (leaseIds === undefined) leases.askAll();
+  else leases.missed([...kept, ...leaseIds]);
 }
 
 /**
@@ -46,11 +51,11 @@ export function leaveLeases({
   signal,
 }: Pick<SessionTools, 'leases' | 'memory' | 'telemetry' | 'signal'>): void {
   const captured = memory.capturedRevision;
-  const asked = leases.askedTo(captured);
-  const left = leases.stop();
-  memory.keepLeases(left);
-  if (!signal.aborted || asked >= captured) return;
-  const facts = { captured, asked, leases: left.length };
+  const askedTo = leases.askedTo(captured);
+  const pendingIds = leases.stop();
+  memory.keepLeases(pendingIds);
+  if (!signal.aborted || askedTo >= captured) return;
+  const facts = { captured, asked: askedTo, leases: pendingIds.length };
   telemetry.logger.warn('leases-left', facts);
 }
 
@@ -75,24 +80,24 @@ async function readLeasesAbove(
 ): Promise<Set<bigint> | undefined> {
   const { firstSequence, bytes } = await streamFacts(bus, cluster);
   if (bytes > READ_BYTES_MAX) return undefined;
-  const named = new Set<bigint>();
-  let reached: Revision | undefined;
-  let isWhole = true;
+  const leaseIds = new Set<bigint>();
+  let firstRevision: Revision | undefined;
+  let isUnbroken = true;
   const events = readEvents(bus, cluster, {
     from: firstSequence,
     to: last.sequence,
-    onSkipped: (skipped) => (isWhole &&= !isAlarming(skipped)),
+    onSkipped: (skipped) => (isUnbroken &&= !isAlarming(skipped)),
     signal,
   });
   for await (const event of events) {
     if (event.kind === 'start' || event.timeline !== last.timeline) continue;
     const { rows, first } = event;
-    reached = Math.min(reached ?? Infinity, first);
+    firstRevision = Math.min(firstRevision ?? Infinity, first);
     for (let row = rows?.firstRowAbove(after) ?? 0; row < (rows?.rowCount ?? 0); row++) {
       if (rows!.isTombstone(row)) continue;
       const { lease } = scanKeyValue(rows!.value(row));
-      if (lease !== 0n) named.add(lease);
+      if (lease !== 0n) leaseIds.add(lease);
     }
   }
-  return isWhole && reached !== undefined && reached <= after + 1 ? named : undefined;
+  return isUnbroken && firstRevision !== undefined && firstRevision <= after + 1 ? leaseIds : undefined;
 }

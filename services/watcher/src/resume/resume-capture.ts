@@ -31,17 +31,17 @@ export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Pr
   for (;;) {
     const { evidence, ...seen } = await checkBeforeWatch(point, tools);
     if (evidence !== undefined) return fork(point, evidence, tools);
-    const way = await chooseWayFrom(point, { ...seen, behindBefore }, tools);
-    tools.telemetry.metrics.catchUps.add({ cluster: tools.telemetry.cluster, way: way.way });
-    if (way.way === 'snapshot') {
-      const caughtUp = await catchUpBySnapshot(point, way.reason, seen, tools);
+    const strategy = await chooseStrategyFrom(point, { ...seen, behindBefore }, tools);
+    tools.telemetry.metrics.catchUps.add({ cluster: tools.telemetry.cluster, way: strategy.way });
+    if (strategy.way === 'snapshot') {
+      const caughtUp = await catchUpBySnapshot(point, strategy.reason, seen, tools);
       behindBefore = seen.headRevision - point.revision;
       if (caughtUp !== undefined) {
         point = caughtUp;
         continue;
       }
     }
-    return await watchFrom(point, seen, way, tools);
+    return await watchFrom(point, seen, strategy, tools);
   }
 }
 
@@ -55,12 +55,12 @@ interface ObservedHead {
 async function watchFrom(
   point: ResumePoint,
   { clusterId, headRevision, version }: ObservedHead,
-  way: CatchUpStrategy,
+  strategy: CatchUpStrategy,
   tools: AnnounceTools & Tools<'settings' | 'signal' | 'openWatch' | 'onWaiting'>,
 ): Promise<OpenWatch | NewHistory> {
   const { context, settings, telemetry, onWaiting, signal } = tools;
   const { timeline, revision, digest, source } = point;
-  const segments = way.way === 'segments' ? { headRevision, segmentsMax: way.segmentsMax } : undefined;
+  const segments = strategy.way === 'segments' ? { headRevision, segmentsMax: strategy.segmentsMax } : undefined;
   const watch = tools.openWatch(revision, digest, segments);
   const settled = await settleAnchor(watch, digest, {
     ...settings,
@@ -73,29 +73,29 @@ async function watchFrom(
   if (settled.decision === 'gap') {
     return { cause: 'gap', timeline, after: revision, compacted: settled.compactRevision ?? revision };
   }
-  const facts = {
+  const logFields = {
     timeline,
     revision,
     source,
     proven: settled.proven,
-    way: way.way,
+    way: strategy.way,
     behind: Math.max(0, headRevision - revision),
   };
   // Publish a start event, so that readers of an empty event stream know which revision precedes the first changes in it.
-  const known = plainDigest(digest) ?? watch.overlap.seen?.digest ?? null;
+  const anchorDigest = plainDigest(digest) ?? watch.overlap.seen?.digest ?? null;
   if (source !== 'stream') {
-    await publishStart({ ...point, digest: known }, { cause: 'resume', after: revision, clusterId }, tools);
+    await publishStart({ ...point, digest: anchorDigest }, { cause: 'resume', after: revision, clusterId }, tools);
   }
   const digestRows = watch.overlap.seen?.rowCount ?? 0;
   const inSegments = segments !== undefined;
-  const next = { timeline, clusterId, revision, digest: known, digestRows };
+  const next = { timeline, clusterId, revision, digest: anchorDigest, digestRows };
   const logResumed = (): void => {
-    telemetry.logger.info(settled.proven ? 'capture-resumed' : 'capture-resumed-unproven', facts);
+    telemetry.logger.info(settled.proven ? 'capture-resumed' : 'capture-resumed-unproven', logFields);
   };
   return { watch, point: next, inSegments, isCompared: settled.proven, version, logResumed };
 }
 
-async function chooseWayFrom(
+async function chooseStrategyFrom(
   { revision }: ResumePoint,
   { headRevision, dbBytes, behindBefore }: ObservedHead & { behindBefore: number | undefined },
   { member, memory, budget, settings, signal }: Tools<'member' | 'memory' | 'budget' | 'settings' | 'signal'>,
@@ -107,16 +107,16 @@ async function chooseWayFrom(
     isCompacted: false,
     revisionsBehindBefore: behindBefore,
   };
-  let way = chooseCatchUpStrategy(facts, settings);
+  let strategy = chooseCatchUpStrategy(facts, settings);
   // The missed revisions cannot be larger than the whole database.
-  if (way.way !== 'snapshot' && (dbBytes ?? Infinity) > settings.plainBytesMax) {
+  if (strategy.way !== 'snapshot' && (dbBytes ?? Infinity) > settings.plainBytesMax) {
     for await (const sampled of sampleBacklog(member, { after: revision, headRevision, budget, signal })) {
       facts.revisionBytes = Math.max(sampled, facts.revisionBytes ?? settings.revisionBytesGuess);
-      way = chooseCatchUpStrategy(facts, settings);
-      if (way.way === 'snapshot') break;
+      strategy = chooseCatchUpStrategy(facts, settings);
+      if (strategy.way === 'snapshot') break;
     }
   }
-  if (way.way === 'plain') return way;
+  if (strategy.way === 'plain') return strategy;
   return chooseCatchUpStrategy({ ...facts, isCompacted: (await member.readAt(revision)) === 'compacted' }, settings);
 }
 
@@ -134,13 +134,15 @@ async function catchUpBySnapshot(
   const { timeline, revision } = point;
   const behind = headRevision - revision;
   telemetry.logger.warn('capture-behind', { timeline, revision, behind, reason });
-  const lag = (head: Revision): void => {
+  const setLagMetrics = (head: Revision): void => {
     telemetry.metrics.headRevision.set({ cluster: telemetry.cluster }, head);
     telemetry.metrics.lagRevisions.set({ cluster: telemetry.cluster }, Math.max(0, head - revision));
   };
-  lag(headRevision);
+  setLagMetrics(headRevision);
   tools.onWaiting(`${behind} revisions behind etcd: taking a full snapshot to catch up`);
-  const caughtUp = await catchUpByFull(point, tools, async () => lag((await member.linearizableRead()).revision));
+  const caughtUp = await catchUpByFull(point, tools, async () =>
+    setLagMetrics((await member.linearizableRead()).revision),
+  );
   if (caughtUp === 'forked') return undefined;
   const { kind, digest, compactRevision } = caughtUp;
   const next: ResumePoint = { ...point, revision: caughtUp.revision, digest, clusterId, source: 'stream' };
@@ -159,11 +161,11 @@ async function checkBeforeWatch(
   resume: ResumePoint,
   { member, memory, takeHead }: Tools<'member' | 'memory' | 'takeHead'>,
 ): Promise<ObservedHead & { evidence?: ForkEvidence }> {
-  const known = takeHead();
+  const earlierHead = takeHead();
   // Reuse the etcd revision that was read earlier, unless it is below the last captured revision. A lower value may simply be out of date,
   // because capture may have advanced since the read. It would not prove that the history has diverged.
-  const isProof = known !== undefined && known.revision >= resume.revision;
-  const { clusterId, memberId, revision } = isProof ? known : await member.linearizableRead();
+  const isReusable = earlierHead !== undefined && earlierHead.revision >= resume.revision;
+  const { clusterId, memberId, revision } = isReusable ? earlierHead : await member.linearizableRead();
   const identity = resume.clusterId === undefined || resume.clusterId === clusterId ? 'same' : 'other';
   const head = revision >= resume.revision ? 'reached' : 'below';
   // The status is read after the linearizable read, so that the member has applied all entries that the comparison depends on.
@@ -198,10 +200,10 @@ function fork(resume: ResumePoint, evidence: ForkEvidence, { telemetry }: Tools<
   const error = new EtcdOpsError('CLUSTER_FORKED', {
     message: `The history of ${telemetry.cluster} has diverged from its backups, and does not continue from revision ${revision} of timeline ${timeline}. ${EVIDENCE_TEXTS[evidence]}`,
   });
-  const found = `${timeline}/${revision}/${evidence}`;
+  const forkKey = `${timeline}/${revision}/${evidence}`;
   const logForked = (): void => {
-    const level = REPORTED_FORKS.get(telemetry) === found ? 'debug' : 'warn';
-    REPORTED_FORKS.set(telemetry, found);
+    const level = REPORTED_FORKS.get(telemetry) === forkKey ? 'debug' : 'warn';
+    REPORTED_FORKS.set(telemetry, forkKey);
     telemetry.logger[level]('capture-forked', { error, timeline, revision, evidence });
   };
   return { cause: 'fork', timeline: newestTimeline + 1, after: revision, logForked };
@@ -212,8 +214,8 @@ async function publishStart(
   start: { cause: 'resume' | 'caught-up' | 'gap'; after: Revision; compacted?: Revision; clusterId: bigint },
   { writer, context, telemetry, leases }: AnnounceTools,
 ): Promise<void> {
-  const known = plainDigest(digest);
-  const learned = { observedMs: context.clock.now(), leasesAskedTo: leases.askedTo(revision) };
-  await writer.publish({ kind: 'start', timeline, revision, digest: known, ...start, ...learned });
+  const anchorDigest = plainDigest(digest);
+  const progress = { observedMs: context.clock.now(), leasesAskedTo: leases.askedTo(revision) };
+  await writer.publish({ kind: 'start', timeline, revision, digest: anchorDigest, ...start, ...progress });
   telemetry.metrics.starts.add({ cluster: telemetry.cluster, cause: start.cause });
 }

@@ -56,16 +56,16 @@ export interface ResumeSources {
  */
 export function findResumePoint(sources: ResumeSources): ResumePoint | undefined {
   const { stream, state, repository } = sources;
-  let found: { source: ResumeSource; point: CapturedPoint } | undefined;
+  let newest: { source: ResumeSource; point: CapturedPoint } | undefined;
   const consider = (source: ResumeSource, point: CapturedPoint | undefined): void => {
-    if (point !== undefined && (found === undefined || isNewer(point, found.point))) found = { source, point };
+    if (point !== undefined && (newest === undefined || isNewer(point, newest.point))) newest = { source, point };
   };
   consider('stream', stream);
   consider('state', state);
-  const isNewTimeline = repository !== undefined && repository.timeline > (found?.point.timeline ?? 0);
+  const isNewTimeline = repository !== undefined && repository.timeline > (newest?.point.timeline ?? 0);
   if (isNewTimeline || repository?.endsInDelta === true) consider('repository', repository);
-  if (found === undefined) return undefined;
-  const { source, point } = found;
+  if (newest === undefined) return undefined;
+  const { source, point } = newest;
   const { timeline, revision, digest } = point;
   const clusterId = point.clusterId ?? [stream, repository].find((other) => other?.timeline === timeline)?.clusterId;
   const newestTimeline = Math.max(timeline, state?.timeline ?? 0, repository?.newestTimeline ?? 0);
@@ -73,8 +73,8 @@ export function findResumePoint(sources: ResumeSources): ResumePoint | undefined
 }
 
 /** Returns whether the first point is later than the second. */
-export function isNewer(one: CapturedPoint, other: CapturedPoint): boolean {
-  return one.timeline === other.timeline ? one.revision > other.revision : one.timeline > other.timeline;
+export function isNewer(point: CapturedPoint, other: CapturedPoint): boolean {
+  return point.timeline === other.timeline ? point.revision > other.revision : point.timeline > other.timeline;
 }
 
 /**

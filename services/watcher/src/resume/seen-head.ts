@@ -77,6 +77,6 @@ export class SeenHead {
   }
 }
 
-function higher(one: SeenRevision | undefined, other: SeenRevision | undefined): SeenRevision | undefined {
-  return (other?.revision ?? -1) > (one?.revision ?? -1) ? other : one;
+function higher(left: SeenRevision | undefined, right: SeenRevision | undefined): SeenRevision | undefined {
+  return (right?.revision ?? -1) > (left?.revision ?? -1) ? right : left;
 }

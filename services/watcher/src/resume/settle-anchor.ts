@@ -31,7 +31,7 @@ export type SettledAnchor = Exclude<AtFirstAnswer, { decision: 'wait' }> & {
 
 /**
  * Decides whether etcd still has the history that was captured. The watch starts at the anchor, so its first events must match the
- * `recorded` digest. The decision is `continue`, `fork` or `gap` if etcd has compacted that revision.
+ * `recorded` digest. The decision is `continue` if they match, `fork` if they differ, and `gap` if etcd has compacted that revision.
  * @throws EtcdOpsError ETCD_TIMEOUT if a required response does not arrive, or the error that ended the watch.
  */
 export async function settleAnchor(
@@ -43,18 +43,18 @@ export async function settleAnchor(
   // last captured revision was compacted.
   if (recorded === null) return { decision: 'continue', proven: false, answer: 'uncompared' };
   for (let waits = 1; ; waits++) {
-    const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
+    const isLastWait = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer, compactRevision } = await awaitFirstAnswer(watch, options);
     // If etcd has revisions after the last captured one, the watch is certain to deliver something. A delay then only means that etcd is
     // slow, so wait for the maximum time before checking for a compaction.
-    const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLast;
-    if (isAwaited) continue;
+    const keepsWaiting = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLastWait;
+    if (keepsWaiting) continue;
     const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await checkCompaction(watch);
     const decided = AT_FIRST_ANSWER[answer][compaction];
     if (decided.decision !== 'wait') {
       return { ...decided, answer, ...(compactRevision === undefined ? {} : { compactRevision }) };
     }
-    if (isLast) throw timeoutError(watch.overlap.anchor, stretched(options.anchorWaitMsMax));
+    if (isLastWait) throw timeoutError(watch.overlap.anchor, stretched(options.anchorWaitMsMax));
   }
 }
 
@@ -69,12 +69,12 @@ export async function learnAnchor(
   // A new cluster is at revision 1, which has no changes. The first write creates revision 2.
   if (watch.overlap.anchor <= 1) return { digest: null };
   for (let waits = 1; ; waits++) {
-    const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
+    const isLastWait = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer } = await awaitFirstAnswer(watch, options);
     if (answer === 'compacted') return 'compacted';
     if ((await checkCompaction(watch)) === 'reached') return { digest: null };
     if (answer !== 'nothing') return { digest: watch.overlap.seen?.digest ?? null };
-    if (isLast) throw timeoutError(watch.overlap.anchor, stretched(options.anchorWaitMsMax));
+    if (isLastWait) throw timeoutError(watch.overlap.anchor, stretched(options.anchorWaitMsMax));
   }
 }
 

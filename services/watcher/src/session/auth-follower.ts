@@ -17,8 +17,8 @@ import type { CaptureTelemetry } from '../metrics.ts';
 import type { ClusterRecorder } from '../resume/cluster-recorder.ts';
 
 /**
- * The last auth state that each etcd returned, by its endpoints and credentials. Clusters that name the same etcd share the answer.
- * Otherwise each would take the other's query for a change in the raft log, and they would query an idle etcd for ever.
+ * The last auth state that each etcd returned, by its endpoints and credentials. Clusters that use the same etcd share the entry. Otherwise
+ * the query of one cluster would look like a write to the other cluster, and both would query an idle etcd for ever.
  */
 export type AuthAnswers = Map<string, AuthState & Parameters<typeof isCurrent>[0]>;
 
@@ -102,23 +102,23 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
   const { spec, context, telemetry, settings, nextStatus, recorder, authAnswers, signal } = options;
   const { clock, bus, etcd } = context;
   const pauses = new AuthFullPauses(settings.authPollMs);
-  const access = JSON.stringify([spec.endpoints, spec.tls, spec.auth, spec.maintenanceAuth]);
-  using _forget = { [Symbol.dispose]: () => void authAnswers.delete(access) };
+  const accessKey = JSON.stringify([spec.endpoints, spec.tls, spec.auth, spec.maintenanceAuth]);
+  using _forget = { [Symbol.dispose]: () => void authAnswers.delete(accessKey) };
   /** The state of etcd's users and roles in the newest full snapshot, as last read. */
   let recorded: AuthState | undefined;
-  let polls = 1;
+  let intervalsToWait = 1;
   let hasWarned = false;
   while (!signal.aborted) {
     try {
-      if (polls > 1) await clock.sleep((polls - 1) * settings.authPollMs, signal);
-      polls = 1;
+      if (intervalsToWait > 1) await clock.sleep((intervalsToWait - 1) * settings.authPollMs, signal);
+      intervalsToWait = 1;
       const { memberId, raftIndex } = await nextStatus();
-      let answer = authAnswers.get(access);
+      let answer = authAnswers.get(accessKey);
       if (answer === undefined || !isCurrent(answer, { memberId, raftIndex })) {
         await using loan = await etcd.borrow(spec, { signal });
         answer = { memberId, raftIndex, ...(await loan.cluster.authState({ signal })) };
-        authAnswers.set(access, answer);
-        if (!answer.isProposal) polls = POLLS_PER_METRICS;
+        authAnswers.set(accessKey, answer);
+        if (!answer.isProposal) intervalsToWait = POLLS_PER_METRICS;
       }
       if (recorded === undefined || authFullIsDue(answer, recorded)) recorded = await readRecorded(recorded, options);
       const isDue = recorded !== undefined && authFullIsDue(answer, recorded);
@@ -135,12 +135,12 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       if (signal.aborted) return;
       // Only a missing permission needs a warning, because it persists until an administrator grants it. Outages are already reported by
       // the code that watches the cluster.
-      const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');
-      const level = missesRight && !hasWarned ? 'warn' : 'debug';
-      hasWarned ||= missesRight;
+      const isDenied = isEtcdOpsError(error, 'ETCD_AUTH');
+      const level = isDenied && !hasWarned ? 'warn' : 'debug';
+      hasWarned ||= isDenied;
       telemetry.logger[level]('auth-unseen', { reason: describeError(error) });
-      if (!missesRight) continue;
-      polls = POLLS_PER_REFUSAL;
+      if (!isDenied) continue;
+      intervalsToWait = POLLS_PER_REFUSAL;
       // Record that authentication is enabled, because etcd denies this request only if authentication is enabled.
       await recorder.noteAuth({ authEnabled: true }, { isUrgent: true, signal });
     }

@@ -71,7 +71,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
   // When the service stops, buffered events get a short grace period in which they can still be published.
   const flush = new AbortController();
   const stopFlushTimer = abortLater(flush, signal, settings.flushTimeoutMs);
-  const side = new BackgroundWork(options);
+  const background = new BackgroundWork(options);
   const { writer, ...tail } = await EventWriter.open(context.bus, telemetry.cluster, { signal });
   let watch: CaptureWatch | undefined;
   const leases = createLeaseTracker(options, () => watch?.gatherer.wake());
@@ -86,7 +86,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
     head = undefined;
     return taken;
   };
-  const scheduleFull = (cause: FullTask['cause']): void => side.scheduleFull(cause);
+  const scheduleFull = (cause: FullTask['cause']): void => background.scheduleFull(cause);
   const tools: SessionTools = { ...options, takeHead, leases, writer, openWatch, scheduleFull };
   try {
     const seen = {
@@ -94,7 +94,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
       headRevision: options.head.revision,
       members: () => listMembers(options.member).catch(() => undefined),
     };
-    let next = await planResume(tools, side, { ...tail, seen });
+    let next = await planResume(tools, background, { ...tail, seen });
     if (!('watch' in next) && next.cause !== 'first') {
       await options.beforeNewHistory();
       next.logForked?.();
@@ -114,7 +114,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
     watch?.[Symbol.dispose]();
     leaveLeases({ ...options, leases });
     stopFlushTimer();
-    await side.end();
+    await background.end();
     writer.close();
   }
 }
@@ -132,7 +132,7 @@ function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { c
 /** Finds the last captured revision, and decides how to continue from it. */
 async function planResume(
   tools: SessionTools,
-  side: BackgroundWork,
+  background: BackgroundWork,
   { seen, ...tail }: StreamTail & { seen: ObservedCluster },
 ): Promise<OpenWatch | NewHistory> {
   const { context, spec, memory, repositoryLease } = tools;
@@ -144,19 +144,19 @@ async function planResume(
   } else if (memory.awaitsAdmission && repositoryLease.isOpposed) throw storeFailure;
   memory.hintRevisionBytes(revisionBytes);
   if (resume === undefined) return { cause: 'first', timeline: 1 };
-  side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
+  background.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
   const next = await resumeCapture(resume, tools);
-  if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, side);
+  if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, background);
   // There is no need to check for a missing full snapshot if a new history begins, or if capture has caught up from a snapshot. Both cases
   // request a full snapshot themselves.
   if (!('watch' in next) || next.point.revision !== resume.revision) return next;
-  const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
-    if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
+  const scheduleMissingBase = (repositoryEnd: RepositoryPoint | undefined): void => {
+    if (isBaseMissing(resume, repositoryEnd, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
   };
   // Request a full snapshot if the deltas do not follow one. With `as-named`, only the object names in the repository were listed, so this
   // check runs later.
   if (repository !== 'as-named') scheduleMissingBase(repository);
-  else side.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
+  else background.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
   return next;
 }
 
@@ -170,11 +170,11 @@ function withoutStore(
   next: OpenWatch | NewHistory,
   error: EtcdOpsError,
   tools: SessionTools,
-  side: BackgroundWork,
+  background: BackgroundWork,
 ): OpenWatch {
   if (!('watch' in next)) throw error;
   tools.telemetry.logger.warn('capture-without-store', { error });
-  side.run(async (signal) => {
+  background.run(async (signal) => {
     if (await awaitStore({ ...tools, signal })) next.watch.cancel();
   });
   return { ...next, isWithoutStore: true };

@@ -36,8 +36,8 @@ export interface ClusterCaptureOptions {
   slots: OpeningSlots;
   budget: MemoryBudget;
   /**
-   * This field and the next two are rate limiters that all clusters of this process share. They are for low-priority work, for status
-   * requests, and for the other polls.
+   * All clusters of this process share the three rate limiters. `later` is for low-priority work, `authPace` for status requests, and
+   * `pollPace` for the other polls.
    */
   later: Pace;
   authPace: Pace;
@@ -79,12 +79,12 @@ export class ClusterCapture {
   /** Resolves when the first attempt to watch the cluster is allowed to start (see `OpeningSlots`). */
   readonly #firstTurn = Promise.withResolvers<void>();
   /** The error code with which the last attempt to watch the cluster failed. */
-  #failedWith = '';
+  #lastErrorCode = '';
   /** The timer for the next query of etcd's revision. It is set while the idle interval `IDLE_HEAD_POLL_MS` applies. */
   #idleHeadTimer: NodeJS.Timeout | undefined;
   #watching = false;
   #detail = 'starting';
-  #lastError = '';
+  #lastErrorText = '';
   #failure: CaptureFacts['failure'];
   #failingSince: string | undefined;
   #repositoryGoneSince: string | undefined;
@@ -95,6 +95,7 @@ export class ClusterCapture {
   #preferredEndpoints: readonly string[] | undefined;
   /** The endpoints whose history was found to differ from the captured history. The set is cleared when capture runs again. */
   readonly #rejectedEndpoints = new Set<string>();
+  /** The endpoint of the current session. Aborting `leave` ends that session. */
   #watched: { endpoint: string; leave: AbortController } | undefined;
 
   constructor(options: ClusterCaptureOptions) {
@@ -125,7 +126,7 @@ export class ClusterCapture {
     if (lag !== undefined && this.#watching) this.#options.recorder.noteCaptured(lag);
     const { clockSkew } = this.#options.repositoryLease;
     const { seen } = this.#options.recorder;
-    // Readers take the failure of a capture that is not watching for a current one.
+    // Omit an old failure while capture is not watching, because readers would treat it as the current failure.
     const failure = this.#watching || this.#failingSince !== undefined ? this.#failure : undefined;
     return {
       at: new Date(nowMs).toISOString(),
@@ -133,7 +134,7 @@ export class ClusterCapture {
       ...(this.#watching ? {} : { waitsFor: this.#detail.slice(0, DETAIL_LENGTH_MAX) }),
       ...lag,
       ...(seen === undefined ? {} : { seen }),
-      ...ttlsOf(this.#memory.ttls),
+      ...ttlCounts(this.#memory.ttls),
       ...(this.#etcd === undefined ? {} : { etcd: this.#etcd }),
       ...(written === undefined ? {} : { written }),
       ...(idle === undefined ? {} : { idle }),
@@ -149,7 +150,7 @@ export class ClusterCapture {
     using members = this.#members;
     const stop = new AbortController();
     const background = AbortSignal.any([signal, stop.signal]);
-    const keeping = Promise.all([
+    const leaseAndFence = Promise.all([
       repositoryLease.keep(background),
       followFence({ spec, context, repositoryLease, fence, signal: background }),
     ]);
@@ -202,8 +203,8 @@ export class ClusterCapture {
       await auth;
       await polling;
       await repository;
-      await keeping;
-      if (this.#failedWith === 'DISK_FAILED') await this.#noteLastHead().catch(() => undefined);
+      await leaseAndFence;
+      if (this.#lastErrorCode === 'DISK_FAILED') await this.#noteLastHead().catch(() => undefined);
       await repositoryLease.leave({ isLast: isLast() });
     }
   }
@@ -241,11 +242,11 @@ export class ClusterCapture {
     const before = this.#endpoints();
     // Compare hashes only after the members were found to have different data. Some differences show only in hashes, but hashing is too
     // expensive to repeat at every retry during an outage.
-    const hash = this.#failedWith === 'PROOF_FAILED' ? 'auto' : 'never';
-    if (hash === 'auto' || this.#failedWith.startsWith('ETCD_') || before !== this.#options.spec.endpoints) {
+    const hash = this.#lastErrorCode === 'PROOF_FAILED' ? 'auto' : 'never';
+    if (hash === 'auto' || this.#lastErrorCode.startsWith('ETCD_') || before !== this.#options.spec.endpoints) {
       await this.#members.reroute(hash, signal);
     }
-    this.#failedWith = '';
+    this.#lastErrorCode = '';
     if (this.#preferredEndpoints?.some((endpoint) => this.#endpoints().includes(endpoint)) === false) {
       this.#preferredEndpoints = undefined;
     }
@@ -262,9 +263,11 @@ export class ClusterCapture {
     const groups = facts.sides?.map(({ members }) => members) ?? (equal.value === 'no' ? [majority] : []);
     const untried = groups
       .map((members) =>
-        members.flatMap((member) => member.endpoint ?? []).filter((one) => this.#endpoints().includes(one)),
+        members.flatMap((member) => member.endpoint ?? []).filter((candidate) => this.#endpoints().includes(candidate)),
       )
-      .find((endpoints) => endpoints.length > 0 && !endpoints.some((one) => this.#rejectedEndpoints.has(one)));
+      .find(
+        (endpoints) => endpoints.length > 0 && !endpoints.some((candidate) => this.#rejectedEndpoints.has(candidate)),
+      );
     if (untried === undefined) return;
     this.#preferredEndpoints = untried;
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
@@ -326,7 +329,7 @@ export class ClusterCapture {
           this.#members.noteWatching();
           slot[Symbol.dispose]();
           this.#setWatching(true, 'watching');
-          this.#lastError = '';
+          this.#lastErrorText = '';
           this.#failingSince = undefined;
         },
         onWaiting: (what) => this.#setWatching(false, what),
@@ -340,11 +343,11 @@ export class ClusterCapture {
       // that cause, instead of the errors that followed.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
-      const isLost = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
-      if (isLost && (await this.#members.findFallback(signal))) return;
+      const needsFallback = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
+      if (needsFallback && (await this.#members.findFallback(signal))) return;
       context.peers?.noteFailure(spec.name, error);
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };
-      this.#failedWith = this.#failure.code;
+      this.#lastErrorCode = this.#failure.code;
       this.#failingSince ??= this.#failure.at;
       // A different cluster responds at this address. Drop the connection, so that the cluster is identified again.
       if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) context.etcd.forget(spec.name);
@@ -352,11 +355,11 @@ export class ClusterCapture {
       void recorder.noteStalled(signal);
       // Log one warning per outage. Later attempts that fail in the same way are logged at a lower level.
       const description = describeError(error);
-      if (description !== this.#lastError && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
+      if (description !== this.#lastErrorText && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
         logger.error('repository-in-use', { error });
-      } else logger[description === this.#lastError ? 'debug' : 'warn']('capture-reopened', { error });
-      if (description !== this.#lastError) this.#options.onFailure();
-      this.#lastError = description;
+      } else logger[description === this.#lastErrorText ? 'debug' : 'warn']('capture-reopened', { error });
+      if (description !== this.#lastErrorText) this.#options.onFailure();
+      this.#lastErrorText = description;
     }
   }
 
@@ -431,7 +434,7 @@ export class ClusterCapture {
   }
 }
 
-function ttlsOf({ asking, waiting }: TtlBacklog): Pick<CaptureFacts, 'ttlsAsked' | 'ttlsWaiting'> {
+function ttlCounts({ asking, waiting }: TtlBacklog): Pick<CaptureFacts, 'ttlsAsked' | 'ttlsWaiting'> {
   return { ...(asking === 0 ? {} : { ttlsAsked: asking }), ...(waiting === 0 ? {} : { ttlsWaiting: waiting }) };
 }
 

@@ -35,7 +35,8 @@ export interface ClusterPollOptions {
 export class ClusterPoll {
   readonly #options: ClusterPollOptions;
   #next: PromiseWithResolvers<MemberStatus> | undefined;
-  #last: MemberStatus | undefined;
+  #lastStatus: MemberStatus | undefined;
+  /** The member, leader and alarms in the last status, or `silent` after a failed request. A change starts a reading. */
   #fingerprint: string | undefined;
   #statusDueMs = 0;
   #readingDueMs = 0;
@@ -54,11 +55,12 @@ export class ClusterPoll {
   async run(): Promise<void> {
     const { statusEveryMs, clock, signal } = this.#options;
     const tickMs = Math.min(statusEveryMs, TICK_MS_MAX);
-    this.#readingDueMs = this.#after(FIRST_PAUSE_MS);
+    this.#readingDueMs = this.#dueWithJitter(FIRST_PAUSE_MS);
     const poll = async (): Promise<void> => {
-      const nearestMs = monotonicMs(clock) + tickMs / 2;
-      if (this.#reading === undefined && nearestMs >= this.#readingDueMs) this.#beginReading();
-      else if (nearestMs >= this.#statusDueMs) await this.#tick();
+      // Look half a tick ahead, so that a request runs at the tick that is nearest to its due time.
+      const horizonMs = monotonicMs(clock) + tickMs / 2;
+      if (this.#reading === undefined && horizonMs >= this.#readingDueMs) this.#beginReading();
+      else if (horizonMs >= this.#statusDueMs) await this.#tick();
     };
     await repeatEvery(poll, { everyMs: tickMs, clock, signal });
     this.#next?.reject(signal.reason);
@@ -91,9 +93,9 @@ export class ClusterPoll {
     const { readMembers, statusEveryMs, clock } = this.#options;
     const { statuses, pauseMs } = await readMembers();
     this.#reading = undefined;
-    this.#readingDueMs = this.#after(pauseMs);
+    this.#readingDueMs = this.#dueWithJitter(pauseMs);
     // Prefer the member that answered the previous poll, because raft positions can be compared only if they come from the same member.
-    const status = statuses.find(({ memberId }) => memberId === this.#last?.memberId) ?? statuses[0];
+    const status = statuses.find(({ memberId }) => memberId === this.#lastStatus?.memberId) ?? statuses[0];
     if (status !== undefined && monotonicMs(clock) + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
       this.#note(status);
     }
@@ -101,7 +103,7 @@ export class ClusterPoll {
 
   #note(status: MemberStatus): void {
     const { statusEveryMs, onStatus, clock } = this.#options;
-    this.#last = status;
+    this.#lastStatus = status;
     this.#fingerprint = [status.memberId, status.leaderId, ...status.errors.toSorted()].join();
     this.#statusDueMs = monotonicMs(clock) + statusEveryMs;
     onStatus(status);
@@ -110,7 +112,7 @@ export class ClusterPoll {
   }
 
   /** Returns the next due time with jitter, which spreads the polls when a watcher takes over many clusters at once. */
-  #after(pauseMs: number): number {
+  #dueWithJitter(pauseMs: number): number {
     return monotonicMs(this.#options.clock) + pauseMs * (1 + Math.random());
   }
 }

@@ -27,7 +27,7 @@ export class DurabilityCheck {
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   /** The number of NATS disconnects at the time when the end of the stream was last verified. */
-  #intactAt: number | undefined;
+  #verifiedDisconnects: number | undefined;
 
   constructor(options: DurabilityCheckOptions) {
     this.#options = options;
@@ -85,21 +85,23 @@ export class DurabilityCheck {
   async #hasLostTail(): Promise<boolean> {
     const { context, telemetry, writer } = this.#options;
     const { disconnects } = context.bus;
-    if (writer.usable || disconnects === this.#intactAt) return false;
+    if (writer.usable || disconnects === this.#verifiedDisconnects) return false;
     const { lastSequence, messages } = await streamFacts(context.bus, telemetry.cluster);
     if (messages === 0 || lastSequence < writer.lastSequence) return true;
-    this.#intactAt = disconnects;
+    this.#verifiedDisconnects = disconnects;
     return false;
   }
 
   async #hasHole(captured: Point): Promise<boolean> {
     const { context, telemetry } = this.#options;
-    const known = await readDurablePoint(context.bus, telemetry.cluster);
-    const connection = await connectStream(context.bus, telemetry.cluster, known, { signal: this.#stop.signal });
+    const durableBefore = await readDurablePoint(context.bus, telemetry.cluster);
+    const connection = await connectStream(context.bus, telemetry.cluster, durableBefore, {
+      signal: this.#stop.signal,
+    });
     if (isReached(connection, captured)) return false;
     // Messages that were uploaded and trimmed in the meantime are not lost. In that case, the uploaded position has changed.
-    const after = await readDurablePoint(context.bus, telemetry.cluster);
-    return after?.revision === known?.revision && after?.timeline === known?.timeline;
+    const durableAfter = await readDurablePoint(context.bus, telemetry.cluster);
+    return durableAfter?.revision === durableBefore?.revision && durableAfter?.timeline === durableBefore?.timeline;
   }
 }
 
@@ -120,11 +122,11 @@ interface Poll {
  * but the uploaded position has not moved.
  */
 function isStuck(before: Poll, { durable, cut }: Poll): boolean {
-  const isCut = cut !== undefined && cut !== before.cut;
-  const isSame = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;
+  const hasNewDelta = cut !== undefined && cut !== before.cut;
+  const isUnmoved = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;
   const isBehind =
     durable === undefined ||
     durable.timeline < before.captured.timeline ||
     (durable.timeline === before.captured.timeline && durable.revision < before.captured.revision);
-  return isCut && isSame && isBehind;
+  return hasNewDelta && isUnmoved && isBehind;
 }

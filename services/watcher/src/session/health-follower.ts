@@ -74,20 +74,20 @@ export class HealthFollower implements Disposable {
       await this.#readCertificates(this.#clientCertificates, (access) => certificateEnds(access, signal));
       await using loan = await etcd.borrow(spec, { signal });
       this.#unreadableFile = findUnreadableTlsFile(loan.cluster.access);
-      const cluster = await members.read(loan.cluster, signal);
-      metrics.assessed(spec.name, cluster);
-      this.#publish(withProblemTimes(withLastAnswers(describeEtcd(cluster), this.#facts), this.#facts));
-      onDiverged(divergedEndpoints(cluster, watched()));
-      const peerUrls = cluster.members.flatMap((member) => member.peerUrls);
+      const assessment = await members.read(loan.cluster, signal);
+      metrics.assessed(spec.name, assessment);
+      this.#publish(withProblemTimes(withLastAnswers(describeEtcd(assessment), this.#facts), this.#facts));
+      onDiverged(divergedEndpoints(assessment, watched()));
+      const peerUrls = assessment.members.flatMap((member) => member.peerUrls);
       await this.#readCertificates(this.#peerCertificates, (access) =>
         peerCertificateEnds(urlsFromHere(peerUrls, access.endpoints), access, signal),
       );
-      const { endpoints } = cluster.facts;
-      const isWell = cluster.writable.value === 'yes' && endpoints.every(({ failure }) => !failure);
+      const { endpoints } = assessment.facts;
+      const isWell = assessment.writable.value === 'yes' && endpoints.every(({ failure }) => !failure);
       return { statuses: endpoints.flatMap(({ status }) => status ?? []), pauseMs: pauseFor(clusters.size, isWell) };
     } catch (error) {
-      const isLost = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
-      if (isLost && (await members.findFallback(signal))) return await this.read();
+      const needsFallback = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
+      if (needsFallback && (await members.findFallback(signal))) return await this.read();
       if (!signal.aborted) {
         metrics.assessed(spec.name, undefined);
         // Log at debug level only, because the code that watches the cluster already logs outages.
@@ -110,34 +110,34 @@ export class HealthFollower implements Disposable {
   }
 
   async #readCertificates(
-    known: { atMs: number; everyMs: number; ends: CertificateEnd[] },
+    cache: { atMs: number; everyMs: number; ends: CertificateEnd[] },
     read: (access: EtcdAccess) => Promise<CertificateEnd[]>,
   ): Promise<void> {
     const { spec, context, metrics } = this.#options;
     const nowMs = context.clock.now();
-    const everyMs = known.ends.some(({ endMs }) => expiresSoon(endMs, nowMs)) ? EXPIRING_MS : known.everyMs;
-    if (monotonicMs(context.clock) - known.atMs < everyMs) return;
-    known.atMs = monotonicMs(context.clock);
-    const found = await read(await context.etcd.accessOf(spec));
+    const everyMs = cache.ends.some(({ endMs }) => expiresSoon(endMs, nowMs)) ? EXPIRING_MS : cache.everyMs;
+    if (monotonicMs(context.clock) - cache.atMs < everyMs) return;
+    cache.atMs = monotonicMs(context.clock);
+    const current = await read(await context.etcd.accessOf(spec));
     // A member that is down keeps its last known certificate, so that an outage does not look like a renewal.
     const isDown =
       this.#facts?.silentSince !== undefined ||
       this.#facts?.members.some(({ version }) => version === undefined) === true;
-    const unread = known.ends.filter(({ endpoint }) => isDown && !found.some((end) => end.endpoint === endpoint));
-    known.ends = [...found, ...unread];
+    const unread = cache.ends.filter(({ endpoint }) => isDown && !current.some((end) => end.endpoint === endpoint));
+    cache.ends = [...current, ...unread];
     metrics.certificates(spec.name, [...this.#clientCertificates.ends, ...this.#peerCertificates.ends]);
     if (this.#facts !== undefined) this.#publish(this.#facts);
   }
 
   #publish(facts: EtcdFacts): void {
     this.#facts = facts;
-    const [first] = [...this.#clientCertificates.ends, ...this.#peerCertificates.ends].toSorted(
+    const [earliest] = [...this.#clientCertificates.ends, ...this.#peerCertificates.ends].toSorted(
       (left, right) => left.endMs - right.endMs,
     );
-    const certificate = first && {
-      kind: first.certificate,
-      endpoint: first.endpoint,
-      endsAt: new Date(first.endMs).toISOString(),
+    const certificate = earliest && {
+      kind: earliest.certificate,
+      endpoint: earliest.endpoint,
+      endsAt: new Date(earliest.endMs).toISOString(),
     };
     const unreadableFile = this.#unreadableFile;
     this.#options.onFacts({ ...facts, ...(certificate && { certificate }), ...(unreadableFile && { unreadableFile }) });
@@ -161,8 +161,8 @@ function pauseFor(clusters: number, isWell: boolean): number {
 /** Adds the time of the last response to each member that did not respond. Such a member has no `version`. */
 export function withLastAnswers(facts: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
   const members = facts.members.map((member) => {
-    const known = before?.members.find(({ name }) => name === member.name);
-    const answeredAt = known?.version === undefined ? known?.answeredAt : before?.at;
+    const previous = before?.members.find(({ name }) => name === member.name);
+    const answeredAt = previous?.version === undefined ? previous?.answeredAt : before?.at;
     return member.version !== undefined || answeredAt === undefined ? member : { ...member, answeredAt };
   });
   return { ...facts, members };

@@ -15,23 +15,23 @@ export class IdleTimes {
   /** The current revision, and the first and last time at which it was observed. */
   #unchanged: (Position & { fromMs: number; toMs: number }) | undefined;
   /** The last long idle period: etcd stayed at `revision` until the time `until`. */
-  #ended: CaptureFacts['idle'];
+  #lastIdlePeriod: CaptureFacts['idle'];
 
   /** Records how far capture has got. Returns the most recent long idle period in the cluster's current timeline. */
   note(position: Position, nowMs: number, deltaPeriodMs: number): CaptureFacts['idle'] {
     const { timeline, revision, headRevision = revision } = position;
     const unchanged = this.#unchanged;
-    if (unchanged !== undefined && unchanged.timeline !== timeline) this.#ended = undefined;
+    if (unchanged !== undefined && unchanged.timeline !== timeline) this.#lastIdlePeriod = undefined;
     else if (unchanged !== undefined && unchanged.revision === headRevision) {
       unchanged.toMs = nowMs;
-      return this.#ended;
+      return this.#lastIdlePeriod;
     } else if (
       unchanged?.revision !== undefined &&
       unchanged.toMs - unchanged.fromMs >= Math.max(IDLE_MS_MIN, 2 * deltaPeriodMs)
     ) {
-      this.#ended = { revision: unchanged.revision, until: new Date(unchanged.toMs).toISOString() };
+      this.#lastIdlePeriod = { revision: unchanged.revision, until: new Date(unchanged.toMs).toISOString() };
     }
     this.#unchanged = { ...position, fromMs: nowMs, toMs: nowMs };
-    return this.#ended;
+    return this.#lastIdlePeriod;
   }
 }

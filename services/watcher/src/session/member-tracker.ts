@@ -70,16 +70,16 @@ export class MemberTracker implements Disposable {
    */
   async read(cluster: EtcdCluster, signal: AbortSignal): Promise<Assessment> {
     const { context, recorder, onWatchedDiverged } = this.#options;
-    const sinceMs = monotonicMs(context.clock);
-    if (this.#polled?.cluster !== cluster || sinceMs - this.#polled.sinceMs >= READER_AGE_MS_MAX) {
+    const nowMs = monotonicMs(context.clock);
+    if (this.#polled?.cluster !== cluster || nowMs - this.#polled.sinceMs >= READER_AGE_MS_MAX) {
       this[Symbol.dispose]();
       const reader = new MemberReader(cluster, { timeoutMs: TIMEOUT_MS, isPolling: true, quotas: new QuotaCache() });
-      this.#polled = { cluster, reader, sinceMs };
+      this.#polled = { cluster, reader, sinceMs: nowMs };
     }
     const { reader } = this.#polled;
     // Read the recorded member list from the store only once for each new `reader`. Otherwise a cluster behind a gRPC proxy, for which no
     // members are ever recorded, would cause a read from the store at every poll.
-    const recorded = this.#polled.sinceMs === sinceMs ? await recorder.recorded() : recorder.lastRecorded;
+    const recorded = this.#polled.sinceMs === nowMs ? await recorder.recorded() : recorder.lastRecorded;
     // With `split: 'sides'`, endpoints that belong to different clusters cause no error. They are reported as the sides of a split brain.
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
     if (facts.failure !== undefined && facts.elsewhere === undefined) throw facts.failure;
@@ -112,7 +112,7 @@ export class MemberTracker implements Disposable {
 
   /**
    * Looks for fallback endpoints after the configured ones have stopped responding, and returns whether there are any. Callers do this
-   * before they report an outage, because the restart of one member is none.
+   * before they report an outage, because the restart of one member is not an outage.
    */
   async findFallback(signal: AbortSignal): Promise<boolean> {
     const { recorder, context, spec } = this.#options;
@@ -130,16 +130,16 @@ export class MemberTracker implements Disposable {
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {
     const { context, spec, recorder } = this.#options;
-    const cluster = await this.#inspectAndRoute(await recorder.recorded(), 'auto', signal);
-    const { facts, members, majority } = cluster;
+    const assessment = await this.#inspectAndRoute(await recorder.recorded(), 'auto', signal);
+    const { facts, members, majority } = assessment;
     if (context.etcd.fallbackEndpoints(spec)?.includes(endpoint) === false) {
       this.#isRerouted = true;
       throw divergedError([endpoint]);
     }
-    const id = [...facts.endpoints, ...members].find((one) => one.endpoint === endpoint)?.status?.memberId;
+    const id = [...facts.endpoints, ...members].find((candidate) => candidate.endpoint === endpoint)?.status?.memberId;
     const hasDiverged = members.some((member) => member.id === id && member.sound.value === 'no');
     const isMajorityUnreachable = hasDiverged && majority.every(({ status }) => status === undefined);
-    if (facts.elsewhere === undefined && !isMajorityUnreachable) return cluster;
+    if (facts.elsewhere === undefined && !isMajorityUnreachable) return assessment;
     await this.#notePartitioned();
     throw partitionedError([endpoint], facts.elsewhere ?? majority);
   }
@@ -157,14 +157,14 @@ export class MemberTracker implements Disposable {
   ): Promise<Assessment> {
     const { context, spec, logger } = this.#options;
     const access = { ...(await context.etcd.accessOf(spec)), recorded };
-    const cluster = await surveyCluster(access, signal, hash);
-    const endpoints = chooseFallback(cluster, access);
+    const assessment = await surveyCluster(access, signal, hash);
+    const endpoints = chooseFallback(assessment, access);
     if (endpoints !== undefined && context.etcd.fallbackEndpoints(spec) === undefined) {
       logger.info('other-members-used', { endpoints });
     }
     // Keep the fallback endpoints while the majority is running but slow to respond, because the configured member is not a better choice.
-    if (endpoints !== undefined || cluster.facts.elsewhere === undefined) context.etcd.setFallback(spec, endpoints);
-    return cluster;
+    if (endpoints !== undefined || assessment.facts.elsewhere === undefined) context.etcd.setFallback(spec, endpoints);
+    return assessment;
   }
 
   /** Gives up the role of the active daemon once the network partition has lasted for `STEP_DOWN_MS`. */
