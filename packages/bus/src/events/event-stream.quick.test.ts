@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { missingServers, skipFor, startNats } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Bus } from '../connection.ts';
 import { clusterSpecSchema } from '../messages/cluster-spec.ts';
-import { clusterKey, positionKey } from '../names.ts';
+import { clusterKey, eventsSubject, positionKey } from '../names.ts';
 import { clusterSpecs, positions } from '../state.ts';
 import { connectTo } from '../testing/connect-to.ts';
 import { rowsEvent, startEvent } from '../testing/rows.ts';
@@ -49,6 +49,24 @@ describe('an event stream drops nothing that is not stored elsewhere', skipFor(m
     const cluster = randomUUID();
     await ensureEventStream(bus, cluster, { bytesMax: 1024 * KIB });
     expect(await revisionsIn(cluster)).toEqual([]);
+  });
+
+  test('a message that is lost on its way from NATS is read again, and is not taken for missing', async () => {
+    const { cluster } = await streamUpTo(30);
+    const subscribe = bus.nc.subscribe.bind(bus.nc);
+    let delivered = 0;
+    const spy = vi.spyOn(bus.nc, 'subscribe').mockImplementation((subject, options) =>
+      subscribe(subject, {
+        ...options,
+        callback(error, message) {
+          // A route between two NATS nodes drops messages while it reconnects, and the client does not notice.
+          if (message.subject !== eventsSubject(cluster) || ++delivered !== 10) options?.callback?.(error, message);
+        },
+      }),
+    );
+    onTestFinished(() => spy.mockRestore());
+    expect(await revisionsIn(cluster)).toEqual(Array.from({ length: 30 }, (_, index) => index + 1));
+    expect(delivered).toBeGreaterThan(30);
   });
 
   test('a trim removes exactly the named messages, and never the last one', async () => {

@@ -105,7 +105,7 @@ async function* messagesByConsumer(
     for await (const stored of consume(bus, cluster, { ...range, from: next })) {
       const firstStored = stored.sequence > next ? await firstSequenceFrom(bus, cluster, next) : next;
       // A message was lost in transit, so reading resumes at that message with a new consumer.
-      if (firstStored !== undefined && firstStored < stored.sequence && firstStored > next) break;
+      if (firstStored !== undefined && firstStored < stored.sequence) break;
       if (stored.sequence > next) yield missing(next, stored.sequence - 1);
       yield stored;
       next = stored.sequence + 1;
