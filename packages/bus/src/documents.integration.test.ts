@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { eventually, oldestAndNewestNats, natsOrSkip } from '@etcd-ops/test-kit';
 import { DiscardPolicy, RetentionPolicy, StorageType } from 'nats';
@@ -24,6 +25,15 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const server = stack.use(await natsOrSkip(context, version));
     return stack.use(await connectTo(server));
   }
+
+  test('a watch of a quiet bucket ends if it is cancelled while it starts', async (context) => {
+    const bus = await setUp(context);
+    await ensureTopology(bus);
+    const stop = new AbortController();
+    const first = positions(bus).watch({ signal: stop.signal }).next();
+    stop.abort();
+    expect(await Promise.race([first, delay(10_000, 'still watching', { ref: false })])).toMatchObject({ done: true });
+  });
 
   test('the topology is created once, and adjusted where that is harmless', async (context) => {
     const bus = await setUp(context);

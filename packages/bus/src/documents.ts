@@ -279,6 +279,8 @@ export class Documents<T> {
     const stop = () => iterator.stop();
     signal.addEventListener('abort', stop, { once: true });
     try {
+      // An abort while the consumer was being opened has called no listener.
+      if (signal.aborted) return;
       for await (const entry of iterator) {
         if (signal.aborted) return;
         yield this.#toChange(entry);
