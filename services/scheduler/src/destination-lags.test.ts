@@ -42,4 +42,6 @@ test('a history that begins after the objects does not affect their lag', () => 
   expect(lags.seconds('prod', 'far')).toBe(0);
   lags.note(line('delta', 7));
   expect(lags.seconds('prod', 'near')).toBe(120);
+  lags.note(line('delta', 10));
+  expect(lags.seconds('prod', 'far')).toBe(180);
 });

@@ -22,19 +22,24 @@ export class DestinationLags {
 
   note({ kind, cluster, ok, tick, finishedAt, summary }: TaskResult): void {
     if (!ok) return;
-    const progress = this.#clusters.get(cluster);
+    const progress = this.#clusters.get(cluster) ?? {
+      oldestMs: Infinity,
+      newestMs: 0,
+      copiedMs: new Map<string, number>(),
+    };
     if (kind === 'full' || kind === 'delta') {
       const ms = Date.parse(finishedAt);
-      if (progress === undefined) this.#clusters.set(cluster, { oldestMs: ms, newestMs: ms, copiedMs: new Map() });
-      else progress.newestMs = Math.max(progress.newestMs, ms);
+      progress.oldestMs = Math.min(progress.oldestMs, ms);
+      progress.newestMs = Math.max(progress.newestMs, ms);
+      this.#clusters.set(cluster, progress);
       return;
     }
     if (kind !== 'copy' || tick === undefined) return;
     const { destination } = readSummary(kind, summary);
     if (destination === undefined) return;
-    const { copiedMs } = progress ?? { copiedMs: new Map<string, number>() };
+    const { copiedMs } = progress;
     copiedMs.set(destination, Math.max(copiedMs.get(destination) ?? 0, Date.parse(tick)));
-    if (progress === undefined) this.#clusters.set(cluster, { oldestMs: Infinity, newestMs: 0, copiedMs });
+    this.#clusters.set(cluster, progress);
   }
 
   /** Returns the lag in seconds between the newest uploaded object and the newest copied object, or 0 if everything is copied. */
