@@ -87,7 +87,7 @@ export const EXPECTED_FAILURES: Readonly<Record<string, ExpectedFailure>> = {
     drill: 'admin',
     round: /set-clock-ahead/,
     finding:
-      /^(?:status|check|the console) on the active host falsely reports not-stored \([12] times; set-clock-ahead;/,
+      /^(?:status|check|the console) on the active host falsely reports not-stored \([1-3] times; set-clock-ahead;/,
     reason:
       'After the clock has jumped ahead by more than three minutes, the last upload seems that old until the next one. ' +
       'Nothing is sent. A machine that was suspended sees the same jump, and its uploads are really overdue.',

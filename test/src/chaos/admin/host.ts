@@ -14,6 +14,8 @@ export const DELTA_PERIOD_MS = 3_000;
 export const WRITE_PERIOD_MS = 2_000;
 /** The pause after which systemd would start a daemon that has exited. */
 const RESTART_MS = 15_000;
+/** A daemon renews its lease this often, and for three times as long. */
+const RENEW_MS = 60_000;
 /** The oracle reads the last writes within this time. */
 const SETTLE_MS = 2_000;
 const FAULT_HOOK = new URL('../world/fault-hook.ts', import.meta.url).href;
@@ -54,6 +56,8 @@ export class Host implements AsyncDisposable {
   isDown = false;
   isMemberDown = false;
   readonly #options: HostOptions;
+  /** When the clock last jumped so far ahead that the daemon may take its lease for expired. */
+  #jumpedMs = -Infinity;
   readonly #runs: RunningCli[] = [];
   readonly #timers: NodeJS.Timeout[];
   #isEnabled = false;
@@ -94,6 +98,7 @@ export class Host implements AsyncDisposable {
 
   /** Shifts the wall clock that etcd-ops sees on this host, including in the running daemon. */
   async setClock(clockOffsetMs: number): Promise<void> {
+    if (clockOffsetMs - this.clockOffsetMs > 2 * RENEW_MS) this.#jumpedMs = Date.now();
     this.clockOffsetMs = clockOffsetMs;
     await writeFile(join(this.disk, 'faults.json'), JSON.stringify({ ...NO_FAULTS, clockOffsetMs }));
   }
@@ -120,7 +125,9 @@ export class Host implements AsyncDisposable {
   }
 
   async stopDaemon(signal?: NodeJS.Signals): Promise<void> {
-    if (this.role === 'active' && signal !== 'SIGKILL') this.releasedMs = Date.now();
+    // A daemon does not release a lease that seems expired. Until its next renewal, a stop is therefore like a crash.
+    const releases = signal !== 'SIGKILL' && Date.now() - this.#jumpedMs > RENEW_MS;
+    if (this.role === 'active' && releases) this.releasedMs = Date.now();
     this.#isEnabled = false;
     await this.#runs.at(-1)?.stop(signal);
   }
