@@ -32,7 +32,6 @@ const UPLOAD_WAIT_MS_MAX = 30_000;
  * Requests a full snapshot from the services of a fleet. A snapshot that was already running is not accepted as the result, because it may
  * be missing the latest writes.
  * @returns the raw summary of the task.
- * @throws EtcdOpsError BUS_*, the error of the snapshot, CANCELLED.
  */
 export async function takeFull(
   bus: Bus,
@@ -52,6 +51,7 @@ export async function takeFull(
         onProgress: ({ phase, bytesDone, bytesTotal = 0 }) => progress?.update(phase, bytesDone, bytesTotal),
       });
     }
+    // An earlier full snapshot is still running. Wait for it to finish, and then send the request again.
     const waitedMs = performance.now() - startedMs;
     if (waitedMs > Math.min(OUTAGE_MS_MAX, timeouts.snapshotMs)) await requireStore(bus, cluster);
     if (waitedMs > timeouts.snapshotMs) {
@@ -72,7 +72,7 @@ export async function takeFull(
 
 /**
  * Requests the upload of the changes up to `revision`.
- * @returns the last revision whose changes are in the store, or undefined if deltas are disabled.
+ * @returns the last revision in the store, which is below `revision` if the wait timed out. Undefined if deltas are disabled.
  */
 export async function storedByServices(
   bus: Bus,
@@ -100,20 +100,19 @@ export async function storedByServices(
  */
 async function requireStore(bus: Bus, cluster: string): Promise<void> {
   const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
+  // A record older than `WAIT_RECORD_MS` is ignored, because its worker has died.
   const outage = clusters[0]?.failures?.find(
     ({ of, code, at }) => of === 'full' && code.startsWith('STORE_') && Date.now() - Date.parse(at) < WAIT_RECORD_MS,
   );
   if (outage !== undefined) throw asFailure(cluster, outage);
 }
 
-/**
- * Requests a full snapshot from the services. During a recovery, the request has a field that marks it as urgent. Services up to version
- * 0.7 reject that field.
- */
+/** Requests a full snapshot from the services. During a recovery, the request is marked as urgent. */
 export async function askForFull(bus: Bus, cluster: string): Promise<SnapshotAnswer> {
   try {
     if (isRecovery()) return await requestSnapshot(bus, { cluster, kind: 'full', urgent: true });
   } catch (error) {
+    // Services up to version 0.7 reject `urgent` with this error. The request is then sent without that field.
     if (!isEtcdOpsError(error, 'USAGE')) throw error;
   }
   return await requestSnapshot(bus, { cluster, kind: 'full' });

@@ -88,21 +88,21 @@ export class LocalReads implements Reads {
     return await this.#moments.use(source, momentRef.moment, async (moment) => {
       const { revision, timeline = 0, observedMs, warnings } = moment.facts;
       const [registry] = await registriesOf(moment);
-      const first = await moment.keys(rangeOfRegistry(registry!))[Symbol.asyncIterator]().next();
+      const firstObject = await moment.keys(rangeOfRegistry(registry!))[Symbol.asyncIterator]().next();
       return {
         state: 'open',
-        hasObjects: first.done !== true,
+        hasObjects: firstObject.done !== true,
         moment: { id: momentRef.moment, timeline, revision, ...isoTime(observedMs), ...sendWarnings(warnings) },
       };
     });
   }
 
   async tree(momentRef: MomentRef, query: TreeQuery): Promise<TreePage> {
-    const name = `${momentRef.cluster}\n${momentRef.moment}\n${query.since}`;
-    return await this.#withBoth(
+    const cacheKey = `${momentRef.cluster}\n${momentRef.moment}\n${query.since}`;
+    return await this.#withStates(
       momentRef,
       query.since,
-      async (...moments) => await this.#trees.page(name, moments, query),
+      async (...moments) => await this.#trees.page(cacheKey, moments, query),
     );
   }
 
@@ -113,29 +113,30 @@ export class LocalReads implements Reads {
         const level = await usageLevel(moment, query);
         return await measureUsage(moment, before, { level, limit });
       });
-    if (since === undefined) return await this.#withBoth(momentRef, undefined, measure);
+    if (since === undefined) return await this.#withStates(momentRef, undefined, measure);
+    // Unlike in the other queries, `since` is the earlier state here, so the two states swap places.
     const earlier = { ...momentRef, moment: since };
-    return await this.#withBoth(earlier, momentRef.moment, async (before, moment) => await measure(moment!, before));
+    return await this.#withStates(earlier, momentRef.moment, async (before, moment) => await measure(moment!, before));
   }
 
   async search(momentRef: MomentRef, query: SearchQuery): Promise<SearchPage> {
-    return await this.#withBoth(momentRef, undefined, async (then) => await searchKeys(then, query));
+    return await this.#withStates(momentRef, undefined, async (then) => await searchKeys(then, query));
   }
 
   async searchValues(momentRef: MomentRef, query: ValueSearchQuery): Promise<SearchPage> {
-    return await this.#withBoth(momentRef, undefined, async (then) => await searchValues(then, query));
+    return await this.#withStates(momentRef, undefined, async (then) => await searchValues(then, query));
   }
 
   async value(momentRef: MomentRef, { key, since }: ValueQuery): Promise<Value> {
-    return await this.#withBoth(momentRef, since, async (then, now) => {
-      const [before, after] = await Promise.all([then.get(keyBytes(key)), now?.get(keyBytes(key))]);
-      const value = before === undefined ? undefined : readValue(before);
-      const other = after === undefined ? undefined : readValue(after);
+    return await this.#withStates(momentRef, since, async (then, now) => {
+      const [pairThen, pairNow] = await Promise.all([then.get(keyBytes(key)), now?.get(keyBytes(key))]);
+      const value = pairThen === undefined ? undefined : readValue(pairThen);
+      const laterValue = pairNow === undefined ? undefined : readValue(pairNow);
       return {
         ...(value === undefined ? {} : { value: value.shown }),
-        ...(other === undefined ? {} : { since: other.shown }),
-        ...(hasSameValue(before, after) ? { isEqual: true as const } : {}),
-        changes: value === undefined || other === undefined ? [] : fieldChanges(value.fields, other.fields),
+        ...(laterValue === undefined ? {} : { since: laterValue.shown }),
+        ...(hasSameValue(pairThen, pairNow) ? { isEqual: true as const } : {}),
+        changes: value === undefined || laterValue === undefined ? [] : fieldChanges(value.fields, laterValue.fields),
       };
     });
   }
@@ -171,6 +172,7 @@ export class LocalReads implements Reads {
       });
     }
     const request = undeleteRequestAt(momentRef, body);
+    // The plan's memory is taken from a budget that all requests of this process share.
     using memory = SERVICE_PLANS.begin();
     return await this.#moments.use(this.#source(momentRef.cluster), now, (moment) =>
       this.withBackups(momentRef, body, async ({ backups, flags }) => {
@@ -252,8 +254,9 @@ export class LocalReads implements Reads {
 
   /** Opens the state at a point in time, and keeps it open until `resources` is disposed. */
   async #openScoped(source: ClusterSource, id: string, resources: AsyncDisposableStack): Promise<StoredMoment> {
+    // The state stays open only while the callback runs. So the callback hands the state out, and then waits to be released.
     const [opened, released] = [Promise.withResolvers<StoredMoment>(), Promise.withResolvers<void>()];
-    const use = this.#moments
+    const inUse = this.#moments
       .use(source, id, async (moment) => {
         opened.resolve(moment);
         await released.promise;
@@ -261,7 +264,7 @@ export class LocalReads implements Reads {
       .catch(opened.reject);
     resources.defer(async () => {
       released.resolve();
-      await use;
+      await inUse;
     });
     return await opened.promise;
   }
@@ -270,7 +273,7 @@ export class LocalReads implements Reads {
    * Opens the requested state and, if given, the later state `since`, and runs `read`. The later state is opened first, because its
    * database usually also contains the revisions of the earlier state. This saves a second restore.
    */
-  async #withBoth<Result>(
+  async #withStates<Result>(
     { cluster, moment }: MomentRef,
     since: string | undefined,
     read: (then: StoredMoment, now: StoredMoment | undefined) => Promise<Result>,

@@ -102,9 +102,9 @@ export interface CheckResult {
   lacksKey: boolean;
 }
 
-const NOT_ASKED = { id: 'etcd', what: 'etcd', why: { en: 'not checked (--no-etcd)', zh: '未检查（--no-etcd）' } };
+const SKIPPED_BY_FLAG = { id: 'etcd', what: 'etcd', why: { en: 'not checked (--no-etcd)', zh: '未检查（--no-etcd）' } };
 const NO_ENDPOINTS = {
-  ...NOT_ASKED,
+  ...SKIPPED_BY_FLAG,
   why: { en: 'not checked without --endpoints', zh: '未给出 --endpoints，因此未检查' },
 };
 
@@ -116,35 +116,41 @@ const NO_ENDPOINTS = {
 export async function checkCluster(request: CheckRequest): Promise<CheckResult> {
   const { store, cluster, limits, signal } = request;
   const recordedCluster = request.etcd && (await tryReadRecordedCluster(store, cluster));
-  const asked = request.etcd && (await readEtcdFacts(request.etcd, recordedCluster, signal));
-  const stored = await readStore(request);
-  const { backups, lease } = stored;
+  const etcdFacts = request.etcd && (await readEtcdFacts(request.etcd, recordedCluster, signal));
+  const storeReading = await readStore(request);
+  const { backups, lease } = storeReading;
   // With --store-as-of, the bucket is read as it was in the past, which cannot be compared with the running etcd or the daemon.
   const isStoreCurrent = store.asOfMs === undefined;
-  const remote = isStoreCurrent ? await readRemoteFacts(store, cluster, stored.writers ?? []) : {};
+  const remote = isStoreCurrent ? await readRemoteFacts(store, cluster, storeReading.writers ?? []) : {};
   const { writerHead, alertedOutage } = remote;
   const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
   const services = isStoreCurrent ? await request.askReport(pins) : undefined;
   const report = services?.report;
+  // Decide whether etcd's failures are a fault of etcd, or only mean that this machine has no access to it.
   const hasReportedOutage =
     report === undefined
       ? alertedOutage !== undefined
       : judgeHealth({ report }, { nowMs: Date.now() }).some(({ id }) => OUTAGE_IDS.includes(id));
-  const { endpoints = [], clusterId } = asked?.cluster.facts ?? {};
+  const { endpoints = [], clusterId } = etcdFacts?.cluster.facts ?? {};
   const isOtherCluster =
     recordedCluster !== undefined && endpoints.some(({ status }) => status) && clusterId !== recordedCluster.clusterId;
   const attempt = { ...request.etcdAccess, endpoints, isOtherCluster };
-  const missing = asked && judgeAccess(attempt, { lease, hasReportedOutage });
-  const members = missing === undefined ? asked?.cluster : undefined;
-  const notAsked = skip(request.lacksEndpoints === true ? NO_ENDPOINTS : NOT_ASKED);
+  const missingAccess = etcdFacts && judgeAccess(attempt, { lease, hasReportedOutage });
+  // Without access, what etcd answered says nothing about its health, so it is not used.
+  const members = missingAccess === undefined ? etcdFacts?.cluster : undefined;
+  const etcdSkipped = skip(request.lacksEndpoints === true ? NO_ENDPOINTS : SKIPPED_BY_FLAG);
   const findings = [
-    ...(asked === undefined ? [notAsked] : missing === undefined ? judgeEtcd(asked) : judgeUnseenEtcd(missing)),
-    ...(await checkStore(request, stored, {
+    ...(etcdFacts === undefined
+      ? [etcdSkipped]
+      : missingAccess === undefined
+        ? judgeEtcd(etcdFacts)
+        : judgeUnseenEtcd(missingAccess)),
+    ...(await checkStore(request, storeReading, {
       live: members && liveHead(members),
       writerHead,
-      isEtcdUnseen: missing !== undefined,
+      isEtcdUnseen: missingAccess !== undefined,
     })),
-    ...(await checkCopies(request, stored)),
+    ...(await checkCopies(request, storeReading)),
     ...(request.moreFindings ?? []),
   ];
   // If the services sent no report, their state is read from the records that they have written to the store.
@@ -160,8 +166,9 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
     recovery: isStoreCurrent ? await readHostRecovery(cluster, Date.now()) : undefined,
     found: [...((needsRecords && remote.found) || []), ...hostProblems],
   };
+  // The findings above are the results of single probes. The problems below are judged from all observations together.
   const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
-  // `check` also serves repositories of one-off backups, which need no daemon.
+  // `check` also serves repositories of one-off backups, which need no daemon. So `acceptsUnused` is set.
   const absenceProblems = needsRecords
     ? judgeAbsence(services?.absent ?? { state: 'none' }, [lease], { acceptsUnused: true }).problems
     : [];
@@ -190,10 +197,10 @@ async function checkCopies(request: CheckRequest, { backups, inventory }: StoreR
   const context = { cluster, first: inventory && { store, inventory }, identities, nowMs: Date.now(), signal };
   // An off-site copy contains the same list of copy destinations as the primary store. The two stores differ in the records of which daemon
   // is active, which only the primary store has.
-  const isSource = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
+  const isPrimaryStore = inventory?.writers !== undefined && !(backups instanceof EtcdOpsError);
   return [
     ...(offsite === undefined ? [] : [await checkOffsite(offsite, context)]),
-    ...(isSource ? untestedDestinations(backups, offsite) : []),
+    ...(isPrimaryStore ? untestedDestinations(backups, offsite) : []),
   ];
 }
 
@@ -201,6 +208,7 @@ async function readStore(request: CheckRequest): Promise<StoreReading> {
   const { cluster, store, storeSpec: spec, identities, probe, fullProbe, signal } = request;
   const probed = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
   const unreadable = (error: EtcdOpsError): StoreReading => ({ probed, backups: error, lease: { state: 'unknown' } });
+  // `list` is true if the store could be listed, and otherwise holds the error.
   if (probed.list !== true) return unreadable(probed.list);
   const read = await orError(async () => {
     const [inventory, proofs] = await Promise.all([

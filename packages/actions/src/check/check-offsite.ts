@@ -43,24 +43,25 @@ const ABOUT = { id: 'offsite.copy', what: { en: 'off-site copy', zh: '异地副�
  * @throws EtcdOpsError CANCELLED.
  */
 export async function checkOffsite(offsite: OffsiteStore, context: OffsiteContext): Promise<CheckFinding> {
-  const found = await orError(async () => {
+  const result = await orError(async () => {
     await using store = await offsite.open();
     return await judgeCopy(store, offsite, context);
   });
-  if (!(found instanceof EtcdOpsError)) return found;
-  const { why, code } = findingOfFailure(found);
+  if (!(result instanceof EtcdOpsError)) return result;
+  const { why, code } = findingOfFailure(result);
   if (offsite.mayLackAccess === true && (code === 'STORE_CREDENTIALS' || code === 'STORE_DENIED')) {
     return skip({
       ...ABOUT,
       why: { en: `not tested from this workstation: ${why.en}`, zh: `未在本工作站上检查：${why.zh}` },
     });
   }
-  // Replace the advice that comes with the error, because that advice names the flags of the primary store instead of the off-site store.
+  // The error's advice names the flags of the primary store, so it is replaced. The advice of STORE_EXISTS is kept: that error means
+  // that the copy belongs to a different primary store.
   const remedy = {
     en: 'Check the off-site store, and its address and credentials in the settings (--offsite-bucket, --offsite-credentials-file).',
     zh: '请检查异地存储，以及设置中它的地址和凭证（--offsite-bucket、--offsite-credentials-file）。',
   };
-  return warn({ ...ABOUT, ...(code === 'STORE_EXISTS' ? findingOfFailure(found) : { why, remedy, code }) });
+  return warn({ ...ABOUT, ...(code === 'STORE_EXISTS' ? findingOfFailure(result) : { why, remedy, code }) });
 }
 
 /**
@@ -85,6 +86,7 @@ async function judgeCopy(
   { name, periodMs }: OffsiteStore,
   { cluster, first, identities, nowMs, signal }: OffsiteContext,
 ): Promise<CheckFinding> {
+  // The receipts record the last complete copy in both stores. This throws if the copy belongs to a different primary store.
   const receipts =
     first && (await requireOwnReplica({ source: first.store, target: store, cluster, destination: name, signal }));
   const [inventory, proofs] = await Promise.all([
@@ -92,30 +94,38 @@ async function judgeCopy(
     readProofs(store, cluster, { signal }),
   ]);
   const facts = await readBackupFacts(store, { inventory, proofs, decryption: { identities }, nowMs, signal });
-  const at = ({ en, zh }: LocalizedText): LocalizedText => ({
+  const withStoreName = ({ en, zh }: LocalizedText): LocalizedText => ({
     en: `${store.description}: ${en}`,
     zh: `${store.description}：${zh}`,
   });
-  // Missing revisions are ignored while copying to the off-site store is in progress. If copying never completes, it is reported as
-  // overdue.
+  // Gaps are ignored while a copy is in progress. If the copy never completes, it is reported as overdue below.
   const settled = isCopyComplete(inventory) ? facts : { ...facts, later: undefined, gaps: [] };
   const damage = findDamage(settled, nowMs);
-  if (damage !== undefined) return warn({ ...ABOUT, why: at(damage.why), remedy: repair(name), code: damage.code! });
+  if (damage !== undefined)
+    return warn({ ...ABOUT, why: withStoreName(damage.why), remedy: repair(name), code: damage.code! });
 
+  // `due` is the newest state that should have been copied by now.
   const due = first && newestStoredBefore(first.inventory, nowMs - copyLimitMs(periodMs));
   const copied = restorableRanges(inventory).at(-1);
   if (copied === undefined) {
+    // An empty copy is normal while nothing is due, and neither store has the receipt of an earlier copy.
     const isFirstCopyPending = receipts !== undefined && (due ?? receipts.sent ?? receipts.received) === undefined;
     return isFirstCopyPending
-      ? skip({ ...ABOUT, why: at({ en: 'the first copy has not been made yet', zh: '尚未进行首次复制' }) })
-      : warn({ ...ABOUT, why: at({ en: 'contains no backups', zh: '其中没有备份' }), remedy: COPY, code: 'NO_BACKUP' });
+      ? skip({ ...ABOUT, why: withStoreName({ en: 'the first copy has not been made yet', zh: '尚未进行首次复制' }) })
+      : warn({
+          ...ABOUT,
+          why: withStoreName({ en: 'contains no backups', zh: '其中没有备份' }),
+          remedy: COPY,
+          code: 'NO_BACKUP',
+        });
   }
+  // The copy is behind if it is on an earlier timeline, or at an earlier revision of the same timeline.
   if (due !== undefined && (due.timeline - copied.timeline || due.revision - copied.to) > 0) {
     const [has, needs] = [
       revisionOfTimeline(copied.to, copied.timeline),
       revisionOfTimeline(due.revision, due.timeline),
     ];
-    const why = at({
+    const why = withStoreName({
       en: `the copy ends at revision ${has.en}, but revision ${needs.en} should have been copied by now`,
       zh: `止于 revision ${has.zh}，而 revision ${needs.zh}本应已复制`,
     });
@@ -124,7 +134,7 @@ async function judgeCopy(
   const revision = formatCount(copied.to);
   return ok({
     ...ABOUT,
-    why: at({ en: `has backups up to revision ${revision}`, zh: `备份直到 revision ${revision}` }),
+    why: withStoreName({ en: `has backups up to revision ${revision}`, zh: `备份直到 revision ${revision}` }),
   });
 }
 
@@ -137,6 +147,7 @@ function findDamage(facts: BackupFacts, nowMs: number): CheckFinding | undefined
     return { ...ABOUT, level: 'fail', why, code: 'OBJECT_DAMAGED' };
   }
   return judgeBackups(facts, { nowMs }).find(
+    // A warning of `backup.whole` is a gap, which counts as damage too.
     ({ id, level }) =>
       (id === 'backup.whole' && level === 'warn') ||
       (['backup.whole', 'backup.key', 'backup.proof'].includes(id) && level === 'fail'),
@@ -153,6 +164,7 @@ function isCopyComplete({ timelines, receivedAtMs }: Inventory): boolean {
   );
 }
 
+/** Returns the newest state that could be restored from the backups that were uploaded before `timeMs`. */
 function newestStoredBefore(inventory: Inventory, timeMs: number): { timeline: number; revision: number } | undefined {
   const timelines = inventory.timelines.map((timeline) => ({
     ...timeline,

@@ -25,11 +25,12 @@ export async function readEtcdFacts(
   using reader = new MemberReader(access, { timeoutMs: Math.min(timeoutMs, connectTimeoutMs) });
   const factsOrError = await orError(async () => await reader.observe({ signal, hash: 'auto' }));
   if (isEtcdOpsError(factsOrError, 'CONFIG_INVALID')) throw factsOrError;
-  const observed = isEtcdOpsError(factsOrError) ? unusable(access, factsOrError) : factsOrError;
+  const observed = isEtcdOpsError(factsOrError) ? unreachedCluster(access, factsOrError) : factsOrError;
   const readRevisions = [...observed.endpoints, ...observed.members].flatMap(({ readRevision }) => readRevision ?? []);
   const answering = observed.endpoints.filter(({ status }) => status !== undefined);
   const [namespaced, rights, clocks] = await Promise.all([
     Promise.all(answering.map(async ({ endpoint }) => await findNamespace(endpoint, access, signal))),
+    // If no member has served a read, the permissions cannot be tested, and the cluster's failure is their result.
     observed.failure !== undefined && readRevisions.length === 0
       ? observed.failure
       : orError(async () => {
@@ -54,8 +55,8 @@ async function findNamespace(endpoint: string, access: EtcdAccess, signal: Abort
   return isEtcdOpsError(failure, 'ETCD_NAMESPACED') ? [{ endpoint, failure }] : [];
 }
 
-/** Builds the check result for a cluster that could not be contacted because the TLS files cannot be read. */
-function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFacts {
+/** Builds the facts of a cluster that could not be contacted because the TLS files cannot be read. */
+function unreachedCluster({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFacts {
   return {
     atMs: Date.now(),
     clusterId: 0n,
@@ -82,6 +83,7 @@ async function measureClockSkew(endpoint: string, tls: EtcdTlsAccess | undefined
     // `Date` is truncated to seconds, so add half a second; compare with the midpoint between request and response.
     const aheadMs = serverMs + 500 - (answeredMs - tookMs / 2);
     const uncertaintyMs = 500 + tookMs / 2;
+    // Report only the part of the skew that exceeds the uncertainty of the measurement.
     return Math.sign(aheadMs) * Math.max(0, Math.abs(aheadMs) - uncertaintyMs);
   } catch {
     return undefined;

@@ -54,37 +54,43 @@ export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof 
  */
 export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
   // An old or missing test restore affects the exit code only if the user has specified a maximum age for test restores.
-  const counts = ({ id }: HealthProblem): boolean => id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;
-  const problems = judgeRepository(facts, context).filter(counts);
+  const isReported = ({ id }: HealthProblem): boolean =>
+    id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;
+  const problems = judgeRepository(facts, context).filter(isReported);
   return (Object.keys(SUBJECTS) as FindingId[]).flatMap((id) => {
-    const found = problems.filter((problem) => REPORTED_AS[problem.id]?.[0] === id);
+    const topicProblems = problems.filter((problem) => REPORTED_AS[problem.id]?.[0] === id);
+    // Without a full snapshot, there is nothing to observe.
     const observed = facts.newestFull === undefined ? undefined : OBSERVATIONS[id]?.(facts, context);
     const about = { id, what: SUBJECTS[id] };
-    if (found.length === 0) return observed === undefined ? [] : [observed.level({ ...about, why: observed.why })];
-    return found.map((problem) => {
+    if (topicProblems.length === 0)
+      return observed === undefined ? [] : [observed.level({ ...about, why: observed.why })];
+    return topicProblems.map((problem) => {
       const [, level, code] = REPORTED_AS[problem.id]!;
       const { message, advice, command } = kindOf(problem.id).describe(problem.facts);
+      // For stale backups, the observed age is added to the message. `slice` removes the message's final full stop.
       const detail = code === 'BACKUP_STALE' ? observed?.why : undefined;
       const why = {
         en: `${message.en.slice(0, -1)}${detail === undefined ? '' : ` (${detail.en})`}`,
         zh: `${message.zh.slice(0, -1)}${detail === undefined ? '' : `（${detail.zh}）`}`,
       };
       const remedy: Remedy = (say) => {
-        const [{ en, zh }, line] = [renderOn(advice, say), say.command(...command)];
+        const [{ en, zh }, commandLine] = [renderOn(advice, say), say.command(...command)];
+        // Do not advise running `check`, which is the command that the user has just run.
         if (command[0] === 'check') return { en, zh };
-        return { en: `${en} ${line}.`, zh: `${zh}${line}。` };
+        return { en: `${en} ${commandLine}.`, zh: `${zh}${commandLine}。` };
       };
       return level({ ...about, why, remedy, code });
     });
   });
 }
 
-/** The result of one check, with its default level. A health problem can override that level. */
+/** What a topic reports if it has no problem. `level` is the function that builds the finding, such as `ok` or `skip`. */
 interface Observation {
   level: typeof ok;
   why: LocalizedText;
 }
 
+/** The observation for each topic. They are called only if there is a full snapshot. Undefined means that the topic is left out. */
 const OBSERVATIONS: Partial<
   Record<FindingId, (facts: BackupFacts, context: RepositoryContext) => Observation | undefined>
 > = {
@@ -109,11 +115,11 @@ const OBSERVATIONS: Partial<
         why: { en: `${upTo.en}, which is etcd's current revision`, zh: `${upTo.zh}：包含 etcd 的全部数据` },
       };
     }
-    const missing = live && formatCount(live.headRevision - end.revision);
+    const revisionsAhead = live && formatCount(live.headRevision - end.revision);
     const { en, zh } = ago(credibleAgeMs(end.timeMs, nowMs));
     const why = {
-      en: `${upTo.en}, captured ${en}${missing === undefined ? '' : `; etcd is ${missing} revisions ahead`}`,
-      zh: `${upTo.zh}，捕获时间：${zh}${missing === undefined ? '' : `；etcd 已多出 ${missing} 个 revision`}`,
+      en: `${upTo.en}, captured ${en}${revisionsAhead === undefined ? '' : `; etcd is ${revisionsAhead} revisions ahead`}`,
+      zh: `${upTo.zh}，捕获时间：${zh}${revisionsAhead === undefined ? '' : `；etcd 已多出 ${revisionsAhead} 个 revision`}`,
     };
     return { level: ok, why };
   },
@@ -129,6 +135,7 @@ const OBSERVATIONS: Partial<
       },
     },
 
+  // `opens` is the result of trying to decrypt the newest backup. A wrong key is a problem, so here a failure means that no key was given.
   'backup.key': ({ opens }) => {
     if (opens?.encrypted !== true) return undefined;
     if (opens.opens) return { level: ok, why: { en: 'decrypts the newest backup', zh: '可以解密最新的备份' } };
@@ -142,7 +149,7 @@ const OBSERVATIONS: Partial<
   'backup.proof': ({ proven, sealed, hasUnreadableProof }, { nowMs }) => {
     if (proven === undefined && hasUnreadableProof === true) {
       return {
-        level: unproven,
+        level: warnUntested,
         why: {
           en: 'unknown, because the result of a test restore cannot be read',
           zh: '未知，因为恢复测试的记录无法读取',
@@ -150,12 +157,13 @@ const OBSERVATIONS: Partial<
       };
     }
     if (proven === undefined) {
+      // `sealed` is set if the backups are encrypted.
       const needsKey =
         sealed === undefined
           ? { en: '', zh: '' }
           : { en: ', and a test restore needs the private key', zh: '，且恢复测试需要私钥' };
       return {
-        level: unproven,
+        level: warnUntested,
         why: {
           en: `no backup has passed a test restore yet${needsKey.en}`,
           zh: `还没有备份通过恢复测试${needsKey.zh}`,
@@ -168,11 +176,11 @@ const OBSERVATIONS: Partial<
       en: `the snapshot ${proven.full} with its deltas passed up to revision ${formatCount(proven.to)}, ${when.en}`,
       zh: `${proven.full} 的备份链已验证到 revision ${formatCount(proven.to)}，${when.zh}`,
     };
-    return { level: ageMs === undefined ? unproven : ok, why };
+    return { level: ageMs === undefined ? warnUntested : ok, why };
   },
 };
 
-const unproven: Observation['level'] = (facts) =>
+const warnUntested: Observation['level'] = (facts) =>
   warn({
     ...facts,
     remedy: (say) => ({

@@ -132,14 +132,15 @@ function judgeBehaviour(result: BehaviourResult): CheckFinding {
     en: `${ANSWERS[answer].en}${reason ? `: ${reason.en}` : ''}. Without this feature, ${breaks.en}`,
     zh: `${ANSWERS[answer].zh}${reason ? `：${reason.zh}` : ''}。缺少它时，${breaks.zh}`,
   };
-  const found = { id: `store.probe.${name}`, what, why };
-  if (answer !== 'no') return { ...(answer === 'yes' ? ok : skip)(found), answer };
+  const finding = { id: `store.probe.${name}`, what, why };
+  if (answer !== 'no') return { ...(answer === 'yes' ? ok : skip)(finding), answer };
   return {
-    ...(advice === undefined ? fail : warn)({ ...found, remedy: advice ?? OTHER_STORE, code: 'STORE_UNSAFE' }),
+    ...(advice === undefined ? fail : warn)({ ...finding, remedy: advice ?? OTHER_STORE, code: 'STORE_UNSAFE' }),
     answer,
   };
 }
 
+/** Explains an answer other than yes. `seen` is what the store did, and `lacks` names a prerequisite whose test did not pass. */
 function reasonOf({ seen, lacks }: BehaviourResult): LocalizedText | undefined {
   if (lacks === undefined) return seen instanceof EtcdOpsError ? failureLine(seen) : seen;
   const { what } = BEHAVIOURS[lacks];

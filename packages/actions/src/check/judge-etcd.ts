@@ -39,15 +39,15 @@ const UNKNOWN = { en: 'unknown', zh: '未知' };
 /** Returns the findings of `etcd-ops check` about the running etcd, such as its endpoints, quorum, space, alarms and clocks. */
 export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFacts): CheckFinding[] {
   const { endpoints } = cluster.facts;
-  const isReached = endpoints.some(({ status }) => status !== undefined);
+  const isAnyReached = endpoints.some(({ status }) => status !== undefined);
   return [
     ...endpoints.map((one) =>
-      judgeEndpoint(namespaced.find(({ endpoint }) => endpoint === one.endpoint) ?? one, isReached),
+      judgeEndpoint(namespaced.find(({ endpoint }) => endpoint === one.endpoint) ?? one, isAnyReached),
     ),
     judgeQuorum(cluster),
-    ...(isReached ? [judgeVersions(cluster), judgeLag(cluster)] : []),
+    ...(isAnyReached ? [judgeVersions(cluster), judgeLag(cluster)] : []),
     judgeMembers(cluster),
-    ...(isReached ? [judgeData(cluster), judgeSpace(cluster)] : []),
+    ...(isAnyReached ? [judgeData(cluster), judgeSpace(cluster)] : []),
     judgeAlarms(cluster),
     ...judgeRights(rights),
     ...clocks.map(({ endpoint, aheadMs }) => {
@@ -61,6 +61,7 @@ export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFact
 export function judgeUnseenEtcd({ error, isExpected }: MissingAccess): CheckFinding[] {
   const about = { id: 'etcd.endpoint', what: 'etcd' };
   const { message, remedy } = failureTexts(error);
+  // `slice` removes the final full stop.
   const why = { en: `${message.en}. ${remedy.en.slice(0, -1)}`, zh: `${message.zh}。${remedy.zh.slice(0, -1)}` };
   return [
     isExpected ? skip({ ...about, why }) : fail({ ...about, ...findingOfFailure(error) }),
@@ -68,6 +69,7 @@ export function judgeUnseenEtcd({ error, isExpected }: MissingAccess): CheckFind
   ];
 }
 
+/** Returns the advice for the most urgent of these problems. A lost or unknown quorum is always considered too. */
 function remedyFor(cluster: Assessment, ...problems: Problem[]): Remedy {
   const wayOut = wayOutOf(cluster, ...problems, 'no-quorum', 'quorum-unknown');
   return (
@@ -76,36 +78,38 @@ function remedyFor(cluster: Assessment, ...problems: Problem[]): Remedy {
   );
 }
 
-function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isReached: boolean): CheckFinding {
+function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isAnyReached: boolean): CheckFinding {
   const about = { id: 'etcd.endpoint', what: endpoint };
   if (status !== undefined) {
     const { version, dbBytes, isLeader, isLearner, revision } = status;
-    const part = isLearner ? 'learner' : isLeader ? 'leader' : 'follower';
+    const role = isLearner ? 'learner' : isLeader ? 'leader' : 'follower';
     const [size, head] = [formatBytes(dbBytes), formatCount(revision)];
     const why = {
-      en: `etcd ${version}, ${part}, revision ${head}, database of ${size}`,
-      zh: `etcd ${version}，${part}，revision ${head}，数据库 ${size}`,
+      en: `etcd ${version}, ${role}, revision ${head}, database of ${size}`,
+      zh: `etcd ${version}，${role}，revision ${head}，数据库 ${size}`,
     };
     return ok({ ...about, why });
   }
   // A temporary error is only a warning if another endpoint responds, because backups continue through that endpoint. A permanent error
   // fails the check, because it is a misconfiguration that would cause an outage later.
-  return (isReached && failure!.retriable ? warn : fail)({ ...about, ...findingOfFailure(failure!) });
+  return (isAnyReached && failure!.retriable ? warn : fail)({ ...about, ...findingOfFailure(failure!) });
 }
 
 function judgeQuorum(cluster: Assessment): CheckFinding {
   const about = QUORUM;
   const { quorum, facts, members } = cluster;
-  const heads = [...facts.endpoints, ...members].flatMap(({ readRevision }) => readRevision ?? []);
+  const readRevisions = [...facts.endpoints, ...members].flatMap(({ readRevision }) => readRevision ?? []);
+  // `sides` is set in a split brain.
   if (facts.sides !== undefined) {
     const { message: why } = splitRefusal(facts.sides).details;
     return fail({ ...about, why, remedy: remedyFor(cluster, 'split'), code: 'ETCD_WRONG_CLUSTER' });
   }
   if (quorum.value === 'yes' && facts.failure?.code !== 'ETCD_WRONG_CLUSTER') {
-    const head = formatCount(Math.max(...heads));
+    const head = formatCount(Math.max(...readRevisions));
     const why = { en: `a linearizable read succeeds, at revision ${head}`, zh: `一致性读成功，revision ${head}` };
     return ok({ ...about, why });
   }
+  // Prefer a specific error, such as a TLS or login failure, to the general verdict that there is no quorum.
   const cause = facts.failure ?? accessFailureOf(cluster);
   const { why, ...rest } =
     cause === undefined
@@ -144,6 +148,7 @@ function judgeVersions({ facts, members }: Assessment): CheckFinding {
   });
 }
 
+/** Returns whether a version, such as `3.3.27`, is older than `OLDEST_VERSION`. */
 function isOlder(version: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   return major < OLDEST_VERSION[0]! || (major === OLDEST_VERSION[0] && minor < OLDEST_VERSION[1]!);
@@ -154,18 +159,18 @@ function judgeLag(cluster: Assessment): CheckFinding {
   const about = { id: 'etcd.lag', what: { en: 'followers', zh: 'follower' } };
   const { members, listed } = cluster;
   if (listed.value !== 'yes') return skip({ ...about, why: listed.reason });
-  const alone = members.find(({ status }) => status?.leaderId === 0n);
-  if (alone !== undefined) {
-    const why = { en: `${alone.endpoint} has no leader`, zh: `${alone.endpoint} 没有 leader` };
+  const leaderless = members.find(({ status }) => status?.leaderId === 0n);
+  if (leaderless !== undefined) {
+    const why = { en: `${leaderless.endpoint} has no leader`, zh: `${leaderless.endpoint} 没有 leader` };
     return fail({ ...about, why, remedy: remedyFor(cluster, 'member-cut-off'), code: 'ETCD_NO_LEADER' });
   }
-  const late = members.find(({ state, lag = 0 }) => state === 'behind' || lag > LAG_ENTRIES_MAX);
-  if (late === undefined) return ok({ ...about, why: { en: 'no member lags', zh: '没有成员落后' } });
+  const lagging = members.find(({ state, lag = 0 }) => state === 'behind' || lag > LAG_ENTRIES_MAX);
+  if (lagging === undefined) return ok({ ...about, why: { en: 'no member lags', zh: '没有成员落后' } });
   return warn({
     ...about,
     why: {
-      en: `${late.endpoint} is not up to date, and has ${late.lag} raft entries still to apply`,
-      zh: `${late.endpoint} 的数据未跟上，还有 ${late.lag} 条日志待应用`,
+      en: `${lagging.endpoint} is not up to date, and has ${lagging.lag} raft entries still to apply`,
+      zh: `${lagging.endpoint} 的数据未跟上，还有 ${lagging.lag} 条日志待应用`,
     },
     remedy: {
       en: 'Check the disk and the load of the lagging member. Until it catches up, snapshots are taken from other members.',
@@ -175,9 +180,11 @@ function judgeLag(cluster: Assessment): CheckFinding {
   });
 }
 
+/** Reports the first problem of the membership that applies. `listed` says whether the member list could be read. */
 function judgeMembers(cluster: Assessment): CheckFinding {
   const about = MEMBERS;
   const { members, listed, facts, advice } = cluster;
+  // A split brain (`sides`) is reported by `judgeQuorum`.
   if (facts.sides !== undefined) return skip({ ...about, why: listed.reason });
   if (listed.value !== 'yes') {
     const why = { en: `the member list cannot be read: ${listed.reason.en}`, zh: listed.reason.zh };
@@ -187,6 +194,7 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   }
   const outsider = advice.find(({ problem }) => problem === 'member-removed' || problem === 'member-foreign');
   if (outsider !== undefined) {
+    // `slice` removes the final full stop.
     const why = { en: outsider.message.en.slice(0, -1), zh: outsider.message.zh.slice(0, -1) };
     return warn({ ...about, why, remedy: (say) => describeWayOut(outsider, say), code: 'ETCD_WRONG_CLUSTER' });
   }
@@ -195,19 +203,19 @@ function judgeMembers(cluster: Assessment): CheckFinding {
     const why = { en: unfinished.message.en.slice(0, -1), zh: unfinished.message.zh.slice(0, -1) };
     return warn({ ...about, why, remedy: (say) => describeWayOut(unfinished, say), code: 'ETCD_UNREACHABLE' });
   }
-  const missing = members.filter(({ status }) => status === undefined);
-  if (missing.length === 0) {
+  const silent = members.filter(({ status }) => status === undefined);
+  if (silent.length === 0) {
     const why = {
       en: `all ${members.length} answer`,
       zh: `全部 ${members.length} 个成员均有响应`,
     };
     return ok({ ...about, why });
   }
-  const words = missing.map(({ word }) => word);
-  if (missing.every(({ isConnected }) => isConnected === true)) {
+  const names = silent.map(({ word }) => word);
+  if (silent.every(({ isConnected }) => isConnected === true)) {
     const why = {
-      en: `${words.join(', ')} cannot be reached from here, but can be reached by the other members`,
-      zh: `无法从本机访问 ${words.join('、')}，但其他成员与其保持连接`,
+      en: `${names.join(', ')} cannot be reached from here, but can be reached by the other members`,
+      zh: `无法从本机访问 ${names.join('、')}，但其他成员与其保持连接`,
     };
     return skip({ ...about, why });
   }
@@ -215,8 +223,8 @@ function judgeMembers(cluster: Assessment): CheckFinding {
   return warn({
     ...about,
     why: {
-      en: `${missing.length} of ${members.length} members did not answer at any endpoint: ${words.join(', ')}`,
-      zh: `${members.length} 个成员中有 ${missing.length} 个未在任何 endpoint 上响应：${words.join('、')}`,
+      en: `${silent.length} of ${members.length} members did not answer at any endpoint: ${names.join(', ')}`,
+      zh: `${members.length} 个成员中有 ${silent.length} 个未在任何 endpoint 上响应：${names.join('、')}`,
     },
     remedy: isLost
       ? remedyFor(cluster, 'member-lost')
@@ -242,6 +250,7 @@ function judgeData(cluster: Assessment): CheckFinding {
 function judgeSpace(cluster: Assessment): CheckFinding {
   const { value, reason: why } = cluster.room;
   const about = { id: 'etcd.space', what: { en: 'quota', zh: '配额' }, why };
+  // `room` answers whether there is enough free space within the quota: yes, no or unknown.
   if (value !== 'no') return value === 'yes' ? ok(about) : skip(about);
   return warn({ ...about, remedy: remedyFor(cluster, 'no-space', 'almost-full'), code: 'ETCD_FAILED' });
 }
@@ -278,6 +287,7 @@ function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
     const why = { en: 'read, watch, leases, snapshot, HashKV, status', zh: '读取、watch、租约、快照、HashKV、状态' };
     return [ok({ ...about, why })];
   }
+  // A missing permission fails the check only if backups need it.
   return rights.map(({ calls, error }) =>
     (calls.some((call) => NEEDED_CALLS.includes(call)) ? fail : warn)({ ...about, ...findingOfFailure(error) }),
   );

@@ -44,18 +44,19 @@ export interface StoreFacts {
 /** Returns the findings of `etcd-ops check` about the backup store: access, probes, free space, bucket settings and clock. */
 export function judgeStore(facts: StoreFacts): CheckFinding[] {
   const { description, list, probe, bucket } = facts;
-  const reach =
+  const listFinding =
     list === true
       ? ok({ id: 'store.list', what: description, why: { en: 'its objects can be listed', zh: '可以列出其中的对象' } })
-      : failure(
+      : failWithCause(
           { id: 'store.list', what: description, why: { en: 'its objects cannot be listed', zh: '无法列出对象' } },
           list,
         );
-  if (list !== true) return [reach];
+  if (list !== true) return [listFinding];
   const clockAheadMs =
-    (isFacts(bucket) ? bucket.clockAheadMs : undefined) ?? (typeof probe === 'object' ? probe.clockAheadMs : undefined);
+    (isReadable(bucket) ? bucket.clockAheadMs : undefined) ??
+    (typeof probe === 'object' ? probe.clockAheadMs : undefined);
   return [
-    reach,
+    listFinding,
     ...(typeof probe === 'object' ? judgeProbe(probe, facts) : [notProbed(probe)]),
     ...(facts.behaviours === undefined ? [] : judgeBehaviours(facts.behaviours)),
     ...(facts.freeBytes === undefined ? [] : [judgeSpace(facts.freeBytes, facts.newestFullBytes)]),
@@ -69,11 +70,12 @@ export function judgeStore(facts: StoreFacts): CheckFinding[] {
   ];
 }
 
-function isFacts(bucket: StoreFacts['bucket']): bucket is BucketFacts {
+function isReadable(bucket: StoreFacts['bucket']): bucket is BucketFacts {
   return bucket !== undefined && !(bucket instanceof Error);
 }
 
-function failure(
+/** Returns a failed finding whose text is `why`, followed by the error's message. */
+function failWithCause(
   { id, what, why }: { id: string; what: LocalizedText | string; why: LocalizedText },
   error: EtcdOpsError,
 ): CheckFinding {
@@ -103,7 +105,7 @@ function judgeProbe(probe: ProbeFacts, { isReader = false }: StoreFacts): CheckF
   }
   if (write !== true) {
     return [
-      failure(
+      failWithCause(
         {
           id: 'store.write',
           what: { en: 'write', zh: '写入' },
@@ -130,7 +132,8 @@ function judgeProbe(probe: ProbeFacts, { isReader = false }: StoreFacts): CheckF
 function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
   const about = { id: 'store.read', what: { en: 'read', zh: '读取' } };
   if (read === 'same') return ok({ ...about, why: { en: 'an object can be read back', zh: '可以读出写入的内容' } });
-  if (read !== 'other') return failure({ ...about, why: { en: 'an object cannot be read', zh: '无法读取对象' } }, read);
+  if (read !== 'other')
+    return failWithCause({ ...about, why: { en: 'an object cannot be read', zh: '无法读取对象' } }, read);
   return fail({
     ...about,
     why: { en: 'the data read back differs from the data written', zh: '读出的内容与写入的不同' },
@@ -144,8 +147,9 @@ function judgeRead(read: NonNullable<ProbeFacts['read']>): CheckFinding {
 
 function judgeMultipart(multipart: NonNullable<ProbeFacts['multipart']>): CheckFinding {
   const about = { id: 'store.multipart', what: { en: 'multipart upload', zh: '分段上传' } };
+  // Reading the upload back is judged like any other read, but is reported under this id.
   if (typeof multipart === 'string') return { ...judgeRead(multipart), ...about };
-  return failure({ ...about, why: { en: 'a large object cannot be stored', zh: '无法存入大对象' } }, multipart);
+  return failWithCause({ ...about, why: { en: 'a large object cannot be stored', zh: '无法存入大对象' } }, multipart);
 }
 
 function judgeListing(list: boolean | EtcdOpsError): CheckFinding {
@@ -154,7 +158,7 @@ function judgeListing(list: boolean | EtcdOpsError): CheckFinding {
     return ok({ ...about, why: { en: 'a new object is listed immediately', zh: '写入后立即出现在列表中' } });
   }
   if (list !== false) {
-    return failure({ ...about, why: { en: 'listing failed after a write', zh: '写入后列出对象失败' } }, list);
+    return failWithCause({ ...about, why: { en: 'listing failed after a write', zh: '写入后列出对象失败' } }, list);
   }
   return fail({
     ...about,
@@ -173,7 +177,7 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
     return ok({ ...about, why: { en: 'an object that exists is not replaced', zh: '已有的对象不会被覆盖' } });
   }
   if (conditional !== false) {
-    return failure({ ...about, why: { en: 'the request fails', zh: '执行失败' } }, conditional);
+    return failWithCause({ ...about, why: { en: 'the request fails', zh: '执行失败' } }, conditional);
   }
   return warn({
     ...about,
@@ -234,7 +238,8 @@ function judgeSpace(freeBytes: number, newestFullBytes: number | undefined): Che
     zh: `请释放空间，或减少保留量（${say.command('gc', 'plan')}）。`,
   });
   if (freeBytes < newestFullBytes) return fail({ ...about, why, remedy, code: 'DISK_FAILED' });
-  return freeBytes < 3 * newestFullBytes ? warn({ ...about, why, remedy, code: 'DISK_FAILED' }) : ok({ ...about, why });
+  const spaceIsTight = freeBytes < 3 * newestFullBytes;
+  return spaceIsTight ? warn({ ...about, why, remedy, code: 'DISK_FAILED' }) : ok({ ...about, why });
 }
 
 function judgeBucket(bucket: BucketFacts | EtcdOpsError, prefix: string): CheckFinding[] {
@@ -268,9 +273,10 @@ function judgeVersioning(
   prefix: string,
 ): CheckFinding {
   const about = { id: 'store.versioning', what: { en: 'versioning', zh: '版本控制' } };
+  // Retention frees space only if a rule that covers the whole repository removes all older versions.
   const freesSpace = (rule: LifecycleRule): boolean =>
     prefix.startsWith(rule.prefix) && (rule.expiresAllVersions ?? rule.expireVersionsAfterDays !== undefined);
-  // Unreadable lifecycle rules are reported by a separate finding.
+  // If the rules are unreadable (undefined), there is no warning here, because a separate finding reports that.
   if (versioning === 'on' && rules?.some(freesSpace) === false) {
     return warn({
       ...about,
@@ -354,8 +360,8 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
   const about = { id: 'store.lifecycle', what: { en: 'lifecycle rules', zh: '生命周期规则' } };
   const applicable = rules.filter((rule) => prefix.startsWith(rule.prefix) || rule.prefix.startsWith(prefix));
   const findings = applicable.flatMap((rule): CheckFinding[] => {
-    const name = `rule ${JSON.stringify(rule.id)}${rule.prefix === '' ? '' : ` for ${rule.prefix}`}${sizesOf(rule)}`;
-    const expires = timeOf(rule.expireAfterDays, rule.expireByDate);
+    const name = `rule ${JSON.stringify(rule.id)}${rule.prefix === '' ? '' : ` for ${rule.prefix}`}${describeSizeLimits(rule)}`;
+    const expires = describeWhen(rule.expireAfterDays, rule.expireByDate);
     if (expires !== undefined) {
       return [
         fail({
@@ -372,7 +378,7 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
         }),
       ];
     }
-    const moves = timeOf(rule.moveAfterDays, rule.moveByDate);
+    const moves = describeWhen(rule.moveAfterDays, rule.moveByDate);
     if (moves === undefined) return [];
     return [
       warn({
@@ -394,12 +400,12 @@ function judgeLifecycle(rules: readonly LifecycleRule[], prefix: string): CheckF
     : [ok({ ...about, why: { en: 'no rule deletes or moves backups', zh: '没有规则会删除或转移备份' } })];
 }
 
-function timeOf(days: number | undefined, date: string | undefined): LocalizedText | undefined {
+function describeWhen(days: number | undefined, date: string | undefined): LocalizedText | undefined {
   if (days !== undefined) return { en: `after ${days} days`, zh: `${days} 天后` };
   return date === undefined ? undefined : { en: `by the date ${date}`, zh: `${date} 时` };
 }
 
-function sizesOf({ bytesAbove, bytesBelow }: LifecycleRule): string {
+function describeSizeLimits({ bytesAbove, bytesBelow }: LifecycleRule): string {
   const bounds = [
     bytesAbove === undefined ? '' : ` above ${formatBytes(bytesAbove)}`,
     bytesBelow === undefined ? '' : ` below ${formatBytes(bytesBelow)}`,

@@ -15,6 +15,7 @@ export function judgeChanges(view: VersionsView): CheckFinding[] {
     const { message, code } = view.error;
     const advice = code === 'STORE_DENIED' ? ALLOW_VERSIONS : undefined;
     const why = {
+      // `slice` removes the final full stop.
       en: `unknown: ${message}${advice === undefined ? '' : `. ${advice.en.slice(0, -1)}`}`,
       zh: `未知：无法读取版本（${message}）${advice === undefined ? '' : `。${advice.zh.slice(0, -1)}`}`,
     };
@@ -48,7 +49,7 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
     };
     return [warn({ ...about, why, remedy: EXTEND, code: 'BACKUP_STALE' })];
   }
-  const until = shown(newest.untilMs);
+  const until = formatMs(newest.untilMs);
   const older = describeOlderRanges(ranges);
   const why = {
     en: `revision ${revision} is protected until ${until}${older.en}${isLiftable ? '; a user with a special permission can remove these locks' : ''}`,
@@ -58,12 +59,12 @@ export function judgeProtection(protection: Protection, nowMs: number): CheckFin
   // `couldBeMs`. Warn if the snapshot's expiry cuts the remaining protection time by more than half.
   const isShort = newest.couldBeMs !== undefined && newest.untilMs - nowMs < (newest.couldBeMs - nowMs) / 2;
   if (!isShort) return [ok({ ...about, why })];
-  const newer = shown(newest.couldBeMs!);
-  const short = {
-    en: `${why.en}; only the incremental backups for revision ${revision} are locked longer, until ${newer}`,
-    zh: `${why.zh}；而其增量备份锁定至 ${newer}`,
+  const deltasUntil = formatMs(newest.couldBeMs!);
+  const whyShort = {
+    en: `${why.en}; only the incremental backups for revision ${revision} are locked longer, until ${deltasUntil}`,
+    zh: `${why.zh}；而其增量备份锁定至 ${deltasUntil}`,
   };
-  return [warn({ ...about, why: short, remedy: EXTEND, code: 'BACKUP_STALE' })];
+  return [warn({ ...about, why: whyShort, remedy: EXTEND, code: 'BACKUP_STALE' })];
 }
 
 const EXTEND: Remedy = (say) => ({
@@ -74,14 +75,15 @@ const EXTEND: Remedy = (say) => ({
 /** Describes the unbroken run of protected revisions that ends with the newest one. */
 function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {
   const { timeline, untilMs: newestMs } = ranges.at(-1)!;
-  const breaks = (range: ProtectedRange, at: number): boolean =>
+  // A range is not part of the run if it is unprotected, is on another timeline, or is followed by a gap.
+  const interruptsRun = (range: ProtectedRange, at: number): boolean =>
     range.untilMs === undefined ||
     range.timeline !== timeline ||
     (ranges[at + 1]?.from ?? range.to + 1) !== range.to + 1;
-  const run = ranges.slice(ranges.findLastIndex(breaks) + 1);
-  const earliestMs = Math.min(...run.map(({ untilMs }) => untilMs!));
-  const [from, until] = [formatCount(run[0]!.from), shown(earliestMs)];
-  if (shown(newestMs!) === until) {
+  const unbroken = ranges.slice(ranges.findLastIndex(interruptsRun) + 1);
+  const earliestMs = Math.min(...unbroken.map(({ untilMs }) => untilMs!));
+  const [from, until] = [formatCount(unbroken[0]!.from), formatMs(earliestMs)];
+  if (formatMs(newestMs!) === until) {
     return { en: `, as are all revisions from ${from} on`, zh: `，自 ${from} 起的 revision 均如此` };
   }
   return {
@@ -90,6 +92,6 @@ function describeOlderRanges(ranges: readonly ProtectedRange[]): LocalizedText {
   };
 }
 
-function shown(timeMs: number): string {
+function formatMs(timeMs: number): string {
   return formatTime(new Date(timeMs).toISOString());
 }

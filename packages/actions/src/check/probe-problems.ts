@@ -42,7 +42,9 @@ export function probeProblems(findings: readonly CheckFinding[], problems: reado
   return findings.flatMap((finding): HealthProblem[] => {
     const { id: check, level, what, why, remedy } = finding;
     const isExplained = problems.some(({ id }) => REPORTED_AS[id]?.[0] === check || CAUSES[check]?.includes(id));
+    // The quorum check fails too if an endpoint is unusable, and the endpoint's finding already gives the cause.
     const isRepeated = check === 'etcd.quorum' && hasUnusableEndpoint;
+    // Only warnings and failures have a remedy.
     if (remedy === undefined || isExplained || isRepeated || isOnlyHint(finding)) return [];
     const message = {
       en: `The check of "${what.en}" found: ${why.en.replace(/\.$/, '')}.`,

@@ -28,10 +28,7 @@ export interface InspectOptions {
   signal: AbortSignal;
 }
 
-/**
- * Tests the store operations that backup, restore and retention need.
- * @throws EtcdOpsError CANCELLED.
- */
+/** Tests the store operations that backup, restore and retention need. */
 export async function readStoreFacts(
   store: ObjectStore,
   options: InspectOptions,
@@ -40,6 +37,8 @@ export async function readStoreFacts(
   const facts = { description: store.description, prefix: keyPrefix(spec) + clusterPrefix(cluster) };
   const oldProbes = await orError(async () => await listOldProbes(store, cluster, signal));
   if (!Array.isArray(oldProbes)) return { ...facts, list: oldProbes };
+  // `removeOldProbes` returns true if a test object of the past 24 hours is still locked. Then no new one is written, so that locked
+  // objects do not pile up. A full probe is run anyway.
   const hasLockedProbe = probe && (await removeOldProbes(store, oldProbes)) && options.fullProbe !== true;
   // In a bucket, the test objects get their own key prefix, which is cheap to list. A local store gets no such prefix, because an empty
   // directory would be left behind.
@@ -99,6 +98,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
       // itself. That would not show whether the store supports conditional puts.
       await store.put(neighbour, body, { ifAbsent: true });
       written.push(neighbour);
+      // The repeated put must be refused and change nothing, and the refusal must come from the store itself.
       return outcome === 'exists' && (await store.get(key)).equals(body) && store.capabilities.conditionalPut;
     });
     probe.list = await orError(async () => {
@@ -144,6 +144,7 @@ async function tryMultipart(
 
 /** Reads an object in each way that a restore does: completely, a range, resumed from an offset, its last bytes, and its size. */
 async function readsBack(store: ObjectStore, key: string, body: Buffer): Promise<boolean> {
+  // A negative offset counts from the end. The last range asks for more bytes than the object has.
   const ranges = [
     { offset: 0 },
     { offset: 10, length: 20 },
@@ -174,6 +175,7 @@ async function findListed(
 /** Estimates how far the store's clock is ahead, from an object's modification time. Stores report whole seconds. */
 function clockSkewMs(modifiedAtMs: number, startedMs: number, endedMs: number): number {
   if (modifiedAtMs > endedMs) return modifiedAtMs - endedMs;
+  // The store may have cut off up to a second, so only a larger difference shows that its clock is behind.
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;
 }
 
@@ -187,6 +189,7 @@ async function readFreeBytes(directory: string): Promise<number | undefined> {
       const { freeBytes, reserveBytes } = await readFreeSpace(path);
       return freeBytes === Infinity ? undefined : Math.max(0, freeBytes - reserveBytes);
     } catch {
+      // Try the parent directory, unless this is the root.
       if (path === dirname(path)) return undefined;
     }
   }

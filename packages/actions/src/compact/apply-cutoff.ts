@@ -45,6 +45,7 @@ export async function applyCutoff(
   context: CutoffContext,
 ): Promise<{ collection: CutoffCollection; report: CollectionReport }> {
   const { store, cluster, identities, recipients, scratchRoot, signal } = context;
+  // Each round plans again. It either writes the replacement backups, or, if none are needed any more, deletes the old ones.
   for (let round = 0; round < ROUNDS_MAX; round++) {
     const collection = await planCutoff(cutoff, context);
     const { inventory, rebuild, trim } = collection;
@@ -62,10 +63,15 @@ export async function applyCutoff(
       );
       return { collection, report };
     }
-    for (const one of rebuild) {
-      const isOfCutoff = one.source.timeline === cutoff.timeline && one.revision === cutoff.revision;
-      await rebuildFull(one, inventory, { ...context, reachedByMs: isOfCutoff ? cutoff.reachedByMs : undefined });
+    // Replace the full snapshots that contain history from before the cutoff.
+    for (const replacement of rebuild) {
+      const isOfCutoff = replacement.source.timeline === cutoff.timeline && replacement.revision === cutoff.revision;
+      await rebuildFull(replacement, inventory, {
+        ...context,
+        reachedByMs: isOfCutoff ? cutoff.reachedByMs : undefined,
+      });
     }
+    // Rewrite the deltas that span the cutoff. A merge with a single input and a later `first` drops the earlier revisions.
     for (const delta of trim) {
       const { timeline, last, bytes } = delta;
       const job = {
@@ -98,10 +104,11 @@ async function keepHostFiles({ inventory, plan }: CutoffCollection, { store }: C
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const removed = new Set(plan.remove.flatMap(({ keys }) => keys));
   const staying = fulls.filter(({ key }) => !removed.has(key));
-  const newest = new Map(
+  // The full snapshots are oldest first, so the last entry for each host wins.
+  const newestByHost = new Map(
     fulls.flatMap((full) => (full.hostFiles ?? []).map((files) => [files.host, { full, files }] as const)),
   );
-  for (const { full, files } of newest.values()) {
+  for (const { full, files } of newestByHost.values()) {
     if (!removed.has(full.key)) continue;
     const nextKept = staying.find((one) => fulls.indexOf(one) > fulls.indexOf(full)) ?? staying.at(-1)!;
     await carryHostFiles(store, { ...full, hostFiles: [files] }, nextKept.key);
@@ -132,16 +139,20 @@ async function requireNoDivergence(
   });
 }
 
+/** Builds and uploads a full snapshot at `revision` from `source`, without the history before `compactAt`, and reads it back. */
 async function rebuildFull(
   { source, revision, compactAt }: CutoffCollection['rebuild'][number],
-  whole: Inventory,
+  fullInventory: Inventory,
   context: CutoffContext & Pick<Cutoff, 'reachedByMs'>,
 ): Promise<void> {
   const { store, identities, recipients, signal } = context;
   const { timeline, manifest } = source;
+  // Hide the timeline's other full snapshots, so that the plan starts from `source`.
   const inventory = {
-    ...whole,
-    timelines: whole.timelines.map((found) => (found.timeline === timeline ? { ...found, fulls: [source] } : found)),
+    ...fullInventory,
+    timelines: fullInventory.timelines.map((found) =>
+      found.timeline === timeline ? { ...found, fulls: [source] } : found,
+    ),
   };
   const plan = await planRestoreFrom(
     store,
@@ -159,6 +170,7 @@ async function rebuildFull(
     isInterim: manifest.interim === true && revision > compactAt,
     scratch: scratch.path,
   });
+  // Verify the upload, because the backups that it replaces are about to be deleted.
   const hash = createHash('sha256');
   for await (const chunk of store.stream(stored.key, { signal })) hash.update(chunk);
   if (hash.digest('hex') === stored.manifest.storedSha256) return;

@@ -40,14 +40,15 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
   const { allowOlder } = options;
   const newest = await planRestoreFrom(store, inventory, { kind: 'latest' }, { signal, allowOlder });
   const compactAt = await resolveCompactRevision(options, newest, context);
+  // No history is to be kept, so any chain to the newest revision will do.
   if (compactAt === newest.revision) return { inventory, plan: newest, compactAt };
+  // Plan again with only the full snapshots that still have the history from `compactAt` on.
   const timelines = inventory.timelines
     .filter(({ timeline }) => timeline === newest.timeline)
     .map((found) => ({ ...found, fulls: found.fulls.filter(({ manifest }) => manifest.compactRevision <= compactAt) }));
   const narrowed: Inventory = { ...inventory, timelines };
   if (timelines.every(({ fulls }) => fulls.length === 0)) throw noHistory(compactAt, newest);
-  // Full snapshots with too little history were left out of the list, so the remaining backups may not reach the newest revision. With
-  // `allowOlder`, planning does not fail in that case. The check below then reports that the backups have too little history.
+  // These snapshots may not reach the newest revision. `allowOlder` lets the plan succeed anyway, so that `noHistory` is thrown below.
   const plan = await planRestoreFrom(store, narrowed, { kind: 'latest' }, { signal, allowOlder: true });
   if (plan.revision !== newest.revision || plan.full.manifest.compactRevision > compactAt) {
     throw noHistory(compactAt, newest);
@@ -55,6 +56,7 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
   return { inventory: narrowed, plan, compactAt };
 }
 
+/** Returns the oldest revision to keep. It is the given `revision`, or follows from `keepHistory`, or else is the newest one (`head`). */
 async function resolveCompactRevision(
   { revision, keepHistory }: CompactRequest,
   { revision: head, timeline }: RestorePlan,
@@ -74,6 +76,7 @@ async function resolveCompactRevision(
     });
   }
   if (keepHistory === undefined) return head;
+  // `keepHistory` is a number of revisions, or a duration such as `24h`.
   if (/^\d+$/.test(keepHistory)) return Math.max(1, head - Number(keepHistory));
   try {
     const timeMs = nowMs - durationOf(keepHistory);
@@ -81,7 +84,7 @@ async function resolveCompactRevision(
     return Math.max(1, oldest);
   } catch (error) {
     if (!isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
-    return wholeHistory(inventory, { timeline, revision: head });
+    return oldestUnbrokenRevision(inventory, { timeline, revision: head });
   }
 }
 
@@ -89,12 +92,15 @@ async function resolveCompactRevision(
  * Returns the first revision of the longest unbroken run of backups that leads to the newest revision. If the backups have less history
  * than requested, or have a gap, the history is kept from the returned revision on.
  */
-function wholeHistory(inventory: Inventory, { timeline, revision }: { timeline: number; revision: number }): number {
-  const leading = inventory.timelines
+function oldestUnbrokenRevision(
+  inventory: Inventory,
+  { timeline, revision }: { timeline: number; revision: number },
+): number {
+  const chainsToNewest = inventory.timelines
     .filter((found) => found.timeline === timeline)
     .flatMap(chains)
     .filter(({ to }) => to >= revision);
-  return leading.reduce((least, { from }) => Math.min(least, from), revision);
+  return chainsToNewest.reduce((least, { from }) => Math.min(least, from), revision);
 }
 
 function durationOf(text: string): number {

@@ -34,15 +34,16 @@ export async function resolveCutoff(
     const { timeline, revision, warnings } = (await resolveMoment(backups, target, { signal })).plan;
     const state = { timeline, revision, warnings };
     if (target.kind !== 'time') return state;
-    const untimed = warnings.find((one): one is Warning<'timeUncertain'> => one.id === 'timeUncertain');
+    // Check whether later revisions may have been written before the requested time too. That is so if they were captured late.
+    const uncertainty = warnings.find((one): one is Warning<'timeUncertain'> => one.id === 'timeUncertain');
     // A catch-up is recognised by its timestamps or by a new epoch. Each finds revisions that the other misses, so the later end counts.
-    const mayBeCatchUp = untimed === undefined || untimed.facts.isCatchUp === true;
-    const last = Math.max(
-      untimed?.facts.last ?? revision,
+    const mayBeCatchUp = uncertainty === undefined || uncertainty.facts.isCatchUp === true;
+    const lastUncertain = Math.max(
+      uncertainty?.facts.last ?? revision,
       mayBeCatchUp ? await endOfCatchUp(backups, state, signal) : 0,
     );
     const { timeMs } = target;
-    return { ...state, timeMs, reachedByMs: timeMs, ...(last > revision && { uncertainTo: last }) };
+    return { ...state, timeMs, reachedByMs: timeMs, ...(lastUncertain > revision && { uncertainTo: lastUncertain }) };
   } catch (error) {
     const isMissing = isEtcdOpsError(error, 'TIME_NOT_RESTORABLE') || isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE');
     if (!isMissing || fallback === undefined) throw error;
@@ -54,11 +55,13 @@ export async function resolveCutoff(
 function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | undefined {
   if (target.kind === 'time') {
     const { timeMs } = target;
+    // The first full snapshot after the requested time becomes the oldest state that is kept.
     const next = inventory.timelines.flatMap(({ fulls }) => fulls).find((full) => reachedMsOf(full) > timeMs);
     return next && { timeline: next.timeline, revision: next.revision, timeMs };
   }
   if (target.kind !== 'revision') return undefined;
   const { revision } = target;
+  // The revision is the cutoff even if it cannot be restored, provided that only one timeline has reached it.
   const reaching = restorableRanges(inventory).filter(
     ({ timeline, to }) => to >= revision && timeline === (target.timeline ?? timeline),
   );
@@ -77,9 +80,9 @@ function findFallback(inventory: Inventory, target: RestoreTarget): Cutoff | und
 }
 
 /**
- * Checks whether capturing changes from etcd was paused right after `revision`. If so, the next delta has a new epoch number. After a
- * pause, this function returns the last revision that the watcher received while catching up. The revisions up to that one may be older
- * than their timestamps, because a change is timestamped when it is received. Pauses inside a merged delta cannot be detected.
+ * Returns the last revision of the catch-up that follows `revision`, or `revision` itself if capture was not paused there. A pause shows
+ * as a new epoch in the next delta. The revisions of a catch-up may be older than their timestamps, because a change is timestamped when
+ * it is received. Pauses inside a merged delta cannot be detected.
  */
 async function endOfCatchUp(
   { store, inventory, identities }: ListedBackups,
@@ -88,18 +91,22 @@ async function endOfCatchUp(
 ): Promise<number> {
   const { fulls, deltas } = inventory.timelines.find((one) => one.timeline === timeline)!;
   const options = { identities, signal };
-  const [own, next] = [
+  const [preceding, next] = [
     deltas.findLast(({ last }) => last === revision),
     deltas.find(({ first }) => first === revision + 1),
   ];
   // The epoch number of the preceding delta is needed for the comparison, but an earlier cutoff may have deleted that delta.
   const isCutThere =
-    own === undefined && fulls.some((full) => full.revision === revision && full.manifest.cause === 'compact');
+    preceding === undefined && fulls.some((full) => full.revision === revision && full.manifest.cause === 'compact');
   if (next === undefined || isCutThere) return revision;
-  const later = await openStoredDelta(store, next, options);
-  if (own !== undefined && (await openStoredDelta(store, own, options)).facts.epoch === later.facts.epoch) {
+  const nextDelta = await openStoredDelta(store, next, options);
+  if (
+    preceding !== undefined &&
+    (await openStoredDelta(store, preceding, options)).facts.epoch === nextDelta.facts.epoch
+  ) {
     return revision;
   }
-  const times = await later.times();
+  const times = await nextDelta.times();
+  // The catch-up is taken to be everything that was captured within `CATCH_UP_MS` of the delta's first change.
   return times.findLast(({ observedMs }) => observedMs <= times[0]!.observedMs + CATCH_UP_MS)?.revision ?? next.last;
 }

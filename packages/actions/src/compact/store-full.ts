@@ -28,6 +28,7 @@ export interface StoreFullOptions {
   built: Omit<BuiltStore, 'report'>;
   packing: Packing;
   isInterim?: boolean;
+  /** The cutoff time, by which the cluster is known to have reached this state. The manifest's `seenAt` is never later. */
   reachedByMs?: number | undefined;
   signal: AbortSignal;
   onProgress: (phase: string, bytesDone: number, bytesTotal: number) => void;
@@ -42,6 +43,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   const { codec, recipients } = packing;
   const { plan, path } = built;
   const base = plan.full.manifest;
+  // `seenMs` is when the cluster was last seen in this state. If the state lies inside a delta, that delta's own time is too late.
   const isInsideDelta = plan.revision < (plan.deltas.at(-1)?.last ?? 0);
   const sourcesMs = isInsideDelta ? plan.latestObservedMs : seenMsOfSources(plan.full, plan.deltas);
   const { reachedByMs } = options;
@@ -56,12 +58,14 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   if (isStoredAsIs(packing)) await store.putFile(key, path, { move: true, signal, onProgress: onPlainBytes });
   else stored = await putPacked(store, key, plain, { packing, signal, onPlainBytes });
   const digest = info.lastRevisionDigest;
+  // The users and roles come from the base snapshot, so the manifest records how old they are.
   const authSeenAt = usersOf(base).asOf;
   const manifest: FullManifest = {
     version: 1,
     kind: 'full',
     ...facts,
     compactRevision: info.compactRevision,
+    // The manifest is not encrypted. For an encrypted backup, the digest is sealed, so that the content cannot be guessed from it.
     lastRevisionDigest: recipients === undefined || digest === null ? digest : await sealDigest(digest),
     lastRevisionRows: info.lastRevisionRows,
     clusterId: base.clusterId,
@@ -75,6 +79,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     authRevision: Number(info.authRevision),
     authEnabled: info.authEnabled,
     ...(authSeenAt === undefined ? {} : { authSeenAt }),
+    // A snapshot from a member without a quorum stays `stale`, unless deltas were applied to it.
     ...(base.stale === true && plan.deltas.length === 0 ? { stale: true } : {}),
     ...(base.origins === undefined ? {} : { origins: base.origins }),
     ...(base.member === undefined ? {} : { member: base.member }),
@@ -87,6 +92,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
   return { key, manifest };
 }
 
+/** Appends the file's SHA-256 to the file, as etcd does for a snapshot. Returns the checksums of the file including this trailer. */
 async function appendSnapshotHash(path: string, signal: AbortSignal): Promise<PlainFile> {
   const whole = createHash('sha256');
   const runs = new RunSummer();

@@ -20,6 +20,7 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
     // early, the next run would treat a cluster that is out of space as healthy.
     if (!(await disarmIfBelowQuota(cluster, { ...options, isProofNeeded: true }))) throw error;
     logger.info('alarm-disarmed');
+    // A refusal that is not retriable, such as too little disk space, does not go away with the alarm.
     if (!error.retriable) throw error;
     return await defragCluster(cluster, options);
   }
@@ -37,11 +38,12 @@ interface QuotaCheckOptions extends Pick<DefragOptions, 'signal'> {
   isProofNeeded?: boolean;
 }
 
-/** Disarms the alarm if no member is full any more. */
+/** Disarms the NOSPACE alarm if no member is full any more. Returns whether an alarm was disarmed. */
 async function disarmIfBelowQuota(cluster: EtcdCluster, options: QuotaCheckOptions): Promise<boolean> {
   const { signal } = options;
   const alarmed = (await cluster.alarms({ signal })).filter(({ kind }) => kind === 'NOSPACE');
   if (alarmed.length === 0 || !(await isBelowQuota(cluster, options))) return false;
+  // Any healthy member can disarm the alarm for all members.
   const member = await cluster.pickForWatch({ signal });
   await disarm(member, 'NOSPACE', alarmed, { signal });
   return true;

@@ -43,6 +43,7 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
 
   const isFull = hasNoSpace(view);
   const remaining = view.members.filter((member) => !done.has(member.id));
+  // `fragmented` members are worth defragmenting. They are `eligible` if their disk allows it too.
   const fragmented = remaining.filter((member) => skipReason(member, isFull, limits) === undefined);
   const unmeasurablePath = ({ disk }: MemberView): string | undefined =>
     limits.skipsUnmeasurableDisks === true && disk?.kind === 'unmeasurable' ? disk.path : undefined;
@@ -50,10 +51,12 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
     (member) => (findDiskShortage(member, view) ?? unmeasurablePath(member)) === undefined,
   );
   if (eligible.length === 0) {
+    // Nothing can be defragmented. Report why: too little disk space, an unmeasurable disk, or a full cluster with nothing to free.
     const skipped = fragmented.flatMap((member) => findDiskShortage(member, view) ?? []);
     if (skipped.length > 0) return { kind: 'no-room', skipped };
-    const [local] = fragmented;
-    if (local !== undefined) return { kind: 'unmeasurable', name: local.name, path: unmeasurablePath(local)! };
+    const [unmeasured] = fragmented;
+    if (unmeasured !== undefined)
+      return { kind: 'unmeasurable', name: unmeasured.name, path: unmeasurablePath(unmeasured)! };
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',
@@ -72,14 +75,17 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
 export function healthProblems(view: ClusterView, lagEntriesMax: number): string[] {
   const problems = view.difference === undefined ? [] : [`the members hold different data (${view.difference})`];
   for (const { memberId, kind } of view.alarms) {
+    // NOSPACE is no obstacle, here and in a member's errors below, because defragmenting is its cure.
     if (kind !== 'NOSPACE' && kind !== 'NONE') {
       problems.push(`member ${memberId.toString(16)} has raised the alarm ${kind}`);
     }
   }
-  const leaders = new Set(view.members.flatMap(({ status }) => (status === undefined ? [] : [status.leaderId])));
+  const reportedLeaderIds = new Set(
+    view.members.flatMap(({ status }) => (status === undefined ? [] : [status.leaderId])),
+  );
   const leader = view.members.find(({ status }) => status?.isLeader === true);
-  if (leaders.size > 1) problems.push('the members do not agree on the leader');
-  if (leaders.has(0n)) problems.push('a member has no leader');
+  if (reportedLeaderIds.size > 1) problems.push('the members do not agree on the leader');
+  if (reportedLeaderIds.has(0n)) problems.push('a member has no leader');
   for (const member of view.members) {
     const { status, failure } = member;
     if (status === undefined || failure !== undefined) {
@@ -111,6 +117,7 @@ function skipReason(member: MemberView, isFull: boolean, limits: DefragLimits): 
   const bytesMin = isFull ? Math.min(NOSPACE_RECLAIM_BYTES_MIN, limits.reclaimBytesMin) : limits.reclaimBytesMin;
   if (bytes < bytesMin) return `would gain ${bytes} bytes, less than the minimum of ${bytesMin}`;
   const ratio = bytes / (member.status?.dbBytes ?? bytes);
+  // A full cluster needs every byte, so the minimum ratio does not apply to it.
   if (!isFull && ratio < limits.reclaimRatioMin) {
     return `would gain ${(ratio * 100).toFixed(1)} % of its file, less than the minimum of ${(limits.reclaimRatioMin * 100).toFixed(1)} %`;
   }

@@ -80,6 +80,7 @@ class DefragRun {
   readonly #done = new Set<bigint>();
   readonly #results: MemberResult[] = [];
   readonly #leaderMoves: { from: string; to: string }[] = [];
+  /** When the current wait for a snapshot began. Undefined while there is no such wait. */
   #waitingSinceMs: number | undefined;
 
   constructor(reader: MemberReader, { tls }: EtcdAccess, options: DefragOptions) {
@@ -88,12 +89,14 @@ class DefragRun {
     this.#options = options;
   }
 
+  /** Reads the cluster, chooses the next step and performs it, until the run is finished. */
   async toEnd(): Promise<DefragReport> {
     for (;;) {
       if (this.#options.signal.aborted) {
-        throw new EtcdOpsError('CANCELLED', { message: `Defragmentation was cancelled; ${this.#soFar()}` });
+        throw new EtcdOpsError('CANCELLED', { message: `Defragmentation was cancelled; ${this.#describeProgress()}` });
       }
       const { view, problems } = await this.#checkHealth(this.#options.limits.lagEntriesMax);
+      // Only a cluster that cannot be read is refused here. `nextDefragStep` checks the health of the members itself.
       if (view === undefined) throw this.#refused(problems);
       const step = nextDefragStep(await this.#withDisks(view), this.#done, this.#options.limits);
       const hasWork = step.kind !== 'refuse' && step.kind !== 'finished';
@@ -110,9 +113,9 @@ class DefragRun {
       this.#waitingSinceMs = undefined;
       switch (step.kind) {
         case 'no-room':
-          throw skippedForDiskSpace(step.skipped, this.#soFar());
+          throw skippedForDiskSpace(step.skipped, this.#describeProgress());
         case 'unmeasurable':
-          throw skippedAsUnmeasurable(step, this.#soFar());
+          throw skippedAsUnmeasurable(step, this.#describeProgress());
         case 'refuse':
           throw this.#refused(step.reasons, step.isFull);
         case 'finished':
@@ -123,6 +126,7 @@ class DefragRun {
           break;
         case 'defragment':
           await this.#defragment(step.member).catch((error: unknown) => {
+            // The defragmentation may have crashed the member, so the error must not lead to a retry.
             throw isEtcdOpsError(error) && error.retriable ? memberHarmed(step.member.name, error) : error;
           });
           break;
@@ -130,12 +134,13 @@ class DefragRun {
     }
   }
 
+  /** Adds each member's free disk space to the view, unless the user has skipped that check. */
   async #withDisks(view: ClusterView): Promise<ClusterView> {
     if (this.#options.skipDiskCheck === true) return view;
     const members = view.members.map(async (member) => {
       if (member.endpoint === undefined) return member;
-      const known = { tls: this.#tls, name: member.name, otherwise: this.#options.stateDir };
-      return { ...member, disk: await readMemberDisk(member.endpoint, known) };
+      const lookup = { tls: this.#tls, name: member.name, otherwise: this.#options.stateDir };
+      return { ...member, disk: await readMemberDisk(member.endpoint, lookup) };
     });
     return { ...view, members: await Promise.all(members) };
   }
@@ -193,7 +198,7 @@ class DefragRun {
     const view = await this.#awaitHealthy(`after defragmenting ${shown(member)}`, () => true);
     const bytesAfter = view.members.find(({ id }) => id === member.id)?.status?.dbBytes ?? 0;
     const result: MemberResult = {
-      ...identity(member),
+      ...identify(member),
       outcome: 'defragmented',
       bytesBefore: member.status?.dbBytes ?? 0,
       bytesAfter,
@@ -223,17 +228,19 @@ class DefragRun {
     this.#options.logger.info('leader-moved', { from: shown(from), to: shown(to) });
   }
 
-  /** Waits until every member is healthy and `isMet` returns true. This wait follows each step of a defragmentation. */
-  async #awaitHealthy(when: string, isMet: (view: ClusterView) => boolean): Promise<ClusterView> {
+  /** Waits until every member is healthy and `isDone` returns true. This wait follows each step of a defragmentation. */
+  async #awaitHealthy(when: string, isDone: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
     let problems: readonly string[] = [];
     const probe = async () => {
       const health = await this.#checkHealth(limits.lagEntriesMax);
       problems = health.problems;
-      return health.view !== undefined && problems.length === 0 && isMet(health.view) && health.view;
+      // `pollUntil` repeats the probe while it returns false, and returns undefined on timeout.
+      return health.view !== undefined && problems.length === 0 && isDone(health.view) && health.view;
     };
     const view = await pollUntil(probe, { everyMs: POLL_MS, timeoutMs: recoveryTimeoutMs, signal, clock });
     if (view !== undefined) return view;
+    // If all members were healthy, `isDone` was never met. That happens only in the wait for a new leader.
     const shownProblems = problems.length === 0 ? ['the leadership did not move'] : problems;
     throw this.#refused([`the cluster was not healthy within ${recoveryTimeoutMs} ms ${when}`, ...shownProblems]);
   }
@@ -263,22 +270,22 @@ class DefragRun {
 
   #refused(reasons: string[], isFull = false): EtcdOpsError {
     return new EtcdOpsError('DEFRAG_REFUSED', {
-      message: `No member may be defragmented now: ${reasons.join('; ')}; ${this.#soFar()}`,
+      message: `No member may be defragmented now: ${reasons.join('; ')}; ${this.#describeProgress()}`,
       facts: isFull ? { isFull: 1 } : {},
     });
   }
 
-  #soFar(): string {
+  #describeProgress(): string {
     const names = this.#results.map(({ name }) => name);
     return names.length === 0 ? 'nothing was defragmented' : `done so far: ${names.join(', ')}`;
   }
 }
 
-function identity(member: MemberView): Pick<MemberResult, 'name' | 'memberId' | 'endpoint'> {
+function identify(member: MemberView): Pick<MemberResult, 'name' | 'memberId' | 'endpoint'> {
   return { name: member.name, memberId: member.id.toString(16), endpoint: member.endpoint ?? '' };
 }
 
 function leftAlone(member: MemberView, reason: string): MemberResult {
   const bytes = member.status?.dbBytes ?? 0;
-  return { ...identity(member), outcome: 'left-alone', reason, bytesBefore: bytes, bytesAfter: bytes, durationMs: 0 };
+  return { ...identify(member), outcome: 'left-alone', reason, bytesBefore: bytes, bytesAfter: bytes, durationMs: 0 };
 }

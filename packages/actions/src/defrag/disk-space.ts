@@ -32,7 +32,9 @@ export function findDiskShortage(member: MemberView, view: ClusterView): DiskSho
   return space.freeBytes < neededBytes ? { name: member.name, neededBytes, ...space } : undefined;
 }
 
+/** Returns the free space on a member's disk, or undefined if it is unknown. `hasWal` says whether the WAL shares that disk. */
 function knownDiskSpace({ name: measured, disk }: MemberView) {
+  // `disk.wal` is set only if the WAL is on a separate disk.
   if (disk?.kind === 'measured') return { ...disk.data, measured, isGuess: false, hasWal: disk.wal === undefined };
   return disk?.guess && { ...disk.guess, measured, isGuess: true, hasWal: true };
 }

@@ -16,7 +16,7 @@ const DELETIONS_MAX = 200;
  */
 export async function deletionIds(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
   const { deletion, since } = request;
-  if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw twoMoments();
+  if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw conflictingPointsInTime();
   const named = deletion?.split(',').map((id) => id.trim().toLowerCase());
   // Sort the ids, which begin with a revision, newest first. The database that is restored for the newest deletion usually contains the
   // earlier revisions too, so it can be reused for the older deletions.
@@ -36,12 +36,14 @@ async function idsSince(request: UndeleteRequest, context: SearchContext): Promi
   const { backups, cluster, encryption, signal } = context;
   const head = await cluster?.head();
   const list = async () => {
+    // The argument asks for a repository that can be searched. With it, the result is never undefined.
     const repository = (await backups.repository(true))!;
     // A limit of 0 lists all deletions.
     return { repository, ...(await listDeleted({ ...request, limit: 0 }, repository, { encryption, signal })) };
   };
   let found = await list();
   const timeline = found.repository.inventory.timelines.at(-1)!;
+  // Waiting helps only if etcd is ahead of the backups, and is the cluster that the newest timeline backs up.
   const isBehind =
     head !== undefined &&
     head.revision > found.revision &&
@@ -106,7 +108,7 @@ function tooMany(count: number): EtcdOpsError {
   });
 }
 
-function twoMoments(): EtcdOpsError {
+function conflictingPointsInTime(): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: {
       en: 'Both a deletion and a point in time are given. They cannot be combined, because deleted keys are always restored from the revision just before their deletion',

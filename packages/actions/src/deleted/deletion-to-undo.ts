@@ -38,6 +38,7 @@ export async function deletionToUndo(
   let found = await findById(request, context, opened);
   const { repository, history } = found;
   const { timeline } = history.timeline;
+  // Waiting helps only if etcd is ahead of the backups, and is the cluster that the newest timeline backs up.
   const isBehind =
     head !== undefined &&
     head.revision > history.newest &&
@@ -57,6 +58,7 @@ type FoundById = FoundDeletions & { deletion: ListedDeletion; located: LocatedDe
  */
 async function mayHaveContinued(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
   if (partOfAccidentId(request.deletion!) !== undefined) return await mayHaveMoreParts(located, history);
+  // Only a `series` removes its keys one by one. It may go on if the backups end shortly after its last removal.
   if (deletion.kind !== 'series') return false;
   const [ended, newest] = [await history.timeOf(deletion.lastRevision), await history.timeOf(history.newest)];
   return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= DELETION_GAP_MS;
@@ -71,6 +73,7 @@ export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: B
   return endMs !== undefined && newest !== undefined && newest.ms - endMs <= ACCIDENT_GAP_MS;
 }
 
+/** Looks up the deletion or accident with the requested id, and describes its keys as the result of a search. */
 async function findById(
   request: UndeleteRequest,
   context: SearchContext,
@@ -79,6 +82,7 @@ async function findById(
   const id = request.deletion!.trim().toLowerCase();
   const accidentPartId = partOfAccidentId(id);
   if (revisionOfId(accidentPartId ?? id) === undefined) throw unknownId(id);
+  // The argument asks for a repository that can be searched. With it, the result is never undefined.
   const repository = (await context.backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const { signal } = context;
@@ -92,33 +96,39 @@ async function findById(
   const { timeline } = located;
   const deletion = accidentPartId === undefined ? located.deletion : joinParts(located.accident);
   const history = opened.use(new BackupHistory(store, inventory, { timeline, identities, signal }));
-  const own = [...new Set(deletion.removals.flatMap(({ registry }) => registry ?? []))];
-  const isOpenShift = own.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
-  const registryPrefixes = own.length === 0 ? requestedRegistries : isOpenShift ? OPENSHIFT_PREFIXES : own;
-  const among = { deletions: [deletion], registries: own };
+  // Use the prefixes under which the deleted objects were stored. OpenShift spreads one namespace over two prefixes, so it needs both.
+  const usedRegistries = [...new Set(deletion.removals.flatMap(({ registry }) => registry ?? []))];
+  const isOpenShift = usedRegistries.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
+  const registryPrefixes =
+    usedRegistries.length === 0 ? requestedRegistries : isOpenShift ? OPENSHIFT_PREFIXES : usedRegistries;
+  const among = { deletions: [deletion], registries: usedRegistries };
+  // `selectedAmong` returns undefined if the request has no selector. All keys are then selected.
   const isSelected =
     (await selectedAmong(request, among, { ...context, repository, timeline }))?.isSelected ?? (() => true);
 
   const { what, name } = nameDeletion(deletion);
   const keys = new Set(deletion.members.map(({ key }) => key));
   // All objects of a deleted namespace or CRD belong to the deletion, even if the backups do not show their removal yet.
-  const [namespaces, definitions] = [rootNames(deletion, 'Namespace'), rootNames(deletion, 'CustomResourceDefinition')];
+  const [namespaces, crdNames] = [rootNames(deletion, 'Namespace'), rootNames(deletion, 'CustomResourceDefinition')];
   const isInNamespaceOrCrd = (key: string): boolean => {
     const object = locateIn(key, registryPrefixes);
-    return namespaces.has(object?.namespace ?? '') || definitions.has(`${object?.plural}.${object?.group}`);
+    // A CRD is named `<plural>.<group>`.
+    return namespaces.has(object?.namespace ?? '') || crdNames.has(`${object?.plural}.${object?.group}`);
   };
-  const hasNamespaceOrCrd = namespaces.size + definitions.size > 0;
+  const hasNamespaceOrCrd = namespaces.size + crdNames.size > 0;
   const isWanted = (key: string): boolean =>
     (keys.has(key) || (hasNamespaceOrCrd && isInNamespaceOrCrd(key))) && isSelected(key);
   const range = rangeOfPrefix(commonFolder([...keys]));
   const keyRanges = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
   const ranges = hasNamespaceOrCrd ? registryPrefixes.map((prefix) => rangeOfPrefix(`${prefix}/`)) : keyRanges();
   const members = (await withLastValues(deletion, history, range)).filter(({ key }) => isWanted(key));
+  // `target` names the result: the key itself, the common folder of several plain keys, or the name of the deleted object.
   const target =
     what === 'keys' || what === 'key'
       ? deletion.firstKey.slice(0, what === 'key' ? undefined : commonFolder([...keys]).length)
       : name;
   const targetOf = (key: string): string | undefined => (isWanted(key) ? target : undefined);
+  // Encryption at rest hides owner references, so the dependents that Kubernetes removed are guessed from the other removals nearby.
   const others = located.neighbours.flatMap(({ removals }) => removals).filter(({ removal }) => !isWanted(removal.key));
   const suspected = await hiddenDependents(deletion, {
     own: deletion.removals.filter(({ removal }) => isWanted(removal.key)),
@@ -137,6 +147,7 @@ async function findById(
   };
 }
 
+/** Returns the names of the objects of this kind whose deletion caused the removals. */
 function rootNames({ removals }: ListedDeletion, kind: string): Set<string> {
   return new Set(
     removals.flatMap(({ root }) => (root.object?.location.kind === kind ? [root.object.location.name] : [])),
@@ -155,15 +166,17 @@ async function withLastValues(
 ): Promise<DeletedKey[]> {
   const { kind, revision, lastRevision, members, removals } = deletion;
   if (kind !== 'series') return members;
-  const began = new Map(removals.map(({ removal, root }) => [removal.key, root.began]));
+  // A key is restored from just before its root object began to be deleted, if it was written between the deletion's start and then.
+  const beganByKey = new Map(removals.map(({ removal, root }) => [removal.key, root.began]));
   const edited = new Set<string>();
   for (const segment of history.segments().filter(({ after, to }) => after < lastRevision && to > revision)) {
     await segment.changes(range, (row) => {
-      if (!row.isTombstone && row.revision > revision && row.revision < (began.get(row.key) ?? 0)) edited.add(row.key);
+      if (!row.isTombstone && row.revision > revision && row.revision < (beganByKey.get(row.key) ?? 0))
+        edited.add(row.key);
     });
   }
   return members.map((member) =>
-    edited.has(member.key) ? { ...member, revision: began.get(member.key)! - 1 } : member,
+    edited.has(member.key) ? { ...member, revision: beganByKey.get(member.key)! - 1 } : member,
   );
 }
 

@@ -32,30 +32,35 @@ export async function describeDeletions(
   shown: readonly ListedDeletion[],
   { all, accidents, unread, timeline, restorable, pins }: Surroundings,
 ): Promise<ListedDeletionFacts[]> {
-  const newest = new Map<string, SummaryRemoval>();
+  // A key may have been deleted again later. Whether it exists now depends on its last removal.
+  const lastRemovalByKey = new Map<string, SummaryRemoval>();
   for (const one of all.flatMap(({ removals }) => removals)) {
-    if (one.removal.began > (newest.get(one.removal.key)?.removal.began ?? 0)) newest.set(one.removal.key, one);
+    if (one.removal.began > (lastRemovalByKey.get(one.removal.key)?.removal.began ?? 0))
+      lastRemovalByKey.set(one.removal.key, one);
   }
   const countsOf = (deletion: ListedDeletion): Pick<ListedDeletionFacts, 'keys' | 'lasting' | 'back' | 'state'> => {
     const lasting = lastingOf(deletion);
-    const isBack = (one: SummaryRemoval): boolean => (newest.get(one.removal.key) ?? one).recreated !== undefined;
+    const isBack = (one: SummaryRemoval): boolean =>
+      (lastRemovalByKey.get(one.removal.key) ?? one).recreated !== undefined;
     const back = lasting.filter(isBack).length;
+    // An unreadable revision after the deletion may have recreated or deleted the keys.
     const state = unread.some(({ last }) => last > deletion.revision) ? 'unknown' : stateOf(lasting, back);
     return { keys: deletion.removals.length, lasting: lasting.length, back, state };
   };
-  const accidentOf = new Map<ListedDeletion, NonNullable<ListedDeletionFacts['accident']>>();
+  const accidentByPart = new Map<ListedDeletion, NonNullable<ListedDeletionFacts['accident']>>();
   for (const parts of accidents.filter(({ length }) => length > 1)) {
     const whole = joinParts(parts);
     const time = new Date(whole.time!.ms).toISOString();
     const facts = { id: accidentId(whole.id), parts: parts.length, time, revision: whole.revision, ...countsOf(whole) };
-    for (const part of parts) accidentOf.set(part, facts);
+    for (const part of parts) accidentByPart.set(part, facts);
   }
   return shown.map((deletion): ListedDeletionFacts => {
     const { id, time, kind, revision, lastRevision, isRoutine } = deletion;
-    const accident = accidentOf.get(deletion);
+    const accident = accidentByPart.get(deletion);
     const { until } = pins.find((pin) => pin.deletion === id) ?? {};
     return {
       id,
+      // If the time is only an upper bound, it is reported as `before`.
       ...(time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() }),
       ...nameDeletion(deletion),
       kind,
@@ -85,5 +90,6 @@ function lastingOf({ removals, isRoutine }: ListedDeletion): readonly SummaryRem
 function stateOf(lasting: readonly SummaryRemoval[], back: number): ListedDeletionFacts['state'] {
   if (back === lasting.length) return 'back';
   if (back > 0) return 'partly-back';
+  // A removal that has neither ended nor been cancelled is still waiting for finalizers.
   return lasting.some(({ removal, recreated }) => (removal.ended ?? recreated) === undefined) ? 'deleting' : 'deleted';
 }

@@ -23,6 +23,7 @@ type ReadKeys = ReadonlyMap<string, DecodedKey>;
 export function outsideReferences(keys: ReadKeys): Reference[] {
   return [...keys.values()]
     .flatMap(({ location, stored, role }) =>
+      // A key with the role `context` is only read, and is not restored. An encrypted value has no `object`.
       stored !== undefined && 'object' in stored && role !== 'context' ? referencesOf(location, stored.object) : [],
     )
     .filter(({ key }) => !keys.has(key));
@@ -40,17 +41,20 @@ export async function readAccidents(
 ): Promise<LocatedDeletion[]> {
   const { repository, history, located } = found;
   const hasObjects = [...keys.values()].some(({ location }) => location !== undefined);
+  // Accidents are searched only for Kubernetes objects, and only in an etcd-ops repository (not `isImitated`).
   if (!hasObjects || repository.isImitated === true) return located === undefined ? [] : [located];
   const known = located === undefined ? await locateAccidents(found, repository, context) : [located];
   const isAfterBackups = newestOfEach(found).some(({ revision }) => revision >= history.newest);
   const mayBeIncomplete = isAfterBackups || (known[0] !== undefined && (await mayHaveMoreParts(known[0], history)));
   if (!mayBeIncomplete || context.cluster === undefined) return known;
+  // Wait only if a required reference points to an object that is missing from etcd, and whose removal is not in the backups yet.
   const removed = new Set(known.flatMap((one) => removalsIn(one).map(({ removal }) => removal.key)));
   const needed = new Set(
     outsideReferences(keys).flatMap(({ key, isOptional }) => (isOptional || removed.has(key) ? [] : [key])),
   );
   const live = await context.cluster.store.read([...needed].map((key) => Buffer.from(key, 'latin1')));
-  if (live.size === needed.size) return known;
+  const allExist = live.size === needed.size;
+  if (allExist) return known;
   const { revision } = await context.cluster.head();
   if (revision <= history.newest || !(await backupsReach(revision, found, context))) return known;
   return await locateAccidents(found, (await context.backups.repository(true))!, context);
@@ -60,6 +64,7 @@ export function removalsIn({ accident }: LocatedDeletion): LocatedDeletion['dele
   return accident.flatMap(({ removals }) => removals);
 }
 
+/** Returns the newest deletion of each selected target, newest first. */
 function newestOfEach({ byTarget }: FoundDeletions): Deletion[] {
   return [...byTarget.values()].map(({ newest }) => newest).toSorted((left, right) => right.revision - left.revision);
 }
@@ -73,6 +78,7 @@ async function locateAccidents(
   const located: LocatedDeletion[] = [];
   let searches = 0;
   for (const { revision } of newestOfEach(found)) {
+    // `revision` is the last one before the deletion, which begins at `revision + 1`. Skip a deletion of an accident that is already found.
     if (located.some((one) => removalsIn(one).some(({ removal }) => removal.began === revision + 1))) continue;
     const timeline = inventory.timelines.find((one) => one.timeline === history.timelineOf(revision));
     if (timeline === undefined || searches++ >= ACCIDENTS_MAX) continue;
@@ -95,6 +101,7 @@ export function describeAccidents(
   const readKeys = new Set(keys.map(({ key }) => key.toString('latin1')));
   // An id of a single deletion, and the empty id of a request without `deletion`, both add undefined to this set.
   const namedAccidents = new Set(deletion.split(',').map((id) => partOfAccidentId(id.trim().toLowerCase())));
+  // If all ids of the request name one accident, every located deletion belongs to that accident.
   const isWholeAccident = (one: LocatedDeletion): boolean =>
     namedAccidents.has(one.deletion.id) || (namedAccidents.size === 1 && !namedAccidents.has(undefined));
   const described = located.flatMap((one) => {
@@ -106,13 +113,16 @@ export function describeAccidents(
     const id = accidentId(accident[0].id);
     const facts = { id, parts: accident.length };
     if (isWholeAccident(one)) {
+      // The whole accident is undone. It is worth mentioning only if it has several parts, or may have more that cannot be read.
       return accident.length > 1 || isCutOff ? [{ ...facts, ...(isCutOff && { isCutOff }) }] : [];
     }
+    // Only a part is undone. Report the accident if one of its other deletions leaves keys deleted.
     const ownRemovals = new Set(one.deletion.removals);
-    const other = stillDeleted.find((removal) => !ownRemovals.has(removal));
-    if (other === undefined) return [];
-    return [{ ...facts, left: { keys: stillDeleted.length, firstKey: latin1KeyText(other.root.key) } }];
+    const leftElsewhere = stillDeleted.find((removal) => !ownRemovals.has(removal));
+    if (leftElsewhere === undefined) return [];
+    return [{ ...facts, left: { keys: stillDeleted.length, firstKey: latin1KeyText(leftElsewhere.root.key) } }];
   });
+  // Several deletions can belong to the same accident, which is listed once.
   return [...new Map(described.map((one) => [one.id, one])).values()];
 }
 
@@ -130,5 +140,6 @@ export function withoutProvisionedVolumes(keys: readonly DecodedKey[]): DecodedK
     claimed.has(one.location.name) &&
     field(one, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' &&
     field(one, 'metadata', 'annotations', 'pv.kubernetes.io/provisioned-by') !== '';
+  // A key with the role `context` is not written.
   return keys.map((one) => (isProvisioned(one) ? { ...one, role: 'context' } : one));
 }

@@ -41,22 +41,26 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
   if (plan.action !== 'restored') return { ...plan, movedTo: [] };
   const { dataDir, walDir } = plan.members.members[0]!;
   const owner = plan.owner ?? ownerOf(dataDir);
+  // The restore will create these directories, so they must be given to the owner too.
   const parents = missingParents([dataDir, walDir ?? dataDir]);
   // Remove an empty `member` directory, which etcd leaves behind if it is stopped during its first start.
   if (plan.state.kind === 'missing') await rmdir(join(dataDir, 'member')).catch(() => undefined);
+  // The suffix for the directories that are moved aside, such as `20260105T035804Z`.
   const stamp = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '');
+  // The raft term and the keys of the v2 API are only in the old raft log. Read them before it is moved.
   const oldLog = await skimLog(join(dataDir, 'member'), walDir, context.signal);
   const moved = plan.moveAside ? await moveBoth({ dataDir, walDir, stamp }) : [];
   try {
     const { report, freshness } = await restore(plan, oldLog.term, context);
+    // `moved` has the data directory first, and then a separate WAL directory.
     report.warnings.push(...v2Warnings(oldLog.v2Keys, { dataDir: moved[0]?.to ?? dataDir, walDir: moved[1]?.to }));
     await giveMembersTo(owner, plan.members.members, parents);
-    const planned = plan.warnings.filter((warning) => warning instanceof Warning);
+    const planWarnings = plan.warnings.filter((warning) => warning instanceof Warning);
     const notes = plan.salvaged?.notes ?? [];
     const warnings = [
       ...notes,
       ...olderStateWarnings(report, plan.newest),
-      ...warningsAtStage(distinctWarnings(planned, report.warnings), 'restored'),
+      ...warningsAtStage(distinctWarnings(planWarnings, report.warnings), 'restored'),
     ];
     return { ...plan, movedTo: moved.map(({ to }) => to), report, ...(freshness && { freshness }), warnings };
   } catch (error) {
@@ -82,8 +86,10 @@ async function restore(
     ? planClusterRestore(wanted, { backups, signal, onProgress })
     : planDirectoryRestore(salvaged.state, wanted, { inventory: inventoryOf(backups), signal, onProgress }));
   const destination = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
+  // The term is raised only for a single member, because members that are restored separately would choose different terms.
   const raftTerm = destination.initialCluster.length === 1 ? raisedTerm(Date.now(), oldTerm) : undefined;
   const report = await applyClusterRestore(planned, { ...destination, raftTerm }, { signal, onProgress });
+  // After a restore to an earlier state, clients may resume their watches at a future revision.
   const stale = wanted.to.kind === 'latest' ? undefined : staleWatchesWarning(planned, asFlags);
   if (stale !== undefined) report.warnings.push(stale);
   return { report, freshness: planned.freshness };
@@ -97,6 +103,7 @@ function ownerOf(dataDir: string): Owner | undefined {
   return facts === undefined || facts.uid === 0 ? undefined : { uid: facts.uid, gid: facts.gid };
 }
 
+/** Converts the outcome of `ensure` to its JSON result. */
 export function ensureResult(ensured: Ensured): EnsureResult {
   const { action, dataDir, state, movedTo, report, freshness, warnings } = ensured;
   const { reason, origin, salvaged, newest } = ensured.action === 'restored' ? ensured : {};
@@ -129,6 +136,7 @@ function describeState(state: DataDirState): Record<string, unknown> {
     return { kind: state.kind, reason: state.reason, clusterId: state.clusterId?.toString(16) };
   }
   if (state.kind !== 'healthy') return state;
+  // `startRevision` is the revision that etcd reaches after it has replayed its WAL.
   const { startRevision: start, ...facts } = state.facts;
   return {
     kind: state.kind,

@@ -49,7 +49,8 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
         moveAside: false,
       };
     case 'broken':
-      if (state.clusterId !== undefined && isForeign(state.clusterId, known)) return foreign(state.clusterId, known);
+      if (state.clusterId !== undefined && isForeign(state.clusterId, known))
+        return refuseForeign(state.clusterId, known);
       return { action: 'restore', reason: { en: state.reason, zh: `数据已损坏（${state.reason}）` }, moveAside: true };
     case 'healthy':
       return decideHealthy(state, backup, known);
@@ -61,24 +62,25 @@ function decideHealthy(
   backup: NewestBackup | undefined,
   known: KnownClusters,
 ): Decision {
-  if (isForeign(facts.clusterId, known)) return foreign(facts.clusterId, known);
+  if (isForeign(facts.clusterId, known)) return refuseForeign(facts.clusterId, known);
   if (facts.isRemoved === true) return REMOVED;
   if (backup === undefined) return { action: 'leave', warnings };
-  const head = backup.plan.revision;
+  const backupRevision = backup.plan.revision;
   // If the WAL was not replayed, use an upper bound: each WAL entry that is not in the database yet may add one revision when etcd starts.
-  const reachable = facts.startRevision ?? facts.revision + facts.entriesAhead;
-  if (reachable >= head) {
+  const dirRevision = facts.startRevision ?? facts.revision + facts.entriesAhead;
+  if (dirRevision >= backupRevision) {
+    // `facts.digest` is of the directory's rows at `backupRevision`. Without both digests, no divergence can be shown.
     const differs =
       typeof facts.digest === 'string' && backup.digest !== null && !digestFits(backup.digest, facts.digest);
-    const fork = {
-      en: `revision ${head} in the data directory differs from revision ${head} in the backups. The histories have diverged, so new backups will go to a new timeline (a separate backup history)`,
-      zh: `其 revision ${head} 与备份中的不同：历史已分叉，备份将在新的时间线中继续`,
+    const forkWarning = {
+      en: `revision ${backupRevision} in the data directory differs from revision ${backupRevision} in the backups. The histories have diverged, so new backups will go to a new timeline (a separate backup history)`,
+      zh: `其 revision ${backupRevision} 与备份中的不同：历史已分叉，备份将在新的时间线中继续`,
     };
-    return { action: 'leave', warnings: differs ? [...warnings, fork] : warnings };
+    return { action: 'leave', warnings: differs ? [...warnings, forkWarning] : warnings };
   }
   const behind = {
-    en: `the data directory ends at revision ${reachable}, and the newest backup is at revision ${head}`,
-    zh: `其数据止于 revision ${reachable}，而最新的备份在 ${head}`,
+    en: `the data directory ends at revision ${dirRevision}, and the newest backup is at revision ${backupRevision}`,
+    zh: `其数据止于 revision ${dirRevision}，而最新的备份在 ${backupRevision}`,
   };
   if (isOldCopy(facts, known)) return { action: 'restore', reason: behind, moveAside: true };
   const { en, zh } = whyLeft(facts);
@@ -89,8 +91,7 @@ function decideHealthy(
  * Returns whether the data directory is an outdated copy. A single-member cluster that is behind its own backup has lost writes, for
  * example because an old disk was attached again. There are two exceptions:
  * - A member of a larger cluster catches up from the other members.
- * - A member that was restored on purpose is meant to be behind. A restore starts a new raft log, so a restored member is recognised by
- *   having fewer raft entries than revisions.
+ * - A member that was restored on purpose is meant to be behind.
  */
 function isOldCopy(facts: DataDirFacts, known: KnownClusters): boolean {
   return facts.members <= 1 && facts.clusterId === known.newest && !wasRestored(facts);
@@ -112,7 +113,7 @@ function whyLeft(facts: DataDirFacts): LocalizedText {
   };
 }
 
-function foreign(clusterId: bigint, known: KnownClusters): Decision {
+function refuseForeign(clusterId: bigint, known: KnownClusters): Decision {
   const ids = [...known.recorded].map((id) => id.toString(16)).join(', ');
   const reason = `the directory holds the data of cluster ${clusterId.toString(16)}, but the backups belong to ${ids}`;
   return { action: 'refuse', code: 'DATA_DIR_FOREIGN', reason };

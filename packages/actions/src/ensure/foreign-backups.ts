@@ -37,9 +37,10 @@ export function whyForeign(
   if (newest === undefined) return undefined;
   const { record } = newest;
   const ours = { host, clusterId: configured, machine };
-  const fitsBetter = ({ record: one }: WriterEntry): boolean =>
+  // Another record fits better if it matches this host in a field in which the newest record differs. Unknown fields do not count.
+  const fitsBetter = ({ record: other }: WriterEntry): boolean =>
     (['host', 'clusterId', 'machine'] as const).some(
-      (by) => one[by] !== undefined && one[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
+      (by) => other[by] !== undefined && other[by] === ours[by] && record[by] !== undefined && record[by] !== ours[by],
     );
   // Only consider timelines that began before the most recent daemon started writing to the repository. If that daemon added to an existing
   // timeline instead of starting its own, it is backing up the same cluster from a new host.
@@ -51,6 +52,7 @@ export function whyForeign(
     return `the backups of this host's cluster are in timeline ${ownWriter.record.timeline}, and another daemon has since started timeline ${timeline} (a separate backup history)`;
   }
   const isStillWriting = record.state === 'writes' && nowMs - newest.modifiedAtMs <= record.ttlMs;
+  // Loopback endpoints mean that the other daemon backs up an etcd on its own host, which cannot be this host's etcd.
   if (isStillWriting && record.host !== host && record.endpoints.every(isLoopback)) {
     return `that cluster is still running, and the daemon on ${record.host} is backing it up`;
   }

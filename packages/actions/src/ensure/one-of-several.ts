@@ -15,8 +15,8 @@ export interface SeveralOptions {
 /** Returns the restore target: the newest state, or the specific point in time that the user has chosen for all members. */
 export function wantedMoment({ revision, snapshot, timeline }: SeveralOptions): RestoreTarget {
   if (snapshot !== undefined) return { kind: 'snapshot', key: snapshot };
-  const chosen = timeline === undefined ? {} : { timeline };
-  return revision === undefined ? { kind: 'latest', ...chosen } : { kind: 'revision', revision, ...chosen };
+  const inTimeline = timeline === undefined ? {} : { timeline };
+  return revision === undefined ? { kind: 'latest', ...inTimeline } : { kind: 'revision', revision, ...inTimeline };
 }
 
 /**
@@ -55,13 +55,13 @@ export async function refuseAlone(
   if (members.initialCluster.length === 1) return;
   const path = members.members[0]!.dataDir;
   if (!options.allMembersLost) {
-    const live = await findListeningAddresses(
+    const answeringUrls = await findListeningAddresses(
       members.initialCluster.flatMap(({ name, peerUrls }) => (name === options.name ? [] : peerUrls)),
     );
     const others =
-      live.length === 0
+      answeringUrls.length === 0
         ? 'the other members do not answer, and their data may still exist'
-        : `other members answer at ${live.join(', ')}`;
+        : `other members answer at ${answeringUrls.join(', ')}`;
     const firstAdvice = found === 'missing' ? FIRST_START : RECOVER_FROM_DIRECTORIES;
     throw new EtcdOpsError('MEMBER_ALONE', {
       message: `${path}: ${reason}. This member cannot be restored on its own, because ${others}`,
@@ -69,6 +69,7 @@ export async function refuseAlone(
       facts: { path },
     });
   }
+  // With --all-members-lost, the restore is allowed, but only to a fixed point in time, which is then the same on all hosts.
   if ((options.revision ?? options.snapshot) !== undefined) return;
   const newestHint =
     newest === undefined

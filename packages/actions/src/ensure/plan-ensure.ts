@@ -93,6 +93,7 @@ const BACKUP_EXIT_CODES: readonly number[] = [ERROR_CODES.STORE_FAILED.exit, ERR
 export async function planEnsure(given: EnsureRequest, context: EnsureContext): Promise<EnsurePlan> {
   await using opened = new AsyncDisposableStack();
   const step = await nextStep(ensureRequestSchema.parse(given), opened, context);
+  // The plan takes over the temporary files. They are deleted here only if planning throws.
   const kept = opened.move();
   return { ...step, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
@@ -106,30 +107,36 @@ async function nextStep(
   const owner = request.owner === undefined ? undefined : parseOwner(request.owner);
   const members = planMemberDirectories(request);
   const { dataDir, walDir } = members.members[0]!;
-  const reading = { dataDir, walDir, etcdVersion: request.target, checkPages: !request.quick, signal };
+  const inspection = { dataDir, walDir, etcdVersion: request.target, checkPages: !request.quick, signal };
   let backups: Repository;
   let backup: NewestBackup | undefined;
   try {
     backups = await context.openBackups();
     backup = await newestBackup(backups, signal);
   } catch (error) {
-    return withoutBackups(error, await inspectDataDir(reading), dataDir);
+    return withoutBackups(error, await inspectDataDir(inspection), dataDir);
   }
-  const state = await inspectDataDir({ ...reading, digestOf: backup?.plan.revision });
+  const state = await inspectDataDir({ ...inspection, digestOf: backup?.plan.revision });
   const found = { dataDir, state, warnings: [] };
+  // A member that joins an existing cluster gets its data from the other members.
   if (state.kind === 'missing' && request.initialClusterState === 'existing') return { ...found, action: 'joins' };
   const decision = decide(state, backup, knownClusters(inventoryOf(backups), members));
   switch (decision.action) {
     case 'leave': {
-      const others = [...besideRestoredWarnings(state, request), ...lossWarnings(inventoryOf(backups))];
-      return { ...found, action: 'left', warnings: [...decision.warnings, ...others] };
+      const moreWarnings = [...besideRestoredWarnings(state, request), ...lossWarnings(inventoryOf(backups))];
+      return { ...found, action: 'left', warnings: [...decision.warnings, ...moreWarnings] };
     }
     case 'refuse':
       throw refusal(decision, dataDir);
     case 'begin':
       if (request.allowNew) {
-        const doubts = await refuseHiddenRepository({ store: backups.store, cluster: context.clusterName, signal });
-        return { ...found, action: 'new', warnings: [BEGINS_EMPTY, ...doubts] };
+        // In a versioned bucket, the backups may only be hidden behind delete markers. This throws in that case.
+        const hiddenWarnings = await refuseHiddenRepository({
+          store: backups.store,
+          cluster: context.clusterName,
+          signal,
+        });
+        return { ...found, action: 'new', warnings: [BEGINS_EMPTY, ...hiddenWarnings] };
       }
       throw new EtcdOpsError('NO_BACKUP', {
         message: {
@@ -143,9 +150,13 @@ async function nextStep(
       });
     case 'restore': {
       const { reason, moveAside } = decision;
-      const keyed = backups.kind === 'repository' ? { ...backups, identities: await context.identities?.() } : backups;
-      const restore = { reason, moveAside, request, members, owner, backups: keyed, newest: backup?.plan };
-      const states = new DirectoryStates(keyed, { signal, tempDir: context.tempDir ?? scratchBeside(dataDir) });
+      const backupsWithKeys =
+        backups.kind === 'repository' ? { ...backups, identities: await context.identities?.() } : backups;
+      const restore = { reason, moveAside, request, members, owner, backups: backupsWithKeys, newest: backup?.plan };
+      const states = new DirectoryStates(backupsWithKeys, {
+        signal,
+        tempDir: context.tempDir ?? scratchBeside(dataDir),
+      });
       const wanted = { ...found, ...restore, action: 'restored', origin: undefined } as const;
       return await planRestoring(wanted, opened.use(states), signal);
     }
@@ -185,8 +196,9 @@ async function newestBackup(backups: Repository, signal: AbortSignal): Promise<N
   try {
     const plan = await planRestoreFrom(backups.store, inventory, { kind: 'latest' }, { signal, allowOlder: true });
     const head = await readInventoryHead(backups.store, inventory, { signal });
-    const isSame = head?.timeline === plan.timeline && head.revision === plan.revision;
-    return { plan, digest: isSame ? head.digest : null };
+    // The digest is of the newest backed-up revision. It is of no use if the plan had to settle for an older one.
+    const isHeadRestorable = head?.timeline === plan.timeline && head.revision === plan.revision;
+    return { plan, digest: isHeadRestorable ? head.digest : null };
   } catch (error) {
     if (isEtcdOpsError(error, 'NO_BACKUP')) return undefined;
     throw error;
@@ -198,8 +210,8 @@ async function newestBackup(backups: Repository, signal: AbortSignal): Promise<N
  * etcd from starting; every other case needs the backups.
  */
 function withoutBackups(error: unknown, state: DataDirState, dataDir: string): EnsureStep {
-  const isOfBackups = isEtcdOpsError(error) && BACKUP_EXIT_CODES.includes(error.exitCode);
-  if (!isOfBackups || state.kind !== 'healthy') throw error;
+  const isBackupsFault = isEtcdOpsError(error) && BACKUP_EXIT_CODES.includes(error.exitCode);
+  if (!isBackupsFault || state.kind !== 'healthy') throw error;
   const why = describeError(error);
   const warning = {
     en: `The backups could not be read, so the cluster id and revision of the data directory were not compared with the backups: ${why}`,
@@ -260,6 +272,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   // A revision that the user specified is restored exactly, even if newer data can be salvaged. One reason is that all members must get the
   // same revision.
   const wantsNewest = (request.revision ?? request.snapshot ?? request.timeline) === undefined;
+  // The loss is refused only if it is this cluster's own, and not a second cluster that has begun to use the repository.
   const isOwnLoss =
     wantsNewest && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
   if (isOwnLoss) refuseOpenLoss(inventory);
@@ -285,6 +298,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
   return {
     ...wanted,
+    // Fix the timeline in the request. Otherwise the restore itself would refuse "the newest state" because of the open loss.
     ...(wantsNewest && loss !== undefined && { request: { ...request, timeline: plan.timeline } }),
     ...(salvaged && { salvaged }),
     warnings: [...notes, ...plan.warnings],
@@ -292,6 +306,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   };
 }
 
+/** Returns the newest captured revision that a warning reports, or 0 for a warning of another kind. */
 function capturedTo({ facts }: Warning): number {
   return 'capturedTo' in facts ? facts.capturedTo : 0;
 }

@@ -30,6 +30,7 @@ export async function salvageMember(
   const { dataDir } = paths;
   const firstAttempt = await states.salvage(paths);
   const backupsEnd = newest && { revision: newest.revision, users: newest.full.manifest };
+  // If the salvaged state would win, but its database cannot be trusted, try to rebuild it from the raft log alone.
   const state =
     firstAttempt.state !== undefined && isNewerThanBackups(firstAttempt.state, backupsEnd)
       ? await states.withoutDoubtfulDatabase(firstAttempt.state)
@@ -40,9 +41,9 @@ export async function salvageMember(
     return { salvage, state, notes: [DIRECTORY_TEXTS.notUsed(dataDir, DIRECTORY_TEXTS.nothingProved), ...notes] };
   }
   const isNewer = isNewerThanBackups(state, backupsEnd);
-  const doubt = isNewer ? await states.doubtAbout(state) : undefined;
-  if (doubt !== undefined) {
-    return { salvage, state: undefined, notes: [...notes, DIRECTORY_TEXTS.notUsed(dataDir, doubt)] };
+  const distrustReason = isNewer ? await states.doubtAbout(state) : undefined;
+  if (distrustReason !== undefined) {
+    return { salvage, state: undefined, notes: [...notes, DIRECTORY_TEXTS.notUsed(dataDir, distrustReason)] };
   }
   return { salvage, state: isNewer ? state : undefined, notes: [...notes, ...describeChoice(state, backupsEnd)] };
 }

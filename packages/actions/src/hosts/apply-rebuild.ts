@@ -34,6 +34,7 @@ import { describeRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { removePlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
 /** Timeout for the first backup after a recovery. If the daemon's host is lost, failover to a standby takes about three minutes. */
+/** Timeout for the comparison of the new members' data. */
 const BACKUPS_MS_MAX = 600_000;
 const COMPARE_MS_MAX = 60_000;
 /** Moves a host's old data aside and the new data into place. The recovery's `token` names the folder in which the new data is staged. */
@@ -48,6 +49,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
   await using scratch = await makeScratch(context.tempDir);
   const { hosts, steps, request } = plan;
   const record = { ...plan.record, ssh: [...request.ssh] };
+  // The serial number grows with each step, so that a later run can tell which host has the newest record.
   const recordAt = (step: StepName | 'done'): HostRecord => ({
     ...record,
     step,
@@ -64,7 +66,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
   await cleanUpPrevious(plan);
   await runSteps(steps, {
     hosts,
-    work: record.action === 'undo' ? undoSteps(run) : workOfRecovery(run),
+    work: record.action === 'undo' ? undoSteps(run) : recoverySteps(run),
     record: (host, step) => writeRecord(host, recordAt(step)),
     async onStep(step) {
       await context.onRecord?.(recordAt(step));
@@ -73,13 +75,16 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
     },
   });
   await context.onRecord?.(recordAt('done'));
-  // Detect Kubernetes from the restored data too. The hosts' old data directories may have been empty, and so may not have shown it.
-  const mayHideKubernetes =
+  // Look for Kubernetes again in the restored data. The plan could not detect it if no host's old data belonged to the backed-up cluster.
+  const needsKubernetesCheck =
     steps.includes('swap') &&
     !plan.isKubernetes &&
     !hosts.some(({ disk }) => plan.known.clusterIds.includes(disk.identity?.clusterId ?? 0n));
-  const { otherApiServers } = mayHideKubernetes ? await inspectKubernetes(hosts, record.absent, context.signal) : plan;
-  const result = describeRebuild({ ...plan, record, otherApiServers }, true);
+  const { otherApiServers } = needsKubernetesCheck
+    ? await inspectKubernetes(hosts, record.absent, context.signal)
+    : plan;
+  const isDone = true;
+  const result = describeRebuild({ ...plan, record, otherApiServers }, isDone);
   return request.action === 'undo' ? result : { ...result, backups: record.hadDaemon ? 'continue' : 'unknown' };
 }
 
@@ -104,26 +109,32 @@ async function cleanUpPrevious({ site: { record: earlier }, record, hosts }: Reb
   });
 }
 
+/** Deletes the new data that a recovery has copied to the host, but has not swapped in. */
 async function removeStaged(host: MemberHost, { token }: HostRecord): Promise<void> {
   if (host.disk.entries.includes(token)) await host.change('rm -rf "$data/$token"', { token });
 }
 
-function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWork<MemberHost>> {
+/** Returns the work of each step: `each` runs on every host, and `once` runs once on this machine. The plan selects the steps. */
+function recoverySteps(run: Run): Record<Exclude<StepName, 'put-back'>, StepWork<MemberHost>> {
   const { plan, record, context, scratch, wait } = run;
   const { signal } = context;
   const copied = { fetch: 0, copy: 0 };
+  // A `total` of 0 means that the size is not known in advance.
   const progress = (phase: keyof typeof copied, total: number) => ({
     signal,
     onBytes: (bytes: number) => context.onRestoreProgress?.(phase, (copied[phase] += bytes), total),
   });
+  // The step `build` sets this, and the step `prepare` sends it to the hosts.
   let built: BuiltData;
   return {
+    // Copy the old data directories to this machine, because they may be newer than the backups.
     'read-disks': record.undoes
       ? { once: () => fetchKeptData(run, progress('fetch', 0)) }
       : {
           async each(host) {
             const { identity, entries } = await readDisk(host.shell, host.etcd, signal);
             const clusterId = identity?.clusterId;
+            // The comparison is skipped if either cluster id is unknown.
             if (clusterId !== undefined && clusterId !== (previousClusterId(record) ?? clusterId)) {
               return await report(run, {
                 en: `the data directory of ${host.name} is not used: it belongs to the cluster ${clusterId.toString(16)}`,
@@ -157,7 +168,7 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
     'start-etcd': { each: (host) => startService(host, host.etcd.service) },
     'await-members': { once: () => awaitMembers(run) },
     'start-kubernetes': { each: (host) => startKubernetes(host, wait) },
-    compare: { once: () => compare(run) },
+    compare: { once: () => verifyNewCluster(run) },
     'await-backups': {
       async once() {
         await report(run, {
@@ -172,7 +183,7 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
 
 /**
  * For `recover undo`, which reverts an earlier recovery, copies each host's previous data directory to this machine. These are the
- * directories that the earlier recovery moved aside. A host is skipped if its directory belongs to another cluster.
+ * directories that the earlier recovery moved aside. If some are known to belong to the previous cluster, only those are copied.
  */
 async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   const { plan, record, scratch } = run;
@@ -203,6 +214,7 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
     'start-etcd': {
       async each(host) {
         await removeStaged(host, record);
+        // The script prints nothing if the host has no data.
         if ((await host.change('[ ! -e "$data/member" ] || echo found')) === '') {
           return await report(run, {
             en: `${host.name} is not started, because it had no data before the recovery that is being undone`,
@@ -219,8 +231,10 @@ function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
           const access = plan.site.accessTo([host]);
           using member = new EtcdMember(access.endpoints[0]!, access);
           await awaitService(host, host.etcd.service, wait, async () => {
+            // Without a quorum there is no leader to wait for, so it is enough that the member responds.
             if (!hasMajority()) return (await fetchMemberList(host)) !== undefined;
             const status = await orError(() => member.status({ signal: wait.signal }));
+            // If the status needs a login, read the leader from the metrics, which need none.
             if (isEtcdOpsError(status, 'ETCD_AUTH')) return await probeLeader(host);
             return !isEtcdOpsError(status) && status.leaderId !== 0n;
           });
@@ -254,7 +268,8 @@ async function awaitMembers({ plan, record, wait }: Run): Promise<void> {
   await Promise.all(waits).finally(() => ended.abort());
 }
 
-async function compare(run: Run): Promise<void> {
+/** Checks that the new members have the same data, and that the cluster accepts writes. */
+async function verifyNewCluster(run: Run): Promise<void> {
   const {
     plan: { site, hosts, request },
     record,
@@ -262,6 +277,7 @@ async function compare(run: Run): Promise<void> {
     wait,
   } = run;
   const access = site.accessTo(hosts);
+  // An interrupted earlier run may have added the learner already. It never starts, so it could not be compared.
   await removePlaceholderLearner(site, hosts, record.absent, context);
   const cluster = { clusterId: newClusterId(record), members: record.members, startRevision: record.raisedTo! };
   // All members were running in the previous step, so a member that is missing here has lost its connection.
@@ -274,6 +290,7 @@ async function compare(run: Run): Promise<void> {
   });
   if (equal.value !== 'yes' && hosts.length > 1) throw uncompared(equal.reason);
   using member = new EtcdMember(access.endpoints[0]!, access);
+  // This grants and revokes a lease, which tests writes without creating a revision.
   await proveWrite(member, { signal: wait.signal });
   await addPlaceholderLearner(site, hosts, record.absent, request, context);
 }
@@ -294,6 +311,7 @@ function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHAB
 async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal } }: Run): Promise<void> {
   const { backups } = known;
   if (isEtcdOpsError(backups)) throw backups;
+  // `list(true)` reads the inventory afresh. `list` is false for other kinds of backups, which get no new uploads.
   const list = backups.kind === 'repository' && followInventory(backups.store, backups.inventory.cluster, signal);
   const everyMs = (waitedMs: number): number => Math.min(250 + waitedMs / 20, 5_000);
   const polling = { everyMs, timeoutMs: Math.min(timeoutMs, BACKUPS_MS_MAX), signal, isResumable: true };

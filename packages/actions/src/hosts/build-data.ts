@@ -55,10 +55,10 @@ export async function buildData(
   } = plan;
   const { signal, onRestoreProgress: onProgress } = context;
   await using opened = new AsyncDisposableStack();
-  const restore =
-    (action === 'quorum' || undoes !== undefined ? await planNewestDisk(plan, scratch, opened, context) : undefined) ??
-    plan.restore!;
+  const mayUseDisks = action === 'quorum' || undoes !== undefined;
+  const restore = (mayUseDisks ? await planNewestDisk(plan, scratch, opened, context) : undefined) ?? plan.restore!;
   const { timeline, revision } = restore.plan;
+  // Clients may have seen the restored revision, the running cluster's revision, or the bumped revision of an earlier recovery.
   const highestSeen = Math.max(revision, liveRevision, site.record?.raisedTo ?? 0);
   const safeRevision = inventory
     ? planSafeBump(inventory, { revision: highestSeen, nowMs: Date.now() }).revision
@@ -115,8 +115,8 @@ async function planNewestDisk(
   const copies = hosts.map((host) => copyOf(host, plan, scratch)).filter((path) => existsSync(path));
   if (restore !== undefined && copies.length + fromDataDirs.length === 0) return undefined;
   const search = {
-    // The data directory that the user specified is a tie-breaker. It is used if the directories differ, and neither a majority nor the
-    // backups show which one is right.
+    // A `named` directory must be usable, and breaks a tie if neither a majority nor the backups show which directory is right. A `usual`
+    // one is optional. Without backups or --from-data-dir, all directories count as named.
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),
@@ -132,6 +132,7 @@ async function planNewestDisk(
       clusterId: previousClusterId(record),
     },
   };
+  // Messages must show the directory on the host, instead of the path of its local copy.
   const onHosts = (text: string): string =>
     hosts.reduce(
       (all, host) => all.replaceAll(copyOf(host, plan, scratch), () => `${host.name}:${host.dataDir}`),
@@ -142,6 +143,7 @@ async function planNewestDisk(
   if (isEtcdOpsError(choice)) {
     if (!(choice instanceof AdvisedError)) throw choice;
     const message = withHostPaths(choice.details.message);
+    // If no directory is usable, fall back to the backups, unless there are none or the user has named a directory.
     if (choice.code !== 'DATA_DIR_BROKEN' || restore === undefined || fromDataDirs.length > 0) {
       throw new AdvisedError(choice.code, { ...choice.details, message });
     }
@@ -150,6 +152,7 @@ async function planNewestDisk(
   }
   // Show the notes that explain which data directory was chosen. The last note compares that directory with the backups. It is omitted when
   // an earlier recovery is being reverted, because the backups are not used then.
+  // `slice(0, undefined)` keeps all notes.
   for (const note of choice.notes.slice(0, record.undoes && -1)) {
     await context.onProgress({ kind: 'note', text: withHostPaths(note) });
   }

@@ -68,6 +68,7 @@ export async function sendData(
 ): Promise<void> {
   const membership = computeMembership(members, token);
   const { id } = membership.members.find(({ name }) => name === host.name)!;
+  // etcd 3.4 does not know the membership (ConfState) in a WAL's snapshot record.
   const files = encodeRaftFiles(membership, id, { confStateInWal: target !== '3.4' });
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
@@ -75,11 +76,12 @@ export async function sendData(
     // Use only one buffer for each host, because the data is sent to all hosts in parallel. ssh has its own buffer, and keeps sending while
     // this buffer is refilled.
     const buffer = Buffer.allocUnsafeSlow(SEND_BYTES);
+    // `onBytes` runs after a chunk has been sent.
     for (let bytes; (bytes = (await file.read(buffer)).bytesRead) > 0; onBytes(bytes)) yield buffer.subarray(0, bytes);
   }
   const values = { ...files, wal, snap, data: host.dataDir, token, receipt };
-  const read = await runScript(host.shell, RECEIVE, { values, input: chunks(), signal });
-  if (read.trim() === checksum) return;
+  const hostChecksum = await runScript(host.shell, RECEIVE, { values, input: chunks(), signal });
+  if (hostChecksum.trim() === checksum) return;
   const { label } = host.shell;
   throw new EtcdOpsError('PROOF_FAILED', {
     message: {
@@ -93,6 +95,7 @@ export async function sendData(
   });
 }
 
+/** This script prints the paths of a member's database, raft snapshots and WAL files, each followed by a NUL. */
 const LIST = String.raw`for file in "$member/snap/db" "$member"/snap/*.snap "$member"/snap/*.snap.db "$wal"/*.wal; do
   [ ! -f "$file" ] || printf '%s\0' "$file"
 done`;
@@ -125,13 +128,16 @@ export async function fetchData(
   const listed = await runScript(host.shell, LIST, { values: { member, wal }, signal });
   const failures: EtcdOpsError[] = [];
   for (const file of listed.split('\0').slice(0, -1)) {
+    // `isLogOnly` skips `db` and `*.snap.db`, which are the large files.
     if (isLogOnly === true && file.endsWith('db')) continue;
     const folder = join(to, 'member', file.endsWith('.wal') ? 'wal' : 'snap');
     await makeDirectories(folder, 0o700);
     const output = createWriteStream(join(folder, posix.basename(file)), { highWaterMark: CHUNK_BYTES });
+    // Count the bytes for the progress display.
     output.once('pipe', (source) => source.on('data', (chunk: Buffer) => onBytes(chunk.length)));
     const failure = await orError(() => runScript(host.shell, 'cat "$file"', { values: { file }, output, signal }));
     if (!isEtcdOpsError(failure)) continue;
+    // HOST_FAILED means that `cat` failed on this file. Any other error, such as a lost connection, ends the copy.
     if (failure.code !== 'HOST_FAILED') throw failure;
     failures.push(failure);
   }

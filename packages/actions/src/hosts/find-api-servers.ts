@@ -44,17 +44,18 @@ export async function inspectKubernetes(
   const { shell, dataDir: data } = hosts.toSorted((left, right) => right.disk.usedBytes - left.disk.usedBytes)[0]!;
   const keys = (await runScript(shell, FIND_KEYS, { values: { data }, signal })).split('\n').filter(Boolean);
   const controlPlane = hosts.filter((host) => apiServersOf(host).length > 0);
+  // The database has no trace of Kubernetes, so only the hosts' own services decide.
   if (keys.length === 0) return { isKubernetes: controlPlane.length > 0, otherApiServers: undefined };
   // The key of an API server outlives it, so a host's address counts even if that host runs none at present.
   const interfaces = await onEach(hosts, (host) => runScript(host.shell, LIST_ADDRESSES, { signal }));
-  const known = new Set([
+  const ownAddresses = new Set([
     ...interfaces.flatMap((text) => text.split(/[\s/]+/)),
     ...controlPlane.flatMap(apiServersOf).map(({ words }) => flagsOfWords(words).get('advertise-address')),
     ...[...hosts, ...absent].flatMap(({ peerUrls }) => peerUrls.map(hostOfUrl)),
   ]);
   const others = keys
     .map((key) => key.split('/').at(-1)!)
-    .filter((address) => isIP(address) !== 0 && !known.has(address));
+    .filter((address) => isIP(address) !== 0 && !ownAddresses.has(address));
   const mayHaveOthers = others.length > 0 || controlPlane.length === 0 || keys.includes(UNFINISHED);
   return { isKubernetes: true, otherApiServers: mayHaveOthers ? others : undefined };
 }

@@ -30,11 +30,14 @@ export async function findDaemon(
   }
   const states = await onEach(hosts, async ({ shell, facts: { hostname } }) => {
     const found = (await fetchParts(shell, INSPECT, { signal }))('daemon');
+    // An unknown uptime counts as infinite, so that no reboot is assumed.
     const bootedAtMs = Date.now() - 1_000 * Number(found.get('uptime') || Infinity);
     return { hostname, bootedAtMs, hasService: found.get('service') === 'active\n' };
   });
+  // A record may still look live although its daemon is gone.
   const isGone = ({ record: { host, endpoints }, modifiedAtMs }: WriterEntry): boolean => {
     const state = states.find(({ hostname }) => hostname === host);
+    // If the host has booted since the record was written, the daemon that wrote it is no longer running.
     if (state !== undefined) {
       return state.bootedAtMs > modifiedAtMs;
     }

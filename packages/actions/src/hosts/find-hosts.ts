@@ -33,7 +33,8 @@ export async function findHosts(
 ): Promise<AbsentMember[]> {
   const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
   const hasOpenLoss = known.inventory !== undefined && openLosses(known.inventory).length > 0;
-  const listed = (): MemberSpec[] => {
+  // The lists are functions, because each host that is found may add members.
+  const listedMembers = (): MemberSpec[] => {
     const { record } = site;
     const isRecordNewerThanBackups =
       record !== undefined && (record.step !== 'done' || !known.clusterIds.includes(newClusterId(record)));
@@ -47,14 +48,20 @@ export async function findHosts(
       ...(hasOpenLoss ? (known.recorded?.former ?? []) : []),
     ].filter(({ name }) => name !== '');
   };
+  // The hosts' own `--initial-cluster` flags may be outdated, so they are used only if no other source lists the members.
   const isConfigUsed = known.recorded === undefined && given.length === 0 && !site.hosts.some(({ running }) => running);
-  const configured = (): MemberSpec[] =>
+  const initialClusterMembers = (): MemberSpec[] =>
     site.hosts
       .flatMap(({ etcd }) => etcd.flags.get('initial-cluster') ?? [])
       .flatMap((text) => parseInitialCluster(text));
   const missing = await site.locateAll(() => {
+    // A stand-in is a new host that replaces a lost member. Its configured members are searched, and the replaced ones are not.
     const { hosts, replaced } = findStandIns(site, known, request);
-    const all = [...listed(), ...(isConfigUsed ? configured() : []), ...hosts.flatMap(configuredMembers)];
+    const all = [
+      ...listedMembers(),
+      ...(isConfigUsed ? initialClusterMembers() : []),
+      ...hosts.flatMap(configuredMembers),
+    ];
     return all.filter((one) => one.name !== '' && !replaced.some((member) => isSameMember(member, one)));
   });
   // An unreachable host from --ssh may run a member that is missing from every member list.
@@ -69,7 +76,12 @@ export async function findHosts(
   }
   // Do not trust the member list in the settings of a single kubeadm host. The host on which `kubeadm init` ran lists only itself, even if
   // other members have joined since.
-  if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
+  if (
+    listedMembers().length === 0 &&
+    missing.length === 0 &&
+    site.hosts.length === 1 &&
+    site.hosts[0]!.facts.way === 'pod'
+  ) {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -83,18 +95,21 @@ export async function findHosts(
     });
   }
   missing.sort((left, right) => left.member.name.localeCompare(right.member.name));
-  const judged = await onEach(missing, ({ member, visit }) => judgeAbsence(member, visit, site, request));
-  const failures = judged.flatMap(({ failure }) => failure ?? []);
+  // Decide whether each member without a host may be left out.
+  const absences = await onEach(missing, ({ member, visit }) => judgeAbsence(member, visit, site, request));
+  const failures = absences.flatMap(({ failure }) => failure ?? []);
   if (failures.length > 0) {
     throw combineFailures([...failures, ...missing.flatMap(({ visit }) => ('failure' in visit ? visit.failure : []))]);
   }
-  if (judged.some(({ isRunning }) => isRunning)) throw stillRunning(judged, request);
-  const open = judged.filter(({ needsConsent }) => needsConsent);
-  if (open.length > 0 && (await confirmStopped?.(describeRisk(open))) !== true) throw withoutConsent(open, request);
-  return judged;
+  if (absences.some(({ isRunning }) => isRunning)) throw stillRunning(absences, request);
+  const unconfirmed = absences.filter(({ needsConsent }) => needsConsent);
+  if (unconfirmed.length > 0 && (await confirmStopped?.(describeRisk(unconfirmed))) !== true)
+    throw withoutConsent(unconfirmed, request);
+  return absences;
 }
 
 interface Absence extends AbsentMember {
+  /** True if the member could come back with its old data, and the user has not yet confirmed that it is stopped. */
   needsConsent?: boolean;
   /** True if the member's peer port is open. */
   isRunning?: boolean;
@@ -110,8 +125,10 @@ async function judgeAbsence(
 ): Promise<Absence> {
   const member = { name, peerUrls };
   const wasLeftOut = record?.absent.some((one) => isSameMember(one, member)) === true;
+  // The confirmation of an unfinished recovery still holds when that recovery is resumed.
   const isDeclaredStopped = stopped.includes(name) || (wasLeftOut && record.step !== 'done');
   let why = { en: 'its host has no etcd', zh: '其主机上没有 etcd' };
+  // Whether the member could start again with its old data. Only a blank host without data is known not to.
   let mayReturn = true;
   if ('failure' in visit) {
     why = failureTexts(visit.failure).message;
@@ -126,6 +143,7 @@ async function judgeAbsence(
       };
     }
   }
+  // The port is probed from another member's host, because this machine may have no route to it.
   const isRunning = (await probePort({ shell: hosts[0]!.shell, url: peerUrls[0]! })) === 'listens';
   return { member, why, isRunning, needsConsent: mayReturn && !isDeclaredStopped };
 }
@@ -160,10 +178,10 @@ function describeRisk(absent: readonly AbsentMember[]): LocalizedText {
 }
 
 function withoutConsent(
-  open: readonly AbsentMember[],
+  unconfirmed: readonly AbsentMember[],
   { action, targetFlags, ssh, stopped = [], resume, restart }: RebuildRequest,
 ): EtcdOpsError {
-  const names = open.map(({ member }) => member.name);
+  const names = unconfirmed.map(({ member }) => member.name);
   const words = [
     'recover',
     action,
@@ -176,7 +194,7 @@ function withoutConsent(
     [...stopped, ...names].join(','),
   ];
   return new AdvisedError('HOST_UNREACHABLE', {
-    message: describeRisk(open),
+    message: describeRisk(unconfirmed),
     wayOut: {
       manual: manual('check-hosts', {
         en: `Make each of these hosts reachable again, or specify its address with --ssh ${names[0]}=user@host.`,

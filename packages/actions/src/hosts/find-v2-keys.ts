@@ -25,17 +25,20 @@ export async function findV2Keys(
   keptAs?: string,
 ): Promise<V2Finding | undefined> {
   const folder = keptAs === undefined ? 'member' : `member.lost-${keptAs}`;
-  let unknown: V2Finding | undefined;
+  // A host whose keys cannot be read is reported only if no other host shows keys.
+  let unreadable: V2Finding | undefined;
   for (const host of site.hosts) {
-    if (!/^[1t]/i.test(host.etcd.flags.get('enable-v2') ?? '') || !host.disk.entries.includes(folder)) continue;
+    // etcd accepts `1`, `t` and `true` as true.
+    const isV2Enabled = /^[1t]/i.test(host.etcd.flags.get('enable-v2') ?? '');
+    if (!isV2Enabled || !host.disk.entries.includes(folder)) continue;
     const served =
       host.running && keptAs === undefined ? await fetchV2Names(site.accessTo([host]).endpoints[0]!) : undefined;
     const names = served ?? (await orError(() => readFromDisk(host, keptAs, context)));
     if (isEtcdOpsError(names, 'CANCELLED')) throw names;
-    if (!Array.isArray(names)) unknown = { host, names: [], keptAs };
+    if (!Array.isArray(names)) unreadable = { host, names: [], keptAs };
     else if (names.length > 0) return { host, names, keptAs };
   }
-  return unknown;
+  return unreadable;
 }
 
 async function readFromDisk(
@@ -56,6 +59,7 @@ async function readFromDisk(
  * directory to which a recovery has moved the old data.
  */
 export function warningOfFinding({ host, names }: V2Finding, keptAs: string | undefined): Warning {
+  // The WAL directory is named in the warning only if it is separate (`logDir`).
   const { member, wal } = keptAs === undefined ? { member: host.dataDir, wal: host.logDir } : keptFolders(host, keptAs);
   return v2Warning(names, { host: host.shell.label, dataDir: member, walDir: host.logDir && wal });
 }

@@ -10,6 +10,9 @@ export const JOIN_MARK = '# etcd-ops: only until this member has joined';
  * scripts. Each function can be repeated after an interruption at any point. To stop a static pod, they move ("park") its manifest in a
  * directory next to the kubelet's manifest directory. The functions read the shell variables `data` (the data directory), `log` (a separate
  * WAL directory, or empty), `peer` (the peer URL) and `owner`.
+ *
+ * `swap FOLDER TOKEN` is the entry point: it moves the old data to `member.lost-TOKEN` (`set_aside`), and `FOLDER/member` into its place.
+ * `has_data TOKEN` is true if the data of that recovery is already in place.
  */
 export const SWAP_FUNCTIONS = String.raw`${FIND_FUNCTIONS}
 fail() { printf '%s\n' "$*" >&2; exit 1; }
@@ -89,7 +92,8 @@ swap() {
 
 /**
  * The shell functions for `--ssh`, which can also stop and start systemd units. A unit is disabled with a drop-in file. The unit's start
- * condition fails while that file exists, so the unit stays stopped after a reboot.
+ * condition fails while that file exists, so the unit stays stopped after a reboot. `put FILE` writes its standard input to the file
+ * atomically. `drop_ins UNIT` sets `disable` and `join` to the paths of the unit's two drop-in files.
  */
 export const HOST_FUNCTIONS = String.raw`${SWAP_FUNCTIONS}
 drop_ins() { disable=$root/etc/systemd/system/$1.d/${DISABLE_FILE} join=$root/run/systemd/system/$1.d/${JOIN_FILE}; }

@@ -18,6 +18,7 @@ const KUBERNETES = [API_SERVER, 'kube-controller-manager', 'kube-scheduler'];
 const COMM_LENGTH = 15;
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
+/** How often a wait checks that the host is still reachable, and that the unit has not failed. */
 const HOST_CHECK_MS = 5_000;
 
 export function kubernetesOf({ facts }: MemberHost): HostService[] {
@@ -31,6 +32,7 @@ export function apiServersOf(host: MemberHost): HostService[] {
 /** Stops the control plane of a host, and waits until its processes are gone. All other pods keep running. */
 export async function stopKubernetes(host: MemberHost): Promise<void> {
   const services = kubernetesOf(host).toReversed();
+  // The shell functions, such as `stop_pod` and `stop_unit`, are in host-functions.ts.
   for (const { kind, id } of services) await host.change(`stop_${kind} "$id"`, { id });
   const pods = services.filter(({ kind }) => kind === 'pod').map((pod) => programOf(pod).slice(0, COMM_LENGTH));
   if (pods.length > 0) await host.change('end_pods Kubernetes host_processes "$names"', { names: pods.join('|') });
@@ -67,6 +69,7 @@ export async function startKubernetes(host: MemberHost, wait: Wait | undefined):
     const paths = ['certificate', 'key'].map((part) => service.onHost(flags.get(`kubelet-client-${part}`) ?? '/'));
     const files = await readHostFiles(host.shell, flags.get('anonymous-auth') === 'false' ? paths : [], wait.signal);
     const [cert, key] = paths.map((path = '') => files.get(path));
+    // A wildcard address is reached at loopback, and an IPv6 address needs brackets in a URL.
     const address = (flags.get('bind-address') ?? '::')
       .replace(/^(?:0\.0\.0\.0|::)$/, '127.0.0.1')
       .replace(/.*:.*/, '[$&]');
@@ -102,6 +105,7 @@ export async function awaitService(
     }
     if (waitedMs - checkedMs > HOST_CHECK_MS) {
       checkedMs = waitedMs;
+      // A pod has no state to check. The no-op `:` still fails if the host is unreachable.
       const check = service.kind === 'unit' ? 'systemctl is-failed -- "$id" || :' : ':';
       const state = await host.change(check, { id: service.id });
       if (state === 'failed\n') throw notReady(host, service, { en: 'has failed', zh: '启动失败' });

@@ -54,6 +54,7 @@ export function localShell(): HostShell {
   return { label: 'localhost', sudo: [], spawn: ([program, ...words]) => spawn(program!, words) };
 }
 
+/** Returns shell code that sets these variables, with the values quoted. */
 export function assignments(values: NonNullable<ScriptOptions['values']>): string {
   return Object.entries(values)
     .map(([name, value = '']) => `${name}=${value === '' ? '' : shellWord(String(value))}\n`)
@@ -74,14 +75,15 @@ export function startScript(shell: HostShell, script: string, values: ScriptOpti
   const marker = `printf ${OUTPUT_MARKER}; printf ${OUTPUT_MARKER} >&2`;
   const password = shell.sudo.length > 0 && shell.sudoPassword !== undefined ? `${shell.sudoPassword}\n` : '';
   const text = `set -eu\n${marker}\nexport LC_ALL=C\n${assignments({ root: shell.root, ...values })}${script}`;
-  // Write errors are ignored: if a script exits before it has read all input, its exit status decides whether it failed.
+  // The script is escaped into one line, which `printf %b` turns back. Write errors are ignored: if a script exits before it has read all
+  // input, its exit status decides whether it failed.
   child.stdin
     .on('error', () => undefined)
     .write(`${password}${text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`);
-  let errors = '';
+  let stderrTail = '';
   child.stderr
     .setEncoding('utf8')
-    .on('data', (part: string) => (errors = (errors + part).slice(-ERROR_CHARACTERS_MAX)));
+    .on('data', (part: string) => (stderrTail = (stderrTail + part).slice(-ERROR_CHARACTERS_MAX)));
   const ended = new Promise<EtcdOpsError | undefined>((resolve) => {
     child.once('error', (cause) => {
       const program = child.spawnfile;
@@ -89,7 +91,7 @@ export function startScript(shell: HostShell, script: string, values: ScriptOpti
         new EtcdOpsError('BINARY_MISSING', { message: `${program} cannot be started`, facts: { program }, cause }),
       );
     });
-    child.once('close', (status) => resolve(status === 0 ? undefined : failureOf(shell, status, errors)));
+    child.once('close', (status) => resolve(status === 0 ? undefined : failureOf(shell, status, stderrTail)));
   });
   const stdout = skipLoginOutput();
   // The error is ignored here, because the code that reads `stdout` receives it.
@@ -97,16 +99,19 @@ export function startScript(shell: HostShell, script: string, values: ScriptOpti
   return { child, stdout, ended };
 }
 
+/** Returns a stream that drops everything up to and including `OUTPUT_MARKER`. */
 function skipLoginOutput(): Transform {
+  // The output so far, or undefined once the marker has been found.
   let skipped: Buffer | undefined = Buffer.alloc(0);
   return new Transform({
     transform(chunk: Buffer, _encoding, done) {
       if (skipped === undefined) return done(null, chunk);
+      // The marker may be split across two chunks.
       const seen: Buffer = Buffer.concat([skipped.subarray(-OUTPUT_MARKER.length), chunk]);
-      const at = seen.indexOf(OUTPUT_MARKER);
-      skipped = at < 0 ? seen : undefined;
-      const rest = seen.subarray(at + OUTPUT_MARKER.length);
-      done(null, at < 0 || rest.length === 0 ? undefined : rest);
+      const markerAt = seen.indexOf(OUTPUT_MARKER);
+      skipped = markerAt < 0 ? seen : undefined;
+      const rest = seen.subarray(markerAt + OUTPUT_MARKER.length);
+      done(null, markerAt < 0 || rest.length === 0 ? undefined : rest);
     },
   });
 }
@@ -129,6 +134,7 @@ export async function runScript(shell: HostShell, script: string, options: Scrip
   const failure = await started.ended;
   signal?.removeEventListener('abort', stop);
   if (signal?.aborted) throw cancelled();
+  // A failed script also breaks the sending of its input, so the script's error is thrown first.
   if (received.status === 'rejected') throw received.reason;
   if (failure !== undefined) throw failure;
   if (sent.status === 'rejected') throw sent.reason;
@@ -172,8 +178,9 @@ async function textOf(stream: Readable): Promise<string> {
   return text;
 }
 
-function failureOf({ label }: HostShell, status: number | null, errors: string): EtcdOpsError {
-  const lastErrors = errors
+function failureOf({ label }: HostShell, status: number | null, stderrTail: string): EtcdOpsError {
+  // Keep the last three lines that the script itself printed, on one line.
+  const lastErrors = stderrTail
     .split(OUTPUT_MARKER)
     .at(-1)!
     .trim()
@@ -181,6 +188,7 @@ function failureOf({ label }: HostShell, status: number | null, errors: string):
     .slice(-3)
     .join('; ')
     .replaceAll(/\p{Cc}/gu, ' ');
+  // The status is null if a signal ended the process.
   const isConnectionLost = status === SSH_FAILED || status === null;
   const fallback = isConnectionLost
     ? { en: 'the connection was lost', zh: '连接中断' }

@@ -39,11 +39,13 @@ export class HostSite implements AsyncDisposable {
   readonly #request: HostsRequest;
   readonly #context: HostsContext;
   readonly #opened = new AsyncDisposableStack();
+  /** The result for each SSH destination, so that each is connected to only once. */
   readonly #visits = new Map<string, Promise<HostProbe>>();
   /** The inspection result of each machine. Several SSH destinations may lead to one machine, which is locked and inspected only once. */
   readonly #machines = new Map<string, Promise<HostProbe>>();
   #blankHosts: BlankHosts | undefined;
-  #connecting: Promise<unknown> = Promise.resolve();
+  /** The previous interactive login. Logins run one at a time, because each may prompt on the terminal. */
+  #previousLogin: Promise<unknown> = Promise.resolve();
 
   constructor(request: HostsRequest, context: HostsContext) {
     this.#named = request.ssh.map(parseNamedHost);
@@ -68,11 +70,13 @@ export class HostSite implements AsyncDisposable {
       const visit = await this.#visit(destination, peerUrls);
       visits.push(visit);
       if ('host' in visit && !this.hosts.includes(visit.host)) this.hosts.push(visit.host);
+      // A failure is ignored if the user has declared the member as stopped.
       if (!('failure' in visit) || (member !== undefined && this.#request.stopped?.includes(member))) continue;
       (visit.failure.code === 'HOST_UNREACHABLE' ? this.unreached : failures).push(visit.failure);
     }
     if (failures.length > 0) throw combineFailures([...failures, ...this.unreached]);
     if (this.hosts.length > 0) return;
+    // No host has an etcd. The first host from `--ssh` decides the error.
     const [first] = visits as [Exclude<HostProbe, { host: unknown }>];
     if ('blank' in first) throw unsupported(first.blank, 'none', first.why);
     if (first.failure.code !== 'HOST_UNREACHABLE') throw first.failure;
@@ -93,8 +97,10 @@ export class HostSite implements AsyncDisposable {
     const machines = this.hosts.filter(({ facts }) => isByName && facts.hostname === member.name);
     const known = this.hosts.find(runsMember) ?? (machines.length === 1 ? machines[0] : undefined);
     if (known !== undefined) return { host: known };
+    // Use the destination that the user has given for this member. Otherwise, guess destinations from the member and the first host.
     const { shell, name } = this.hosts[0]!;
     const named = this.#named.find((one) => one.member === member.name)?.destination;
+    // This error remains if there is no destination to try.
     let visit: HostProbe = {
       failure: new EtcdOpsError('HOST_UNREACHABLE', {
         message: { en: `${member.name} has no address that ssh accepts`, zh: `${member.name} 没有 ssh 可用的地址` },
@@ -107,6 +113,7 @@ export class HostSite implements AsyncDisposable {
         // The member's name matched a hostname, but that machine runs a different member. Continue with the next candidate.
         continue;
       }
+      // Only an unreachable destination is a reason to try the next one.
       if (!('failure' in visit) || visit.failure.code !== 'HOST_UNREACHABLE') break;
     }
     if (!('host' in visit)) return visit;
@@ -145,10 +152,10 @@ export class HostSite implements AsyncDisposable {
     const add = (urls: readonly string[], port: (url: string) => Port): void =>
       urls.filter((url) => url.startsWith('http')).forEach((url) => ports.set(url, port(url)));
     // These connections cross the network, so the server's certificate is checked.
-    const beyond = (port: Port) => (url: string) => ({ ...port, url, tls: { ...port.tls, rejectUnauthorized: true } });
+    const viaHost = (port: Port) => (url: string) => ({ ...port, url, tls: { ...port.tls, rejectUnauthorized: true } });
     for (const { peerUrls, clientUrls = [] } of others) {
-      add(peerUrls, beyond(this.hosts[0]!.ports.peer));
-      add(clientUrls, beyond(this.hosts[0]!.ports.client));
+      add(peerUrls, viaHost(this.hosts[0]!.ports.peer));
+      add(clientUrls, viaHost(this.hosts[0]!.ports.client));
     }
     for (const host of this.hosts) {
       add(host.peerUrls, () => host.ports.peer);
@@ -157,6 +164,7 @@ export class HostSite implements AsyncDisposable {
     this.#opened.use(await routePorts(ports));
   }
 
+  /** Returns the client settings for these hosts. TLS is left out, because the routes that `route` has set up handle it. */
   accessTo(hosts: readonly MemberHost[]): EtcdAccess {
     const { tls: _, ...users } = this.#context.credentials;
     return { ...users, endpoints: hosts.map(endpointOf) };
@@ -166,10 +174,11 @@ export class HostSite implements AsyncDisposable {
     await this.#opened.disposeAsync();
   }
 
+  /** Probes a destination once. An error of the host (HOST_*) becomes a `failure`, and any other error is thrown. */
   #visit(destination: string, peerUrls: readonly string[]): Promise<HostProbe> {
     const visit =
       this.#visits.get(destination) ??
-      orError(() => this.#read(destination, peerUrls)).then((found) => {
+      orError(() => this.#connectAndInspect(destination, peerUrls)).then((found) => {
         if (!isEtcdOpsError(found)) return found;
         if (!found.code.startsWith('HOST_')) throw found;
         return { failure: found };
@@ -178,15 +187,16 @@ export class HostSite implements AsyncDisposable {
     return visit;
   }
 
-  async #read(destination: string, peerUrls: readonly string[]): Promise<HostProbe> {
+  async #connectAndInspect(destination: string, peerUrls: readonly string[]): Promise<HostProbe> {
     const { connect, signal, isInteractive } = this.#context;
-    const connected = this.#connecting.then(() => connect(destination, signal, this.#named[0]?.destination));
+    const connected = this.#previousLogin.then(() => connect(destination, signal, this.#named[0]?.destination));
     if (isInteractive === true) {
       // Ctrl-C at one login prompt also cancels the logins that are queued after it.
-      this.#connecting = connected.catch((error: unknown) => {
+      this.#previousLogin = connected.catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       });
-      this.#connecting.catch(() => undefined);
+      // Avoid an unhandled rejection if no further login follows.
+      this.#previousLogin.catch(() => undefined);
     }
     const shell = this.#opened.use(await connected);
     const machine = await runScript(shell, IDENTIFY, { signal });

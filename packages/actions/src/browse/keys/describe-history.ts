@@ -29,6 +29,7 @@ export async function describeHistory(
   entries: AsyncIterable<HistoryEntry>,
   { timeline, before = Infinity, limit = VERSIONS_DEFAULT }: HistoryPage,
 ): Promise<History> {
+  // First pass: keep only the newest `limit + 1` entries.
   const pageAndPredecessor: HistoryEntry[] = [];
   let count = 0;
   for await (const entry of entries) {
@@ -36,6 +37,7 @@ export async function describeHistory(
     count++;
     if (pageAndPredecessor.push(entry) > limit + 1) pageAndPredecessor.shift();
   }
+  // Second pass: decode each of them, and compare it with the one before it. An entry without `put` is a deletion.
   const versions: History['versions'] = [];
   let previousFields: JsonValue | undefined;
   let isSecret = false;
@@ -43,13 +45,16 @@ export async function describeHistory(
   for (const { revision, put, storedBytes, reachedMs, isTimeClose, timeline: entryTimeline } of pageAndPredecessor) {
     const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put);
     isSecret ||= shown?.kind === 'Secret';
-    const isChange = put !== undefined && put.createRevision !== revision;
+    const isUpdate = put !== undefined && put.createRevision !== revision;
+    // These are set only for a Kubernetes object, whose value has a `kind`.
     const [previousObject, object] = [
-      isChange ? objectOf(previousFields) : undefined,
+      isUpdate ? objectOf(previousFields) : undefined,
       shown?.kind === undefined ? undefined : objectOf(fields),
     ];
+    const lacksPrevious = isUpdate && previousObject === undefined;
+    // `managersOf` names the clients that made this write. For an update, it needs the previous object.
     const managers =
-      object === undefined || (isChange && previousObject === undefined)
+      object === undefined || lacksPrevious
         ? []
         : managersOf(previousObject, object, { reachedMs, isTimeClose, earlierUid: previousUid });
     if (object !== undefined) previousUid = uidOf(object);
@@ -57,7 +62,7 @@ export async function describeHistory(
     // permission to read a Secret in order to view its history.
     const comparesAllFields = previousObject === undefined || object === undefined || isSecret;
     const changes =
-      !isChange || previousFields === undefined
+      !isUpdate || previousFields === undefined
         ? []
         : comparesAllFields
           ? fieldChanges(previousFields, fields)
@@ -67,7 +72,7 @@ export async function describeHistory(
       timeline: entryTimeline ?? timeline,
       isTimeClose,
       ...isoTime(reachedMs),
-      action: put === undefined ? 'deleted' : isChange ? 'changed' : 'created',
+      action: put === undefined ? 'deleted' : isUpdate ? 'changed' : 'created',
       bytes: put === undefined ? 0 : storedBytes,
       changes: changes.slice(0, CHANGES_SHOWN),
       ...(managers.length === 0 ? {} : { managers }),

@@ -51,23 +51,25 @@ export async function keyTree(
 ): Promise<TreePage> {
   const folderRange = prefixRange(prefix);
   const from = after === undefined ? folderRange.from : (endOfChild(after, separator) ?? folderRange.to);
+  // No key can follow the previous page.
   if (from === undefined) return { items: [] };
   const children = new Map<string, Child>();
   /** The key or folder prefix at which the next page begins. */
   let pageEnd = folderRange.to;
   /** Finds or adds the child that contains a key. Returns undefined if the page would then have more than `max` children. */
   const findOrAddChild = (key: Buffer, max: number): Child | undefined => {
-    const name = startOf(key, prefix.length, separator).start.toString('latin1');
+    const name = childStart(key, prefix.length, separator).start.toString('latin1');
     const known = children.get(name);
     if (known !== undefined || children.size === max) return known;
     const child = childOf(key, prefix.length, separator);
     children.set(name, child);
     return child;
   };
+  // Count the keys of the shown state. The first child that does not fit ends the page.
   for await (const { key } of then.keys({ from, to: folderRange.to })) {
     const child = findOrAddChild(key, limit);
     if (child === undefined) {
-      pageEnd = Buffer.from(startOf(key, prefix.length, separator).start);
+      pageEnd = Buffer.from(childStart(key, prefix.length, separator).start);
       break;
     }
     child.keys++;
@@ -78,16 +80,18 @@ export async function keyTree(
     for await (const [key, change] of countedChanges(then, now, { from, to: pageEnd })) {
       const child = findOrAddChild(key, max);
       if (child === undefined) {
-        pageEnd = Buffer.from(startOf(key, prefix.length, separator).start);
+        pageEnd = Buffer.from(childStart(key, prefix.length, separator).start);
         break;
       }
       child[change]++;
     }
   }
+  // The changes may have moved `pageEnd` back, before children that were already counted.
   const sorted = [...children.values()]
     .filter(({ start }) => pageEnd === undefined || Buffer.compare(start, pageEnd) < 0)
     .toSorted((left, right) => Buffer.compare(left.start, right.start));
-  const nextPageAfter = pageEnd === folderRange.to ? undefined : sorted.at(-1);
+  const isLastPage = pageEnd === folderRange.to;
+  const nextPageAfter = isLastPage ? undefined : sorted.at(-1);
   return {
     items: sorted.map((child) => itemOf(child, prefix.length)),
     ...(nextPageAfter === undefined ? {} : { next: nextPageAfter.start.toString('base64url') }),
@@ -114,12 +118,12 @@ export function hasSameValue(one: KeyValue | undefined, other: KeyValue | undefi
 
 /** Returns the direct child of a prefix that contains the given key. The child is a folder, or the key itself. */
 export function childOf(key: Buffer, prefixLength: number, separator = SLASH): Child {
-  const { start, isFolder } = startOf(key, prefixLength, separator);
+  const { start, isFolder } = childStart(key, prefixLength, separator);
   return { start: Buffer.from(start), isFolder, ...NO_COUNTS };
 }
 
 /** Cuts a key after the first separator that follows the prefix. A leading separator does not count, so `/registry/` is one folder. */
-function startOf(key: Buffer, prefixLength: number, separator: string): { start: Buffer; isFolder: boolean } {
+function childStart(key: Buffer, prefixLength: number, separator: string): { start: Buffer; isFolder: boolean } {
   const end = key.indexOf(separator.charCodeAt(0), Math.max(prefixLength, 1));
   return end === -1 ? { start: key, isFolder: false } : { start: key.subarray(0, end + 1), isFolder: true };
 }
@@ -129,7 +133,7 @@ function startOf(key: Buffer, prefixLength: number, separator: string): { start:
  * if the key is directly below the prefix.
  */
 export function endOfFolder(key: Buffer, prefixLength: number, separator = SLASH): Uint8Array | undefined {
-  const { start, isFolder } = startOf(key, prefixLength, separator);
+  const { start, isFolder } = childStart(key, prefixLength, separator);
   return isFolder ? prefixRange(start).to : undefined;
 }
 

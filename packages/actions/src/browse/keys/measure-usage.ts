@@ -22,12 +22,13 @@ export async function measureUsage(
   const largest = new LargestFirst<Measured>(limit, ({ sum: { liveBytes, liveBytesBefore } }) =>
     before === undefined ? liveBytes : Math.abs(liveBytes - liveBytesBefore),
   );
-  const sums = new Map<LevelPart, Sum>();
-  const rankSums = (): void => {
-    for (const [part, sum] of sums) if (sum.keys + sum.keysBefore > 0) largest.add({ part, sum });
-    sums.clear();
+  // The totals of the entries that may still get more keys. A single key needs no total, and is ranked at once.
+  const openSums = new Map<LevelPart, Sum>();
+  const rankOpenSums = (): void => {
+    for (const [part, sum] of openSums) if (sum.keys + sum.keysBefore > 0) largest.add({ part, sum });
+    openSums.clear();
   };
-  const add = (item: UsageItem): void => {
+  const countItem = (item: UsageItem): void => {
     const part = level.partOf(item.key);
     if (part === undefined) return;
     addTo(total, item);
@@ -37,14 +38,14 @@ export async function measureUsage(
     }
     // There may be millions of folders. To save memory, a folder's total is ranked and dropped as soon as the next folder begins.
     // That is possible only if the keys of each entry are consecutive (`isInOrder`), unlike those of a namespace.
-    if (level.isInOrder && !sums.has(part)) rankSums();
-    const sum = sums.get(part) ?? emptySum();
+    if (level.isInOrder && !openSums.has(part)) rankOpenSums();
+    const sum = openSums.get(part) ?? emptySum();
     addTo(sum, item);
-    sums.set(part, sum);
+    openSums.set(part, sum);
   };
-  if (before === undefined) await moment.visitRows(level.range, (rows) => add(usageOf(rows)));
-  else for await (const item of usageItems(moment, before, level.range)) add(item);
-  rankSums();
+  if (before === undefined) await moment.visitRows(level.range, (rows) => countItem(usageOf(rows)));
+  else for await (const item of usageItems(moment, before, level.range)) countItem(item);
+  rankOpenSums();
   const shown = largest.list();
   const amounts = (sum: Sum): UsageAmounts => amountsOf(sum, before !== undefined);
   return {

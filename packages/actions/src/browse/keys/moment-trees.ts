@@ -28,15 +28,16 @@ export class MomentTrees {
    * counting would be slow.
    */
   async page(name: string, moments: readonly [Moment, Moment | undefined], query: TreeQuery): Promise<TreePage> {
-    const { counts, ...wanted } = query;
-    const { by, node, separator, limit } = wanted;
-    const after = wanted.after === undefined ? undefined : Buffer.from(wanted.after, 'base64url');
+    const { counts, ...pageQuery } = query;
+    const { by, node, separator, limit } = pageQuery;
+    const after = pageQuery.after === undefined ? undefined : Buffer.from(pageQuery.after, 'base64url');
     if (by === 'object') {
       return await this.#objects(name, moments, { node, limit, after, isQuick: counts === 'if-quick' });
     }
     const prefix = Buffer.from(node, 'base64url');
     const read: ReadPage = async (then, now) => await keyTree(then, { now, limit, after, separator, prefix });
-    const cacheKey = JSON.stringify([name, node, separator, limit, wanted.after]);
+    const cacheKey = JSON.stringify([name, node, separator, limit, pageQuery.after]);
+    // `to` returns the cached page, or else reads and caches it. A quick page is never cached.
     if (counts !== 'if-quick' || this.#pages.has(cacheKey)) {
       return await this.#pages.to(cacheKey, async () => await read(...moments));
     }
@@ -49,14 +50,15 @@ export class MomentTrees {
     { isQuick, ...options }: { node: string; limit: number; after: Buffer | undefined; isQuick: boolean },
   ): Promise<TreePage> {
     const [then, now] = moments;
+    // The objects of one kind are listed without an outline, so an empty one is passed.
     if (isListOfObjects(options.node)) return await objectTree(then, new Map(), { ...options, now });
     const registries = await registriesOf(then);
     if (!isQuick || this.#outlines.has(name)) {
       const outline = await this.#outlines.to(name, async () => await outlineObjects(then, now, registries));
       return await objectTree(then, outline, { ...options, now });
     }
-    const read: ReadPage = async (one, other) =>
-      await objectTree(one, await outlineObjects(one, other, registries), { ...options, now: other });
+    const read: ReadPage = async (quickThen, quickNow) =>
+      await objectTree(quickThen, await outlineObjects(quickThen, quickNow, registries), { ...options, now: quickNow });
     return await quickTree(moments, read, { endOfFolder: (key) => endOfKind(key, registries) });
   }
 }

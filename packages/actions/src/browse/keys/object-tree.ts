@@ -14,6 +14,7 @@ const REGISTRIES = new WeakMap<Moment, Promise<string[]>>();
 export function registriesOf(moment: Moment): Promise<string[]> {
   const find = async (): Promise<string[]> => {
     const found = await findRegistries(moment);
+    // With none or several found, the empty list makes `settleRegistries` return the default.
     return await settleRegistries({}, async () => (found.length === 1 ? found : []));
   };
   if (!REGISTRIES.has(moment)) REGISTRIES.set(moment, find());
@@ -41,7 +42,7 @@ export async function outlineObjects(
   registries: readonly string[] = [REGISTRY_PREFIX],
 ): Promise<ObjectOutline> {
   const outline = new Map<string, Map<string, Kind>>();
-  const find = (key: Buffer): Kind | undefined => {
+  const findOrAddKind = (key: Buffer): Kind | undefined => {
     const location = locateIn(key.toString('latin1'), registries);
     if (location === undefined) return undefined;
     const { namespace = '', kindPrefix, plural } = location;
@@ -50,7 +51,8 @@ export async function outlineObjects(
     outline.set(namespace, kinds.set(kindPrefix, kind));
     return kind;
   };
-  const kindOf = onceForFolder(find);
+  // The keys of one folder have the same kind and namespace, so the lookup runs once for each folder.
+  const kindOf = onceForFolder(findOrAddKind);
   for (const range of registries.map(rangeOfRegistry)) {
     for await (const { key } of then.keys(range)) {
       const kind = kindOf(key);
@@ -79,7 +81,7 @@ export async function objectTree(
   if (kindPrefix === undefined) return { items: kindsOf(outline.get(namespace) ?? new Map(), namespace) };
   const prefix = Buffer.from(namespace === '' ? kindPrefix : `${kindPrefix}${namespace}/`, 'latin1');
   const page = await keyTree(then, { ...options, prefix });
-  // A custom kind may have objects with and without a namespace under one prefix.
+  // Subfolders are dropped, because a custom kind may have objects with and without a namespace under one prefix.
   return { ...page, items: page.items.filter(({ key }) => key !== undefined) };
 }
 

@@ -31,7 +31,8 @@ export class OpenedMoments implements AsyncDisposable {
   readonly #cancel = new AbortController();
   /** The open states, by cluster and id. The most recently used entry is last. */
   readonly #opened = new Map<string, Opened>();
-  #queue: Promise<unknown> = Promise.resolve();
+  /** Settles when the most recently requested state has opened or failed. The next opening waits for it. */
+  #lastOpening: Promise<unknown> = Promise.resolve();
 
   constructor(cache: MomentCacheOptions) {
     this.#cache = cache;
@@ -39,7 +40,7 @@ export class OpenedMoments implements AsyncDisposable {
 
   /** Starts opening the state if it is not open, and returns the progress. A failure is thrown once, and the next call tries again. */
   async progress(source: ClusterSource, id: string): Promise<OpenProgress> {
-    const opened = this.#entry(source, id);
+    const opened = this.#findOrOpen(source, id);
     try {
       // Wait briefly, which is long enough for a cached state to open. If opening fails after this wait, the error is kept, and the next
       // call throws it. Without the kept error, the next call would start opening the state again and never report the failure.
@@ -58,7 +59,7 @@ export class OpenedMoments implements AsyncDisposable {
     id: string,
     read: (moment: StoredMoment) => Promise<Result>,
   ): Promise<Result> {
-    const opened = this.#entry(source, id);
+    const opened = this.#findOrOpen(source, id);
     opened.readers++;
     try {
       return await read(await this.#momentOf(opened));
@@ -71,10 +72,11 @@ export class OpenedMoments implements AsyncDisposable {
       throw error;
     } finally {
       opened.readers--;
+      // A damaged state is no longer in the cache, so its last reader closes it.
       if (opened.isDamaged && opened.isOpen && opened.readers === 0) {
         await (await opened.moment)[Symbol.asyncDispose]();
       }
-      await this.#closeOld();
+      await this.#evictOldest();
     }
   }
 
@@ -94,22 +96,23 @@ export class OpenedMoments implements AsyncDisposable {
     }
   }
 
-  #entry(source: ClusterSource, id: string): Opened {
+  /** Returns the entry of a state, and moves it to the end of the cache. Starts opening the state if it has no entry. */
+  #findOrOpen(source: ClusterSource, id: string): Opened {
     const name = `${source.facts.name}\n${id}`;
     const known = this.#opened.get(name);
-    const entry = known ?? this.#begin(source, id, name);
+    const entry = known ?? this.#startOpening(source, id, name);
     this.#opened.delete(name);
     this.#opened.set(name, entry);
     return entry;
   }
 
-  #begin(source: ClusterSource, id: string, name: string): Opened {
+  #startOpening(source: ClusterSource, id: string, name: string): Opened {
     const { signal } = this.#cancel;
     const entry = { name, isOpen: false, hasFailed: false, isDamaged: false, bytesDone: 0, bytesTotal: 0, readers: 0 };
     const onProgress = (_phase: string, bytesDone: number, bytesTotal: number): void => {
       Object.assign(entry, { bytesDone, bytesTotal });
     };
-    const previousOpening = this.#queue;
+    const previousOpening = this.#lastOpening;
     const open = async (): Promise<StoredMoment> => {
       await previousOpening;
       if (signal.aborted) throw cancelled();
@@ -118,14 +121,15 @@ export class OpenedMoments implements AsyncDisposable {
       return moment;
     };
     const moment = open();
-    this.#queue = moment.catch(() => (entry.hasFailed = true));
+    this.#lastOpening = moment.catch(() => (entry.hasFailed = true));
     return Object.assign(entry, { moment });
   }
 
-  async #closeOld(): Promise<void> {
+  async #evictOldest(): Promise<void> {
     for (const [name, { isOpen, hasFailed, readers, moment }] of this.#opened) {
       if (this.#opened.size <= OPEN_STATES_MAX) return;
-      if (!(isOpen || hasFailed) || readers > 0) continue;
+      const isStillOpening = !(isOpen || hasFailed);
+      if (isStillOpening || readers > 0) continue;
       this.#opened.delete(name);
       if (isOpen) await (await moment)[Symbol.asyncDispose]();
     }

@@ -22,10 +22,11 @@ export async function quickTree(
   read: ReadPage,
   { endOfFolder }: QuickTreeOptions,
 ): Promise<TreePage> {
-  const readBy = async (scan: Scan): Promise<TreePage> => await read(scanned(then, scan), now && scanned(now, scan));
+  const readPageWith = async (scan: Scan): Promise<TreePage> =>
+    await read(withScan(then, scan), now && withScan(now, scan));
   let reads = 0;
   // The first pass counts every key, and gives up after `READS_MAX` reads.
-  const counted = await readBy(async function* (entries, range) {
+  const counted = await readPageWith(async function* (entries, range) {
     for await (const entry of entries(range)) {
       if (++reads > READS_MAX) return;
       yield entry;
@@ -33,20 +34,23 @@ export async function quickTree(
   });
   if (reads <= READS_MAX) return counted;
   // The second pass reads the first key of each folder, and then seeks past that folder.
-  const page = await readBy(async function* (entries, range) {
-    let rest: KeyRange | undefined = range;
-    while (rest !== undefined) {
-      const restEntries = entries(rest);
-      rest = undefined;
-      for await (const entry of restEntries) {
+  const page = await readPageWith(async function* (entries, range) {
+    let unreadRange: KeyRange | undefined = range;
+    while (unreadRange !== undefined) {
+      const unreadEntries = entries(unreadRange);
+      // The scan ends with this read, unless the read stops at a folder that has keys after it.
+      unreadRange = undefined;
+      for await (const entry of unreadEntries) {
         yield entry;
-        const from = endOfFolder(Buffer.from(entry.key));
-        if (from === undefined) continue;
-        if (range.to === undefined || Buffer.compare(from, range.to) < 0) rest = { ...range, from };
+        const folderEnd = endOfFolder(Buffer.from(entry.key));
+        if (folderEnd === undefined) continue;
+        if (range.to === undefined || Buffer.compare(folderEnd, range.to) < 0)
+          unreadRange = { ...range, from: folderEnd };
         break;
       }
     }
   });
+  // An item with a `node` is a folder. Its counts cover only the one key that was read, so they are reset.
   const items = page.items.map((item) => (item.node === undefined ? item : { ...item, ...NO_COUNTS }));
   return { ...page, items, isUncounted: true };
 }
@@ -58,7 +62,7 @@ type Scan = <Entry extends { key: Uint8Array }>(
 ) => AsyncIterable<Entry>;
 
 /** Wraps a `Moment` so that its range reads go through `scan`. The wrapper has only the methods that a tree uses. */
-function scanned(moment: Moment, scan: Scan): Moment {
+function withScan(moment: Moment, scan: Scan): Moment {
   const lists: Pick<Moment, 'facts' | 'get' | 'keys' | 'range'> = {
     facts: moment.facts,
     get: async (key) => await moment.get(key),

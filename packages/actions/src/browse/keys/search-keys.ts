@@ -8,7 +8,7 @@ import { readValue } from './show-value.ts';
 const PAGE_MS_MAX = 500;
 
 /** Number of characters to show on each side of a match in a value. */
-const AROUND = 40;
+const CONTEXT_CHARS = 40;
 /** Matches the escapes with which the console shows unprintable characters: `\xff`, `\n`, `\t`, `⟨U+202E⟩`. */
 const ESCAPE = /(\\x[0-9a-f]{2}|\\[nt]|⟨U\+[0-9a-f]{4,5}⟩)/i;
 
@@ -25,9 +25,11 @@ export async function searchKeys(moment: Pick<Moment, 'keys'>, query: SearchQuer
 
 function unescaped(text: string): Buffer {
   const parts = text.split(ESCAPE).map((part, index) => {
+    // `ESCAPE` has a capture group, so `split` puts the plain text at even indexes and the escapes at odd ones.
     if (index % 2 === 0) return Buffer.from(part);
     if (part.startsWith('⟨')) return Buffer.from(String.fromCodePoint(parseInt(part.slice(3), 16)));
-    return part.length === 2 ? Buffer.from(/n/i.test(part) ? '\n' : '\t') : Buffer.from(part.slice(2), 'hex');
+    const isNewlineOrTab = part.length === 2;
+    return isNewlineOrTab ? Buffer.from(/n/i.test(part) ? '\n' : '\t') : Buffer.from(part.slice(2), 'hex');
   });
   return Buffer.concat(parts);
 }
@@ -35,8 +37,10 @@ function unescaped(text: string): Buffer {
 /** Finds keys whose value contains a text, ignoring case. Protobuf stores strings unencoded, so they are found too. */
 export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSearchQuery): Promise<SearchPage> {
   // A regular expression is used because `toLowerCase` can change a text's length, which would shift the excerpt's offsets.
+  // The replacement escapes the special characters of the search text.
   const wanted = new RegExp(query.text.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`), 'i');
   const excerpts: NonNullable<SearchPage['excerpts']> = [];
+  // Tests one value, and also adds the excerpt of a match to `excerpts`.
   const matches = (pair: KeyValue): boolean => {
     if (!query.secrets && isSecretKey(pair.key)) return false;
     const text = withoutCompression(pair.value).toString();
@@ -49,15 +53,17 @@ export async function searchValues(moment: Pick<Moment, 'range'>, query: ValueSe
     const [start, end] = [found.index, found.index + found[0].length];
     excerpts.push({
       key: keyText(pair.key),
-      before: `${start > AROUND ? '…' : ''}${text.slice(Math.max(0, start - AROUND), start)}`.toWellFormed(),
+      before:
+        `${start > CONTEXT_CHARS ? '…' : ''}${text.slice(Math.max(0, start - CONTEXT_CHARS), start)}`.toWellFormed(),
       match: found[0],
-      after: `${text.slice(end, end + AROUND)}${text.length > end + AROUND ? '…' : ''}`.toWellFormed(),
+      after: `${text.slice(end, end + CONTEXT_CHARS)}${text.length > end + CONTEXT_CHARS ? '…' : ''}`.toWellFormed(),
     });
     return true;
   };
   return { ...(await searchIn((from) => moment.range({ from }), query, matches)), excerpts };
 }
 
+/** Scans the keys after `after` until the page is full or its time is up. `next` is the last key scanned, whether or not it matched. */
 async function searchIn<Found extends { key: Uint8Array }>(
   read: (from: Uint8Array | undefined) => AsyncIterable<Found>,
   { after, limit }: SearchQuery,

@@ -7,6 +7,7 @@ const TEXT_BYTES_MAX = 1_000_000;
 const HEX_BYTES_MAX = 4_096;
 /** The magic number with which the Kubernetes API server begins an object that it stores as protobuf. */
 const OBJECT_PREFIX = 'k8s\0';
+/** The self-describing tag with which a CBOR object begins. */
 const CBOR_PREFIX = '\u00d9\u00d9\u00f7';
 
 /** A value in every format that the console offers. */
@@ -22,6 +23,7 @@ export function readValue(pair: KeyValue): ReadValue {
   const isCut = value.length > TEXT_BYTES_MAX;
   const { fields: parsed, ...form } = detectEncoding(value);
   const isJson = parsed !== undefined && form.stored === 'json';
+  // Parsing can change how a number is written, so the numbers are taken from the stored text.
   const fields = isJson ? withWrittenNumbers(parsed, Buffer.from(value).toString()) : parsed;
   const text = shownText(isCut ? withoutCutCharacter(value.subarray(0, TEXT_BYTES_MAX)) : value);
   return {
@@ -77,6 +79,7 @@ function detectEncoding(value: Uint8Array): Form {
       };
     }
   }
+  // Any other value is parsed only if it begins like a JSON object or array.
   if (!/^\s*[[{]/.test(Buffer.from(value.subarray(0, 64)).toString('latin1'))) return {};
   try {
     return { stored: 'json', fields: parseJson(value) };
@@ -86,6 +89,7 @@ function detectEncoding(value: Uint8Array): Form {
 }
 
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Matches a control character other than a line break or a tab. */
 const CONTROL = /(?![\n\r\t])\p{Cc}/u;
 
 /** Decodes a value as text for the console. It accepts direction marks and carriage returns, because the page makes them visible. */
@@ -100,9 +104,10 @@ function shownText(value: Uint8Array): string | undefined {
   }
 }
 
-/** Removes an incomplete last character, which truncating a value may have left. */
+/** Removes the last UTF-8 character, which truncating the value may have left incomplete. */
 function withoutCutCharacter(bytes: Uint8Array): Uint8Array {
   let end = bytes.length;
+  // Skip the continuation bytes (10xxxxxx). The byte before them starts the character.
   while (end > 0 && (bytes[end - 1]! & 0xc0) === 0x80) end--;
   return bytes.subarray(0, Math.max(0, end - 1));
 }

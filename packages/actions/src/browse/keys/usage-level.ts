@@ -38,20 +38,21 @@ export async function usageLevel(moment: Pick<Moment, 'keys'>, { by, node }: Lev
 }
 
 function levelOfFolder(prefix: Buffer): UsageLevel {
-  let last: { start: Buffer; part: LevelPart } | undefined;
+  let lastFolder: { start: Buffer; part: LevelPart } | undefined;
   return {
     path: pathOf(prefix),
     range: prefixRange(prefix),
     isInOrder: true,
     partOf: (key) => {
-      if (last !== undefined && key.subarray(0, last.start.length).equals(last.start)) return last.part;
+      if (lastFolder !== undefined && key.subarray(0, lastFolder.start.length).equals(lastFolder.start))
+        return lastFolder.part;
       const child = childOf(key, prefix.length);
       const describe = (): PartName => {
         const { name, node, key: shown } = itemOf(child, prefix.length);
         return { name, ...(node === undefined ? {} : { node }), ...(shown === undefined ? {} : { key: shown }) };
       };
       const part = { isKey: !child.isFolder, describe };
-      last = child.isFolder ? { start: child.start, part } : undefined;
+      lastFolder = child.isFolder ? { start: child.start, part } : undefined;
       return part;
     },
   };
@@ -68,8 +69,10 @@ async function deepestFolder(moment: Pick<Moment, 'keys'>, from: Buffer): Promis
     const first = await firstOf(folderRange);
     const child = first === undefined ? undefined : childOf(first, prefix.length);
     if (child?.isFolder !== true) return prefix;
-    const behind = prefixRange(child.start).to;
-    if (behind !== undefined && (await firstOf({ from: behind, to: folderRange.to })) !== undefined) return prefix;
+    const afterChild = prefixRange(child.start).to;
+    // Stop if the folder has anything after its first subfolder.
+    if (afterChild !== undefined && (await firstOf({ from: afterChild, to: folderRange.to })) !== undefined)
+      return prefix;
     prefix = child.start;
   }
 }
@@ -94,6 +97,7 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
   const path = [first, second]
     .filter((name) => name !== undefined)
     .map((name, index, names) => ({
+      // The kind is the first step for `by: 'kind'`, and the second step for `by: 'namespace'`.
       name: (by === 'kind') === (index === 0) ? kindName(name) : name,
       node: JSON.stringify(names.slice(0, index + 1)),
     }));
@@ -102,11 +106,12 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
     const level = levelOfFolder(Buffer.from(namespace === '' ? kind : `${kind}${namespace}/`, 'latin1'));
     const partOf: UsageLevel['partOf'] = (key) => {
       const part = level.partOf(key);
-      // A custom kind may have objects with and without a namespace under one prefix.
+      // Subfolders are dropped, because a custom kind may have objects with and without a namespace under one prefix.
       return part?.isKey === true ? part : undefined;
     };
     return { ...level, path, partOf };
   }
+  // Without `first`, this is the top level, which groups all keys. With it, the level groups the objects within `first`.
   const parts = new Map<string, LevelPart>();
   const others: LevelPart = { isKey: false, describe: () => ({ name: OTHERS }) };
   return {
@@ -117,9 +122,9 @@ function levelOfObjects(by: 'kind' | 'namespace', [first, second]: readonly stri
       const location = locateIn(key.toString('latin1'), [REGISTRY_PREFIX]);
       if (location === undefined) return first === undefined ? others : undefined;
       const { kindPrefix, namespace = '' } = location;
-      const names = by === 'kind' ? [kindPrefix, namespace] : [namespace, kindPrefix];
-      if (first !== undefined && names[0] !== first) return undefined;
-      const partName = names[first === undefined ? 0 : 1]!;
+      const steps = by === 'kind' ? [kindPrefix, namespace] : [namespace, kindPrefix];
+      if (first !== undefined && steps[0] !== first) return undefined;
+      const partName = steps[first === undefined ? 0 : 1]!;
       const known = parts.get(partName);
       if (known !== undefined) return known;
       const isKind = partName === kindPrefix;
@@ -143,6 +148,7 @@ function kindName(kindPrefix: string): string {
   return kind === undefined && group !== '' ? `${plural}.${group}` : plural;
 }
 
+/** Parses a `node`, which is '' for the top level, or a JSON array of the entries opened so far, such as `["shop"]`. */
 function namesIn(node: string): string[] {
   if (node === '') return [];
   try {

@@ -18,10 +18,11 @@ const requestSelectionSchema = z
     ...deletionsShape,
   })
   .refine(({ key, keys, prefix, namespace, kind, kinds, objectName, selector, deletion, since }) => {
-    const ways = [key, keys, prefix, namespace ?? kind ?? kinds ?? objectName ?? selector].filter(
-      (way) => way !== undefined,
-    );
-    return (ways.length === 1 || (ways.length === 0 && (deletion ?? since) !== undefined)) && !(kind && kinds);
+    const objects = namespace ?? kind ?? kinds ?? objectName ?? selector;
+    const ways = [key, keys, prefix, objects].filter((way) => way !== undefined);
+    const namesDeletion = (deletion ?? since) !== undefined;
+    const hasBothKindFields = kind && kinds;
+    return (ways.length === 1 || (ways.length === 0 && namesDeletion)) && !hasBothKindFields;
   }, 'Select only one of keys, a prefix or objects. If you select none, name a deletion');
 
 export const planRequestSchema = z.strictObject({

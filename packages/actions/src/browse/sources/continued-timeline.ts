@@ -17,8 +17,10 @@ export interface RunningKeys {
  */
 export async function continuedTimeline(source: Source, running: RunningKeys): Promise<number | undefined> {
   const { newest } = await source.timeline();
+  // A cluster that is behind its backups cannot have their last change.
   if (newest === undefined || (await running.revision()) < newest.revision) return undefined;
   const change = await findLastChange(source, newest);
+  // Without a change to compare, nothing shows a divergence.
   return change === undefined || (await hasChange(running, change)) ? newest.timeline : undefined;
 }
 
@@ -54,6 +56,7 @@ async function hasChange(running: RunningKeys, { key, revision, put }: HistoryEn
   try {
     const found = await running.readAt(key, revision);
     if (put !== undefined) return found?.modRevision === revision && Buffer.compare(found.value, put.value) === 0;
+    // The change is a deletion, so the key must be missing at this revision, and exist at the one before.
     return found === undefined && (await running.readAt(key, revision - 1)) !== undefined;
   } catch (error) {
     if (isEtcdOpsError(error, 'ETCD_COMPACTED') || isEtcdOpsError(error, 'ETCD_AUTH')) return true;

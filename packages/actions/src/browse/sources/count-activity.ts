@@ -50,12 +50,13 @@ export async function countActivity(
     .map((timeline) => ({ timeline, spans: spansOf(timeline.deltas, fromMs, toMs) }))
     .filter(({ spans }) => spans.length > 0);
   const allSpans = timelines.flatMap(({ spans }) => spans);
+  // The counts are estimated if the parts of the deltas that lie in the time span are too large to download.
   const isEstimated =
     allSpans.reduce((sum, span) => sum + span.delta.bytes * shareIn(span, fromMs, toMs), 0) > READ_BYTES_MAX;
-  const cached = { ...source, store: withReadCache(source.store, READS) };
-  if (isEstimated) for (const span of allSpans) estimate(span, counts);
-  else for await (const tallies of DELTA_COUNTS.of(allSpans, counts, cached)) count(tallies, counts);
-  // Deletions are read from the stored deletion summaries. Where no summary exists, the deltas themselves are read.
+  const cachedSource = { ...source, store: withReadCache(source.store, READS) };
+  if (isEstimated) for (const span of allSpans) addEstimate(span, counts);
+  else for await (const tallies of DELTA_COUNTS.of(allSpans, counts, cachedSource)) addTallies(tallies, counts);
+  // Deletions are read from the stored summaries, or else from the deltas. Skip a timeline if too many deltas would have to be read.
   const affordable = timelines.filter(
     ({ timeline, spans }) => !isEstimated || unsummarizedBytes(inventory, timeline, spans) <= READ_BYTES_MAX,
   );
@@ -63,7 +64,7 @@ export async function countActivity(
     inventory,
     affordable.map(({ timeline }) => timeline),
     counts,
-    cached,
+    cachedSource,
   );
   return { from, to, isEstimated, writes: counts.writes.map(Math.ceil), deletes: counts.deletes, bursts };
 }
@@ -78,8 +79,10 @@ function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): S
   const widestFirst = (left: DeltaEntry, right: DeltaEntry): number =>
     left.first - right.first || right.last - left.last || right.lastObservedMs - left.lastObservedMs;
   for (const delta of deltas.toSorted(widestFirst)) {
-    if (previousDelta !== undefined && delta.last <= previousDelta.last) continue;
+    const isCovered = previousDelta !== undefined && delta.last <= previousDelta.last;
+    if (isCovered) continue;
     if (previousDelta !== undefined && previousDelta.lastObservedMs > toMs) break;
+    // A delta's name has only the time of its last change, so the delta is taken to begin where the previous one ended.
     const beginsMs = Math.min(previousDelta?.lastObservedMs ?? Infinity, delta.lastObservedMs);
     if (delta.lastObservedMs >= fromMs) {
       spans.push({ delta, after: Math.max(delta.first - 1, previousDelta?.last ?? 0), beginsMs });
@@ -95,7 +98,8 @@ function shareIn({ beginsMs, delta: { lastObservedMs: endsMs } }: Span, fromMs: 
   return Math.max(0, Math.min(endsMs, toMs) - Math.max(beginsMs, fromMs)) / (endsMs - beginsMs);
 }
 
-function estimate(span: Span, { fromMs, toMs, writes }: Counts): void {
+/** Spreads the revisions of a span evenly over its time buckets, and counts each revision as one write. */
+function addEstimate(span: Span, { fromMs, toMs, writes }: Counts): void {
   const stepMs = (toMs - fromMs) / writes.length;
   const startOf = (step: number): number => fromMs + step * stepMs;
   const first = Math.max(0, Math.floor((span.beginsMs - fromMs) / stepMs));
@@ -104,7 +108,7 @@ function estimate(span: Span, { fromMs, toMs, writes }: Counts): void {
   }
 }
 
-function count(tallies: readonly Tally[], { fromMs, toMs, writes, deletes }: Counts): void {
+function addTallies(tallies: readonly Tally[], { fromMs, toMs, writes, deletes }: Counts): void {
   for (const tally of tallies) {
     const step = Math.floor(((tally.timeMs - fromMs) / (toMs - fromMs)) * writes.length);
     if (step < 0 || step >= writes.length) continue;
@@ -116,11 +120,12 @@ function count(tallies: readonly Tally[], { fromMs, toMs, writes, deletes }: Cou
 /** Returns the size of the deltas that no stored deletion summary covers. They must be read to find their deletions. */
 function unsummarizedBytes({ summaries = [] }: Inventory, { timeline }: Timeline, spans: readonly Span[]): number {
   const own = summaries.filter((one) => one.timeline === timeline).toSorted((left, right) => left.first - right.first);
-  let [next, reached, bytes] = [0, 0, 0];
+  let [next, coveredTo, bytes] = [0, 0, 0];
   for (const { delta, after } of spans) {
-    reached = Math.max(reached, after);
-    while (next < own.length && own[next]!.first <= reached + 1) reached = Math.max(reached, own[next++]!.last);
-    if (reached < delta.last) bytes += delta.bytes;
+    coveredTo = Math.max(coveredTo, after);
+    // Advance over the summaries that continue the covered revisions without a gap.
+    while (next < own.length && own[next]!.first <= coveredTo + 1) coveredTo = Math.max(coveredTo, own[next++]!.last);
+    if (coveredTo < delta.last) bytes += delta.bytes;
   }
   return bytes;
 }

@@ -43,6 +43,7 @@ export class DeltaCounts {
     span: TimeSpan,
     source: Source,
   ): AsyncGenerator<readonly Tally[]> {
+    // Yield the cached counts first, and then download the other deltas.
     const unread = new Map<DeltaEntry, { name: string; after: number }>();
     for (const { delta, after } of parts) {
       const name = `${source.store.description} ${delta.key} ${after}`;
@@ -52,29 +53,40 @@ export class DeltaCounts {
     }
     for await (const { entry, reader } of fetchDeltas({ ...source, deltas: [...unread.keys()] })) {
       const { name, after } = unread.get(entry)!;
-      const counted = await this.#read(entry, after, span, reader);
+      const counted = await this.#countRows(entry, after, span, reader);
+      // The last argument is the entry's weight in the cache. It is at least 1, so that empty entries are evicted too.
       this.#known.set(name, counted, counted.tallies.length + 1);
       yield counted.tallies;
     }
   }
 
-  async #read(delta: DeltaEntry, after: number, { fromMs, toMs }: TimeSpan, reader: DeltaReader): Promise<Counted> {
+  async #countRows(
+    delta: DeltaEntry,
+    after: number,
+    { fromMs, toMs }: TimeSpan,
+    reader: DeltaReader,
+  ): Promise<Counted> {
+    // Each entry of `times` says that all revisions up to `revision` had been captured by `observedMs`.
     const times = await reader.times();
-    const before = times.findLast(({ observedMs }) => observedMs < fromMs);
-    const beyond = times.find(({ observedMs }) => observedMs > toMs);
-    const [fromRevision, toRevision] = [Math.max(after, before?.revision ?? 0) + 1, beyond?.revision ?? delta.last];
+    const lastBeforeSpan = times.findLast(({ observedMs }) => observedMs < fromMs);
+    const firstAfterSpan = times.find(({ observedMs }) => observedMs > toMs);
+    const [fromRevision, toRevision] = [
+      Math.max(after, lastBeforeSpan?.revision ?? 0) + 1,
+      firstAfterSpan?.revision ?? delta.last,
+    ];
     const tallies: Tally[] = [];
     const counted = {
-      fromMs: before === undefined ? -Infinity : fromMs,
-      toMs: beyond === undefined ? Infinity : toMs,
+      fromMs: lastBeforeSpan === undefined ? -Infinity : fromMs,
+      toMs: firstAfterSpan === undefined ? Infinity : toMs,
       tallies,
     };
     if (fromRevision > toRevision) return counted;
-    let next = 0;
+    let timeIndex = 0;
     for await (const block of reader.rowBlocks({ fromRevision, toRevision })) {
       for (let row = block.firstRowAbove(fromRevision - 1); row < block.rowCount; row++) {
-        while (next < times.length - 1 && times[next]!.revision < block.main(row)) next++;
-        const timeMs = times[next]?.observedMs ?? delta.lastObservedMs;
+        // `block.main` returns the row's revision.
+        while (timeIndex < times.length - 1 && times[timeIndex]!.revision < block.main(row)) timeIndex++;
+        const timeMs = times[timeIndex]?.observedMs ?? delta.lastObservedMs;
         if (tallies.at(-1)?.timeMs !== timeMs) tallies.push({ timeMs, writes: 0, deletes: 0 });
         tallies.at(-1)![block.isTombstone(row) ? 'deletes' : 'writes']++;
       }

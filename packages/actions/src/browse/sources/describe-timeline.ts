@@ -30,7 +30,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
   const ranges = restorableRanges(inventory);
   const newest = ranges.at(-1);
   const proofsOf = proofsOfFulls(shownProofs(proofs.listed));
-  const timeOf = timesIn(inventory);
+  const timeOf = timeLookup(inventory);
   const pointAt = (timeline: number, revision: number): Point => ({
     timeline,
     revision,
@@ -38,8 +38,8 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
   });
   const nowMs = Date.now();
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record).filter((pin) => isLivePin(pin, nowMs));
-  const leaving =
-    retention === undefined ? new Set<string>() : leavingFulls(inventory, proofs, { ...retention, nowMs, pins });
+  const leavingKeys =
+    retention === undefined ? new Set<string>() : fullsToBeDeleted(inventory, proofs, { ...retention, nowMs, pins });
   const lastProven = proofs.provenChains.find(({ record }) => record.timeline === newest?.timeline);
   return {
     asOf: new Date(nowMs).toISOString(),
@@ -66,7 +66,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
           verdict,
           provedAt: new Date(provedAtMs).toISOString(),
         })),
-        ...(leaving.has(full.key) ? { isLeaving: true as const } : {}),
+        ...(leavingKeys.has(full.key) ? { isLeaving: true as const } : {}),
         ...isoTime(seenMsOf(full) ?? full.createdAtMs),
       })),
     ),
@@ -75,11 +75,13 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
       after: pointAt(timeline, after),
       ...(before === undefined ? {} : { before: pointAt(timeline, before) }),
     })),
+    // Every timeline except the repository's first one begins with a fork.
     forks: inventory.timelines.flatMap(({ timeline, record, fulls }) =>
       record === undefined || record.cause === 'first'
         ? []
         : [{ timeline, revision: record.startedAtRevision, cause: record.cause, ...isoTime(fulls[0]?.createdAtMs) }],
     ),
+    // A pin with `deletion` was created by a deletion alarm. Another pin's `undone` shows that the deletion has been undone.
     pins: pins.map(({ id, name, timeline, revision, reason, deletion, createdAt }) => ({
       ...pointAt(timeline, revision),
       id,
@@ -104,7 +106,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
 }
 
 /** Returns the object keys of the full snapshots that the next garbage collection deletes or marks for deletion. */
-function leavingFulls(
+function fullsToBeDeleted(
   inventory: Inventory,
   { provenChains }: Proofs,
   { policy, orphanGraceMs, nowMs, pins }: Retention & { nowMs: number; pins: readonly PinRecord[] },
@@ -119,9 +121,10 @@ function leavingFulls(
 }
 
 /** Returns a function that looks up the earliest time at which a revision is known to have existed. */
-function timesIn({ timelines }: Inventory): (timeline: number, revision: number) => number | undefined {
-  return (wanted, revision) => {
-    const found = timelines.find(({ timeline }) => timeline === wanted);
+function timeLookup({ timelines }: Inventory): (timeline: number, revision: number) => number | undefined {
+  return (wantedTimeline, revision) => {
+    const found = timelines.find(({ timeline }) => timeline === wantedTimeline);
+    // Any backup at or after the revision shows that it existed by then. A time of 0 means unknown, and is dropped.
     const times = [
       ...(found?.fulls ?? []).filter((full) => full.revision >= revision).map((full) => seenMsOf(full) ?? 0),
       ...(found?.deltas ?? []).filter(({ last }) => last >= revision).map(({ lastObservedMs }) => lastObservedMs),

@@ -44,8 +44,12 @@ export async function largeDeletions(
 ): Promise<Burst[]> {
   const inSpan: { deletion: ListedDeletion; timeline: Timeline }[] = [];
   for (const timeline of timelines) {
-    const wanted = { timeline: upTo(timeline, toMs + LOOK_AHEAD_MS), identities: reading.identities, sinceMs: fromMs };
-    const { deletions } = await deletionsSince(reading.store, inventory, wanted).catch((error: unknown) => {
+    const search = {
+      timeline: cutOffAfter(timeline, toMs + LOOK_AHEAD_MS),
+      identities: reading.identities,
+      sinceMs: fromMs,
+    };
+    const { deletions } = await deletionsSince(reading.store, inventory, search).catch((error: unknown) => {
       // If the time range has too many deletions, the chart has no labels. The labels appear when the user picks a shorter range.
       if (isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return { deletions: [] };
       throw error;
@@ -76,15 +80,16 @@ export async function largeDeletions(
 }
 
 /** Cuts off the timeline shortly after a given time, so that a query about last week does not read all later deltas. */
-function upTo(timeline: Timeline, timeMs: number): Timeline {
-  const last = timeline.deltas.reduce(
+function cutOffAfter(timeline: Timeline, timeMs: number): Timeline {
+  // The last revision of the first delta that reaches `timeMs`, or Infinity if no delta does.
+  const lastRevision = timeline.deltas.reduce(
     (least, delta) => (delta.lastObservedMs >= timeMs ? Math.min(least, delta.last) : least),
     Infinity,
   );
   return {
     ...timeline,
-    deltas: timeline.deltas.filter(({ first }) => first <= last),
-    fulls: timeline.fulls.filter(({ revision }) => revision <= last),
+    deltas: timeline.deltas.filter(({ first }) => first <= lastRevision),
+    fulls: timeline.fulls.filter(({ revision }) => revision <= lastRevision),
   };
 }
 
@@ -97,6 +102,7 @@ function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'nam
   const { kind, name, namespace: rootNamespace } = root.object?.location ?? {};
   const removedKeys = [...new Set(removals.map(({ removal }) => removal.key))];
   const under = latin1KeyText(commonFolder(removedKeys));
+  // A CRD has no single namespace, because its objects may be in any of them.
   const namespace = kind === 'Namespace' ? name : isContainer(root.object?.location) ? undefined : rootNamespace;
   // Controllers recreate an object's dependents, so restoring the root objects is enough. The exception is a namespace or CRD, whose
   // contents must be restored too.
@@ -108,12 +114,13 @@ function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'nam
   const isWholeScope =
     kind === 'Namespace' ||
     keysToRestore.length > (namespace !== undefined || isPlainFolder ? NAMED_KEYS_MAX : SELECTED_KEYS_MAX);
-  const wide: Selection = namespace === undefined ? { prefix: under } : { namespace };
-  const named: Selection =
+  const byScope: Selection = namespace === undefined ? { prefix: under } : { namespace };
+  const byKey: Selection =
     keysToRestore.length === 1 ? { key: latin1KeyText(keysToRestore[0]!) } : { keys: keysToRestore.map(latin1KeyText) };
-  return { under, ...(namespace === undefined ? {} : { namespace }), select: isWholeScope ? wide : named };
+  return { under, ...(namespace === undefined ? {} : { namespace }), select: isWholeScope ? byScope : byKey };
 }
 
+/** Returns when a revision was captured, or undefined if no delta contains it. */
 async function readObservedMs(
   { deltas }: Timeline,
   revision: number,

@@ -108,10 +108,11 @@ export class RepositorySource implements ClusterSource {
     if (storeFlags !== undefined) {
       for (const pin of timeline.pins) pin.unpinCommand = ['etcd-ops', 'unpin', pin.id, ...storeFlags];
     }
-    const pins = timeline.pins
+    // Only the newest pins get their exact time.
+    const timedPins = timeline.pins
       .slice(-TIMED_PINS_MAX)
       .map(async (pin) => ({ ...pin, ...(await this.#timeOf(pin, inventory)) }));
-    return { ...timeline, pins: [...timeline.pins.slice(0, -TIMED_PINS_MAX), ...(await Promise.all(pins))] };
+    return { ...timeline, pins: [...timeline.pins.slice(0, -TIMED_PINS_MAX), ...(await Promise.all(timedPins))] };
   }
 
   async activity(query: ActivityQuery): Promise<Activity> {
@@ -130,6 +131,7 @@ export class RepositorySource implements ClusterSource {
         if (flush === undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
       }
     }
+    // The point in time may still be in the backlog. Flush it, and then list the deltas and pins again (an age of 0).
     const unstored = await flush({ upTo: to, timeoutMs: READ_FLUSH_MS });
     return await this.#withInventory({ ...READ_AGES, delta: 0, pin: 0 }, (inventory) =>
       this.#findIn(inventory, to, unstored),
@@ -138,6 +140,7 @@ export class RepositorySource implements ClusterSource {
 
   async #findIn(inventory: Inventory, to: WantedMoment, unstored?: UnstoredChanges): Promise<Moment> {
     const { store, identities } = this.#options;
+    // `momentOfQuery` passes a pin's name as a snapshot key. The console may name only pins, so an unknown pin throws here.
     if (to.kind === 'snapshot') requirePin(inventory.retention?.pins ?? [], to.key);
     const { plan } = await resolveMoment({ store, inventory, identities, unstored }, to, { allowOlder: true });
     const position = { timeline: plan.timeline, revision: plan.revision };
@@ -151,17 +154,17 @@ export class RepositorySource implements ClusterSource {
     return await openMoment({ ...options, cache, store, identities, restoreTo, inventory: await this.#inventory() });
   }
 
-  async *history(key: Uint8Array, wanted: number | undefined): AsyncGenerator<HistoryEntry> {
-    yield* this.#rows(wanted, { range: { from: key, to: keyAfter(key) } });
+  async *history(key: Uint8Array, timeline: number | undefined): AsyncGenerator<HistoryEntry> {
+    yield* this.#rows(timeline, { range: { from: key, to: keyAfter(key) } });
   }
 
   async *changesAt({ revision, timeline }: StateId): AsyncGenerator<HistoryEntry> {
     yield* this.#rows(timeline, { range: {}, after: revision - 1, to: revision });
   }
 
-  async *#rows(wanted: number | undefined, options: KeyHistoryOptions): AsyncGenerator<HistoryEntry> {
+  async *#rows(timeline: number | undefined, options: KeyHistoryOptions): AsyncGenerator<HistoryEntry> {
     const { store, identities } = this.#options;
-    const history = await openHistory({ store, identities, inventory: await this.#inventory() }, { timeline: wanted });
+    const history = await openHistory({ store, identities, inventory: await this.#inventory() }, { timeline });
     yield* history.read(options);
   }
 
@@ -170,6 +173,7 @@ export class RepositorySource implements ClusterSource {
     const id = momentId({ revision, timeline });
     if (!this.#timeByMomentId.has(id)) {
       const moment = await this.#findIn(inventory, { kind: 'revision', revision, timeline }).catch(() => undefined);
+      // `#findIn` may fall back to an older revision, whose time would be wrong for this one.
       if (moment?.id === id && moment.time !== undefined) this.#timeByMomentId.set(id, { time: moment.time });
     }
     return this.#timeByMomentId.get(id) ?? {};
@@ -182,11 +186,13 @@ export class RepositorySource implements ClusterSource {
 
   async #proofs(): Promise<Proofs> {
     const { name, isTranslated } = this.#options;
-    return isTranslated ? NO_PROOFS : await readProofs(await this.#listed(POLL_AGES), name, { readsOpenEdges: true });
+    return isTranslated
+      ? NO_PROOFS
+      : await readProofs(await this.#cachedStore(POLL_AGES), name, { readsOpenEdges: true });
   }
 
   async #inventory(ages = READ_AGES): Promise<Inventory> {
-    return await (this.#options.readInventory?.() ?? readInventory(await this.#listed(ages), this.#options.name));
+    return await (this.#options.readInventory?.() ?? readInventory(await this.#cachedStore(ages), this.#options.name));
   }
 
   /**
@@ -202,7 +208,8 @@ export class RepositorySource implements ClusterSource {
     }
   }
 
-  async #listed(ages: ListingAges): Promise<ObjectStore> {
+  /** Returns a view of the store whose listings come from the cache, and are at most as old as `ages`. */
+  async #cachedStore(ages: ListingAges): Promise<ObjectStore> {
     const cache = listingCacheOf(this.#options.store, this.#options.name);
     // A small or local repository is cheap to list, so polling gets a current listing too.
     return await cache.view(cache.isCheap && ages === POLL_AGES ? READ_AGES : ages);
@@ -210,9 +217,11 @@ export class RepositorySource implements ClusterSource {
 }
 
 function momentOfQuery({ revision, time, pin, beforeDelete, timeline }: FindMomentQuery): WantedMoment {
-  const only = timeline === undefined ? {} : { timeline };
+  const inTimeline = timeline === undefined ? {} : { timeline };
   if (pin !== undefined) return { kind: 'snapshot', key: pin };
-  if (beforeDelete !== undefined) return { kind: 'before-delete-prefix', prefix: beforeDelete, ...only };
-  if (revision !== undefined) return { kind: 'revision', revision, ...only };
-  return time === undefined ? { kind: 'latest', ...only } : { kind: 'time', timeMs: Date.parse(time), ...only };
+  if (beforeDelete !== undefined) return { kind: 'before-delete-prefix', prefix: beforeDelete, ...inTimeline };
+  if (revision !== undefined) return { kind: 'revision', revision, ...inTimeline };
+  return time === undefined
+    ? { kind: 'latest', ...inTimeline }
+    : { kind: 'time', timeMs: Date.parse(time), ...inTimeline };
 }

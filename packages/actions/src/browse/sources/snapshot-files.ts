@@ -37,6 +37,7 @@ interface Entry {
 
 /** Number of finished snapshot files to keep. Each is as large as the database. */
 const FILES_KEPT = 2;
+/** How long a finished file is kept after the last request for its state. */
 const KEPT_MS = 3_600_000;
 /** How long a request waits for the file before it returns the progress. */
 const WRITE_WAIT_MS = 100;
@@ -50,8 +51,9 @@ export class SnapshotFiles implements AsyncDisposable {
   readonly #files = new Map<string, Entry>();
   /** The temporary directory, which is created when the first file is written. */
   #scratch: ScratchDirectory | undefined;
-  #queue: Promise<unknown> = Promise.resolve();
-  #count = 0;
+  /** Settles when the most recently requested file is written or has failed. The next write waits for it. */
+  #lastWrite: Promise<unknown> = Promise.resolve();
+  #lastFileNumber = 0;
 
   constructor(cache: MomentCacheOptions) {
     this.#cache = cache;
@@ -65,7 +67,7 @@ export class SnapshotFiles implements AsyncDisposable {
   /** Starts writing the file unless it exists, and returns the progress. A failure is thrown once, and the next call tries again. */
   async state(wanted: WantedSnapshot): Promise<SnapshotState> {
     const name = snapshotCacheKey(wanted);
-    const entry = this.#files.get(name) ?? this.#begin(name, wanted);
+    const entry = this.#files.get(name) ?? this.#startWriting(name, wanted);
     try {
       await withTimeout(entry.file, WRITE_WAIT_MS);
     } catch (error) {
@@ -93,19 +95,19 @@ export class SnapshotFiles implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#cancel.abort();
-    await this.#queue;
+    await this.#lastWrite;
     await this.#scratch?.[Symbol.asyncDispose]();
   }
 
-  #begin(name: string, { source, moment, safeBump }: WantedSnapshot): Entry {
+  #startWriting(name: string, { source, moment, safeBump }: WantedSnapshot): Entry {
     const progress = { phase: 'wait', bytesDone: 0, bytesTotal: 0 };
-    const previousWrite = this.#queue;
+    const previousWrite = this.#lastWrite;
     const write = async (): Promise<SnapshotFile> => {
       await previousWrite;
       // The temporary directory is created inside the on-disk cache of restored states. If this process is killed, the cache deletes the
       // leftover files when it next opens a state.
       this.#scratch ??= await new MomentCache(this.#cache).scratch();
-      const path = join(this.#scratch.path, `${++this.#count}.db`);
+      const path = join(this.#scratch.path, `${++this.#lastFileNumber}.db`);
       const { bytes } = await snapshotsOf(source).write(path, parseMomentId(moment), {
         safeBump,
         signal: this.#cancel.signal,
@@ -118,21 +120,24 @@ export class SnapshotFiles implements AsyncDisposable {
     const file = write();
     const entry: Entry = { progress, ready: undefined, file };
     this.#files.set(name, entry);
-    this.#queue = file.then(
-      () => this.#expire(name, entry),
+    this.#lastWrite = file.then(
+      () => this.#scheduleRemoval(name, entry),
+      // A failed write is reported by `state`, and must not block the next write.
       () => undefined,
     );
     return entry;
   }
 
-  #expire(name: string, entry: Entry): void {
-    const ready = [...this.#files].filter(([, one]) => one.ready !== undefined);
-    for (const [older, one] of ready.slice(0, Math.max(0, ready.length - FILES_KEPT))) this.#remove(older, one);
+  /** Deletes the oldest finished files beyond `FILES_KEPT` now, and starts the timer that deletes this one. */
+  #scheduleRemoval(name: string, entry: Entry): void {
+    const finished = [...this.#files].filter(([, one]) => one.ready !== undefined);
+    for (const [older, one] of finished.slice(0, Math.max(0, finished.length - FILES_KEPT))) this.#remove(older, one);
     entry.expiry = setTimeout(() => this.#remove(name, entry), KEPT_MS).unref();
   }
 
   /** Deletes a finished snapshot file. A download in progress is not affected, because it has the file open. */
   #remove(name: string, entry: Entry): void {
+    // The timer may fire after the entry was removed, or replaced by a newer file with the same name.
     if (this.#files.get(name) !== entry || entry.ready === undefined) return;
     this.#files.delete(name);
     void rm(entry.ready.path, { force: true });

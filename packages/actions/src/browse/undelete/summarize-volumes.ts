@@ -14,6 +14,7 @@ type VolumeSummary = Pick<
  */
 export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => string): VolumeSummary {
   const { claims = [], pendingDeletions = [] } = report;
+  // `key` and `claim` are etcd keys. A volume's key ends in its name, and a claim's key ends in `namespace/name`.
   const volumes = (report.volumes ?? []).map(({ key, claim, policy, state }) => ({
     name: key.split('/').at(-1)!,
     claim: claim.split('/').slice(-2).join('/'),
@@ -22,10 +23,10 @@ export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => 
   }));
   const endangered = report.volumes?.filter(({ state }) => state === 'endangered') ?? [];
   const commands = keepCommands(endangered.map((one) => ({ ...one, name: one.key.split('/').at(-1)! })));
-  // These PersistentVolumeClaims are restored without their data. Their volume is `gone`, is `taken` by another claim, or will be new and
-  // `empty`.
+  // These claims are restored without their data: their volume is `gone`, is `taken` by another claim, or will be new and `empty`.
   const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
-  const manualSteps = [...pauseSteps(report), ...oldDiskSteps(report, []), ...policySteps(report)];
+  const commandFlags: string[] = [];
+  const manualSteps = [...pauseSteps(report), ...oldDiskSteps(report, commandFlags), ...policySteps(report)];
   return {
     ...(manualSteps.length > 0 && { manualSteps }),
     ...(volumes.length > 0 && { volumes }),

@@ -29,6 +29,7 @@ type Repository = Extract<RestoreBackups, { kind: 'repository' }>;
  * elsewhere at the time of that backup.
  */
 const VERSIONS_MAX = 10;
+/** This script prints whether the kubelet's unit is installed, and the host's own IPv4 addresses. */
 const INSPECT = `part host kubelet; systemctl show -p LoadState kubelet 2>/dev/null || :
 part host addresses; grep -sB1 'host LOCAL' "$root/proc/net/fib_trie" || :`;
 
@@ -60,6 +61,7 @@ export class BlankHosts {
     examination: Examination,
   ): Promise<{ host: MemberHost } | { blank: HostShell; why?: LocalizedText }> {
     const backups = this.#backups;
+    // Files are restored only from an etcd-ops repository, and not to a host that the user has left out with --stopped.
     const { signal } = this.#context;
     if (isEtcdOpsError(backups) || backups.kind !== 'repository' || this.#request.stopped?.includes(hostname)) {
       return { blank: shell };
@@ -78,17 +80,19 @@ export class BlankHosts {
     if (filePlan === undefined) {
       return { blank: shell, why: NO_STATIC_PODS };
     }
-    const planned = { ...shell, plannedFiles: filePlan.texts };
-    const facts = { ...(await inspectHost(planned, { signal })), isKubeletRunning: true };
+    // From here on, the host is inspected through a shell that shows the planned files as if they existed.
+    const plannedShell = { ...shell, plannedFiles: filePlan.texts };
+    const facts = { ...(await inspectHost(plannedShell, { signal })), isKubeletRunning: true };
     await requirePrepared(shell, facts, filePlan, signal);
     const { skipped, texts, entry } = filePlan;
     const warnings = checkCertificates(filePlan, entry, shell.root);
     const states = await compareFiles(shell, filePlan.files, signal);
     const files = filePlan.files.map((file, index) => ({ ...file, state: states[index]! }));
-    const host = await examineHost(planned, facts, examination);
+    const host = await examineHost(plannedShell, facts, examination);
     return { host: { ...host, shell, restoredFiles: { files, skipped, texts, warnings } } };
   }
 
+  /** Plans the files of the first backed-up version that is complete. Returns undefined if none is. */
   async #fetchFilePlan(
     backups: Repository,
     entries: HostFilesEntry[],
@@ -121,10 +125,11 @@ export class BlankHosts {
 
   async #fetchFiles({ store, identities }: Repository, entry: HostFilesEntry): Promise<HostFile[]> {
     let files = await orError(() => fetchHostFiles(store, entry, identities));
+    // Host files may be encrypted for the recovery key alone. That key is requested once, and is then used for all hosts.
     if (isEtcdOpsError(files, 'IDENTITY_MISSING')) {
-      const opens = async (key: Identities): Promise<boolean> =>
+      const canDecrypt = async (key: Identities): Promise<boolean> =>
         !isEtcdOpsError(await orError(() => fetchHostFiles(store, entry, key)), 'IDENTITY_MISSING');
-      const key = await (this.#recoveryKey ??= this.#context.obtainRecoveryKey?.(opens));
+      const key = await (this.#recoveryKey ??= this.#context.obtainRecoveryKey?.(canDecrypt));
       files = await orError(() => fetchHostFiles(store, entry, key));
     }
     if (isEtcdOpsError(files)) {
@@ -142,6 +147,7 @@ export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>
   entries: readonly Entry[],
   cutoffMs: number,
 ): Entry[] {
+  // Entries with the same `changedAtMs` are the same version, stored with several full snapshots.
   const versions = [...new Map(entries.map((entry) => [entry.changedAtMs, entry])).values()].toSorted(
     (left, right) => left.changedAtMs! - right.changedAtMs!,
   );
@@ -149,6 +155,7 @@ export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>
   return [...earlier.toReversed(), ...versions.slice(earlier.length)];
 }
 
+/** Throws unless the host has a kubelet, the IP address of the backed-up member, and the needed files that a recovery does not write. */
 async function requirePrepared(
   shell: HostShell,
   { etcd, hostname }: HostFacts,
@@ -161,6 +168,7 @@ async function requirePrepared(
   }
   const addresses: string[] = found.get('addresses')?.match(/(?:\d+\.){3}\d+/g) ?? [];
   const missingAddress = etcd?.listenPeerUrls.map(hostOfUrl).find((one) => isIPv4(one) && !addresses.includes(one));
+  // An empty list means that the addresses could not be read, so the check is skipped.
   if (missingAddress !== undefined && addresses.length > 0) {
     throw failedOn(shell, {
       en: `the backed-up certificates and manifests of ${hostname} are for the address ${missingAddress}, which this host does not have`,

@@ -39,6 +39,7 @@ async function readRules({ shell, facts, restoredFiles }: Host, signal: AbortSig
   return await Promise.all(
     servers.map(async (service) => {
       const flag = flagsOfWords(service.words.slice(1)).get('encryption-provider-config');
+      // Without the flag, the API server encrypts nothing, which is an empty list of rules.
       if (!flag) return [];
       const path = service.onHost(flag) ?? '';
       const text = restoredFiles?.texts.get(path) ?? (await readHostFiles(shell, [path], signal)).get(path);
@@ -60,14 +61,20 @@ async function readRules({ shell, facts, restoredFiles }: Host, signal: AbortSig
  */
 function canRead(rules: readonly EncryptionRule[], form: string): boolean {
   if (form === 'plain') {
+    // `*.` stands for all resources of the core group, and `*.*` for all resources. Secrets that no rule covers are read as plain.
     const ofSecrets = rules.filter(({ resources }) =>
       resources.some((name) => ['secrets', '*.', '*.*'].includes(name)),
     );
     return ofSecrets.length === 0 || ofSecrets.some(({ transformers }) => transformers.includes('plain'));
   }
-  return rules
-    .flatMap(({ transformers }) => transformers)
-    .some((one) => (typeof one === 'string' ? form.startsWith(`${one}:`) : form === formOf(one)));
+  return (
+    rules
+      .flatMap(({ transformers }) => transformers)
+      // A string is the name of a provider that has no keys in the file, such as a KMS plugin. Any other transformer is a key.
+      .some((transformer) =>
+        typeof transformer === 'string' ? form.startsWith(`${transformer}:`) : form === formOf(transformer),
+      )
+  );
 }
 
 /**

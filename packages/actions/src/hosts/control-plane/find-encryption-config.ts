@@ -10,6 +10,7 @@ import { RANCHER_KEYS, readRancherSettings } from './find-files.ts';
 const FLAG = 'encryption-provider-config';
 /** Matches the flag with which k3s and RKE2 pass a user's own encryption configuration to the API server (`kube-apiserver-arg`). */
 const PASSED_FLAG = /^[^#\n]*encryption-provider-config=(\/[^\s"',\]]+)/m;
+/** This script prints the command line of each running API server, one word on each line. */
 const COMMAND_LINES = String.raw`${FIND_FUNCTIONS}processes kube-apiserver | while read -r process; do
   part words "$process"; tr '\0' '\n' <"$process/cmdline" || :
 done 2>/dev/null`;
@@ -42,6 +43,7 @@ async function findPath(
   { way, services }: HostFacts,
   { root, recorded, shell }: Required<Search> & { root: string },
 ): Promise<string | undefined> {
+  // First source: the flags in the API servers' manifests or units.
   const servers = services.filter((service) => programOf(service) === 'kube-apiserver' && !service.isIdle);
   if (servers.length > 0 && way !== 'k3s' && way !== 'rke2') {
     return agreedPath(
@@ -51,7 +53,7 @@ async function findPath(
       }),
     );
   }
-  // Only root can read the data directory of k3s and RKE2. For other users, these distributions are detected by other paths.
+  // Second source: the settings of k3s or RKE2. Only root can read their data directory, so other users detect them by other paths.
   const rancher = [
     way,
     ...[...TRACES].flatMap(([path, name]) => (stateOf(root + path) === 'present' ? name : [])),
@@ -59,8 +61,10 @@ async function findPath(
   if (rancher !== undefined) {
     const { text, server } = readRancherSettings(rancher, root);
     const path = root + (PASSED_FLAG.exec(text)?.[1] ?? `${server}/${RANCHER_KEYS}`);
+    // If this user may not see the file (`closed`) or it is missing, the path that root has recorded takes precedence.
     return { present: path, closed: recorded ?? path, missing: recorded }[stateOf(path)];
   }
+  // Last sources: the recorded path, and then the flags of running processes.
   if (recorded !== undefined) return recorded;
   const running = (await fetchParts(shell, COMMAND_LINES, {}))('words');
   const path = agreedPath([...running.values()].map((line) => flagIn(line.split('\n'))));
@@ -80,6 +84,7 @@ function agreedPath(paths: readonly (string | undefined)[]): string | undefined 
   return new Set(paths).size === 1 ? paths[0] : undefined;
 }
 
+/** Returns whether a path exists. `closed` means that this user may not look at it. */
 function stateOf(path: string): 'present' | 'closed' | 'missing' {
   try {
     statSync(path);

@@ -27,6 +27,7 @@ const KUBEADM_PATTERNS = [
 const SYSTEM_FILES =
   /^\/(?:(?:dev|proc|sys|run|var\/(?:run|log)|usr\/(?:share|s?bin|local\/s?bin))\/|etc\/(?:hosts|localtime|resolv\.conf)$)|\.log$/;
 const TEXT_BYTES_MAX = 1024 * 1024;
+/** This script prints the paths in the kubelet's flags `--config` and `--kubeconfig`. */
 const KUBELET_FILES = `${FIND_FUNCTIONS}for flag in config kubeconfig; do part path "$(kubelet_flag $flag)"; done`;
 
 /**
@@ -37,12 +38,12 @@ export async function findControlPlaneFiles(
   root = '',
   shell: HostShell = { ...localShell(), root },
 ): Promise<ControlPlaneFiles | undefined> {
-  const { way, services: all } = await inspectHost(shell);
+  const { way, services: allServices } = await inspectHost(shell);
   if (way === 'k3s' || way === 'rke2') {
     const ofRancher = findRancherFiles(way, root);
     return ofRancher && { paths: normalize(ofRancher), isRecovering: false };
   }
-  const services = all.filter(({ isIdle }) => !isIdle);
+  const services = allServices.filter(({ isIdle }) => !isIdle);
   if (!services.some((service) => programOf(service) === 'kube-apiserver')) {
     return undefined;
   }
@@ -91,10 +92,12 @@ export function readRancherSettings(
     }
   }
   const text = [...settings].map(readText).join('\n');
+  // Matches an uncommented setting such as `data-dir: /opt/k3s` or `K3S_DATA_DIR=/opt/k3s`.
   const configured = /^[^#\n]*data[-_]dir["'\s\\:=]+(\/[^\s"']+)/im.exec(text)?.[1];
   return { files: [...settings], text, server: `${configured ?? `/var/lib/rancher/${way}`}/server` };
 }
 
+/** Returns the existing paths below `root` that match these absolute glob patterns. */
 function expand(root: string, patterns: readonly string[]): string[] {
   return globSync(
     patterns.map((pattern) => pattern.slice(1)),
@@ -114,6 +117,7 @@ function definitionsOf({ kind, id, text, variables }: HostService): string[] {
 
 /** Resolves symbolic links, because an archive must not have entries below a link. Also drops paths that are inside a listed directory. */
 function normalize(paths: readonly string[]): string[] {
+  // Both the link itself (in its resolved directory) and its target are kept.
   const resolve = (path: string): string[] => [join(realpathSync(dirname(path)), basename(path)), realpathSync(path)];
   const resolved = [...new Set(paths.filter((path) => existsSync(path)).flatMap(resolve))];
   return resolved.filter((path) => !resolved.some((folder) => path.startsWith(`${folder}/`))).toSorted();

@@ -53,13 +53,12 @@ const KNOWN_DIRECTORIES = [
   /^(\/etc\/(?:default|sysconfig))\/kubelet$/,
   /^(\/(?:etc|(?:usr\/)?lib)\/systemd\/system)\/kubelet\.service\.d\/[^/]+\.conf$/,
 ];
-/**
- * The file types that may be written outside the well-known directories, if a manifest refers to them. Files in hidden directories, and in
- * directories that the operating system reads automatically, are never written.
- */
+/** The file types that may be written outside the well-known directories, if a manifest refers to them. */
 const DATA_FILE = /\.(?:ya?ml|json|conf|kubeconfig|csv|crt|key|pem|pub)$/;
+/** Hidden directories, and directories that the operating system reads automatically. Such data files are never written there. */
 const SYSTEM_FOLDER =
   /\/\.|\.d\/|^\/(?:boot|dev|proc|run|sys|usr|lib\w*|s?bin|var\/spool|etc\/(?:cron[^/]*|netplan|security|ssh|systemd))\/|^\/etc\/[^/]+\.conf$/;
+/** Matches a control character, invalid UTF-8, or a path segment that is empty, `.` or `..`. */
 const UNSAFE_NAME = /[\p{Cc}\uFFFD]|\/\.{0,2}(?:\/|$)/u;
 const CREDENTIAL_FLAGS =
   /^(?:(?:peer-)?(?:cert|trusted-ca)-file|etcd-(?:cert|ca)file|tls-cert-file|client-ca-file|kubeconfig)$/;
@@ -79,7 +78,8 @@ export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
     .flatMap((path) => readManifest(path, textOf(path)));
   const inRoot = (path: string): string => (path.startsWith(`${root}/`) ? path.slice(root.length) : path);
   const named = new Set(namedPaths(pods, (path) => textOf(inRoot(path))).map(inRoot));
-  const isExpected = (path: string): boolean =>
+  // A path may be written if it is in a well-known directory, or is a data file that a manifest refers to.
+  const isWritablePath = (path: string): boolean =>
     filesByPath.has(path) &&
     !UNSAFE_NAME.test(path) &&
     (knownLocation(path) !== undefined ||
@@ -88,19 +88,20 @@ export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
   const follow = (path: string, depth = 0): string | undefined => {
     const link = [...filesByPath].find(([name, { type }]) => type === 'symlink' && `${path}/`.startsWith(`${name}/`));
     if (link === undefined) {
-      return isExpected(path) ? path : undefined;
+      return isWritablePath(path) ? path : undefined;
     }
     const [name, file] = link;
-    return depth < LINKS_MAX && isExpected(name)
+    return depth < LINKS_MAX && isWritablePath(name)
       ? follow(targetOf(name, file) + path.slice(name.length), depth + 1)
       : undefined;
   };
+  // The manifest directory gets no symbolic links.
   const isAllowed = (path: string, { type }: HostFile): boolean =>
     follow(path) !== undefined && (type !== 'symlink' || !path.startsWith(MANIFESTS));
   // A uid may belong to another user on a new host. Owners are kept only if the manifests run the control plane under non-root uids.
   const keepsOwners = pods.some((pod) => isControlPlane(pod) && Number(pod.user ?? 0) > 0);
-  const isManifestOf = (path: string, is: (pod: HostService) => boolean): boolean =>
-    pods.some((pod) => pod.id === path && is(pod));
+  const isManifestOf = (path: string, matches: (pod: HostService) => boolean): boolean =>
+    pods.some((pod) => pod.id === path && matches(pod));
   const files = [...filesByPath]
     .filter(([path, file]) => isAllowed(path, file))
     .map(([path, file]) => ({
@@ -109,12 +110,14 @@ export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
       // Write the link with its absolute target, because that is the path that was checked. A relative target could point elsewhere if it
       // contains a symbolic link followed by `..`.
       content: file.type === 'symlink' ? Buffer.from(root + targetOf(path, file)) : (file.content ?? Buffer.alloc(0)),
+      // The mask removes setuid bits and write access for others. Outside the well-known directories, nothing is executable.
       mode: file.mode & (knownLocation(path) === undefined ? 0o644 : 0o755),
       uid: keepsOwners ? file.uid : 0,
       gid: keepsOwners ? file.gid : 0,
       knownDirectory: knownLocation(path),
       isParked: isManifestOf(path, isControlPlane),
     }));
+  // Ordinary files come first (0), then the control plane's manifests (1), and etcd's manifest last (2).
   const rank = ({ path, isParked }: PlannedFile): number =>
     Number(isParked) + Number(isManifestOf(path, (pod) => programOf(pod) === 'etcd'));
   const required = new Set(pathsInFlags(pods).flatMap(({ path, isRequired }) => (isRequired ? inRoot(path) : [])));
@@ -132,6 +135,7 @@ export function planFiles(stored: readonly HostFile[], root = ''): FilePlan {
   };
 }
 
+/** Returns the well-known directory that contains a path, or undefined if there is none. */
 function knownLocation(path: string): string | undefined {
   return KNOWN_DIRECTORIES.map((pattern) => pattern.exec(path)?.[1]).find(Boolean);
 }

@@ -31,7 +31,8 @@ const COMPARE_FUNCTION = String.raw`compare_file() {
 
 /**
  * The shell functions that write files. A file is written under a temporary name and renamed when it is complete. The kubelet ignores the
- * temporary name, because it begins with a dot.
+ * temporary name, because it begins with a dot. `keep` saves a file that is about to be replaced. `park_file` writes a manifest to
+ * `$parked`, where the kubelet does not read it.
  */
 const WRITE_FUNCTIONS = String.raw`${COMPARE_FUNCTION}
 keep() { (umask 077; mkdir -p "$(dirname "$root$kept$1")"); mv -T --backup=numbered "$root$1" "$root$kept$1"; }
@@ -60,6 +61,7 @@ park_file() {
 }
 `;
 
+/** This script starts the kubelet, and fails unless the same process is still running three seconds later. */
 const START_KUBELET = `mkdir -p "$root${MANIFESTS}"
 systemctl daemon-reload; systemctl enable --quiet kubelet; systemctl reset-failed kubelet 2>/dev/null || :; systemctl restart kubelet
 started=$(systemctl show -p MainPID kubelet); sleep 3
@@ -100,6 +102,7 @@ export async function writeFiles(
     };
     return `${variablesOf(file)}${assignments(values)}${file.isParked ? 'park_file' : 'write_file'} "$path"`;
   };
+  // The parked manifests come last. A host that has etcd's manifest counts as set up, so a failure before that is retried.
   const script = [
     WRITE_FUNCTIONS,
     ...files.filter(({ isParked }) => !isParked).map(write),
@@ -109,6 +112,7 @@ export async function writeFiles(
   await host.change(script.join('\n'), { kept: keptFilesFolder(token) });
 }
 
+/** Returns the shell variables that describe one file. In `ids`, a `+` makes chown read the value as a number instead of a name. */
 function variablesOf({ path, type, content, mode, uid, gid, knownDirectory }: PlannedFile): string {
   const sum = createHash('sha256').update(content).digest('hex');
   return assignments({ path, type, place: knownDirectory, sum, mode: mode.toString(8), ids: `+${uid}:+${gid}` });

@@ -28,15 +28,15 @@ export async function findClientTls(
   { server, peer }: { server: ClientTls; peer: ClientTls },
   signal?: AbortSignal,
 ): Promise<ClientTls> {
-  const { caFile, certFile: own } = server;
-  if (own === undefined) return {};
-  const values = { ca: caFile, server: own, peer: peer.certFile, folder: posix.dirname(own) };
+  const { caFile, certFile: serverCert } = server;
+  if (serverCert === undefined) return {};
+  const values = { ca: caFile, server: serverCert, peer: peer.certFile, folder: posix.dirname(serverCert) };
   const found = (await fetchParts(shell, LIST, { values, signal }))('file');
-  const planned = [own, caFile ?? own].flatMap((path) => plannedFilesIn(shell, posix.dirname(path)));
+  const planned = [serverCert, caFile ?? serverCert].flatMap((path) => plannedFilesIn(shell, posix.dirname(path)));
   const files = new Map([...found, ...planned]);
   if (caFile === undefined) {
-    // If etcd has no trusted CA, it does not require client certificates.
-    const issuer = [...files].find(([, text]) => isIssued(files.get(own), text))?.[0];
+    // If etcd has no trusted CA, it does not require client certificates. The client then needs only the CA that issued the server's.
+    const issuer = [...files].find(([, text]) => isIssued(files.get(serverCert), text))?.[0];
     return issuer === undefined ? {} : { caFile: issuer };
   }
   const usable = [...files].flatMap(([certFile, text]) => {
@@ -44,7 +44,9 @@ export async function findClientTls(
     const configured = [server, peer].find((one) => one.certFile === certFile)?.keyFile;
     const keyFile = configured ?? [`${stem}.key`, `${stem}-key.pem`].find((path) => files.has(path));
     const [leaf] = certificatesOf(text);
+    // A CA's own key is not used as a client key, unless etcd is configured with it.
     if (leaf === undefined || keyFile === undefined || (leaf.ca && configured === undefined)) return [];
+    // Node's `keyUsage` is the extended key usage. A certificate without one may be used for anything.
     const usages = (leaf.keyUsage as string[] | undefined) ?? [CLIENT_AUTH];
     if (!usages.includes(CLIENT_AUTH) || leaf.validToDate < new Date() || !isIssued(text, files.get(caFile))) return [];
     const rank = /^CN=root$/m.test(leaf.subject) ? 0 : /client|admin/.test(posix.basename(stem)) ? 1 : 2;
@@ -73,6 +75,7 @@ export function hasExpired(pem: string): boolean {
   return all.length > 0 && deciding.every(({ validToDate }) => validToDate.getTime() <= Date.now());
 }
 
+/** Returns whether one of the `authorities` has signed a certificate of the `chain`. Both are PEM texts. */
 function isIssued(chain: string | undefined, authorities: string | undefined): boolean {
   return certificatesOf(chain).some((one) => certificatesOf(authorities).some((ca) => one.verify(ca.publicKey)));
 }

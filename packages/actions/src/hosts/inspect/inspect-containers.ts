@@ -53,6 +53,7 @@ type Inspected = z.infer<typeof inspectedSchema>;
  */
 export async function inspectContainers(shell: HostShell, signal?: AbortSignal): Promise<EtcdContainer[]> {
   const running = readProcesses(await surveyHost(shell, [], signal)).flatMap((service) => {
+    // The `text` of a process lists its cgroups. Their paths contain the container's id.
     const id = service.text.match(CONTAINER_ID)?.at(-1);
     return id === undefined || service.text.includes('kubepods') ? [] : { id, service };
   });
@@ -68,25 +69,26 @@ export async function inspectContainers(shell: HostShell, signal?: AbortSignal):
     const inspected = inspectedSchema.safeParse(tryParseJson(parts('container').get(id) ?? '')).data;
     const [name = id.slice(0, 12), network, mounts] = inspected ?? [];
     const etcd = await readEtcd(shell, { ...service, onHost: throughMounts(mounts ?? []) }, signal);
-    const inside = etcd && (await findClientAccess(shell, etcd, signal));
+    const insideAccess = etcd && (await findClientAccess(shell, etcd, signal));
     const listening = etcd?.flags.get('listen-client-urls');
     // A configuration file inside the image cannot be read, so etcd's default port is tried.
-    const urls = inside?.endpoints ?? ['http://127.0.0.1:2379'];
+    const urls = insideAccess?.endpoints ?? ['http://127.0.0.1:2379'];
     // Accept any URL scheme, because etcd can also listen on sockets such as unix://localhost:2379.
     const addresses = (listening ?? 'localhost').split(',').map((url) => url.replace(/^.*\/\//, ''));
     const isLocalOnly = etcd !== undefined && addresses.every(isLoopback);
-    const { address, endpoints } = fromOutside(urls, network, isLocalOnly);
+    const { address, endpoints } = endpointsFromHost(urls, network, isLocalOnly);
     containers.push({
       name: name.replace(/^\//, ''),
       process: service.id,
       initialCluster: etcd?.flags.get('initial-cluster'),
       address,
-      client: endpoints.length === 0 ? undefined : { ...inside, endpoints },
+      client: endpoints.length === 0 ? undefined : { ...insideAccess, endpoints },
     });
   }
   return containers.toSorted((left, right) => left.name.localeCompare(right.name));
 }
 
+/** Returns a function that maps a path inside a container to the host's path. It returns undefined for a path that is not mounted. */
 function throughMounts(mounts: NonNullable<Inspected[2]>): HostService['onHost'] {
   const deepestFirst = mounts.toSorted((left, right) => right.Destination.length - left.Destination.length);
   return (path) => {
@@ -95,11 +97,13 @@ function throughMounts(mounts: NonNullable<Inspected[2]>): HostService['onHost']
   };
 }
 
-function fromOutside(
+/** Translates the client URLs inside a container to URLs that the host can reach: published ports, or else the container's own IPs. */
+function endpointsFromHost(
   urls: string[],
   network: Inspected[1] | undefined,
   isLocalOnly: boolean,
 ): Pick<EtcdContainer, 'address'> & { endpoints: string[] } {
+  // With host networking, the URLs are the same on the host. If the engine could not be queried, that is only a guess.
   if (network === undefined || network.Networks?.['host'] !== undefined) {
     return { address: network === undefined ? 'guessed' : 'published', endpoints: urls };
   }
@@ -115,6 +119,7 @@ function fromOutside(
   return { address: 'private', endpoints };
 }
 
+/** Returns the host part of a URL for a published port. A wildcard address is reached at loopback. */
 function hostOf(boundIp: string): string {
   const ip = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' }[boundIp] ?? boundIp;
   return ip.includes(':') ? `[${ip}]` : ip;

@@ -62,6 +62,7 @@ export async function inspectHost(
   { peerUrls = [], signal }: InspectOptions = {},
 ): Promise<HostFacts> {
   const parts = await surveyHost(shell, MARKERS, signal);
+  // Markers are paths whose existence shows a distribution such as k3s, which runs etcd itself.
   const markers = markersOfEtcd([...parts('marker').keys()]);
   const services = [...readPods(parts), ...readUnits(parts)];
   const hostname = parts('host').get('name')?.trim() ?? '';
@@ -74,8 +75,9 @@ export async function inspectHost(
   const candidates = [...services, ...readProcesses(parts)]
     .filter((service) => programOf(service) === 'etcd')
     .toSorted((left, right) => rankOf(left) - rankOf(right));
-  const read = await Promise.all(candidates.map((service) => readEtcd(shell, service, signal)));
-  const found = read.filter((one) => one !== undefined);
+  const settings = await Promise.all(candidates.map((service) => readEtcd(shell, service, signal)));
+  const found = settings.filter((one) => one !== undefined);
+  // Prefer the etcd with one of the requested peer URLs, and otherwise take the best-ranked one.
   const etcd = found.find((one) => one.peerUrls.some((url) => peerUrls.includes(url))) ?? found[0];
   if (etcd === undefined) return { ...host, way: guessWay(parts, markers, [...candidates, ...services]) };
   const { service } = etcd;
@@ -98,6 +100,7 @@ export async function findClientAccess(
   const isFirstUrlSecure = secure[0] === listenClientUrls[0];
   if (secure.length === 0 || !(isFirstUrlSecure || clientUrls.some(isSecure))) return { endpoints: plain };
   const tls = await findClientTls(shell, files, signal);
+  // With a trusted CA, etcd requires a client certificate. Without one, the client needs only a CA to verify the server.
   const isUsable = (files.server.caFile === undefined ? tls.caFile : tls.certFile) !== undefined;
   return isFirstUrlSecure || isUsable ? { endpoints: secure, tls } : { endpoints: plain };
 }
@@ -107,6 +110,7 @@ export async function findClientAccess(
  * A process on the host ranks before a process in a container. `etcd` ranks before `etcd-events`.
  */
 function rankOf({ kind, id, text, isIdle }: HostService): number {
+  // 0: a pod or unit named etcd, 1: any other pod or unit, 2: a process on the host, 3: a process in a container, 4: an idle unit.
   if (isIdle) return 4;
   return kind === 'process' ? 2 + Number(CONTAINERS.test(text)) : Number(posix.parse(id).name !== 'etcd');
 }
@@ -116,6 +120,7 @@ function guessWay(parts: Parts, markers: ReadonlySet<string>, services: readonly
   if (/^ID="?talos/m.test(parts('host').get('system') ?? '')) return 'talos';
   const trace = [...TRACES].find(([path]) => markers.has(path));
   if (trace !== undefined) return trace[1];
+  // The pattern matches ids such as `etcd.service`, `etcd-member.service`, `etcd2.service`, `etcd@a.service` and `/path/etcd.yaml`.
   const wrapper = services.find(
     ({ kind, id }) => kind === 'process' || /(?:^|\/)etcd(?:-member|\d)?[.@][^/]*$/.test(id),
   );
@@ -157,6 +162,7 @@ export async function readEtcd(
   const [text = ''] = (await readHostFiles(shell, [service.onHost(configFile)], signal)).values();
   const config = parseMemberConfig(text);
   if (config?.form === 'configuration') return settingsOf(service, config.flags, text);
+  // An unreadable file only rules out a process or an idle unit. For a pod or unit that is in use, it is an error.
   if (service.kind === 'process' || service.isIdle) return undefined;
   throw new EtcdOpsError('HOST_FAILED', {
     message: {
@@ -199,8 +205,8 @@ function settingsOf(service: HostService, flags: Map<string, string>, configText
 }
 
 function localUrlsFirst(listening: readonly string[]): string[] {
-  const isRemote = (url: string): number => Number(!/\/\/(?:127\.|localhost:|\[::1\])/.test(url));
+  const remoteRank = (url: string): number => Number(!/\/\/(?:127\.|localhost:|\[::1\])/.test(url));
   return listening
     .map((url) => url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:'))
-    .toSorted((left, right) => isRemote(left) - isRemote(right));
+    .toSorted((left, right) => remoteRank(left) - remoteRank(right));
 }
