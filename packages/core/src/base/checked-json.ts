@@ -40,22 +40,19 @@ export function encodeDocument<T extends object>(kind: DocumentKind<T>, value: T
   return Buffer.from(`${JSON.stringify({ ...validated, checksum }, undefined, 2)}\n`, 'utf8');
 }
 
-/**
- * Decodes a document. Unknown fields are accepted and dropped. Everything else must match the schema and the checksum.
- * @throws EtcdOpsError with the kind's error code, which says which check failed.
- */
+/** Decodes a document, which must match its schema and checksum. Unknown fields are dropped. Damage throws the code `kind.damage`. */
 export function decodeDocument<T>(kind: DocumentKind<T>, bytes: Uint8Array): T {
   if (bytes.length > DOCUMENT_BYTES_MAX) throw damaged(kind, `its size of ${bytes.length} bytes exceeds the limit`);
   const parsed = parseJson(kind, bytes);
-  const { checksum, ...rest } = parsed;
-  const isLater = typeof rest['version'] === 'number' && rest['version'] > kind.version;
-  if (typeof checksum !== 'string' && !isLater) throw damaged(kind, 'it has no checksum');
+  const { checksum, ...fields } = parsed;
+  const isLaterVersion = typeof fields['version'] === 'number' && fields['version'] > kind.version;
+  if (typeof checksum !== 'string' && !isLaterVersion) throw damaged(kind, 'it has no checksum');
   // The version is checked first, because a later version may calculate its checksum differently.
-  if (rest['version'] !== kind.version) throw unknownVersion(kind, rest['version']);
-  if (sha256(canonicalJson(rest, kind, 0)) !== checksum) {
+  if (fields['version'] !== kind.version) throw unknownVersion(kind, fields['version']);
+  if (sha256(canonicalJson(fields, kind, 0)) !== checksum) {
     throw damaged(kind, 'its fields do not match its checksum');
   }
-  const result = kind.schema().safeParse(rest, zodOptions());
+  const result = kind.schema().safeParse(fields, zodOptions());
   if (!result.success) throw damaged(kind, z.prettifyError(result.error).replaceAll('\n', ' '));
   return result.data;
 }
@@ -89,7 +86,8 @@ function sha256(text: string): string {
 
 function unknownVersion<T>(kind: DocumentKind<T>, version: unknown): EtcdOpsError {
   if (typeof version !== 'number') return damaged(kind, 'it has no version');
-  return new (version > kind.version ? LaterFormatError : EtcdOpsError)(kind.damage, {
+  const ErrorClass = version > kind.version ? LaterFormatError : EtcdOpsError;
+  return new ErrorClass(kind.damage, {
     message: `The ${kind.name} has version ${version}, and this etcd-ops reads version ${kind.version}`,
     remedy: {
       en: 'Unless the file is damaged, a newer etcd-ops wrote it. Upgrade etcd-ops to read the file.',

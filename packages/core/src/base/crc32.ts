@@ -24,14 +24,16 @@ let bytesChecksummed = 0;
 export function crc32(bytes: Uint8Array, previous = 0): number {
   if (bytes.length < LONG_BYTES || !IS_KERNEL_FASTER) return crc32OfZlib(bytes, previous);
   if (kernel === undefined && (bytesChecksummed += bytes.length) >= KERNEL_BYTES_MIN) kernel = new CrcKernel(ISO_3309);
+  // The kernel works on the raw state, so the CRC is inverted before and after.
   return kernel?.canFold === true ? ~kernel.run(bytes, ~previous) >>> 0 : crc32OfZlib(bytes, previous);
 }
 
-/** A cache of x^(8 * 2^n) at index n. Multiplying a CRC by that entry shifts it past 2^n following bytes. */
+/** A cache of x^(8 * 2^n) at index n. Multiplying a CRC by that entry shifts it past 2^n following bytes. Bit 23 is x^8. */
 const shifts = [1 << 23];
 
 /** Returns the CRC-32 of two concatenated parts, given the CRC-32 of each part. */
 export function joinCrc32(first: number, second: number, secondBytes: number): number {
+  // Shift `first` past the second part, with one multiplication for each set bit of that part's length.
   for (
     let bit = 0, remainingBytes = secondBytes;
     remainingBytes > 0;

@@ -8,7 +8,6 @@ import type { Remedy, Surface } from './remedy/remedy.ts';
  */
 export class DamagedObjectError extends EtcdOpsError {
   readonly objectKey: string;
-
   readonly rule: string;
 
   constructor(
@@ -52,6 +51,7 @@ export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promi
   try {
     return await work(true);
   } catch (error) {
+    // Reading in place reports a plain OBJECT_DAMAGED. A `DamagedObjectError` has already been attributed to one object.
     if (!isEtcdOpsError(error, 'OBJECT_DAMAGED') || error instanceof DamagedObjectError) throw error;
     return await work(false);
   }

@@ -31,7 +31,7 @@ export interface RelayedDetails extends Omit<ErrorDetails, 'remedy'> {
   remedy?: Remedy<string | LocalizedText>;
 }
 
-/** Error details that can be shown in Chinese. They contain the Chinese text itself, or a parameter by which that text is looked up. */
+/** Error details that can be shown in Chinese. They contain the Chinese text, or the ID of a mirror's failure by which it is looked up. */
 type TranslatedDetails =
   | (Omit<ErrorDetails, 'message'> & { message: Remedy })
   | (RelayedDetails & { facts: { ofMirror: MirrorFailure } });
@@ -82,15 +82,16 @@ export class EtcdOpsError extends Error {
       ...facts,
       ...(typeof message === 'object' ? { messageZh: message.zh } : {}),
       ...(typeof remedy === 'object' ? { remedyZh: remedy.zh } : {}),
-      ...partsFact('messageParts', texts.message, 'en'),
-      ...partsFact('remedyParts', texts.remedy, 'en'),
-      ...partsFact('remedyZhParts', texts.remedy, 'zh'),
+      ...suggestionsFact('messageParts', texts.message, 'en'),
+      ...suggestionsFact('remedyParts', texts.remedy, 'en'),
+      ...suggestionsFact('remedyZhParts', texts.remedy, 'zh'),
     };
     this.#isFinal = isFinal;
   }
 
   /** Recreates an error whose code and text come from another error, a stored record or a response. */
   static relayed(code: ErrorCode, details: RelayedDetails): EtcdOpsError {
+    // The cast only selects the overload that accepts an English-only remedy.
     return new EtcdOpsError(code as FactualRemedyCode, details);
   }
 
@@ -124,11 +125,12 @@ export class EtcdOpsError extends Error {
   }
 }
 
-function partsFact(name: string, text: RelayedDetails['remedy'], language: keyof LocalizedText): FailureFacts {
+/** Records the commands and options that a text suggests as the fact `name`, so that `textsOn` can render them for another surface. */
+function suggestionsFact(name: string, text: RelayedDetails['remedy'], language: keyof LocalizedText): FailureFacts {
   if (typeof text !== 'function') return {};
   const parts = recordParts((say) => {
-    const said = text(say);
-    return (typeof said === 'string' ? { en: said, zh: '' } : said)[language];
+    const rendered = text(say);
+    return (typeof rendered === 'string' ? { en: rendered, zh: '' } : rendered)[language];
   });
   return parts === undefined ? {} : { [name]: parts };
 }

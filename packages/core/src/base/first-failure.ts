@@ -15,6 +15,7 @@ const cleanUps = new WeakMap<Error, readonly unknown[]>();
 export function firstFailure(thrown: unknown): unknown {
   // Check the name instead of the class, because the console loads this file in browsers that do not have `SuppressedError`.
   if (!(thrown instanceof Error) || thrown.name !== 'SuppressedError') return thrown;
+  // `suppressed` is the original error, and `error` is that of the cleanup. Each may be a `SuppressedError` itself.
   const { suppressed, error } = thrown as SuppressedError;
   const first = firstFailure(suppressed);
   return noteCleanUps(first instanceof Error ? first : new Error(String(first)), [
@@ -25,13 +26,17 @@ export function firstFailure(thrown: unknown): unknown {
 
 /** Returns the cleanup errors that followed an error or one of its causes. */
 export function cleanUpFailures(thrown: unknown): unknown[] {
-  const chain = new Set<Error>();
-  for (let one = firstFailure(thrown); one instanceof Error && !chain.has(one); one = firstFailure(one.cause)) {
-    chain.add(one);
+  const causeChain = new Set<Error>();
+  for (
+    let error = firstFailure(thrown);
+    error instanceof Error && !causeChain.has(error);
+    error = firstFailure(error.cause)
+  ) {
+    causeChain.add(error);
   }
-  const all = new Set([...chain].flatMap((one) => cleanUps.get(one) ?? []));
+  const failures = new Set([...causeChain].flatMap((error) => cleanUps.get(error) ?? []));
   // Skip duplicates. A cleanup step that awaits the failed work rethrows the original error.
-  return [...all].filter((one) => !chain.has(one as Error));
+  return [...failures].filter((error) => !causeChain.has(error as Error));
 }
 
 /** Attaches cleanup errors to an error. Use it when a new error replaces the original error and does not keep it as `cause`. */

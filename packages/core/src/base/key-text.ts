@@ -4,6 +4,7 @@
  */
 const UNSAFE_IN_TEXT = /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cn}\p{Cs}]/u;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Matches a text that consists only of hex escapes, such as `\x2f\x61`. */
 const HEX = /^(\\x[0-9a-f]{2})+$/i;
 
 const BACKSLASH = 0x5c;
@@ -50,6 +51,7 @@ export function asHex(bytes: Uint8Array): string {
  * every byte written as a hex escape such as `\x2f`.
  */
 export function keyText(key: Uint8Array): string {
+  // A key that itself looks like hex escapes must be escaped, or `keyBytes` would decode it to another key.
   if (isPlain(key) && key[0] !== BACKSLASH) return latin1(key);
   const text = asText(key);
   return text === undefined || /[\n\t]/.test(text) || HEX.test(text) ? asHex(key) : text;

@@ -13,12 +13,10 @@ export function nearestName(name: string, known: Iterable<string>): string | und
   return best;
 }
 
-/**
- * Returns the Levenshtein distance, counting two swapped adjacent characters as one edit. It stops early and returns some value at or above
- * `limit` once the distance is certain to reach that limit.
- */
+/** Returns the edit distance, in which a swap of adjacent characters is one edit. Returns `limit` if the lengths alone differ that much. */
 function editDistance(left: string, right: string, limit: number): number {
   if (Math.abs(left.length - right.length) >= limit) return limit;
+  // Only the last three rows of the matrix are kept. A cell is the distance between `row` letters of `left` and `column` of `right`.
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: right.length + 1 }, (_, column) => column);
   for (let row = 1; row <= left.length; row++) {

@@ -17,9 +17,10 @@ export class UnusablePemError extends Error {
   }
 }
 
-const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs;
+/** Matches one block, and captures its label, such as `CERTIFICATE`, and its body. */
+const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \1-----/gs;
 /** RFC 7468 wraps lines at 64 characters, and OpenSSL rejects longer lines in some cases. */
-const LINE_LETTERS = 64;
+const LINE_LENGTH = 64;
 const DER_SEQUENCE = 0x30;
 /** The values with which the length field begins in a DER structure of more than 127 bytes. Certificates and keys exceed 127 bytes. */
 const DER_LENGTHS = [0x81, 0x82, 0x83];
@@ -31,16 +32,18 @@ const DER_LENGTHS = [0x81, 0x82, 0x83];
  */
 export function readPem(bytes: Uint8Array, use: PemUse): string {
   if (bytes[0] === DER_SEQUENCE && DER_LENGTHS.includes(bytes[1] ?? 0)) return fromDer(bytes, use);
-  const text = unwrapped(decodeText(bytes));
-  const blocks = [...text.matchAll(BLOCK)].map(([, label = '', body = '']) => ({ label, body }));
-  if (blocks.length === 0) throw noBlocks(text, use);
-  refuseOthers(
+  const text = undoOuterEncoding(decodeText(bytes));
+  const blocks = [...text.matchAll(PEM_BLOCK)].map(([, label = '', body = '']) => ({ label, body }));
+  if (blocks.length === 0) throw noBlocksError(text, use);
+  requireWantedBlock(
     blocks.map(({ label }) => label),
     use,
   );
   const wanted = blocks.filter(({ label }) => isWanted(label, use));
-  const locked = wanted.find(({ label, body }) => label.startsWith('ENCRYPTED') || /Proc-Type:.*ENCRYPTED/.test(body));
-  if (locked !== undefined) {
+  const encrypted = wanted.find(
+    ({ label, body }) => label.startsWith('ENCRYPTED') || /Proc-Type:.*ENCRYPTED/.test(body),
+  );
+  if (encrypted !== undefined) {
     throw new UnusablePemError(
       {
         en: 'the key is encrypted with a password, which etcd-ops cannot ask for',
@@ -52,7 +55,7 @@ export function readPem(bytes: Uint8Array, use: PemUse): string {
       },
     );
   }
-  return wanted.map(render).join('');
+  return wanted.map(renderBlock).join('');
 }
 
 function isWanted(label: string, use: PemUse): boolean {
@@ -61,11 +64,8 @@ function isWanted(label: string, use: PemUse): boolean {
     : /^(?:X509 |TRUSTED )?CERTIFICATE$/.test(label);
 }
 
-/**
- * Throws unless the file contains the requested type of block (certificate or key). Blocks of the other type, and curve parameters, are
- * allowed and skipped.
- */
-function refuseOthers(labels: readonly string[], use: PemUse): void {
+/** Throws unless a block has the requested type. Other blocks, such as curve parameters, are allowed and skipped. */
+function requireWantedBlock(labels: readonly string[], use: PemUse): void {
   if (labels.some((label) => isWanted(label, use))) return;
   if (labels.some((label) => label === 'PKCS7' || label === 'CMS')) {
     throw new UnusablePemError(
@@ -108,7 +108,7 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
   );
 }
 
-function noBlocks(text: string, use: PemUse): UnusablePemError {
+function noBlocksError(text: string, use: PemUse): UnusablePemError {
   const what = use === 'key' ? { en: 'private key', zh: '私钥' } : { en: 'certificate', zh: '证书' };
   if (text.trim() === '') {
     return new UnusablePemError(
@@ -138,17 +138,19 @@ function noBlocks(text: string, use: PemUse): UnusablePemError {
  * Decodes PEM text that was encoded a second time. Kubernetes Secrets encode files in base64, and JSON and environment variables encode
  * line endings as `\n`.
  */
-function unwrapped(text: string): string {
+function undoOuterEncoding(text: string): string {
   const isBase64 = !text.includes('-----') && /^[A-Za-z0-9+/=\s]+$/.test(text);
   const inner = isBase64 ? Buffer.from(text, 'base64').toString('latin1') : text;
+  // If decoding did not produce PEM, the text only looked like base64.
   return (inner.includes('-----BEGIN ') ? inner : text).replaceAll(/(?:\\r)?\\n/g, '\n');
 }
 
-function render({ label, body }: { label: string; body: string }): string {
-  const lines = body.replaceAll(/\s+/g, '').match(new RegExp(`.{1,${LINE_LETTERS}}`, 'g')) ?? [];
+function renderBlock({ label, body }: { label: string; body: string }): string {
+  const lines = body.replaceAll(/\s+/g, '').match(new RegExp(`.{1,${LINE_LENGTH}}`, 'g')) ?? [];
   return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
 }
 
+/** Converts a single DER certificate to PEM. Any other binary data is rejected with advice on how to convert it. */
 function fromDer(bytes: Uint8Array, use: PemUse): string {
   if (use === 'certificates') {
     try {

@@ -33,13 +33,13 @@ export async function* prefetch<Item, Value>(
   const stop = new AbortController();
   const signal = options.signal === undefined ? stop.signal : AbortSignal.any([options.signal, stop.signal]);
   const ahead: Promise<Value>[] = [];
-  let [next, bytesInMemory] = [0, 0];
-  const fill = (): void => {
-    for (; next < items.length && ahead.length < readsAhead; next++) {
-      const item = items[next]!;
+  let [nextIndex, bytesInMemory] = [0, 0];
+  const startReads = (): void => {
+    for (; nextIndex < items.length && ahead.length < readsAhead; nextIndex++) {
+      const item = items[nextIndex]!;
       if (bytesInMemory > 0 && bytesInMemory + bytesOf(item) > bytesMax) return;
       bytesInMemory += bytesOf(item);
-      const reading = read(item, signal, next);
+      const reading = read(item, signal, nextIndex);
       // Avoid an unhandled rejection. The error is thrown when the loop awaits this read.
       reading.catch(() => undefined);
       ahead.push(reading);
@@ -47,9 +47,10 @@ export async function* prefetch<Item, Value>(
   };
   try {
     for (const item of items) {
-      fill();
+      // The first call uses the memory that the previous item freed. The second uses the place that this item leaves in `ahead`.
+      startReads();
       const value = await ahead.shift()!;
-      fill();
+      startReads();
       yield value;
       bytesInMemory -= bytesOf(item);
     }
@@ -70,7 +71,7 @@ export async function fetchAll<Item, Value>(
   read: (item: Item, signal: AbortSignal) => Promise<Value>,
   { signal, readsAhead }: Pick<PrefetchOptions<Item, Value>, 'signal' | 'readsAhead'> = {},
 ): Promise<Value[]> {
-  const start: typeof read = (item, readSignal) =>
+  const readUnlessAborted: typeof read = (item, readSignal) =>
     readSignal.aborted ? Promise.reject(cancelled(readSignal.reason)) : read(item, readSignal);
-  return await collect(prefetch(items, start, { signal, readsAhead }));
+  return await collect(prefetch(items, readUnlessAborted, { signal, readsAhead }));
 }

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
 /** The codes in /proc/<pid>/stat for a process that has exited: Z (zombie) and X (dead). */
-const ENDED = ['Z', 'X'];
+const EXITED_STATES = ['Z', 'X'];
 
 /**
  * The placeholder for a process's start time on a system without /proc. On such a system, a new process that reuses a pid cannot be
@@ -20,8 +20,9 @@ export function processStart(pid: number): string | undefined {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
     // The fields after the command name begin with the state. Index 19 is `starttime` (proc_pid_stat(5)).
-    return ENDED.includes(fields[0]!) ? undefined : fields[19];
+    return EXITED_STATES.includes(fields[0]!) ? undefined : fields[19];
   } catch {
+    // With /proc, a missing file means that the process is gone. Without /proc, only its existence can be checked.
     return hasProc() || !processExists(pid) ? undefined : UNKNOWN_START;
   }
 }
@@ -32,8 +33,10 @@ function hasProc(): boolean {
 
 export function processExists(pid: number): boolean {
   try {
+    // Signal 0 only tests for the process. A pid of 0 or less would address a process group.
     return pid > 0 && process.kill(pid, 0);
   } catch (error) {
+    // EPERM means that the process exists, but belongs to another user.
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
 }

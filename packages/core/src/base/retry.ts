@@ -56,6 +56,7 @@ export async function retry<Result>(
   const startedMs = monotonicMs(clock);
   let firstFailureMs: number | undefined;
   let lastFailure: unknown;
+  // A timeout reports the failure that caused it, if there is one. Any other abort is a cancellation.
   const abortError = (attemptError?: unknown): unknown =>
     (isTimedOut(signal) ? (lastFailure ?? attemptError) : undefined) ?? cancelled(attemptError ?? signal?.reason);
   for (let attemptNumber = 1; ; attemptNumber++) {
@@ -75,12 +76,14 @@ export async function retry<Result>(
       const elapsedMs = nowMs - startedMs;
       options.onRetry?.({ error, attempt: attemptNumber, delayMs, elapsedMs });
       await clock.sleep(delayMs, signal).catch((interrupted: unknown) => {
+        // If the signal timed out during the delay, report the attempt's error instead of the interrupted sleep.
         throw isTimedOut(signal) ? error : interrupted;
       });
     }
   }
 }
 
+/** This is a function because TypeScript would otherwise assume that `signal.aborted` keeps its value across an `await`. */
 function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }

@@ -18,9 +18,9 @@ export interface RunChecksums {
  */
 export class RunSummer {
   #runBytes: number;
-  #sums: number[] = [];
-  #sum = 0;
-  #filled = 0;
+  #finishedSums: number[] = [];
+  #runSum = 0;
+  #currentBytes = 0;
 
   /** `runBytes` must be a power of two. Tests use smaller runs. */
   constructor(runBytes = RUN_BYTES_MIN) {
@@ -29,28 +29,28 @@ export class RunSummer {
 
   update(chunk: Uint8Array): void {
     for (let offset = 0; offset < chunk.length;) {
-      if (this.#filled === this.#runBytes) this.#endRun();
-      const part = chunk.subarray(offset, offset + this.#runBytes - this.#filled);
-      this.#sum = crc32(part, this.#sum);
-      this.#filled += part.length;
+      if (this.#currentBytes === this.#runBytes) this.#endRun();
+      const part = chunk.subarray(offset, offset + this.#runBytes - this.#currentBytes);
+      this.#runSum = crc32(part, this.#runSum);
+      this.#currentBytes += part.length;
       offset += part.length;
     }
   }
 
   /** Returns the checksums of all bytes so far. */
   finish(): RunChecksums {
-    const sums = this.#filled === 0 ? this.#sums : [...this.#sums, this.#sum];
+    const sums = this.#currentBytes === 0 ? this.#finishedSums : [...this.#finishedSums, this.#runSum];
     return { runBytes: this.#runBytes, runs: sums.map(crc32Hex).join('') };
   }
 
   /** Starts a new run. It is called when the current run is full and more bytes follow. */
   #endRun(): void {
-    this.#sums.push(this.#sum);
-    this.#sum = 0;
-    this.#filled = 0;
-    if (this.#sums.length < RUNS_MAX) return;
-    this.#sums = Array.from({ length: RUNS_MAX / 2 }, (_, pair) => {
-      return joinCrc32(this.#sums[2 * pair]!, this.#sums[2 * pair + 1]!, this.#runBytes);
+    this.#finishedSums.push(this.#runSum);
+    this.#runSum = 0;
+    this.#currentBytes = 0;
+    if (this.#finishedSums.length < RUNS_MAX) return;
+    this.#finishedSums = Array.from({ length: RUNS_MAX / 2 }, (_, pair) => {
+      return joinCrc32(this.#finishedSums[2 * pair]!, this.#finishedSums[2 * pair + 1]!, this.#runBytes);
     });
     this.#runBytes *= 2;
   }
@@ -59,8 +59,8 @@ export class RunSummer {
 /** Checks a file against its checksums while it is read from the beginning. */
 export class RunChecker {
   readonly #expected: RunChecksums;
-  #bytes = 0;
-  #sum = 0;
+  #bytesSeen = 0;
+  #runSum = 0;
 
   constructor(expected: RunChecksums) {
     this.#expected = expected;
@@ -70,17 +70,17 @@ export class RunChecker {
   update(chunk: Uint8Array): void {
     const { runBytes } = this.#expected;
     for (let offset = 0; offset < chunk.length;) {
-      const part = chunk.subarray(offset, offset + runBytes - (this.#bytes % runBytes));
-      this.#sum = crc32(part, this.#sum);
-      this.#bytes += part.length;
+      const part = chunk.subarray(offset, offset + runBytes - (this.#bytesSeen % runBytes));
+      this.#runSum = crc32(part, this.#runSum);
+      this.#bytesSeen += part.length;
       offset += part.length;
-      if (this.#bytes % runBytes === 0) this.#endRun(this.#bytes - runBytes);
+      if (this.#bytesSeen % runBytes === 0) this.#endRun(this.#bytesSeen - runBytes);
     }
   }
 
   /**
-   * The number of bytes that each call of `addSum` must cover, except the last call. It is undefined if the checksums were calculated for a
-   * block size that etcd-ops never uses.
+   * The number of bytes that each call of `addSum` must cover, except the last call. Pieces of this size never cross the end of a run. It
+   * is undefined if the checksums have a run size that etcd-ops never uses.
    */
   get pieceBytes(): number | undefined {
     return this.#expected.runBytes % RUN_BYTES_MIN === 0 ? RUN_BYTES_MIN : undefined;
@@ -89,24 +89,24 @@ export class RunChecker {
   /** Like `update`, for bytes whose CRC-32 was calculated elsewhere. */
   addSum(sum: number, bytes: number): void {
     const { runBytes } = this.#expected;
-    this.#sum = joinCrc32(this.#sum, sum, bytes);
-    this.#bytes += bytes;
-    if (bytes > 0 && this.#bytes % runBytes === 0) this.#endRun(this.#bytes - runBytes);
+    this.#runSum = joinCrc32(this.#runSum, sum, bytes);
+    this.#bytesSeen += bytes;
+    if (bytes > 0 && this.#bytesSeen % runBytes === 0) this.#endRun(this.#bytesSeen - runBytes);
   }
 
   /** @throws EtcdOpsError OBJECT_DAMAGED when the last bytes differ or bytes are missing. */
   finish(): void {
-    const partialRunBytes = this.#bytes % this.#expected.runBytes;
-    if (partialRunBytes > 0) this.#endRun(this.#bytes - partialRunBytes);
-    const runs = Math.ceil(this.#bytes / this.#expected.runBytes);
+    const partialRunBytes = this.#bytesSeen % this.#expected.runBytes;
+    if (partialRunBytes > 0) this.#endRun(this.#bytesSeen - partialRunBytes);
+    const runs = Math.ceil(this.#bytesSeen / this.#expected.runBytes);
     if (runs * DIGITS !== this.#expected.runs.length) {
-      throw damaged(`it ends after ${this.#bytes} bytes, which does not match its recorded checksums`);
+      throw damaged(`it ends after ${this.#bytesSeen} bytes, which does not match its recorded checksums`);
     }
   }
 
   #endRun(from: number): void {
-    requireSum(this.#expected, { from, end: this.#bytes, sum: this.#sum });
-    this.#sum = 0;
+    requireSum(this.#expected, { from, end: this.#bytesSeen, sum: this.#runSum });
+    this.#runSum = 0;
   }
 }
 
@@ -130,10 +130,7 @@ export class SingleRuns {
     return this.#checked[run] === 1;
   }
 
-  /**
-   * Checks one run of the file, given its CRC-32 and its end offset.
-   * @throws EtcdOpsError OBJECT_DAMAGED naming the bytes that differ.
-   */
+  /** Checks one run, given its CRC-32 and its end offset. A mismatch throws OBJECT_DAMAGED. */
   check(run: number, sum: number, end: number): void {
     requireSum(this.expected, { from: run * this.runBytes, end, sum });
     this.#checked[run] = 1;
@@ -148,8 +145,8 @@ function requireSum(
   const expected = runs.slice(start, start + DIGITS);
   const found = crc32Hex(sum);
   if (found === expected) return;
-  const wanted = expected === '' ? 'no checksum was recorded for them' : `${expected} was recorded`;
-  throw damaged(`bytes ${from} to ${end - 1} have the CRC-32 ${found}, and ${wanted}`);
+  const recorded = expected === '' ? 'no checksum was recorded for them' : `${expected} was recorded`;
+  throw damaged(`bytes ${from} to ${end - 1} have the CRC-32 ${found}, and ${recorded}`);
 }
 
 export function crc32Hex(sum: number): string {

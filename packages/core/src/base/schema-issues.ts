@@ -39,12 +39,12 @@ export function brokenRule(text: LocalizedText): Translated & { code: 'custom'; 
 /** Returns an issue's text in English and Chinese: the text given to `rule` if there is one, and otherwise zod's built-in text. */
 export function issueText(issue: z.core.$ZodIssue): LocalizedText {
   const en = issue.message;
-  const own = (issue as Partial<Translated>).text?.();
-  if (own !== undefined || issue.code === 'custom') return { en, zh: own?.zh ?? en };
+  const ruleText = (issue as Partial<Translated>).text?.();
+  // Zod cannot translate a custom issue, so its English text is the fallback.
+  if (ruleText !== undefined || issue.code === 'custom') return { en, zh: ruleText?.zh ?? en };
   // Translate `invalid_type` here. Zod's Chinese text names the type of the input, but a finalized issue no longer contains the input.
   if (issue.code === 'invalid_type') return { en, zh: `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}` };
-  // Translate the following issues here too. Zod's own Chinese texts leave type names in English, and do not list the values that a union
-  // allows.
+  // Zod's Chinese texts for the following issues leave type names in English, and do not list the values that a union allows.
   if (issue.code === 'too_small' || issue.code === 'too_big') return limitText(issue);
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
     return { en, zh: `只能是 ${issue.options.map(String).join('、')} 之一` };

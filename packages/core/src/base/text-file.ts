@@ -26,7 +26,7 @@ export const TEXT_REMEDY = {
  * @throws NotTextError naming the line.
  */
 export function decodeText(bytes: Uint8Array): string {
-  const encoding = encodingOf(bytes);
+  const encoding = detectEncoding(bytes);
   if (encoding === 'utf-32') {
     throw new NotTextError(1, {
       en: 'it is UTF-32, but must be UTF-8 or UTF-16',
@@ -36,13 +36,14 @@ export function decodeText(bytes: Uint8Array): string {
   try {
     // The decoder removes one byte-order mark.
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    const zero = text.indexOf('\0');
-    if (zero < 0) return text;
-    throw new NotTextError(lineAt(text, zero), {
+    const zeroIndex = text.indexOf('\0');
+    if (zeroIndex < 0) return text;
+    throw new NotTextError(lineAt(text, zeroIndex), {
       en: 'it contains a zero byte, so it is not text',
       zh: '其中含有零字节，不是文本',
     });
   } catch (error) {
+    // Any other error comes from the decoder, which does not report a position. The line is searched only in UTF-8.
     if (error instanceof NotTextError) throw error;
     const line = encoding === 'utf-8' ? firstBrokenLine(bytes) : 1;
     throw new NotTextError(line, {
@@ -92,21 +93,22 @@ const ZEROS_RATIO = 4;
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32';
 
-function encodingOf(bytes: Uint8Array): Encoding {
+function detectEncoding(bytes: Uint8Array): Encoding {
   const [first, second, third, fourth] = bytes;
+  // The byte-order marks are FF FE (UTF-16LE), FE FF (UTF-16BE), FF FE 00 00 (UTF-32LE) and 00 00 FE FF (UTF-32BE).
   if (first === 0xff && second === 0xfe) return third === 0 && fourth === 0 ? 'utf-32' : 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
   if (first === 0 && second === 0 && third === 0xfe && fourth === 0xff) return 'utf-32';
   // The file has no byte-order mark, so detect UTF-16 by its zero bytes. In mostly ASCII text, each pair of bytes has a zero in the same
   // position.
   if (bytes.length < 2 || bytes.length % 2 !== 0) return 'utf-8';
-  let [even, odd] = [0, 0];
+  let [evenZeros, oddZeros] = [0, 0];
   for (let at = 0; at < bytes.length; at += 2) {
-    if (bytes[at] === 0) even++;
-    if (bytes[at + 1] === 0) odd++;
+    if (bytes[at] === 0) evenZeros++;
+    if (bytes[at + 1] === 0) oddZeros++;
   }
-  if (odd > ZEROS_RATIO * even) return 'utf-16le';
-  return even > ZEROS_RATIO * odd ? 'utf-16be' : 'utf-8';
+  if (oddZeros > ZEROS_RATIO * evenZeros) return 'utf-16le';
+  return evenZeros > ZEROS_RATIO * oddZeros ? 'utf-16be' : 'utf-8';
 }
 
 function lineAt(text: string, index: number): number {

@@ -42,6 +42,7 @@ export async function readUntil<Value>(
     }
     const value = await read();
     elapsedMs = monotonicMs(clock) - startedMs;
+    // The negated comparison also ends the loop if the timeout is NaN.
     if (isWanted(value) || attempt >= attemptsMax || !(elapsedMs < timeoutMs)) return value;
   }
 }
@@ -71,26 +72,27 @@ export async function withTimeout<Value>(
   timeoutMs: number,
   { signal, clock, ref = true }: Omit<Pacing, 'everyMs'> & { ref?: boolean } = {},
 ): Promise<Value | undefined> {
-  const { promise: late, resolve, reject } = Promise.withResolvers<undefined>();
+  const { promise: timedOut, resolve, reject } = Promise.withResolvers<undefined>();
   const onAbort = (): void => reject(cancelled(signal?.reason));
   // Use a plain timer instead of a cancellable sleep, which creates an error object each time it is cancelled. A fleet calls this function
   // hundreds of times a second.
   const timer = clock ? undefined : setTimeout(resolve, Math.min(Math.max(timeoutMs, 0), SLEEP_MS_MAX), undefined);
-  const sleeping = clock && new AbortController();
-  clock?.sleep(timeoutMs, sleeping?.signal).then(() => resolve(undefined), reject);
+  const clockSleep = clock && new AbortController();
+  // An injected clock replaces the timer.
+  clock?.sleep(timeoutMs, clockSleep?.signal).then(() => resolve(undefined), reject);
   if (!ref) timer?.unref();
   if (signal?.aborted === true) onAbort();
   signal?.addEventListener('abort', onAbort);
   try {
-    return await Promise.race([work, late]);
+    return await Promise.race([work, timedOut]);
   } finally {
     clearTimeout(timer);
-    sleeping?.abort();
+    clockSleep?.abort();
     signal?.removeEventListener('abort', onAbort);
   }
 }
 
-/** Returns whether the work ends in time. */
+/** Returns whether the work ends in time. The parameters are those of `withTimeout`. */
 export async function endsWithin(...[work, ...limit]: Parameters<typeof withTimeout>): Promise<boolean> {
   const ended = work.then(() => true);
   return (await withTimeout(ended, ...limit)) ?? false;

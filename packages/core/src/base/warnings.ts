@@ -46,7 +46,7 @@ type EndFacts = { timeline: number; revision: number; endAt?: string; hosts?: st
 export type RestoreStage = 'planned' | 'restored' | 'recovered';
 
 /** The host and time of the most recent report from a daemon or fleet. */
-type Heard = { host: string; at: string };
+type LastReport = { host: string; at: string };
 
 /** Revisions that were written at unknown times within a period. Versions up to 0.10 send neither `timeline` nor `isCatchUp`. */
 type UntimedFacts = { first: number; last: number; from: string; to: string; timeline?: number; isCatchUp?: true };
@@ -64,11 +64,12 @@ type QuotaFacts = { bytes: number; quotaBytes: number; isQuotaAssumed: boolean; 
 type KeyFacts = { keys: string[]; unpack?: string[] | undefined };
 
 /** Adds thousands separators. It avoids `toLocaleString`, whose first call would add 20 ms to a restore. */
-const grouped = (number: number): string =>
+const withCommas = (number: number): string =>
   String(number).replace(/\d+/, (whole) => whole.replaceAll(/\B(?=(?:\d{3})+$)/g, ','));
 
+/** Formats a size in MB, with up to three decimals below 1 MB and one decimal above. */
 const megabytes = (bytes: number): string =>
-  `${grouped(bytes < 1e6 ? Math.round(bytes / 1e3) / 1e3 : Math.round(bytes / 1e5) / 10)} MB`;
+  `${withCommas(bytes < 1e6 ? Math.round(bytes / 1e3) / 1e3 : Math.round(bytes / 1e5) / 10)} MB`;
 
 const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
   `History before revision ${revision} is left out (${counted(rows, 'change')}, ${megabytes(bytes)})`;
@@ -76,14 +77,14 @@ const droppedHistory = ({ revision, rows, bytes }: DroppedFacts): string =>
 const stillInBackups = (say: Surface): string =>
   `That history stays in the backups for \`get\`, \`diff\` and \`undelete\`. To restore the history too, use ${say.option('keep-history')} all.`;
 
-const quotaOf = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
+const describeQuota = ({ quotaBytes, isQuotaAssumed }: QuotaFacts): string =>
   `${isQuotaAssumed ? "etcd's default quota" : 'the quota'} of ${megabytes(quotaBytes)}`;
 
 const andMore = ({ key, others }: DoubtFacts): string => (others === 0 ? key : `${key} and ${others} more`);
 
-const counted = (count: number, noun: string): string => `${grouped(count)} ${noun}${count === 1 ? '' : 's'}`;
+const counted = (count: number, noun: string): string => `${withCommas(count)} ${noun}${count === 1 ? '' : 's'}`;
 
-const storedConfiguration = ({ unpack }: KeyFacts, say: Surface): string =>
+const configurationAdvice = ({ unpack }: KeyFacts, say: Surface): string =>
   unpack === undefined
     ? 'These backups have no host files from that time, so use your own copy of the configuration.'
     : `${say.command('restore', '--files-to', 'files', ...unpack)} unpacks the configuration from that time, if you have the key that decrypts the host files.`;
@@ -91,7 +92,7 @@ const storedConfiguration = ({ unpack }: KeyFacts, say: Surface): string =>
 const backupsEnd = ({ revision, endAt }: EndFacts): string =>
   `the backups end at revision ${revision}${endAt === undefined ? '' : `, captured at ${endAt}`}`;
 
-const howToStore = ({ hosts = [] }: EndFacts): string =>
+const howToUpload = ({ hosts = [] }: EndFacts): string =>
   hosts.length === 0
     ? 'keep the data of NATS, and start the etcd-ops services'
     : `keep the state directory on ${hosts.join(' and ')}, and start ${hosts.length === 1 ? 'that host' : 'those hosts'} and the etcd-ops service there before a restored etcd accepts writes (the service does not need etcd)`;
@@ -102,8 +103,8 @@ function adviceOnUnstored(facts: EndFacts, say: Surface): string {
   if (stage === undefined) return '';
   const backlogLocation = hosts.length === 0 ? 'the data of NATS' : `the state directory on ${hosts.join(' and ')}`;
   return {
-    planned: ` To get them, ${howToStore(facts)}. Then fix what ${say.command('status')} reports, and repeat this command.`,
-    restored: ` To save them in the backups, ${howToStore(facts)}.`,
+    planned: ` To get them, ${howToUpload(facts)}. Then fix what ${say.command('status')} reports, and repeat this command.`,
+    restored: ` To save them in the backups, ${howToUpload(facts)}.`,
     recovered: ` The recovered cluster does not have changes made after revision ${revision}. If you need them, keep ${backlogLocation}, and etcd's old data.`,
   }[stage];
 }
@@ -113,7 +114,7 @@ function unstoredHeadline({ stage }: EndFacts, isCertain: boolean): string {
   return `The newest changes ${isCertain ? 'are not' : 'may not be'} in the backups`;
 }
 
-const WITHOUT_LOG =
+const WITHOUT_LOG_ADVICE =
   'If this etcd was killed, its last writes are only in its write-ahead log, and are missing here. To include them, copy the whole `member` directory, and restore from `member/snap/db` in that copy. If etcd used a separate --wal-dir, copy that directory to `member/wal`.';
 
 /**
@@ -152,6 +153,7 @@ const TEXTS = {
       facts.stage === 'recovered'
         ? ''
         : ` The changes may still be waiting for upload ${where}, or exist only in etcd's own data.`;
+    // Use the strongest evidence: a revision that etcd is known to have reached, then a paused capture, then what was captured.
     if (reached !== undefined) {
       return `${unstoredHeadline(facts, true)}: etcd had reached revision ${reached.revision} at ${reached.at}; ${backupsEnd(facts)}${reason && ` (${reason})`}.${whereabouts}${advice}`;
     }
@@ -166,7 +168,7 @@ const TEXTS = {
           : `timeline ${captured.timeline} was captured up to revision ${captured.revision}, but is not in the store`;
     return `${unstoredHeadline(facts, captured !== undefined)}: ${missing} (${reason}).${advice}`;
   },
-  writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: Heard }) => {
+  writerUnreachable: (facts: EndFacts & { cluster: string; place: string; reason: string; heard?: LastReport }) => {
     const { cluster, place, reason, heard, stage } = facts;
     const advice =
       stage === 'planned' || stage === 'restored'
@@ -174,14 +176,14 @@ const TEXTS = {
         : '';
     return `The newest changes of ${cluster} may still be waiting for upload in ${place}, in which case they are missing here (${reason}).${advice}${heard === undefined ? '' : ` The daemon on ${heard.host} last reported at ${heard.at}.`}`;
   },
-  writerSilent: (facts: EndFacts & { heard: Heard }, say: Surface) =>
+  writerSilent: (facts: EndFacts & { heard: LastReport }, say: Surface) =>
     `The daemon on ${facts.heard.host} last reported at ${facts.heard.at}, and ${backupsEnd(facts)}. Any later changes may still be waiting for upload, or exist only in etcd's own data.${adviceOnUnstored(facts, say)}`,
-  writerWithoutEtcd: (facts: EndFacts & { heard: Heard }) =>
+  writerWithoutEtcd: (facts: EndFacts & { heard: LastReport }) =>
     `The daemon on ${facts.heard.host} last reached etcd at ${facts.heard.at}, before the daemon restarted, and ${backupsEnd(facts)}. If etcd accepted writes while that daemon was down, they exist only in etcd's own data.`,
   timeInFuture: ({ time }: { time: string }) =>
     `THE TIME IS IN THE FUTURE: ${time} has not come yet, so the newest state was selected. That state still includes any changes that you wanted to undo. Check the date and the time zone.`,
   clocksDiffer: ({ host, aheadSeconds }: { host: string; aheadSeconds: number }, say: Surface) =>
-    `THE TIME MAY BE WRONG: the clock of ${host}, which timestamps the changes, was ${grouped(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the store's clock. If the store's clock is right, this state is the same number of seconds ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Review the changes, and select the state with ${say.option('revision')}.`,
+    `THE TIME MAY BE WRONG: the clock of ${host}, which timestamps the changes, was ${withCommas(Math.abs(aheadSeconds))} s ${aheadSeconds > 0 ? 'ahead of' : 'behind'} the store's clock. If the store's clock is right, this state is the same number of seconds ${aheadSeconds > 0 ? 'earlier' : 'later'} than you asked for. Review the changes, and select the state with ${say.option('revision')}.`,
   afterDeletion: ({ time, timeline, revision }: { time: string; timeline: number; revision: number }, say: Surface) =>
     `THIS STATE IS AFTER A DELETION that raised an alarm at ${time}. The state before the deletion is revision ${revision} of timeline ${timeline}, and ${say.command('deleted')} shows what was deleted.`,
   versionsNotSeen: ({ code }: { code: string }) =>
@@ -229,9 +231,9 @@ const TEXTS = {
   namespacesTerminating: ({ names }: { names: readonly string[] }, say: Surface) =>
     `In this state, the namespace ${names.join(', ')} is Terminating: Kubernetes will go on deleting it with all its objects. ${say.option('before-delete-namespace', names[0])} restores the state before the namespace was deleted.`,
   encryptionKeysMissing: (facts: KeyFacts & { isCertain: boolean }, say: Surface) =>
-    `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}, which ${facts.isCertain ? 'an API server does not have' : 'the cluster no longer uses'}. Kubernetes cannot read those objects until that key is in the EncryptionConfiguration of every API server. ${storedConfiguration(facts, say)}`,
+    `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}, which ${facts.isCertain ? 'an API server does not have' : 'the cluster no longer uses'}. Kubernetes cannot read those objects until that key is in the EncryptionConfiguration of every API server. ${configurationAdvice(facts, say)}`,
   encryptionKeysUnchecked: (facts: KeyFacts, say: Surface) =>
-    `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have that key. ${storedConfiguration(facts, say)}`,
+    `Secrets or other objects in this state need the encryption key ${facts.keys.join(', ')}. It is not known whether the API servers still have that key. ${configurationAdvice(facts, say)}`,
   encryptionKeysUnread: ({ timeline, revision }: { timeline: number; revision: number }, say: Surface) =>
     `This state is too large for this command to check whether it needs retired Kubernetes encryption keys (keys that the cluster no longer uses). ${say.command('restore', '--plan', '--timeline', String(timeline), '--revision', String(revision))} lists those keys.`,
   kubernetesSearchFailed: (_facts: Record<string, never>) =>
@@ -255,9 +257,9 @@ const TEXTS = {
   historyCutToQuota: (facts: DroppedFacts, say: Surface) =>
     `${droppedHistory(facts)}, because with that history the database would leave no space for new writes within the quota. ${stillInBackups(say)}`,
   historyOverQuota: (facts: QuotaFacts, say: Surface) =>
-    `The database of ${megabytes(facts.bytes)} exceeds ${quotaOf(facts)}, so etcd will refuse writes. Keep less history (${say.option('keep-history')}), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
+    `The database of ${megabytes(facts.bytes)} exceeds ${describeQuota(facts)}, so etcd will refuse writes. Keep less history (${say.option('keep-history')}), or start etcd with --quota-backend-bytes=${facts.neededBytes}.`,
   liveKeysOverQuota: (facts: QuotaFacts) =>
-    `The live keys alone take ${megabytes(facts.bytes)} and exceed ${quotaOf(facts)}, so etcd will refuse writes unless it is started with a higher quota: --quota-backend-bytes=${facts.neededBytes}.`,
+    `The live keys alone take ${megabytes(facts.bytes)} and exceed ${describeQuota(facts)}, so etcd will refuse writes unless it is started with a higher quota: --quota-backend-bytes=${facts.neededBytes}.`,
   diskTooSmall: (facts: { path: string; neededBytes: number; freeBytes: number }) =>
     `The restore needs about ${megabytes(facts.neededBytes)} on the disk of ${facts.path}, which has ${megabytes(facts.freeBytes)} free. Free up space there, or choose a directory on another disk.`,
   temporaryFilesLeft: ({ path, problem }: { path: string; problem: string }) =>
@@ -284,10 +286,10 @@ const TEXTS = {
   sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
     `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
   logMissing: (_facts: Record<string, never>) =>
-    `No write-ahead log was found beside the database file. ${WITHOUT_LOG}`,
-  logEmpty: ({ walDir }: { walDir: string }) => `${walDir} contains no log. ${WITHOUT_LOG}`,
+    `No write-ahead log was found beside the database file. ${WITHOUT_LOG_ADVICE}`,
+  logEmpty: ({ walDir }: { walDir: string }) => `${walDir} contains no log. ${WITHOUT_LOG_ADVICE}`,
   logUnusable: ({ problem }: { problem: string }) =>
-    `The write-ahead log beside the database file could not be used (${problem}). ${WITHOUT_LOG}`,
+    `The write-ahead log beside the database file could not be used (${problem}). ${WITHOUT_LOG_ADVICE}`,
   logApplied: ({ requests, revision }: { requests: number; revision: number }) =>
     `The write-ahead log beside the database file contained ${counted(requests, 'request')} that the database did not have. The log was applied up to revision ${revision.toLocaleString('en-US')}.`,
   logTxnsInDoubt: ({ count }: { count: number }) =>
@@ -349,10 +351,10 @@ const WARNINGS_WITH_STAGE: readonly WarningId[] = ['changesNotStored', 'writerUn
 
 /** Returns the warnings with the advice that fits a stage of a restore. */
 export function warningsAtStage(warnings: readonly Warning[], stage: RestoreStage | undefined): Warning[] {
-  return warnings.map((one) =>
-    stage !== undefined && WARNINGS_WITH_STAGE.includes(one.id)
-      ? new Warning(one.id, { ...(one.facts as EndFacts), stage })
-      : one,
+  return warnings.map((warning) =>
+    stage !== undefined && WARNINGS_WITH_STAGE.includes(warning.id)
+      ? new Warning(warning.id, { ...(warning.facts as EndFacts), stage })
+      : warning,
   );
 }
 
@@ -372,6 +374,7 @@ export function newWarnings(warnings: readonly Warning[], known: readonly Warnin
  * parameters and the stage of a restore are ignored.
  */
 function warningKey({ id, facts }: Warning): string {
+  // The replacer sorts the keys of every object.
   return JSON.stringify([id, { ...facts, stage: undefined }], (_name, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1)))

@@ -8,16 +8,21 @@ import { renderOn, type Remedy } from '../base/remedy/remedy.ts';
 export function describeShortage(path: string, shortage: Shortage, advice: Remedy): ErrorDetails {
   const { neededBytes, usableBytes, freeBytes, reserveBytes, purpose, isMemoryLimited, limit, crowdedBy } = shortage;
   const [needed, usable, free, reserve] = [neededBytes, usableBytes, freeBytes, reserveBytes].map(formatBytes);
+  // `isOutOfSpaceFailure` recognises this error by the fact `reserveBytes`.
   const facts = { path, neededBytes, reserveBytes, purpose, ...(crowdedBy !== undefined && { crowdedBy }) };
-  const because = (why: LocalizedText): LocalizedText => ({
+  const messageWith = (why: LocalizedText): LocalizedText => ({
     en: `There is not enough space in ${path}: this operation needs at least ${needed} but may use only ${usable}, ${why.en}`,
     zh: `${path} 的空间不足：至少需要 ${needed}，但只能使用 ${usable}，${why.zh}`,
   });
   if (limit !== undefined) {
     const size = formatBytes(limit.bytes);
+    // A retry can succeed only if other jobs of the pod are using the space.
     const isFinal = crowdedBy === undefined;
     return {
-      message: because({ en: `because the pod's volume is limited to ${size}`, zh: `因为 Pod 的卷上限为 ${size}` }),
+      message: messageWith({
+        en: `because the pod's volume is limited to ${size}`,
+        zh: `因为 Pod 的卷上限为 ${size}`,
+      }),
       remedy: limit.advice,
       facts: { ...facts, ...(isFinal && { podLimitBytes: limit.bytes }) },
       isFinal,
@@ -29,6 +34,7 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
         en: `because the disk has ${free} free and ${reserve} is reserved`,
         zh: `因为磁盘剩余 ${free}，预留空间为 ${reserve}`,
       };
+  // Suggest releasing the reserve only if the write would then fit.
   const reserveHint =
     isMemoryLimited || neededBytes >= freeBytes
       ? { en: '', zh: '' }
@@ -37,7 +43,7 @@ export function describeShortage(path: string, shortage: Shortage, advice: Remed
           zh: `若 etcd 用不到这些空间，可用 ${RESERVE_VARIABLE}=0 取消预留。`,
         };
   return {
-    message: because(why),
+    message: messageWith(why),
     remedy: (say) => {
       const { en, zh } = renderOn(advice, say);
       return { en: en + reserveHint.en, zh: zh + reserveHint.zh };
@@ -59,5 +65,6 @@ export function isOutOfSpace(error: unknown): error is EtcdOpsError {
 
 /** Like `isOutOfSpace`, for a failure that another process has recorded. */
 export function isOutOfSpaceFailure({ code, facts = {} }: { code?: string; facts?: object }): boolean {
+  // The code DISK_FAILED has other causes too. Only `describeShortage` adds the fact `reserveBytes`.
   return code === 'SPOOL_FULL' || 'reserveBytes' in facts;
 }

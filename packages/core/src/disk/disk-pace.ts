@@ -52,9 +52,11 @@ export class DiskPace {
   readonly #clock: Clock;
   readonly #blocksRead: () => number;
   #pieceBytes = PIECE_BYTES_MIN;
+  /** The bytes that have been read in a row from the page cache. */
   #cachedBytes = 0;
   #previousTransfer: Promise<unknown> = Promise.resolve();
   #pauseEndMs = 0;
+  /** The time up to which pauses are included in `#restedMs`. */
   #countedUntilMs = 0;
   #restedMs = 0;
 
@@ -84,8 +86,9 @@ export class DiskPace {
   /** Syncs a file that has `bytes` of new data. The duration of the sync determines the next pause and the size of the next piece. */
   async sync(file: { datasync(): Promise<void> }, bytes: number): Promise<void> {
     const { ms } = await this.#transfer(() => file.datasync(), bytes);
-    const fitting = Math.min((bytes * PIECE_MS) / Math.max(ms, 1), PIECE_GROWTH_MAX * this.#pieceBytes);
-    this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(Math.floor(fitting), PIECE_BYTES_MAX));
+    // Size the next piece so that it takes `PIECE_MS` at the measured speed.
+    const fittingBytes = Math.min((bytes * PIECE_MS) / Math.max(ms, 1), PIECE_GROWTH_MAX * this.#pieceBytes);
+    this.#pieceBytes = Math.max(PIECE_BYTES_MIN, Math.min(Math.floor(fittingBytes), PIECE_BYTES_MAX));
   }
 
   /** Reads, and then pauses in proportion to the duration. Reads from the page cache are neither queued nor followed by a pause. */
@@ -93,6 +96,7 @@ export class DiskPace {
     if (bytes < TRANSFER_BYTES_MIN) return await read();
     const blocksBefore = this.#blocksRead();
     const result = this.#isReadingDisk ? (await this.#transfer(read, bytes)).result : await read();
+    // Any block that was read from the disk ends the series of cached reads.
     this.#cachedBytes = this.#blocksRead() > blocksBefore ? 0 : this.#cachedBytes + bytes;
     if (this.#isReadingDisk) await this.rest();
     return result;
@@ -115,6 +119,7 @@ export class DiskPace {
       const beganMs = monotonicMs(this.#clock);
       const result = await start();
       const endedMs = monotonicMs(this.#clock);
+      // Pause only for the time beyond what a fast disk would need, and add what was left of the previous pause.
       const newPauseMs = REST_RATIO * Math.max(0, endedMs - beganMs - bytes / FAST_BYTES_PER_MS);
       const remainingPauseMs = Math.max(0, this.#pauseEndMs - beganMs);
       this.#pauseEndMs = endedMs + Math.min(remainingPauseMs + newPauseMs, REST_MS_MAX);

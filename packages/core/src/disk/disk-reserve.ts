@@ -27,7 +27,7 @@ const MIB = 1024 * 1024;
  */
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
-/** The space for one WAL file, and for the growth of the database while that file fills. */
+/** The space for one WAL file, and for the growth of the database while that file fills. `shareMax` caps it on a tiny disk. */
 const WAL_SPACE = { bytes: 64 * MIB, shareMax: 0.125 };
 const SHARE_OF_FREE = 0.1;
 /** On a disk that etcd does not use, this much stays free for a daemon's NATS and for small records. */
@@ -76,10 +76,6 @@ export interface Shortage extends FreeSpace {
   crowdedBy?: number;
 }
 
-/**
- * Reads the free space of the disk that holds `directory`.
- * @throws EtcdOpsError CONFIG_INVALID; errors of `statfs`.
- */
 export async function readFreeSpace(directory: string): Promise<FreeSpace> {
   return withReserve(await readDiskSpace(directory), directory);
 }
@@ -91,6 +87,7 @@ export async function readFreeSpace(directory: string): Promise<FreeSpace> {
  */
 export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind']): FreeSpace {
   const { freeBytes, totalBytes } = space;
+  // A file system that reports no size has no reserve.
   if (totalBytes === 0) return { freeBytes, reserveBytes: 0 };
   const minimumBytes = walSpaceBytes(space, folder) * (kind === 'snapshot' ? 1 : 2);
   const defaultBytes = Math.floor(Math.min(Math.max(minimumBytes, totalBytes * RESERVE_SHARE), RESERVE_BYTES_MAX));
@@ -127,21 +124,24 @@ export interface WriteVerdict {
 /** Decides whether one write fits on its disk, by the rules at the top of this file. */
 export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   const { folder, bytes, kind, purpose } = write;
+  // The temporary files of a restore may use everything, including the reserve.
   if (purpose === 'restore' && kind !== 'stored') return { leftBytes: Infinity };
   const { reserveBytes } = withReserve(space, folder, kind);
   const isDefaultReserve = configuredReserve() === undefined;
-  const usesMemory = isDefaultReserve && space.isInMemory && kind !== 'stored';
+  const hasMemoryLimit = isDefaultReserve && space.isInMemory && kind !== 'stored';
   const leftBytes = space.freeBytes - reserveBytes - bytes;
-  if (leftBytes >= 0 && !usesMemory) return { leftBytes };
+  if (leftBytes >= 0 && !hasMemoryLimit) return { leftBytes };
 
+  // The write reaches into the reserve, or goes to a tmpfs.
   // Some existing files count towards the same size limit as this write. Treat their space as free when calculating the limit, which would
   // otherwise shrink as those files grow.
   const existingBytes = write.existingBytes();
   const freeBytes = space.freeBytes + existingBytes;
   const neededBytes = bytes + existingBytes;
+  // A reserve whose size the user has set may not be used.
   const withinReserveBytes = isDefaultReserve ? usableInReserve({ ...space, freeBytes }, write) : -Infinity;
   const diskLimitBytes = Math.max(freeBytes - reserveBytes, withinReserveBytes);
-  const memoryLimitBytes = usesMemory ? (freemem() + existingBytes) * SHARE_OF_MEMORY : Infinity;
+  const memoryLimitBytes = hasMemoryLimit ? (freemem() + existingBytes) * SHARE_OF_MEMORY : Infinity;
   const usableBytes = Math.floor(Math.min(diskLimitBytes, memoryLimitBytes));
   if (neededBytes <= usableBytes) return { leftBytes: usableBytes - neededBytes };
   const isMemoryLimited = memoryLimitBytes < diskLimitBytes;
@@ -151,7 +151,7 @@ export function judgeWrite(space: DiskSpace, write: Write): WriteVerdict {
   };
 }
 
-/** Returns how many bytes of the reserved disk space a write may use, if the reserve has its default size. */
+/** Returns how many bytes a write may use if the reserve has its default size. The candidates are the rows of the table at the top. */
 function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): number {
   const { freeBytes } = space;
   const tenth = freeBytes * SHARE_OF_FREE;
@@ -159,9 +159,9 @@ function usableInReserve(space: DiskSpace, { folder, kind, purpose }: Write): nu
   // If the disk has no space for a WAL file even without the temporary files, rejecting the write would not help etcd.
   const forTemporaryFiles = freeBytes < WAL_FILE_BYTES ? tenth : Math.min(tenth, freeBytes - WAL_FILE_BYTES);
   const byKind = kind === 'stored' ? Math.min(tenth, aboveTwoWalFiles) : forTemporaryFiles;
-  const forRecovery = purpose === 'routine' ? 0 : aboveTwoWalFiles;
+  const forRepair = purpose === 'routine' ? 0 : aboveTwoWalFiles;
   const withoutEtcd = containsEtcd(folder) === 'no' ? freeBytes - Math.min(MARGIN_BYTES, tenth) : 0;
-  return Math.max(byKind, forRecovery, withoutEtcd);
+  return Math.max(byKind, forRepair, withoutEtcd);
 }
 
 /**

@@ -49,6 +49,7 @@ let latestSurvey: Survey | undefined;
 /** Makes this process use the record of etcd's directories, which `init` writes next to the settings file. */
 export function followDiskRecord(configPath: string | undefined): void {
   recordPath = configPath && diskRecordPath(configPath);
+  // Expire the cached survey, but keep its list `seen`.
   if (latestSurvey !== undefined) latestSurvey.atMs = -Infinity;
 }
 
@@ -81,18 +82,19 @@ export function sharesDeviceWithEtcd(file: string | { fd: number }): Answer {
 }
 
 /**
- * Returns whether a file system shares storage with a file system that etcd uses. `partsOf` returns the storage behind a device, such as
+ * Returns whether a file system shares storage with a file system that etcd uses. `storageBehind` maps a device to its storage, such as
  * its physical disks, or undefined if that is unknown.
  */
 function compareWithEtcd(
   own: FileSystem | undefined,
   survey: Survey,
-  partsOf: (device: string) => string[] | undefined,
+  storageBehind: (device: string) => string[] | undefined,
 ): Answer {
+  // The result is undefined if it is unknown whether the two overlap.
   const overlaps = (other: FileSystem): boolean | undefined => {
     if (own?.device === other.device) return true;
     if (own === undefined || isLayered(own) || isLayered(other)) return undefined;
-    const [ours, theirs] = [partsOf(own.device), partsOf(other.device)];
+    const [ours, theirs] = [storageBehind(own.device), storageBehind(other.device)];
     return ours && theirs?.some((part) => ours.includes(part));
   };
   if (survey.certain.some(overlaps)) return 'yes';
@@ -106,6 +108,7 @@ function compareWithEtcd(
 export function isInUse({ dataDir, walDir }: EtcdFolders, mounts: Mount[], locks: EtcdLocks | undefined): boolean {
   if (!mayExist(dataDir) || !mayExist(walDir)) return false;
   const [data, wal] = [dataDir, walDir].map((path) => mountAt(resolveLinks(path), mounts)?.device);
+  // If the locks or the mounts cannot be read, the record is trusted.
   if (locks === undefined || data === undefined || wal === undefined) return true;
   return locks.possibleWals.includes(wal) && locks.possibleDatabases?.includes(data) !== false;
 }
@@ -120,6 +123,7 @@ function mayExist(path: string): boolean {
 }
 
 function currentSurvey(): Survey {
+  // A survey of another system root is of no use, so `seen` starts empty.
   if (latestSurvey?.root !== hostPath('/')) latestSurvey = takeSurvey(new Map());
   else if (monotonicMs() - latestSurvey.atMs >= SURVEY_MS) latestSurvey = takeSurvey(latestSurvey.seen);
   return latestSurvey;
@@ -129,6 +133,7 @@ function takeSurvey(seen: Survey['seen']): Survey {
   const mounts = readMounts();
   const locks = readEtcdLocks();
   const recorded = currentDiskRecord().members;
+  // An empty array makes `flatMap` skip a path without a known mount.
   const fileSystemAt = (path: string): FileSystem | [] => mountAt(resolveLinks(path), mounts) ?? [];
   const fileSystemsOfMember = ({ dataDir, walDir }: EtcdFolders): FileSystem[] =>
     [dataDir, walDir].flatMap(fileSystemAt);
@@ -138,6 +143,7 @@ function takeSurvey(seen: Survey['seen']): Survey {
   const certain = [...recordedInUse.flatMap(fileSystemsOfMember), ...lockedByEtcd];
   for (const fileSystem of certain) seen.set(fileSystem.device, fileSystem);
 
+  // Guess the usual directories only if no recorded directory is in use.
   const usualDataDirs = recordedInUse.length > 0 ? [] : USUAL_DATA_DIRS.filter((path) => mayExist(hostPath(path)));
   const possible = [
     ...seen.values(),

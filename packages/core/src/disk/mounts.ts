@@ -35,6 +35,7 @@ export function readHostFile(path: string): string | undefined {
 
 /** Lists the mounts that a process sees (proc_pid_mountinfo(5)). The list is empty on systems other than Linux. */
 export function readMounts(pid = 'self'): Mount[] {
+  // An example of a line: `36 35 98:0 /root /point rw,noatime master:1 - ext4 /dev/sda1 rw`.
   const lines = (readHostFile(`/proc/${pid}/mountinfo`) ?? '').matchAll(/^(\d+) (\d+) (\S+) (\S+) (\S+) .*? - (\S+)/gm);
   return [...lines].map(([, id, parentId, device, root, point, type]) => ({
     id: id!,
@@ -46,6 +47,7 @@ export function readMounts(pid = 'self'): Mount[] {
   }));
 }
 
+/** Decodes the escapes in a mount's path, such as `\040` for a space. */
 function decodeOctal(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 8)));
 }
@@ -62,6 +64,7 @@ export function mountAt(path: string, mounts: readonly Mount[]): Mount | undefin
   const enclosing = mounts
     .filter(({ point }) => isWithin(path, point))
     .toSorted((left, right) => left.point.length - right.point.length);
+  // Start at the outermost mount, and always step to the child with the shortest path, because it hides the longer ones.
   const descend = (mount: Mount): Mount => {
     const child = enclosing.find((other) => other !== mount && other.parentId === mount.id);
     return child === undefined ? mount : descend(child);
@@ -79,6 +82,7 @@ export function resolveLinks(path: string, linksLeft = LINKS_MAX): string {
   try {
     return realpathSync.native(path);
   } catch {
+    // Resolve the parent first, and then follow the last part of the path if it is a link.
     const parent = dirname(resolve(path));
     if (parent === path) return path;
     const resolved = join(resolveLinks(parent, linksLeft), basename(path));
@@ -117,21 +121,25 @@ export function wholeDisksBelow(
   const disks = devicesBelow(device, mounts)?.map((lower) =>
     lower === undefined ? undefined : wholeDisksBelow(lower, mounts, [...visited, device]),
   );
+  // A device with nothing below it is a physical disk. If any branch is unknown, the whole result is unknown.
   if (disks?.length === 0) return [device];
   return disks?.every((list) => list !== undefined) ? disks.flat() : undefined;
 }
 
+/** Returns the devices one layer below a device: none for a physical disk. An unknown device or list is undefined. */
 function devicesBelow(device: string, mounts: readonly Mount[]): (string | undefined)[] | undefined {
   const folder = `/sys/dev/block/${device}`;
-  const image = readHostFile(`${folder}/loop/backing_file`);
-  if (image !== undefined) {
-    const mount = mountAt(image, mounts);
+  const backingFile = readHostFile(`${folder}/loop/backing_file`);
+  if (backingFile !== undefined) {
+    const mount = mountAt(backingFile, mounts);
     return mount === undefined || isLayered(mount) ? undefined : [mount.device];
   }
   try {
     if (readHostFile(`${folder}/partition`) === undefined) {
+      // A volume or a RAID array lists its members in `slaves`.
       return readdirSync(hostPath(`${folder}/slaves`)).map((name) => readHostFile(`${folder}/slaves/${name}/dev`));
     }
+    // The folder of a partition is inside the folder of its disk.
     return [readFileSync(join(realpathSync(hostPath(folder)), '../dev'), 'utf8').trim()];
   } catch {
     return undefined;

@@ -10,7 +10,7 @@ import { podLimits } from './pod-limits.ts';
 import { pollUntil } from '../base/waiting.ts';
 
 const ATTEMPTS_MAX = 10;
-const WAIT = { everyMs: 250, timeoutMs: 30 * 60_000 };
+const TURN_POLLING = { everyMs: 250, timeoutMs: 30 * 60_000 };
 
 /** One attempt of a job, or a temporary directory that belongs to no job. */
 export interface PodJob {
@@ -33,6 +33,7 @@ let retryingJob: PodJob | undefined;
  */
 export function markJobActive(): { job: PodJob } & Disposable {
   const running = currentJob.getStore();
+  // A caller without a running job gets a job of its own.
   const job = running === undefined || running.hasEnded === true ? {} : running;
   if (podLimits() !== undefined) activeJobs.add(job);
   const dispose = (): void => {
@@ -50,6 +51,7 @@ export async function runAsPodJob<Result>(
   work: () => Promise<Result>,
   { signal }: { signal: AbortSignal },
 ): Promise<Result> {
+  // Without pod limits there is nothing to share.
   if (podLimits() === undefined || currentJob.getStore()?.hasEnded === false) return await work();
   for (let attempt = 1; ; attempt++) {
     const job: PodJob = { hasEnded: false };
@@ -58,6 +60,7 @@ export async function runAsPodJob<Result>(
       return await currentJob.run(job, work);
     } catch (thrown) {
       const error = firstFailure(thrown);
+      // Retry only if other jobs were in the way, which the fact `crowdedBy` indicates.
       if (attempt === ATTEMPTS_MAX || !isEtcdOpsError(error) || !('crowdedBy' in error.facts)) throw error;
     } finally {
       job.hasEnded = true;
@@ -78,5 +81,6 @@ async function awaitTurn(job: PodJob, signal: AbortSignal): Promise<void> {
     retryingJob ??= job;
     return retryingJob === job;
   };
-  await pollUntil(takeTurn, { ...WAIT, signal });
+  // After the timeout, the job is retried anyway.
+  await pollUntil(takeTurn, { ...TURN_POLLING, signal });
 }

@@ -10,9 +10,9 @@ import { adviseOtherFolder, describeShortage } from './describe-shortage.ts';
 import { SCRATCH_PREFIX, SpaceGuard } from './space-guard.ts';
 import { systemFolderFor, temporaryFolder, temporarySettings } from './temporary-folder.ts';
 
-const NAME = new RegExp(`^${SCRATCH_PREFIX}[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`);
-const MARKER = 'etcd-ops-compact.json';
-const POLL_MS = 100;
+const SCRATCH_NAME = new RegExp(`^${SCRATCH_PREFIX}[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$`);
+const MARKER_FILE = 'etcd-ops-compact.json';
+const SPACE_POLL_MS = 100;
 const HEARTBEAT_MS = 30_000;
 /**
  * A temporary directory is considered abandoned after this time without a heartbeat. The heartbeat matters only if the directory's owner
@@ -29,14 +29,15 @@ let lastRoot: string | undefined;
 /** Identifies the process that uses a temporary directory. Pids are comparable only within one PID namespace and boot. */
 interface Marker {
   pid: number;
+  /** The result of `processStart`. */
   start: string;
+  /** The result of `pidNamespaceId`. */
   place: string;
 }
 
 /** A scratch directory of a job. The total size of the files in `path` is limited, and they are deleted when this object is disposed. */
 export interface ScratchDirectory extends AsyncDisposable {
   readonly path: string;
-  /** Returns the path for a file in the directory. */
   file(name: string): string;
   /** Checks that this many more bytes fit. @throws EtcdOpsError DISK_FAILED */
   require(bytes: number): void;
@@ -52,13 +53,14 @@ export interface ScratchDirectory extends AsyncDisposable {
 export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDirectory> {
   const root = resolve(folder);
   const path = join(root, `${SCRATCH_PREFIX}${randomUUID()}`);
+  // A directory inside another temporary directory shares that directory's limit.
   const outerGuard = SpaceGuard.around(root);
   if (outerGuard === undefined) lastRoot = root;
   const advice = adviseOtherFolder(temporarySettings());
   try {
     await makeDirectories(path, 0o700);
     const marker: Marker = { pid: process.pid, start: processStart(process.pid) ?? '', place: pidNamespaceId() };
-    await writeFile(join(path, MARKER), JSON.stringify(marker));
+    await writeFile(join(path, MARKER_FILE), JSON.stringify(marker));
   } catch (error) {
     throw new EtcdOpsError('DISK_FAILED', {
       message: `The temporary directory ${path} cannot be created`,
@@ -68,7 +70,7 @@ export async function makeScratch(folder = temporaryFolder()): Promise<ScratchDi
     });
   }
   await removeLeftBehind(root, path);
-  const heartbeat = keepTouched(join(path, MARKER), HEARTBEAT_MS);
+  const heartbeat = keepTouched(join(path, MARKER_FILE), HEARTBEAT_MS);
   const refuse = (shortage: Shortage) => new EtcdOpsError('DISK_FAILED', describeShortage(root, shortage, advice));
   const guard = outerGuard ?? new SpaceGuard(path, refuse);
   return {
@@ -90,6 +92,7 @@ async function abortWhenFull<Result>(
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
+  // Requiring zero bytes checks that the existing files still fit.
   guard.require(0);
   const diskFull = new AbortController();
   using _ = setInterval(() => {
@@ -98,10 +101,11 @@ async function abortWhenFull<Result>(
     } catch (error) {
       diskFull.abort(error);
     }
-  }, POLL_MS);
+  }, SPACE_POLL_MS);
   try {
     return await work(AbortSignal.any([signal, diskFull.signal]));
   } catch (error) {
+    // If the full disk aborted the work, report that instead of the cancellation.
     throw diskFull.signal.aborted && !signal.aborted ? diskFull.signal.reason : error;
   }
 }
@@ -109,10 +113,12 @@ async function abortWhenFull<Result>(
 /** Adds the directory and a remedy to an error that was caused by a full disk for temporary files. Other errors are returned unchanged. */
 export function explainFullDisk(error: unknown): unknown {
   const systemFolder = resolve(systemFolderFor('databases'));
+  // `makeScratch` wraps the system's error if it cannot create its directory.
   const isScratchFailure =
     isEtcdOpsError(error, 'DISK_FAILED') && error.message.includes(join(systemFolder, SCRATCH_PREFIX));
   const cause = isScratchFailure ? error.cause : error;
   if (!isDiskFull(cause)) return error;
+  // Name the folder of the failed file if the error has a path outside `lastRoot`.
   const isElsewhere = cause.path !== undefined && !cause.path.startsWith(`${lastRoot}${sep}`);
   const path = isElsewhere ? dirname(cause.path!) : lastRoot;
   return new EtcdOpsError('DISK_FAILED', {
@@ -143,20 +149,21 @@ export function isDiskFull(error: unknown): error is NodeJS.ErrnoException {
 async function removeLeftBehind(root: string, own: string): Promise<void> {
   for (const name of await readdir(root).catch(() => [])) {
     const path = join(root, name);
-    if (!NAME.test(name) || path === own || !(await isLeftBehind(path))) continue;
+    if (!SCRATCH_NAME.test(name) || path === own || !(await isLeftBehind(path))) continue;
     await rm(path, { recursive: true, force: true }).catch(() => undefined);
   }
 }
 
 async function isLeftBehind(path: string): Promise<boolean> {
-  const marker = join(path, MARKER);
+  const marker = join(path, MARKER_FILE);
   try {
     const { pid, start, place } = JSON.parse(await readFile(marker, 'utf8')) as Partial<Marker>;
+    // In the same PID namespace, the process itself can be checked. Otherwise only its heartbeat can.
     if (place === pidNamespaceId() && place !== '' && pid !== undefined) return processStart(pid) !== start;
     return (await stat(marker)).mtimeMs < Date.now() - SILENT_MS_MAX;
   } catch {
     // The directory has no marker file. Either its process was killed right after creating it, or that process is writing the marker now.
-    const made = await stat(path).catch(() => undefined);
-    return made !== undefined && made.mtimeMs < Date.now() - SILENT_MS_MAX;
+    const stats = await stat(path).catch(() => undefined);
+    return stats !== undefined && stats.mtimeMs < Date.now() - SILENT_MS_MAX;
   }
 }

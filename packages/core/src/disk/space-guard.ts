@@ -32,15 +32,15 @@ export function registerSpool(folder: string): void {
 
 export class SpaceGuard implements Disposable {
   readonly #path: string;
-  readonly #refuse: (shortage: Shortage) => EtcdOpsError;
+  readonly #toError: (shortage: Shortage) => EtcdOpsError;
   readonly #kind: 'scratch' | 'snapshot';
   readonly #purpose = currentPurpose();
   readonly #activeJob = markJobActive();
   readonly #device: number | undefined;
   /** This much may be written before the free space is read again. */
-  #uncheckedBytes = 0;
+  #allowanceBytes = 0;
   /** The bytes that `expect` has reserved, and that are not written yet. */
-  #promisedBytes = 0;
+  #expectedBytes = 0;
 
   /**
    * Limits the disk space of one file, or of all files below a folder. The limit depends on whether the calling job is routine work, a
@@ -48,7 +48,7 @@ export class SpaceGuard implements Disposable {
    */
   constructor(path: string, refuse: (shortage: Shortage) => EtcdOpsError, kind: 'scratch' | 'snapshot' = 'scratch') {
     this.#path = resolve(path);
-    this.#refuse = refuse;
+    this.#toError = refuse;
     this.#kind = kind;
     this.#device = deviceNumber(dirname(this.#path));
     guards.add(this);
@@ -63,27 +63,27 @@ export class SpaceGuard implements Disposable {
   /** Reserves space for a file of a known size, so that other jobs of this process cannot use it. Throws if the file does not fit. */
   expect(bytes: number): void {
     this.require(bytes);
-    this.#promisedBytes = bytes;
+    this.#expectedBytes = bytes;
   }
 
   /** Checks and counts bytes that are about to be written. */
   take(bytes: number): void {
-    if (bytes > this.#uncheckedBytes) this.require(bytes);
-    else this.#uncheckedBytes -= bytes;
-    this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
+    if (bytes > this.#allowanceBytes) this.require(bytes);
+    else this.#allowanceBytes -= bytes;
+    this.#expectedBytes = Math.max(0, this.#expectedBytes - bytes);
   }
 
   /** Counts bytes that a worker thread has already written. Threads cannot call this object, so their writes are not checked in advance. */
   wrote(bytes: number): void {
-    this.#promisedBytes = Math.max(0, this.#promisedBytes - bytes);
+    this.#expectedBytes = Math.max(0, this.#expectedBytes - bytes);
     this.require(0);
   }
 
   /** Throws unless there is disk space for `bytes` additional bytes. If necessary, it first deletes cache entries to free up space. */
   require(bytes: number): void {
     const { leftBytes, shortage } = this.#applyPodLimit(bytes, this.#judgeOnDisk(bytes));
-    this.#uncheckedBytes = Math.min(leftBytes, CHECK_BYTES);
-    if (shortage !== undefined) throw this.#refuse(shortage);
+    this.#allowanceBytes = Math.min(leftBytes, CHECK_BYTES);
+    if (shortage !== undefined) throw this.#toError(shortage);
   }
 
   /** Checks that a write leaves enough disk space for etcd. Space that `expect` has reserved for other temporary files counts as used. */
@@ -91,13 +91,14 @@ export class SpaceGuard implements Disposable {
     const folder = dirname(this.#path);
     let space = readDiskSpaceSync(folder);
     const missingBytes = bytes + withReserve(space, folder, this.#kind).reserveBytes - space.freeBytes;
+    // `evictCaches` returns whether it deleted anything, in which case the space is measured again.
     if (evictCaches(folder, missingBytes)) space = readDiskSpaceSync(folder);
     const others = [...guards].filter((guard) => guard !== this && guard.#device === this.#device);
-    const promisedBytes = others.reduce((sum, guard) => sum + guard.#promisedBytes, 0);
+    const expectedByOthers = others.reduce((sum, guard) => sum + guard.#expectedBytes, 0);
     const paths = [this, ...others].map((guard) => guard.#path);
-    const existingBytes = (): number => promisedBytes + measureTemporaryFiles(paths, this.#device);
+    const existingBytes = (): number => expectedByOthers + measureTemporaryFiles(paths, this.#device);
     return judgeWrite(
-      { ...space, freeBytes: space.freeBytes - promisedBytes },
+      { ...space, freeBytes: space.freeBytes - expectedByOthers },
       { folder, bytes, kind: this.#kind, purpose: this.#purpose, existingBytes },
     );
   }
@@ -107,12 +108,13 @@ export class SpaceGuard implements Disposable {
     const limit = limitedVolumeAt(this.#path);
     if (limit === undefined) return onDisk;
     const inVolume = [...guards].filter((guard) => limitedVolumeAt(guard.#path) !== undefined);
-    const unwrittenBytes = (guard: SpaceGuard): number => (guard === this ? bytes : guard.#promisedBytes);
+    const unwrittenBytes = (guard: SpaceGuard): number => (guard === this ? bytes : guard.#expectedBytes);
     const comingBytes = inVolume.reduce((sum, guard) => sum + unwrittenBytes(guard), 0);
     let leftBytes = bytesBelowLimit(this.#path) - comingBytes;
     if (evictCaches(limit.folder, -leftBytes)) leftBytes = bytesBelowLimit(this.#path) - comingBytes;
     if (leftBytes >= 0 && onDisk.shortage === undefined) return { leftBytes: Math.min(leftBytes, onDisk.leftBytes) };
 
+    // The write does not fit. Measure this job's own share, to find out whether it would fit without the other jobs.
     const byJob = Map.groupBy(inVolume, (guard) => guard.#activeJob.job);
     const ofThisJob = byJob.get(this.#activeJob.job) ?? [];
     const neededBytes = ofThisJob.reduce((sum, guard) => sum + allocatedBytes(guard.#path) + unwrittenBytes(guard), 0);
@@ -153,6 +155,7 @@ function shortageInPod(
     isMemoryLimited: false,
     limit,
   });
+  // A job that exceeds the limit by itself can never fit.
   if (neededBytes > bytesWithoutMargin(limit)) return atLimit(bytesWithoutMargin(limit));
   const shortage = onDisk ?? atLimit(Math.max(0, neededBytes + leftBytes));
   const fitsAlone = neededBytes <= (onDisk?.usableBytes ?? Infinity);
@@ -165,6 +168,7 @@ function measureTemporaryFiles(own: readonly string[], device: number | undefine
   const parents = new Set([...own.map(dirname), resolve(systemFolderFor('databases')), ...cacheFolders()]);
   const found = [...parents].filter(isOnDisk).flatMap(scratchDirectoriesIn);
   const paths = [...new Set([...own, ...found, ...[...spools].filter(isOnDisk)])];
+  // Skip paths inside other paths, so that no file is counted twice.
   const outermost = paths.filter((path) => !paths.some((other) => path.startsWith(other + sep)));
   return outermost.reduce((sum, path) => sum + allocatedBytes(path), 0);
 }

@@ -43,7 +43,9 @@ export function systemFolderFor(content: 'databases' | 'small files'): string {
   const folder = tmpdir();
   try {
     if (content === 'small files' || !readDiskSpaceSync(folder).isInMemory) return folder;
+    // A folder other than /tmp was chosen by the user, through TMPDIR.
     if (folder !== '/tmp' && freemem() >= MEMORY_BYTES_MIN) return folder;
+    // This throws if /var/tmp is missing or read-only, in which case the in-memory folder is the only choice.
     accessSync(ON_DISK, constants.W_OK);
     return readDiskSpaceSync(ON_DISK).isInMemory ? folder : ON_DISK;
   } catch {

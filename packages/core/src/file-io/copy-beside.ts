@@ -6,7 +6,7 @@ import { cancelled } from '../base/clock.ts';
 import type { CopiedPiece, CopyJob } from './copy-job.ts';
 
 /** The script of the worker threads. It has the same extension as this file: JavaScript in the bundle, and TypeScript in the sources. */
-const THREAD = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.url);
+const THREAD_SCRIPT = new URL(`./copy-thread${extname(import.meta.url)}`, import.meta.url);
 
 /** The smallest file that is copied on worker threads. For a smaller one, starting them (30 ms of CPU each) costs more than it saves. */
 export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
@@ -45,7 +45,8 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   };
   const outOfOrder = new Map<number, CopiedPiece>();
   let nextToReport = 0;
-  const take = (piece: CopiedPiece): void => {
+  // The threads finish their pieces in any order, so a piece waits until all earlier ones have been reported.
+  const reportInOrder = (piece: CopiedPiece): void => {
     outOfOrder.set(piece.index, piece);
     try {
       for (; failures.length === 0 && outOfOrder.has(nextToReport); outOfOrder.delete(nextToReport++)) {
@@ -58,10 +59,10 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   };
   const runThread = async (): Promise<void> => {
     const resourceLimits = { maxYoungGenerationSizeMb: 2, maxOldGenerationSizeMb: 32 };
-    // Node.js delivers all messages of a thread before its exit event.
     // The module is loaded only here, because loading takes a millisecond and most commands start no thread.
     const { Worker } = process.getBuiltinModule('node:worker_threads');
-    await once(new Worker(THREAD, { workerData: job, resourceLimits }).on('message', take), 'exit');
+    // Node.js delivers all messages of a thread before its exit event.
+    await once(new Worker(THREAD_SCRIPT, { workerData: job, resourceLimits }).on('message', reportInOrder), 'exit');
   };
   const start = (): Promise<void> => runThread().catch(fail);
   const cores = availableParallelism();
@@ -69,6 +70,7 @@ export async function copyBeside(source: FileHandle, target: FileHandle, options
   // With only two cores, delay the second thread until the caller is idle. Otherwise one thread could hold the file's lock while it waits
   // for a core, and the other would waste CPU spinning on that lock.
   if (cores === 2) await Promise.race([busyUntil, ...threads]);
+  // After that delay, too little may be left to justify starting a second thread.
   const hasEnoughLeft = busyUntil === undefined || bytes - Atomics.load(next, 0) * pieceBytes >= BESIDE_BYTES_MIN;
   // File systems let only one thread write to a file at a time, but a second thread still helps. It reads and calculates checksums while
   // the first thread writes.

@@ -26,8 +26,8 @@ export interface SnapshotHashes {
 export class SnapshotHasher {
   readonly #bodyBytes: number;
   readonly #hash: Hash = createHash('sha256');
-  #body: Hash | undefined;
-  #trailer = '';
+  #bodyHash: Hash | undefined;
+  #trailerHex = '';
   #bytes = 0;
 
   constructor(totalBytes: number) {
@@ -36,18 +36,19 @@ export class SnapshotHasher {
 
   update(chunk: Buffer): void {
     const bodyLeft = this.#bodyBytes - this.#bytes;
-    if (bodyLeft >= 0 && chunk.length >= bodyLeft && this.#body === undefined) {
+    if (bodyLeft >= 0 && chunk.length >= bodyLeft && this.#bodyHash === undefined) {
+      // The body ends in this chunk. A copy of the hash at that point is the hash of the body.
       this.#hash.update(chunk.subarray(0, bodyLeft));
-      this.#body = this.#hash.copy();
+      this.#bodyHash = this.#hash.copy();
       const rest = chunk.subarray(bodyLeft);
       this.#hash.update(rest);
-      this.#trailer += rest.toString('hex');
+      this.#trailerHex += rest.toString('hex');
     } else {
       this.#hash.update(chunk);
-      if (this.#body !== undefined) this.#trailer += chunk.toString('hex');
+      if (this.#bodyHash !== undefined) this.#trailerHex += chunk.toString('hex');
     }
     this.#bytes += chunk.length;
-    if (this.#trailer.length > 2 * TRAILER_BYTES) {
+    if (this.#trailerHex.length > 2 * TRAILER_BYTES) {
       throw new EtcdOpsError('OBJECT_DAMAGED', { message: 'it has more bytes than its manifest records' });
     }
   }
@@ -56,8 +57,8 @@ export class SnapshotHasher {
     return {
       bytes: this.#bytes,
       sha256: this.#hash.digest('hex'),
-      trailer: this.#trailer,
-      bodySha256: this.#body?.digest('hex') ?? '',
+      trailer: this.#trailerHex,
+      bodySha256: this.#bodyHash?.digest('hex') ?? '',
     };
   }
 }
@@ -86,20 +87,20 @@ export async function* readAhead(
     if (untilWritten !== undefined) await untilWritten(position + readBytes);
     return buffer.subarray(0, await readFully(file, buffer, position));
   };
-  const readAt = (turn: number): Promise<Buffer> => {
+  const startRead = (turn: number): Promise<Buffer> => {
     const reading = read(buffers[turn % bufferCount]!);
     // Avoid an unhandled rejection if the read fails before it is awaited. The later await still throws the error.
     reading.catch(() => undefined);
     return reading;
   };
-  let next = readAt(0);
+  let next = startRead(0);
   try {
     for (let turn = 1; ; turn++) {
       signal?.throwIfAborted();
       const chunk = await next;
       if (chunk.length === 0) return;
       position += chunk.length;
-      next = readAt(turn);
+      next = startRead(turn);
       yield chunk;
     }
   } finally {
@@ -150,11 +151,12 @@ export class WriteBehind implements AsyncDisposable {
     await this.#syncing?.reached(this.#position);
     for (const chunk of chunks) this.#spaceGuard?.take(chunk.length);
     this.#pending = writePartsFully(this.#file, chunks, this.#position);
+    // Avoid an unhandled rejection. The next `write` or `finish` throws the error.
     this.#pending.catch(() => undefined);
     for (const chunk of chunks) this.#position += chunk.length;
   }
 
-  /** Truncates the file at `bytes`. */
+  /** Waits for all writes and syncs, and truncates the file at `bytes`. */
   async finish(bytes: number): Promise<void> {
     await this.#pending;
     await this.#syncing?.finish();

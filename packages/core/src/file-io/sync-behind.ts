@@ -17,13 +17,14 @@ const OVERLAP_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 export class SyncBehind implements AsyncDisposable {
   readonly #file: FileHandle;
   readonly #pace: DiskPace | undefined;
+  /** The sync in flight. It stays set after a failure, so that no further sync is started. */
   #syncing: Promise<unknown> | undefined;
-  #syncedFrom: number;
+  #unsyncedFrom: number;
   #failure: Error | undefined;
 
   /** `from` is the position at which the writes begin. */
   constructor(file: FileHandle, from = 0) {
-    this.#syncedFrom = from;
+    this.#unsyncedFrom = from;
     this.#file = file;
     this.#pace = paceFor(file);
   }
@@ -31,7 +32,7 @@ export class SyncBehind implements AsyncDisposable {
   /** Reports the position up to which the file has been written. The call waits only if the job is throttled, and never rejects. */
   async reached(position: number): Promise<void> {
     const pace = this.#pace;
-    const bytes = position - this.#syncedFrom;
+    const bytes = position - this.#unsyncedFrom;
     if (pace !== undefined) {
       // The throttle limits how much is written between two syncs. Sync slightly before that limit is reached, because writes seldom add up
       // to exactly the limit, and one more write could double the amount to sync.
@@ -40,7 +41,7 @@ export class SyncBehind implements AsyncDisposable {
       await pace.rest();
     } else if (bytes < SYNC_BYTES) return;
     if (this.#syncing !== undefined) return;
-    this.#syncedFrom = position;
+    this.#unsyncedFrom = position;
     this.#syncing = (pace?.sync(this.#file, bytes) ?? this.#file.datasync()).then(
       () => (this.#syncing = undefined),
       (error: unknown) => {

@@ -29,26 +29,25 @@ export interface CrcPolynomial {
 
 const TABLE_COUNT = 16;
 const WORD_BYTES = 16;
-const WORDS_A_STEP = 4;
+const WORDS_PER_STEP = 4;
 /**
  * The number of input bytes per call of the WebAssembly module. This amount fits in the L1 cache, so the bytes stay cached between being
  * copied into the module and being checksummed.
  */
 export const WINDOW_BYTES = 16 * 1024;
 /** The offset of the input in the module's memory. The tables and the most recently folded words come before it. */
-const WINDOW = 32 * 1024;
+const WINDOW_START = 32 * 1024;
 /**
  * The smallest input that is folded (see `CrcKernel`). Table lookups alone are faster for smaller inputs, because folding always leaves
  * about 4 KiB for table lookups.
  */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
-/**
- * The indexes of the local variables in the generated WebAssembly functions. The third parameter of `lookUp` holds the CRC state. The third
- * parameter of `fold` points to the 128-bit words that precede the current word.
- */
+/** The index of the third parameter of the generated function `lookUp`, which holds the CRC state. */
 const STATE = 2;
+/** The index of the third parameter of `fold`, which points to the 128-bit words that precede the current word. */
 const EARLIER = 2;
+/** The index of the first of the four local variables in which `lookUp` keeps 16 input bytes. */
 const FIRST_WORD = 3;
 
 /** Builds the 16 lookup tables as one array. `tables[k][b]` is the CRC state after the byte b followed by k zero bytes. */
@@ -83,8 +82,10 @@ export class CrcKernel {
 
   constructor(polynomial: CrcPolynomial, tables = buildCrcTables(polynomial)) {
     const [degree, ...exponents] = polynomial.multiple;
-    const bytes = WINDOW + WINDOW_BYTES;
-    const { memory, functions } = instantiate([lookUp(), fold(exponents)], bytes) ?? instantiate([lookUp()], bytes)!;
+    const memoryBytes = WINDOW_START + WINDOW_BYTES;
+    // `fold` needs vector instructions. Without them the first call returns undefined.
+    const { memory, functions } =
+      instantiate([lookUp(), fold(exponents)], memoryBytes) ?? instantiate([lookUp()], memoryBytes)!;
     this.#functions = functions;
     this.#memory = new Uint8Array(memory);
     this.#words = new Int32Array(memory);
@@ -102,8 +103,8 @@ export class CrcKernel {
     if (bytes.length >= FOLDED_BYTES_MIN && this.canFold) return this.#runFolded(bytes, state);
     for (let offset = 0; offset < bytes.length; offset += WINDOW_BYTES) {
       const part = bytes.length <= WINDOW_BYTES ? bytes : bytes.subarray(offset, offset + WINDOW_BYTES);
-      this.#memory.set(part, WINDOW);
-      state = this.#functions['lookUp']!(WINDOW, WINDOW + part.length, state);
+      this.#memory.set(part, WINDOW_START);
+      state = this.#functions['lookUp']!(WINDOW_START, WINDOW_START + part.length, state);
     }
     return state;
   }
@@ -112,38 +113,39 @@ export class CrcKernel {
     const memory = this.#memory;
     const foldWords = this.#functions['fold']!;
     const span = this.#spanBytes;
-    const earlier = WINDOW - span;
-    const step = WORDS_A_STEP * WORD_BYTES;
-    const folded = Math.floor((bytes.length - span) / step) * step;
-    memory.fill(0, earlier, WINDOW);
-    for (let offset = 0; offset < folded; offset += WINDOW_BYTES) {
-      const length = Math.min(WINDOW_BYTES, folded - offset);
-      memory.set(bytes.subarray(offset, offset + length), WINDOW);
+    const earlier = WINDOW_START - span;
+    const step = WORDS_PER_STEP * WORD_BYTES;
+    const foldedBytes = Math.floor((bytes.length - span) / step) * step;
+    memory.fill(0, earlier, WINDOW_START);
+    for (let offset = 0; offset < foldedBytes; offset += WINDOW_BYTES) {
+      const length = Math.min(WINDOW_BYTES, foldedBytes - offset);
+      memory.set(bytes.subarray(offset, offset + length), WINDOW_START);
       // Applying the initial state is equivalent to XORing it into the first four bytes.
-      if (offset === 0) this.#words[WINDOW / 4]! ^= state;
-      foldWords(WINDOW, WINDOW + length, earlier);
-      memory.copyWithin(earlier, earlier + length, WINDOW + length);
+      if (offset === 0) this.#words[WINDOW_START / 4]! ^= state;
+      foldWords(WINDOW_START, WINDOW_START + length, earlier);
+      // Move the last folded words in front of the window, where the next call reads them.
+      memory.copyWithin(earlier, earlier + length, WINDOW_START + length);
     }
     // The final words of the input accumulate the folded data, but are not folded any further. They are therefore treated as zeros here.
-    const rest = WINDOW + span + step;
-    memory.fill(0, WINDOW, rest);
-    memory.set(bytes.subarray(folded), rest);
-    foldWords(rest, rest + span + step - 1, earlier);
-    return this.#functions['lookUp']!(rest, rest + bytes.length - folded, 0);
+    const tailStart = WINDOW_START + span + step;
+    memory.fill(0, WINDOW_START, tailStart);
+    memory.set(bytes.subarray(foldedBytes), tailStart);
+    foldWords(tailStart, tailStart + span + step - 1, earlier);
+    return this.#functions['lookUp']!(tailStart, tailStart + bytes.length - foldedBytes, 0);
   }
 }
 
 /** Generates the WebAssembly function that folds the input. It XORs each word with the earlier words at the distances in `exponents`. */
 function fold(exponents: readonly number[]): WasmFunction {
   const body: number[] = [];
-  for (let word = 0; word < WORDS_A_STEP; word++) {
+  for (let word = 0; word < WORDS_PER_STEP; word++) {
     body.push(LOCAL_GET, POINTER, LOCAL_GET, POINTER, ...V128_LOAD, ...at(word * WORD_BYTES));
     for (const exponent of exponents) {
       body.push(LOCAL_GET, EARLIER, ...V128_LOAD, ...at((word + exponent) * WORD_BYTES), ...V128_XOR);
     }
     body.push(...V128_STORE, ...at(word * WORD_BYTES));
   }
-  const step = WORDS_A_STEP * WORD_BYTES;
+  const step = WORDS_PER_STEP * WORD_BYTES;
   return { name: 'fold', locals: 0, code: [...eachStep(step, [...body, ...increment(EARLIER, step)]), ...constant(0)] };
 }
 
@@ -184,5 +186,6 @@ function oneByte(): number[] {
 /** Replaces the word on the stack by (byte n of it) * 4, the offset of a u32 in a table. */
 function byteTimesFour(byte: number): number[] {
   const shift = byte === 0 ? [...constant(2), I32_SHL] : [...constant(byte * 8 - 2), I32_SHR_U];
+  // 1020 is 0xff * 4.
   return [...shift, ...constant(1020), I32_AND];
 }

@@ -19,6 +19,7 @@ export interface PageSource {
 }
 
 interface Block {
+  /** The position of the block in the file, or -1 while it holds no valid data. */
   index: number;
   buffer: Buffer;
   view: DataView;
@@ -60,10 +61,10 @@ export class BlockCache implements PageSource {
   readonly #capacity: number;
   readonly #blocks = new Map<number, Block>();
   readonly #ring: Block[] = [];
-  #hand = 0;
+  #clockHand = 0;
   #latest: Block | undefined;
   /** The id of the page that follows the most recently loaded page. */
-  #following = -1;
+  #sequentialId = -1;
 
   constructor(options: BlockCacheOptions) {
     this.path = options.path;
@@ -75,18 +76,20 @@ export class BlockCache implements PageSource {
   }
 
   load(id: number, page: Page, copy: boolean): void {
+    // Pages 0 and 1 are the meta pages, which belong to no tree.
     if (!(id >= 2 && id < this.highWaterMark)) {
       throw boltDamaged(this.path, id, `a page is referenced that is outside the file's ${this.highWaterMark} pages`);
     }
     const offset = id * this.pageSize;
     const index = Math.floor(offset / BLOCK_BYTES);
-    const isRandomAccess = id !== this.#following && !this.#blocks.has(index) && !this.#blocks.has(index - 1);
-    const block = isRandomAccess ? this.#lonePage(page, offset) : this.#block(index);
+    const isRandomAccess = id !== this.#sequentialId && !this.#blocks.has(index) && !this.#blocks.has(index - 1);
+    const block = isRandomAccess ? this.#readLonePage(page, offset) : this.#getBlock(index);
     const base = isRandomAccess ? 0 : offset % BLOCK_BYTES;
+    // The page header has the page's id at offset 0, and the number of its overflow pages at offset 12.
     const storedId = readUint64(block.view, base);
     if (storedId !== id) throw boltDamaged(this.path, id, `its header says that it is page ${storedId}`);
     const overflow = block.view.getUint32(base + 12, true);
-    this.#following = id + overflow + 1;
+    this.#sequentialId = id + overflow + 1;
     if (id + overflow >= this.highWaterMark) {
       throw boltDamaged(
         this.path,
@@ -98,10 +101,11 @@ export class BlockCache implements PageSource {
     if (byteLength > PAGE_RUN_BYTES_MAX) {
       throw boltDamaged(this.path, id, `its ${overflow} overflow pages are more than a value can need`);
     }
-    const inBlock = isRandomAccess ? overflow === 0 : base + byteLength <= BLOCK_BYTES;
-    if (inBlock && (isRandomAccess || !copy)) return page.attach(this.path, id, block, base, byteLength);
+    const isWholeInBlock = isRandomAccess ? overflow === 0 : base + byteLength <= BLOCK_BYTES;
+    // Use the page where it is, unless a copy is wanted. A lone page is already in the page's own buffer.
+    if (isWholeInBlock && (isRandomAccess || !copy)) return page.attach(this.path, id, block, base, byteLength);
     const ownBuffer = page.own(byteLength);
-    if (inBlock) block.buffer.copy(ownBuffer.buffer, 0, base, base + byteLength);
+    if (isWholeInBlock) block.buffer.copy(ownBuffer.buffer, 0, base, base + byteLength);
     else this.read(ownBuffer.buffer, byteLength, offset);
     page.attach(this.path, id, ownBuffer, 0, byteLength);
   }
@@ -136,24 +140,25 @@ export class BlockCache implements PageSource {
   }
 
   /** Reads one page into the page's own memory, without its overflow. */
-  #lonePage(page: Page, offset: number): Pick<Block, 'buffer' | 'view'> {
+  #readLonePage(page: Page, offset: number): Pick<Block, 'buffer' | 'view'> {
     const ownBuffer = page.own(this.pageSize);
     this.read(ownBuffer.buffer, this.pageSize, offset);
     return ownBuffer;
   }
 
-  #block(index: number): Block {
+  #getBlock(index: number): Block {
     if (this.#latest?.index === index) return this.#latest;
-    const block = this.#blocks.get(index) ?? this.#fill(index);
+    const block = this.#blocks.get(index) ?? this.#readBlock(index);
     block.usedSinceSweep = true;
     this.#latest = block;
     return block;
   }
 
-  #fill(index: number): Block {
-    const block = this.#victim();
+  #readBlock(index: number): Block {
+    const block = this.#blockToReuse();
     if (this.#latest === block) this.#latest = undefined;
     this.#blocks.delete(block.index);
+    // The block stays invalid if the read fails.
     block.index = -1;
     const offset = index * BLOCK_BYTES;
     this.read(block.buffer, Math.min(BLOCK_BYTES, this.highWaterMark * this.pageSize - offset), offset);
@@ -162,7 +167,8 @@ export class BlockCache implements PageSource {
     return block;
   }
 
-  #victim(): Block {
+  /** Returns a new block while the cache is below its capacity, and then the first block that was not used since the last sweep. */
+  #blockToReuse(): Block {
     if (this.#ring.length < this.#capacity) {
       const buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
       const block = { index: -1, buffer, view: new DataView(buffer.buffer), usedSinceSweep: false };
@@ -170,8 +176,8 @@ export class BlockCache implements PageSource {
       return block;
     }
     for (;;) {
-      const block = this.#ring[this.#hand]!;
-      this.#hand = (this.#hand + 1) % this.#ring.length;
+      const block = this.#ring[this.#clockHand]!;
+      this.#clockHand = (this.#clockHand + 1) % this.#ring.length;
       if (!block.usedSinceSweep) return block;
       block.usedSinceSweep = false;
     }

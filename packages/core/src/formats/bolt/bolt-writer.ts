@@ -20,7 +20,7 @@ import { PageWriter } from './page-writer.ts';
 import { RightEdge, type RightEdgeOptions } from './right-edge.ts';
 import { TreeBuilder } from './tree-builder.ts';
 
-const fsyncLater = promisify(fsync);
+const fsyncAsync = promisify(fsync);
 const PAGE_SIZE_DEFAULT = 4096;
 /**
  * The memory limit for the root bucket. etcd needs far less: it has about a dozen buckets, and each inline bucket is smaller than a quarter
@@ -51,9 +51,10 @@ export class BoltWriter implements Disposable {
   readonly #pages: PageWriter;
   /** The root leaf's entry for each top-level bucket, by name. Names are decoded as latin1, which preserves every byte. */
   readonly #root = new Map<string, Buffer>();
-  readonly #unfinished = new Set<string>();
+  /** The names of the buckets whose `RightEdge` is not finished yet. */
+  readonly #openEdges = new Set<string>();
   #meta: BoltMeta;
-  #open = true;
+  #isOpen = true;
 
   private constructor(path: string, descriptor: number, { writeBehind, lower }: OpenOptions) {
     this.path = path;
@@ -71,7 +72,7 @@ export class BoltWriter implements Disposable {
    * @throws EtcdOpsError BOLT_DAMAGED, DISK_FAILED
    */
   static open(path: string, options: BoltWriterOptions = {}): BoltWriter {
-    const descriptor = onDisk(`Cannot open ${path} for writing`, () => openSync(path, 'r+'));
+    const descriptor = withDiskError(`Cannot open ${path} for writing`, () => openSync(path, 'r+'));
     let lower: LowerReader | undefined;
     try {
       lower = options.lower && new LowerReader(options.lower);
@@ -86,6 +87,7 @@ export class BoltWriter implements Disposable {
   /** Makes a new file without buckets and opens it. */
   static create(path: string, options: BoltWriterOptions & { pageSize?: number } = {}): BoltWriter {
     const pageSize = options.pageSize ?? PAGE_SIZE_DEFAULT;
+    // Pages 0 and 1 are the meta pages. Page 2 is the root, an empty leaf whose header has only its id and its type.
     const root = Buffer.alloc(pageSize);
     writeUint64(new DataView(root.buffer, root.byteOffset, root.length), 0, 2);
     root.writeUInt16LE(LEAF_PAGE, 8);
@@ -98,7 +100,7 @@ export class BoltWriter implements Disposable {
       txid: 0,
     };
     const bytes = Buffer.concat([encodeMetaPage(0, meta), encodeMetaPage(1, { ...meta, txid: 1 }), root]);
-    onDisk(`Cannot create ${path}`, () => writeFileSync(path, bytes, { flag: 'wx', mode: 0o600 }));
+    withDiskError(`Cannot create ${path}`, () => writeFileSync(path, bytes, { flag: 'wx', mode: 0o600 }));
     return BoltWriter.open(path, options);
   }
 
@@ -132,7 +134,7 @@ export class BoltWriter implements Disposable {
    * `dropFrom` is removed first. The changes take effect after `finish` and then `commit`.
    */
   rightEdge(name: string, options: Pick<RightEdgeOptions, 'dropFrom' | 'isDense'> = {}): RightEdge {
-    assert(!this.#unfinished.has(name), `bucket ${name} has an unfinished right edge`);
+    assert(!this.#openEdges.has(name), `bucket ${name} has an unfinished right edge`);
     const bucket = this.bucket(name);
     const edge = new RightEdge({
       pages: this.#pages,
@@ -140,10 +142,10 @@ export class BoltWriter implements Disposable {
       ...options,
       onFinish: (rootPage) => {
         this.#root.set(rootKey(name), encodeBucketHeader(rootPage, bucket?.sequence ?? 0n));
-        this.#unfinished.delete(name);
+        this.#openEdges.delete(name);
       },
     });
-    this.#unfinished.add(name);
+    this.#openEdges.add(name);
     return edge;
   }
 
@@ -161,6 +163,7 @@ export class BoltWriter implements Disposable {
       (sum, { key, value }) => sum + ELEMENT_BYTES + key.length + value.length,
       PAGE_HEADER_BYTES,
     );
+    // bbolt stores a bucket inline if it takes at most a quarter of a page.
     if (bytes <= this.pageSize / 4) {
       this.#root.set(rootKey(name), encodeInlineBucket(entries, bytes, sequence));
       return;
@@ -178,8 +181,9 @@ export class BoltWriter implements Disposable {
   commit(options: { sync?: boolean } = {}): void {
     const sync = options.sync ?? true;
     const metas = this.#finishPages();
+    // Complete the background writes.
     this.#pages.land();
-    onDisk(`Cannot commit ${this.path}`, () => {
+    withDiskError(`Cannot commit ${this.path}`, () => {
       if (sync) fsyncSync(this.#descriptor);
       this.#writeMetas(metas);
       if (sync) fsyncSync(this.#descriptor);
@@ -192,30 +196,27 @@ export class BoltWriter implements Disposable {
     const metas = this.#finishPages();
     await this.#pages.settle();
     try {
-      if (sync) await fsyncLater(this.#descriptor);
+      if (sync) await fsyncAsync(this.#descriptor);
       this.#writeMetas(metas);
-      if (sync) await fsyncLater(this.#descriptor);
+      if (sync) await fsyncAsync(this.#descriptor);
     } catch (error) {
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot commit ${this.path}`, cause: error });
     }
   }
 
-  /**
-   * With `writeBehind`, waits until at most `flightsMax` buffers of 1 MiB are still being written.
-   * @throws EtcdOpsError DISK_FAILED
-   */
+  /** With `writeBehind`, waits until at most `flightsMax` buffers of 1 MiB are still being written. A failed write throws DISK_FAILED. */
   async settle(flightsMax = 0): Promise<void> {
     await this.#pages.settle(flightsMax);
   }
 
   close(): void {
-    if (!this.#open) return;
-    this.#open = false;
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
     this.#lower?.[Symbol.dispose]();
     // The descriptor is closed only after background writes have ended, because its number could be reused for another file.
-    const inUse = this.#pages.inUse();
-    if (inUse === undefined) closeSync(this.#descriptor);
-    else void inUse.then(() => closeSync(this.#descriptor));
+    const writesEnded = this.#pages.inUse();
+    if (writesEnded === undefined) closeSync(this.#descriptor);
+    else void writesEnded.then(() => closeSync(this.#descriptor));
   }
 
   [Symbol.dispose](): void {
@@ -224,7 +225,7 @@ export class BoltWriter implements Disposable {
 
   /** Writes all pages except the meta pages, and sets the file length. Returns the two meta pages to write, the older one first. */
   #finishPages(): [BoltMeta, BoltMeta] {
-    assert(this.#unfinished.size === 0, `unfinished right edges: ${[...this.#unfinished].join(', ')}`);
+    assert(this.#openEdges.size === 0, `unfinished right edges: ${[...this.#openEdges].join(', ')}`);
     const builder = new TreeBuilder(this.#pages);
     for (const name of [...this.#root.keys()].sort(compareLatin1)) {
       builder.append(Buffer.from(name, 'latin1'), this.#root.get(name)!, BUCKET_ELEMENT);
@@ -232,7 +233,7 @@ export class BoltWriter implements Disposable {
     const rootPage = builder.finish();
     this.#pages.flush();
     const highWaterMark = this.#pages.highWaterMark;
-    onDisk(`Cannot set the length of ${this.path}`, () =>
+    withDiskError(`Cannot set the length of ${this.path}`, () =>
       ftruncateSync(this.#descriptor, highWaterMark * this.pageSize),
     );
     const older: BoltMeta = { ...this.#meta, rootPage, highWaterMark, freelistPage: undefined };
@@ -281,7 +282,7 @@ function compareLatin1(left: string, right: string): number {
   return Buffer.compare(Buffer.from(left, 'latin1'), Buffer.from(right, 'latin1'));
 }
 
-function onDisk<T>(message: string, work: () => T): T {
+function withDiskError<T>(message: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
@@ -310,12 +311,14 @@ function encodeInlineBucket(
     leaf.copyData(key, 0, key.length);
     leaf.copyData(value, 0, value.length);
   }
+  // The root page 0 marks an inline bucket.
   const bytes = Buffer.concat([encodeBucketHeader(0, sequence), Buffer.alloc(pageBytes)]);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const page = BUCKET_HEADER_BYTES;
-  view.setUint16(page + 8, LEAF_PAGE, true);
-  view.setUint16(page + 10, entries.length, true);
-  leaf.writeElements(view, page + PAGE_HEADER_BYTES);
-  leaf.data.copy(bytes, page + PAGE_HEADER_BYTES + entries.length * ELEMENT_BYTES, 0, leaf.used);
+  const pageStart = BUCKET_HEADER_BYTES;
+  // The page header has the page type at offset 8, and the number of entries at offset 10.
+  view.setUint16(pageStart + 8, LEAF_PAGE, true);
+  view.setUint16(pageStart + 10, entries.length, true);
+  leaf.writeElements(view, pageStart + PAGE_HEADER_BYTES);
+  leaf.data.copy(bytes, pageStart + PAGE_HEADER_BYTES + entries.length * ELEMENT_BYTES, 0, leaf.used);
   return bytes;
 }

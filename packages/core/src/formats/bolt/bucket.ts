@@ -13,7 +13,7 @@ export interface BucketHeader {
   inline: Buffer | undefined;
 }
 
-/** @throws EtcdOpsError BOLT_DAMAGED */
+/** Decodes the value of a bucket entry. `page` is the page that holds the entry, which is named in a BOLT_DAMAGED error. */
 export function decodeBucketHeader(source: PageSource, page: number, value: Buffer): BucketHeader {
   if (value.length < BUCKET_HEADER_BYTES) {
     throw boltDamaged(source.path, page, `a bucket's value of ${value.length} bytes is too short`);
@@ -22,6 +22,7 @@ export function decodeBucketHeader(source: PageSource, page: number, value: Buff
   const rootPage = readUint64(view, 0);
   const sequence = view.getBigUint64(8, true);
   if (rootPage !== 0) {
+    // Pages 0 and 1 are the meta pages.
     if (rootPage < 2 || rootPage >= source.highWaterMark) {
       throw boltDamaged(source.path, page, `a bucket's root page ${rootPage} is outside the file`);
     }
@@ -74,6 +75,7 @@ export class Bucket {
       yield* scanLeaves(this.#source, this.rootPage, options.fromKey);
       return;
     }
+    // An inline bucket is a single leaf. `first` is the index of its first entry that is >= `fromKey`.
     this.#inline.first = options.fromKey === undefined ? 0 : this.#inline.lowerBound(options.fromKey);
     if (this.#inline.first < this.#inline.count) yield this.#inline;
   }

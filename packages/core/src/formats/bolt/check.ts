@@ -95,6 +95,7 @@ class Check {
     const validMetaPages = file.metaPages.filter((meta) => meta !== undefined).length;
     this.#report = {
       pages,
+      // The two meta pages are always reachable. `#markReachable` counts the others.
       reachablePages: 2,
       freePages: 0,
       branches: 0,
@@ -136,6 +137,7 @@ class Check {
     const page = new Page();
     const pending: Visit[] = [{ id: root, depth: 0, from: undefined, below: undefined }];
     for (let visit = pending.pop(); visit !== undefined; visit = pending.pop()) {
+      // No copy is needed, because nothing else is loaded while this page is checked.
       this.#file.pages.load(visit.id, page, false);
       const pageCount = page.byteLength / this.#file.pageSize;
       for (let id = visit.id; id < visit.id + pageCount; id++) this.#markReachable(id);
@@ -156,6 +158,7 @@ class Check {
     if (id >= 2) this.#report.reachablePages++;
   }
 
+  /** Checks that the keys of a page ascend, and lie in the range that its parent assigns to it. */
   #checkKeys(page: Page, visit: Visit): void {
     const { buffer, count } = page;
     let previousStart = 0;
@@ -197,10 +200,11 @@ class Check {
     if (page.count === 0 && visit.depth > 0) throw this.#damaged(page.id, 'a leaf below a branch is empty');
     this.#report.leaves++;
     this.#report.entries += page.count;
-    const isRootOfRoots = visit.depth === 0 && page.id === this.#file.meta.rootPage;
+    // The file's root bucket may contain only buckets.
+    const isTopLevelLeaf = visit.depth === 0 && page.id === this.#file.meta.rootPage;
     for (let entry = 0; entry < page.count; entry++) {
       if (page.isBucket(entry)) this.#checkBucketEntry(page.id, page.value(entry));
-      else if (isRootOfRoots) throw this.#damaged(page.id, `entry ${entry} of the root is not a bucket`);
+      else if (isTopLevelLeaf) throw this.#damaged(page.id, `entry ${entry} of the root is not a bucket`);
     }
   }
 
@@ -212,6 +216,7 @@ class Check {
       return;
     }
     const view = new DataView(inline.buffer, inline.byteOffset, inline.length);
+    // Offset 12 of a page header is the number of overflow pages.
     if (view.getUint32(12, true) !== 0) throw this.#damaged(pageId, 'an inline bucket has overflow pages');
     const page = new Page();
     page.attach(this.#file.path, pageId, { buffer: inline, view }, 0, inline.length);

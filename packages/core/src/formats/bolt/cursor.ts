@@ -2,15 +2,16 @@ import type { PageSource } from './block-cache.ts';
 import { boltDamaged, TREE_DEPTH_MAX } from './format.ts';
 import { Page } from './page.ts';
 
-/** Moves through one bucket's entries in key order. `key` and `value` are views, valid until the next move. */
+/** Moves through a bucket in key order. A move returns whether it found an entry. `key` and `value` are valid until the next move. */
 export class Cursor {
   readonly #source: PageSource;
   readonly #rootPage: number;
   /** The current page at each level of the tree, from the root down to the leaf. The page objects are reused. */
   readonly #pages: Page[] = [];
+  /** The index of the selected child or entry in each of `#pages`. */
   readonly #positions: number[] = [];
   #depth = 0;
-  #valid = false;
+  #isAtEntry = false;
 
   /** For an inline bucket, pass the bucket's embedded page as `inline`. The cursor then reads nothing from the file. */
   constructor(source: PageSource, rootPage: number, inline?: Page) {
@@ -54,7 +55,7 @@ export class Cursor {
     // All keys of this leaf are smaller, so the result is the first key of the next leaf.
     this.#positions[this.#depth] = leaf.count - 1;
     if (leaf.count === 0) return this.#updateValidity();
-    this.#valid = true;
+    this.#isAtEntry = true;
     return this.next();
   }
 
@@ -67,15 +68,16 @@ export class Cursor {
   }
 
   #move(step: 1 | -1): boolean {
-    if (!this.#valid) return false;
+    if (!this.#isAtEntry) return false;
     const leaf = this.#pages[this.#depth]!;
     const position = this.#positions[this.#depth]! + step;
     if (position >= 0 && position < leaf.count) {
       this.#positions[this.#depth] = position;
       return true;
     }
+    // This leaf is exhausted, so move to the neighbouring one.
     const previousKey = Buffer.from(this.key);
-    if (!this.#ascend(step)) return (this.#valid = false);
+    if (!this.#ascend(step)) return (this.#isAtEntry = false);
     this.#descend((page) => (step === 1 ? 0 : page.count - 1));
     // Check that the keys keep advancing. This also stops an endless walk through a damaged file whose pages refer to each other in a
     // circle.
@@ -105,7 +107,8 @@ export class Cursor {
 
   #loadRoot(): void {
     this.#depth = 0;
-    this.#valid = false;
+    this.#isAtEntry = false;
+    // An inline bucket has the root page 0, and its only page is already in `#pages`.
     if (this.#rootPage !== 0) this.#load(0, this.#rootPage);
   }
 
@@ -130,16 +133,17 @@ export class Cursor {
 
   #load(level: number, id: number): void {
     this.#pages[level] ??= new Page();
+    // Copy the page, because the cursor keeps it while it loads others.
     this.#source.load(id, this.#pages[level], true);
   }
 
   #updateValidity(): boolean {
     const position = this.#positions[this.#depth]!;
-    return (this.#valid = position >= 0 && position < this.#pages[this.#depth]!.count);
+    return (this.#isAtEntry = position >= 0 && position < this.#pages[this.#depth]!.count);
   }
 
   #leaf(): Page {
-    if (!this.#valid) throw new Error('The cursor is not at an entry');
+    if (!this.#isAtEntry) throw new Error('The cursor is not at an entry');
     return this.#pages[this.#depth]!;
   }
 

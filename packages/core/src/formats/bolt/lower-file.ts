@@ -15,6 +15,7 @@ export interface LowerFile {
   runs?: SingleRuns | undefined;
 }
 
+/** A cached range of the file. `bytes` is 0 until the range has been verified. */
 interface Part {
   buffer?: Buffer;
   offset: number;
@@ -39,7 +40,6 @@ export class LowerReader implements Disposable {
     { offset: 0, bytes: 0 },
   ];
 
-  /** @throws EtcdOpsError DISK_FAILED */
   constructor({ path, bytes, runs }: LowerFile) {
     this.bytes = bytes;
     this.#path = path;
@@ -58,10 +58,12 @@ export class LowerReader implements Disposable {
       const { runBytes } = this.#runs;
       const run = Math.floor(offset / runBytes);
       this.check(run);
+      // Serve the read from a cached part if possible.
       for (const part of this.#parts) {
         const at = offset - part.offset;
         if (at >= 0 && at < part.bytes) return part.buffer!.copy(target, start, at, Math.min(part.bytes, at + length));
       }
+      // Stop at the end of this run, because the next one may not be verified yet.
       end = Math.min(end, (run + 1) * runBytes);
     }
     return this.#onDisk(() => readSync(this.#descriptor, target, start, end - offset, offset));
@@ -71,14 +73,12 @@ export class LowerReader implements Disposable {
     closeSync(this.#descriptor);
   }
 
-  /**
-   * Reads a run of the file and verifies its checksum. Returns false if the run was already verified.
-   * @throws EtcdOpsError as `read`.
-   */
+  /** Reads a run of the file and verifies its checksum. Returns false if the run was already verified. */
   check(run: number): boolean {
     const runs = this.#runs;
     if (runs === undefined || runs.isChecked(run)) return false;
     const end = (run + 1) * runs.runBytes;
+    // Reuse the older part, which becomes the newest. If the run is larger than the buffer, only its last piece stays cached.
     const [newest, part] = this.#parts;
     this.#parts = [part, newest];
     part.bytes = 0;
@@ -86,16 +86,16 @@ export class LowerReader implements Disposable {
     let sum = 0;
     let offset = run * runs.runBytes;
     for (let isAtEnd = false; offset < end && !isAtEnd;) {
-      let got = 0;
+      let filled = 0;
       const wanted = Math.min(buffer.length, end - offset);
-      while (got < wanted && !isAtEnd) {
-        const bytes = this.#onDisk(() => readSync(this.#descriptor, buffer, got, wanted - got, offset + got));
+      while (filled < wanted && !isAtEnd) {
+        const bytes = this.#onDisk(() => readSync(this.#descriptor, buffer, filled, wanted - filled, offset + filled));
         isAtEnd = bytes === 0;
-        got += bytes;
+        filled += bytes;
       }
       part.offset = offset;
-      sum = crc32(buffer.subarray(0, got), sum);
-      offset += got;
+      sum = crc32(buffer.subarray(0, filled), sum);
+      offset += filled;
     }
     runs.check(run, sum, offset);
     part.bytes = offset - part.offset;

@@ -13,6 +13,7 @@ const MAGIC = 0xed0cdaed;
 const VERSION = 2;
 const META_BODY_BYTES = 64;
 const CHECKSUM_OFFSET = 56;
+/** The offsets at which a meta page can begin: 0 for the first, and one page size for the second. */
 const META_OFFSETS = [0, 4096, 8192, 16_384, 32_768, 65_536];
 const NO_FREELIST = 0xffff_ffff_ffff_ffffn;
 
@@ -52,7 +53,7 @@ export function readMetaPages(descriptor: number, fileBytes: number, path: strin
   }
   const current = newer(first, second);
   if (current === undefined) throw boltDamaged(path, 0, 'neither meta page is valid (magic, version or checksum)');
-  requirePossible(current, fileBytes, path, current === first ? 0 : 1);
+  requirePlausible(current, fileBytes, path, current === first ? 0 : 1);
   return { current, pages: [first, second] };
 }
 
@@ -107,6 +108,7 @@ function decodeMeta(bytes: Buffer): BoltMeta | undefined {
     view.getBigUint64(CHECKSUM_OFFSET, true) === fnv1a64(body.subarray(0, CHECKSUM_OFFSET)) &&
     pageSize >= PAGE_SIZE_MIN &&
     pageSize <= PAGE_SIZE_MAX &&
+    // The page size must be a power of two.
     (pageSize & (pageSize - 1)) === 0;
   if (!isValid) return undefined;
   const freelist = view.getBigUint64(32, true);
@@ -125,7 +127,7 @@ function newer(first: BoltMeta | undefined, second: BoltMeta | undefined): BoltM
   return second.txid > first.txid ? second : first;
 }
 
-function requirePossible(meta: BoltMeta, fileBytes: number, path: string, page: number): void {
+function requirePlausible(meta: BoltMeta, fileBytes: number, path: string, page: number): void {
   const pages = Math.floor(fileBytes / meta.pageSize);
   if (meta.highWaterMark > pages) {
     const needed = meta.highWaterMark * meta.pageSize;
@@ -135,6 +137,7 @@ function requirePossible(meta: BoltMeta, fileBytes: number, path: string, page: 
       `the file needs ${needed} bytes (${meta.highWaterMark} pages) but has ${fileBytes}: it is truncated`,
     );
   }
+  // Pages 0 and 1 are the meta pages.
   if (meta.rootPage < 2 || meta.rootPage >= meta.highWaterMark) {
     throw boltDamaged(path, page, `the root page ${meta.rootPage} is outside the file's ${meta.highWaterMark} pages`);
   }

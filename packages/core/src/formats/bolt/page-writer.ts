@@ -36,8 +36,9 @@ export class PageWriter implements PageSource {
   readonly #cache: BlockCache;
   readonly #flights: WindowFlights | undefined;
   #window: Window = newWindow();
+  /** The id of the first page in the window. */
   #windowPage: number;
-  #used = 0;
+  #usedBytes = 0;
 
   constructor(
     path: string,
@@ -63,10 +64,11 @@ export class PageWriter implements PageSource {
   }
 
   get highWaterMark(): number {
-    return this.#windowPage + this.#used / this.pageSize;
+    return this.#windowPage + this.#usedBytes / this.pageSize;
   }
 
   load(id: number, page: Page, copy: boolean): void {
+    // A page that is still in the window must reach the file before it can be read.
     if (id >= this.#windowPage) this.flush();
     // A cached block may span both old pages and pages that are still being written, so those writes are completed first.
     this.#flights?.landNow();
@@ -77,17 +79,17 @@ export class PageWriter implements PageSource {
   allocate(flags: number, count: number, bytes: number): NewPage {
     const pageCount = Math.ceil(bytes / this.pageSize);
     const byteLength = pageCount * this.pageSize;
-    if (this.#used + byteLength > WINDOW_BYTES) this.flush();
+    if (this.#usedBytes + byteLength > WINDOW_BYTES) this.flush();
     if (byteLength > WINDOW_BYTES) throw new Error(`A page of ${byteLength} bytes must be written with writeLarge`);
     const page: NewPage = {
       id: this.highWaterMark,
       buffer: this.#window.buffer,
       view: this.#window.view,
-      base: this.#used,
+      base: this.#usedBytes,
     };
-    this.#used += byteLength;
+    this.#usedBytes += byteLength;
     writeHeader(page.view, page.base, { id: page.id, flags, count, overflow: pageCount - 1 });
-    page.buffer.fill(0, page.base + bytes, this.#used);
+    page.buffer.fill(0, page.base + bytes, this.#usedBytes);
     return page;
   }
 
@@ -121,30 +123,24 @@ export class PageWriter implements PageSource {
 
   /** Hands all buffered data to the operating system. With `writeBehind`, it starts background writes instead. */
   flush(): void {
-    if (this.#used === 0) return;
-    this.#spaceGuard?.take(this.#used);
+    if (this.#usedBytes === 0) return;
+    this.#spaceGuard?.take(this.#usedBytes);
     const offset = this.#windowPage * this.pageSize;
     if (this.#flights === undefined) {
-      this.#write(this.#window.buffer.subarray(0, this.#used), offset);
+      this.#write(this.#window.buffer.subarray(0, this.#usedBytes), offset);
     } else {
-      this.#flights.send({ window: this.#window, bytes: this.#used, offset });
+      this.#flights.send({ window: this.#window, bytes: this.#usedBytes, offset });
       this.#window = this.#flights.takeSpare() ?? newWindow();
     }
     this.#advance(this.highWaterMark);
   }
 
-  /**
-   * Waits until at most `flightsMax` buffers are still being written in the background.
-   * @throws EtcdOpsError DISK_FAILED when a write has failed.
-   */
+  /** Waits until at most `flightsMax` buffers are still being written. A failed write throws DISK_FAILED. */
   async settle(flightsMax = 0): Promise<void> {
     await this.#flights?.settle(flightsMax);
   }
 
-  /**
-   * Completes all background writes synchronously.
-   * @throws EtcdOpsError DISK_FAILED
-   */
+  /** Completes all background writes synchronously. A failed write throws DISK_FAILED. */
   land(): void {
     this.#flights?.landNow();
   }
@@ -154,12 +150,13 @@ export class PageWriter implements PageSource {
     return this.#flights === undefined || this.#flights.isEmpty ? undefined : this.#flights.ended();
   }
 
+  /** Records that all pages below `highWaterMark` are written or in flight, and starts an empty window there. */
   #advance(highWaterMark: number): void {
     // Discard the cached block at the previous end of the file, because it may have been read before these pages were written.
     this.#cache.forgetFrom(this.#windowPage * this.pageSize);
     this.#cache.highWaterMark = highWaterMark;
     this.#windowPage = highWaterMark;
-    this.#used = 0;
+    this.#usedBytes = 0;
   }
 
   #write(bytes: Buffer, offset: number): void {

@@ -11,7 +11,7 @@ import {
   VALUE_BYTES_MAX,
 } from './format.ts';
 
-const NOTHING = Buffer.alloc(0);
+const EMPTY = Buffer.alloc(0);
 
 /** A leaf page, as yielded by a scan of a bucket. The page and its buffers are valid only until the scan advances. */
 export interface LeafView {
@@ -39,6 +39,10 @@ export interface LeafView {
 /**
  * A branch or leaf page in memory. Its elements are validated, so that no accessor can read outside the page. One object is reused from
  * page to page, so that a scan allocates nothing per page.
+ *
+ * The header (id at byte 0, flags at 8, count at 10) is followed by a table of elements, and then by the keys and values. A leaf element
+ * has flags at byte 0, the key's distance from the element at 4, the key's length at 8 and the value's length at 12. A branch element has
+ * the key's distance at 0, the key's length at 4 and the child's page id at 8.
  */
 export class Page implements LeafView {
   id = 0;
@@ -47,12 +51,12 @@ export class Page implements LeafView {
   first = 0;
   contiguous = true;
   byteLength = 0;
-  buffer: Buffer = NOTHING;
-  view: DataView = new DataView(NOTHING.buffer);
+  buffer: Buffer = EMPTY;
+  view: DataView = new DataView(EMPTY.buffer);
   /** Where the page begins in `buffer`. */
   base = 0;
-  #own: Buffer = NOTHING;
-  #ownView: DataView = new DataView(NOTHING.buffer);
+  #own: Buffer = EMPTY;
+  #ownView: DataView = new DataView(EMPTY.buffer);
 
   /** Returns a buffer that only this page uses, for callers that copy a page out of a cache. The buffer grows, and never shrinks. */
   own(bytes: number): { buffer: Buffer; view: DataView } {
@@ -63,10 +67,7 @@ export class Page implements LeafView {
     return { buffer: this.#own, view: this.#ownView };
   }
 
-  /**
-   * Points this page at bytes and checks the header and every element.
-   * @throws EtcdOpsError BOLT_DAMAGED with the page and the failed check.
-   */
+  /** Points this page at bytes, and checks the header and every element. A failed check throws BOLT_DAMAGED. */
   attach(path: string, id: number, bytes: { buffer: Buffer; view: DataView }, base: number, byteLength: number): void {
     const { buffer, view } = bytes;
     const flags = view.getUint16(base + 8, true);
@@ -89,12 +90,12 @@ export class Page implements LeafView {
   }
 
   keyOffset(entry: number): number {
-    const element = this.#element(entry);
+    const element = this.#elementOffset(entry);
     return element + this.view.getUint32(this.isLeaf ? element + 4 : element, true);
   }
 
   keyLength(entry: number): number {
-    return this.view.getUint32(this.#element(entry) + (this.isLeaf ? 8 : 4), true);
+    return this.view.getUint32(this.#elementOffset(entry) + (this.isLeaf ? 8 : 4), true);
   }
 
   key(entry: number): Buffer {
@@ -103,7 +104,7 @@ export class Page implements LeafView {
   }
 
   valueLength(entry: number): number {
-    return this.view.getUint32(this.#element(entry) + 12, true);
+    return this.view.getUint32(this.#elementOffset(entry) + 12, true);
   }
 
   value(entry: number): Buffer {
@@ -112,15 +113,15 @@ export class Page implements LeafView {
   }
 
   isBucket(entry: number): boolean {
-    return (this.view.getUint32(this.#element(entry), true) & BUCKET_ELEMENT) !== 0;
+    return (this.view.getUint32(this.#elementOffset(entry), true) & BUCKET_ELEMENT) !== 0;
   }
 
   child(entry: number): number {
-    return readUint64(this.view, this.#element(entry) + 8);
+    return readUint64(this.view, this.#elementOffset(entry) + 8);
   }
 
   run(from: number, to: number): Buffer {
-    if (from >= to) return NOTHING;
+    if (from >= to) return EMPTY;
     const last = to - 1;
     const end = this.keyOffset(last) + this.keyLength(last) + this.valueLength(last);
     return this.buffer.subarray(this.keyOffset(from), end);
@@ -150,7 +151,7 @@ export class Page implements LeafView {
     return index === 0 ? 0 : index - 1;
   }
 
-  #element(entry: number): number {
+  #elementOffset(entry: number): number {
     return this.base + PAGE_HEADER_BYTES + entry * ELEMENT_BYTES;
   }
 

@@ -33,8 +33,9 @@ export class RightEdge {
     this.#onFinish = options.onFinish;
     if (options.bucket === undefined) return;
     this.#lastKey = lastKeyBefore(options.bucket, options.dropFrom);
+    // The root page 0 marks an inline bucket.
     if (options.bucket.rootPage === 0) takeInlineEntries(options.bucket, this.#builder, options.dropFrom);
-    else takeSpineApart(options.pages, options.bucket.rootPage, this.#builder, options.dropFrom);
+    else reopenRightPath(options.pages, options.bucket.rootPage, this.#builder, options.dropFrom);
   }
 
   /** The current last key, or undefined if the bucket is empty. It is valid until the next append. */
@@ -42,10 +43,7 @@ export class RightEdge {
     return this.#lastKey;
   }
 
-  /**
-   * Appends one entry; `key` and `value` are copied.
-   * @throws EtcdOpsError BOLT_DAMAGED when `key` is not above `lastKey`.
-   */
+  /** Appends a copy of one entry. It throws BOLT_DAMAGED if `key` is not above `lastKey`. */
   append(key: Uint8Array, value: Uint8Array): void {
     this.#requireAbove(key);
     this.#keepLastKey(key);
@@ -104,6 +102,7 @@ export class RightEdge {
   }
 }
 
+/** Returns the last key that remains after everything from `dropFrom` on is removed. */
 function lastKeyBefore(bucket: Bucket, dropFrom: Uint8Array | undefined): Buffer | undefined {
   const cursor = bucket.cursor();
   const found = dropFrom !== undefined && cursor.seek(dropFrom) ? cursor.previous() : cursor.last();
@@ -118,34 +117,34 @@ function takeInlineEntries(bucket: Bucket, builder: TreeBuilder, dropFrom: Uint8
  * Prepares an existing tree for appending. It walks from the root to the leaf where appending continues, and adds everything to the left of
  * that path to the builder. Whole subtrees are added by their page id, and the leaf is added entry by entry.
  */
-function takeSpineApart(
+function reopenRightPath(
   pages: PageWriter,
   rootPage: number,
   builder: TreeBuilder,
   dropFrom: Uint8Array | undefined,
 ): void {
-  const spine: { keys: Buffer[]; children: number[] }[] = [];
+  const pathLevels: { keys: Buffer[]; children: number[] }[] = [];
   const page = new Page();
-  let next = rootPage;
+  let pageId = rootPage;
   for (;;) {
-    pages.load(next, page, true);
+    pages.load(pageId, page, true);
     if (page.isLeaf) break;
-    if (spine.length >= TREE_DEPTH_MAX) {
-      throw boltDamaged(pages.path, next, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
+    if (pathLevels.length >= TREE_DEPTH_MAX) {
+      throw boltDamaged(pages.path, pageId, `the tree is deeper than ${TREE_DEPTH_MAX} levels`);
     }
     // Find the child that can contain `dropFrom`. The children to its right are removed, simply by not passing them to the builder.
-    const onPath = dropFrom === undefined ? page.count - 1 : Math.max(0, page.lowerBound(dropFrom) - 1);
-    const kept = Array.from({ length: onPath }, (_, child) => child);
-    spine.push({
+    const pathChild = dropFrom === undefined ? page.count - 1 : Math.max(0, page.lowerBound(dropFrom) - 1);
+    const kept = Array.from({ length: pathChild }, (_, child) => child);
+    pathLevels.push({
       keys: kept.map((child) => Buffer.from(page.key(child))),
       children: kept.map((child) => page.child(child)),
     });
-    next = page.child(onPath);
+    pageId = page.child(pathChild);
   }
   // Add the tree's levels to the builder from the top down. This keeps the key order, because the subtrees collected on a lower level have
   // higher keys than those collected on the levels above.
-  spine.forEach(({ keys, children }, index) => {
-    const level = spine.length - 1 - index;
+  pathLevels.forEach(({ keys, children }, index) => {
+    const level = pathLevels.length - 1 - index;
     keys.forEach((key, child) => builder.addChild(level, key, children[child]!));
   });
   const keepsWholeLeaf = page.count > 0 && (dropFrom === undefined || page.compareKey(page.count - 1, dropFrom) < 0);
@@ -157,6 +156,7 @@ function takeSpineApart(
 function takeEntries(leaf: Page, builder: TreeBuilder, dropFrom: Uint8Array | undefined): void {
   const end = dropFrom === undefined ? leaf.count : leaf.lowerBound(dropFrom);
   for (let entry = 0; entry < end; entry++) {
-    builder.append(leaf.key(entry), leaf.value(entry), leaf.isBucket(entry) ? 1 : 0);
+    const flags = leaf.isBucket(entry) ? 1 : 0;
+    builder.append(leaf.key(entry), leaf.value(entry), flags);
   }
 }

@@ -27,16 +27,16 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
   if (size === 0) return damaged('is empty: the snapshot was never written into it');
   const descriptor = openSync(path, 'r');
   try {
-    const head = Buffer.alloc(Math.min(size, HEAD_BYTES));
-    const read = head.subarray(0, readSync(descriptor, head, 0, head.length, 0));
-    if (isUtf16Encoded(read)) {
+    const buffer = Buffer.alloc(Math.min(size, HEAD_BYTES));
+    const head = buffer.subarray(0, readSync(descriptor, buffer, 0, buffer.length, 0));
+    if (isUtf16Encoded(head)) {
       return damaged("was written as text, which happens when output is redirected with PowerShell's `>`", {
         en: 'Save the snapshot again, and pass the file name as an argument instead of redirecting the output.',
         zh: '请重新保存快照，并把文件名作为参数传入，不要重定向输出。',
       });
     }
     // A size of whole pages plus the trailer shows that no bytes were inserted.
-    if (size % 512 !== TRAILER_BYTES && hasOnlyCrlf(read)) {
+    if (size % 512 !== TRAILER_BYTES && hasOnlyCrlf(head)) {
       return damaged(
         'was copied as text: each byte 0A in it became 0D 0A. FTP in text mode and `autocrlf` of git cause this damage',
         {
@@ -45,7 +45,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
         },
       );
     }
-    const databaseBytes = pageBytes(descriptor, path);
+    const databaseBytes = declaredDatabaseBytes(descriptor, path);
     if (databaseBytes === undefined || size === databaseBytes || size >= databaseBytes + TRAILER_BYTES) {
       return undefined;
     }
@@ -56,23 +56,24 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
   }
 }
 
-/** Detects a database that a shell redirection has re-encoded as UTF-16. */
+/** Detects a database that a shell redirection has re-encoded as UTF-16: a byte-order mark, and then zeros as the high bytes. */
 function isUtf16Encoded(head: Buffer): boolean {
   return head.length > 64 && head[0] === 0xff && head[1] === 0xfe && head[3] === 0 && head[5] === 0;
 }
 
 function hasOnlyCrlf(head: Buffer): boolean {
-  let found = 0;
+  let lineEnds = 0;
   for (let at = head.indexOf(0x0a); at >= 0; at = head.indexOf(0x0a, at + 1)) {
     if (head[at - 1] !== 0x0d) return false;
-    found++;
+    lineEnds++;
   }
-  return found >= LINE_ENDS_MIN;
+  return lineEnds >= LINE_ENDS_MIN;
 }
 
 /** Returns the size of the database according to its meta page; undefined without a valid one. */
-function pageBytes(descriptor: number, path: string): number | undefined {
+function declaredDatabaseBytes(descriptor: number, path: string): number | undefined {
   try {
+    // Claim an unlimited file size, so that `readMetaPages` does not reject a truncated file.
     const { current } = readMetaPages(descriptor, Number.MAX_SAFE_INTEGER, path);
     return current.highWaterMark * current.pageSize;
   } catch (error) {

@@ -79,19 +79,20 @@ export class TreeBuilder {
     const { data, offsets } = block;
     const leaf = this.#leaf;
     for (let row = from; row < to;) {
-      const runStart = offsets[row]!;
-      let runEnd = runStart;
+      const dataStart = offsets[row]!;
+      let dataEnd = dataStart;
       let leafBytes = leaf.byteLength;
+      // Record the sizes of as many rows as fit. If any rows remain afterwards, the leaf is full.
       while (row < to) {
-        const rowBytes = offsets[row + 1]! - runEnd;
-        if (this.#endsBefore(leafBytes, ELEMENT_BYTES + rowBytes)) break;
+        const rowBytes = offsets[row + 1]! - dataEnd;
+        if (this.#isLeafFullFor(leafBytes, ELEMENT_BYTES + rowBytes)) break;
         const keyBytes = block.isTombstone(row) ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
         leaf.pushSizes(0, keyBytes, rowBytes - keyBytes);
         leafBytes += ELEMENT_BYTES + rowBytes;
-        runEnd += rowBytes;
+        dataEnd += rowBytes;
         row++;
       }
-      this.#takeRun(data, runStart, runEnd, row < to);
+      this.#addData(data, dataStart, dataEnd, row < to);
     }
   }
 
@@ -106,19 +107,19 @@ export class TreeBuilder {
       return;
     }
     for (let entry = from; entry < to;) {
-      const runStart = source.keyOffset(entry);
-      let runEnd = runStart;
+      const dataStart = source.keyOffset(entry);
+      let dataEnd = dataStart;
       let leafBytes = leaf.byteLength;
       while (entry < to) {
         const keyBytes = source.keyLength(entry);
         const valueBytes = source.valueLength(entry);
-        if (this.#endsBefore(leafBytes, ELEMENT_BYTES + keyBytes + valueBytes)) break;
+        if (this.#isLeafFullFor(leafBytes, ELEMENT_BYTES + keyBytes + valueBytes)) break;
         leaf.pushSizes(0, keyBytes, valueBytes);
         leafBytes += ELEMENT_BYTES + keyBytes + valueBytes;
-        runEnd += keyBytes + valueBytes;
+        dataEnd += keyBytes + valueBytes;
         entry++;
       }
-      this.#takeRun(source.buffer, runStart, runEnd, entry < to);
+      this.#addData(source.buffer, dataStart, dataEnd, entry < to);
     }
   }
 
@@ -134,6 +135,7 @@ export class TreeBuilder {
   /** Writes everything in progress and returns the root page. */
   finish(): number {
     if (this.#leaf.count > 0) this.#writeLeaf();
+    // Close the levels from the bottom up. The root is the page that ends up alone on the top level.
     for (let level = 0; level <= TREE_DEPTH_MAX; level++) {
       const waiting = this.#level(level);
       const hasPagesAbove = this.#levels.slice(level + 1).some((higher) => higher.pages.length > 0);
@@ -148,11 +150,12 @@ export class TreeBuilder {
   }
 
   /** Returns whether the current leaf, which has `leafBytes`, must be written before an entry of `entryBytes` is added. */
-  #endsBefore(leafBytes: number, entryBytes: number): boolean {
+  #isLeafFullFor(leafBytes: number, entryBytes: number): boolean {
     const { pageSize } = this.#pages;
     if (leafBytes + entryBytes <= pageSize || this.#leaf.count === 0) return false;
     if (!this.#isDense) return true;
     const allocated = Math.ceil(leafBytes / pageSize) * pageSize;
+    // A dense leaf ends only if the entry needs another page, and the unused rest of its pages is small enough.
     return leafBytes + entryBytes > allocated && allocated - leafBytes <= allocated * DENSE_SLACK_SHARE;
   }
 
@@ -160,7 +163,7 @@ export class TreeBuilder {
    * Adds the keys and values of the entries whose sizes were recorded with `pushSizes`. Data that fills a whole leaf, or a very large row,
    * is written without being copied.
    */
-  #takeRun(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
+  #addData(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
     const leaf = this.#leaf;
     const writesWithoutCopy = leaf.used === 0 && (fillsLeaf || !this.#pages.fitsWindow(leaf.byteLength + end - start));
     if (writesWithoutCopy) return this.#writeLeaf(data, start, end);
@@ -217,15 +220,15 @@ export class TreeBuilder {
     const bytes = keys.reduce((sum, key) => sum + ELEMENT_BYTES + key.length, 0);
     waiting.bytes -= bytes;
     const page = this.#pages.allocate(BRANCH_PAGE, count, PAGE_HEADER_BYTES + bytes);
-    let element = page.base + PAGE_HEADER_BYTES;
-    let data = element + count * ELEMENT_BYTES;
+    let elementOffset = page.base + PAGE_HEADER_BYTES;
+    let keyOffset = elementOffset + count * ELEMENT_BYTES;
     keys.forEach((key, index) => {
-      page.view.setUint32(element, data - element, true);
-      page.view.setUint32(element + 4, key.length, true);
-      writeUint64(page.view, element + 8, children[index]!);
-      page.buffer.set(key, data);
-      element += ELEMENT_BYTES;
-      data += key.length;
+      page.view.setUint32(elementOffset, keyOffset - elementOffset, true);
+      page.view.setUint32(elementOffset + 4, key.length, true);
+      writeUint64(page.view, elementOffset + 8, children[index]!);
+      page.buffer.set(key, keyOffset);
+      elementOffset += ELEMENT_BYTES;
+      keyOffset += key.length;
     });
     this.addChild(level + 1, keys[0]!, page.id);
   }

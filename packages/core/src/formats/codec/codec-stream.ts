@@ -18,10 +18,7 @@ import { deflateOptions, zstdOptions } from './compression-level.ts';
 const COMPRESSED_CHUNK_BYTES = 64 * 1024;
 const PLAIN_CHUNK_BYTES = 256 * 1024;
 
-/**
- * Returns a stream that compresses its input, by default at level 1. `none` passes the bytes through.
- * @param chunkSize The size of the output chunks.
- */
+/** Returns a stream that compresses its input, by default at level 1. `none` passes the bytes through. */
 export function compressStream(codec: Codec, level?: number, chunkSize = COMPRESSED_CHUNK_BYTES): Transform {
   switch (codec) {
     case 'none':
@@ -59,6 +56,7 @@ export function decompressStream(codec: Codec, options: DecompressOptions): Tran
     );
     return false;
   };
+  // Errors of zlib pass through `_destroy`, where they are converted.
   const destroy = stream._destroy.bind(stream);
   stream._destroy = (error, callback) => destroy(error === null ? null : asDamage(codec, error), callback);
   return stream;

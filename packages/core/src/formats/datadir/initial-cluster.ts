@@ -10,8 +10,9 @@ export interface MemberSpec {
 
 const NAME_BYTES_MAX = 1024;
 const MEMBERS_MAX = 1000;
-// Host names and IPv4 addresses, or an IPv6 address in brackets with an optional zone (`%25eth0`).
+/** Captures the scheme and `host:port`. The host is a name, an IPv4 address, or an IPv6 address in brackets with an optional `%25zone`. */
 const HTTP_URL = /^(https?):\/\/((?:[A-Za-z0-9._~-]+|\[[0-9A-Fa-f:.]+(?:%25[A-Za-z0-9._~-]+)?\]):[0-9]+)$/i;
+/** Captures the scheme and the address of a URL such as `unix://localhost:2380` or `unix:///run/etcd.sock`. */
 const UNIX_URL = /^(unixs?):\/\/([A-Za-z0-9._~-]*(?::[0-9]+)?(?:\/[A-Za-z0-9._~/:@!$'()*+;=-]*)?)$/i;
 
 /**
@@ -26,7 +27,7 @@ export function parseInitialCluster(text: string): MemberSpec[] {
     if (part === '') continue;
     const equals = part.indexOf('=');
     if (equals < 0) {
-      throw usage({
+      throw usageError({
         en: `'${part}' has no peer URL; write it as name=http://host:2380`,
         zh: `'${part}' 没有 peer URL；请写成 name=http://host:2380`,
       });
@@ -41,9 +42,9 @@ export function parseInitialCluster(text: string): MemberSpec[] {
 
 /** Checks and normalises members given as objects; parseInitialCluster uses it as well. */
 export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
-  if (specs.length === 0) throw usage({ en: 'it lists no members', zh: '没有列出任何成员' });
+  if (specs.length === 0) throw usageError({ en: 'it lists no members', zh: '没有列出任何成员' });
   if (specs.length > MEMBERS_MAX) {
-    throw usage({
+    throw usageError({
       en: `it lists ${specs.length} members, and the limit is ${MEMBERS_MAX}`,
       zh: `列出了 ${specs.length} 个成员，上限是 ${MEMBERS_MAX} 个`,
     });
@@ -53,16 +54,16 @@ export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
   return specs.map((spec) => {
     checkName(spec.name);
     if (names.has(spec.name)) {
-      throw usage({ en: `the member '${spec.name}' is listed twice`, zh: `成员 '${spec.name}' 出现了两次` });
+      throw usageError({ en: `the member '${spec.name}' is listed twice`, zh: `成员 '${spec.name}' 出现了两次` });
     }
     names.add(spec.name);
     if (spec.peerUrls.length === 0) {
-      throw usage({ en: `the member '${spec.name}' has no peer URL`, zh: `成员 '${spec.name}' 没有 peer URL` });
+      throw usageError({ en: `the member '${spec.name}' has no peer URL`, zh: `成员 '${spec.name}' 没有 peer URL` });
     }
     const peerUrls = spec.peerUrls.map((url) => normalisePeerUrl(spec.name, url)).sort(compareUtf8);
     for (const url of peerUrls) {
       if (seenUrls.has(url)) {
-        throw usage({ en: `the peer URL ${url} is listed twice`, zh: `peer URL ${url} 出现了两次` });
+        throw usageError({ en: `the peer URL ${url} is listed twice`, zh: `peer URL ${url} 出现了两次` });
       }
       seenUrls.add(url);
     }
@@ -71,22 +72,22 @@ export function checkMemberSpecs(specs: readonly MemberSpec[]): MemberSpec[] {
 }
 
 function checkName(name: string): void {
-  if (name === '') throw usage({ en: 'a member has an empty name', zh: '有成员的名称为空' });
+  if (name === '') throw usageError({ en: 'a member has an empty name', zh: '有成员的名称为空' });
   if (!name.isWellFormed() || Buffer.byteLength(name) > NAME_BYTES_MAX) {
-    throw usage({
+    throw usageError({
       en: `a member's name must be at most ${NAME_BYTES_MAX} bytes of UTF-8`,
       zh: `成员名称须为 UTF-8，且不超过 ${NAME_BYTES_MAX} 字节`,
     });
   }
   // oxlint-disable-next-line no-control-regex -- Go releases escape control characters differently, and no real name contains them.
   if (/[\u0000-\u001f\u007f]/.test(name)) {
-    throw usage({
+    throw usageError({
       en: `the member name ${JSON.stringify(name)} contains a control character`,
       zh: `成员名称 ${JSON.stringify(name)} 含有控制字符`,
     });
   }
   if (name.includes(',') || name.includes('=')) {
-    throw usage({
+    throw usageError({
       en: `the member name '${name}' must not contain ',' or '='`,
       zh: `成员名称 '${name}' 不能含有 ',' 或 '='`,
     });
@@ -98,23 +99,24 @@ function normalisePeerUrl(name: string, text: string): string {
   const match = HTTP_URL.exec(url) ?? UNIX_URL.exec(url);
   // Go lower-cases the scheme and keeps the host unchanged.
   if (match !== null && match[2] !== '') return `${match[1]!.toLowerCase()}://${match[2]!}`;
+  // The URL is invalid. The remaining checks only choose the most helpful message.
   const subject = { en: `the peer URL '${url}' of '${name}'`, zh: `'${name}' 的 peer URL '${url}'` };
   if (!/^(https?|unixs?):\/\//i.test(url)) {
-    throw usage({
+    throw usageError({
       en: `${subject.en} must begin with http://, https://, unix:// or unixs://`,
       zh: `${subject.zh} 必须以 http://、https://、unix:// 或 unixs:// 开头`,
     });
   }
   if (/^https?:\/\/[^/?#]+\//i.test(url)) {
-    throw usage({ en: `${subject.en} must not have a path`, zh: `${subject.zh} 不能带路径` });
+    throw usageError({ en: `${subject.en} must not have a path`, zh: `${subject.zh} 不能带路径` });
   }
   if (/[@?#]/.test(url)) {
-    throw usage({
+    throw usageError({
       en: `${subject.en} must not have a user, query or fragment`,
       zh: `${subject.zh} 不能带用户名、查询参数或片段`,
     });
   }
-  throw usage({
+  throw usageError({
     en: `${subject.en} must have the form http://host:port`,
     zh: `${subject.zh} 必须写成 http://host:port`,
   });
@@ -124,7 +126,7 @@ function compareUtf8(left: string, right: string): number {
   return Buffer.compare(Buffer.from(left), Buffer.from(right));
 }
 
-function usage(rule: LocalizedText): EtcdOpsError {
+function usageError(rule: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `Initial cluster: ${rule.en}`, zh: `初始集群（--initial-cluster）有误：${rule.zh}` },
     remedy: {

@@ -19,6 +19,7 @@ export function readProto(bytes: Buffer): ProtoField[] {
   while (offset < bytes.length) {
     const tag = readVarint(bytes, offset);
     offset = tag.end;
+    // A tag holds the field number, of at most 29 bits, above a wire type of 3 bits. Type 0 is a varint, and type 2 is length-delimited.
     const field = Number(tag.value >> 3n);
     const wireType = Number(tag.value & 7n);
     if (field === 0 || field > 0x1fff_ffff) {

@@ -8,7 +8,7 @@ import { ProtoError, ProtoMessage, readProto } from './proto-reader.ts';
  * maintained has this much v2 data.
  */
 const RAFT_SNAPSHOT_BYTES_MAX = 256 * 1024 * 1024;
-const MEMBER_PATH = /^([0-9a-f]{1,16})$/;
+const MEMBER_ID = /^([0-9a-f]{1,16})$/;
 
 export interface RaftSnapshot {
   index: number;
@@ -19,10 +19,7 @@ export interface RaftSnapshot {
   members: { id: bigint; peerUrls: string[] }[];
 }
 
-/**
- * Reads and validates a raft snapshot (`.snap`) file.
- * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED with the failed check.
- */
+/** Reads and validates a raft snapshot (`.snap`) file. A failed check throws RAFT_SNAPSHOT_DAMAGED. */
 export function readRaftSnapshot(path: string): RaftSnapshot {
   const bytes = statSync(path).size;
   if (bytes > RAFT_SNAPSHOT_BYTES_MAX) throw damaged(path, `${bytes} bytes are more than ${RAFT_SNAPSHOT_BYTES_MAX}`);
@@ -50,6 +47,7 @@ export function decodeRaftSnapshot(bytes: Buffer, name = 'raft snapshot'): RaftS
       members: readMembers(snapshot.bytes(1)),
     };
   } catch (error) {
+    // A `SyntaxError` comes from the JSON of the v2 store.
     if (!(error instanceof ProtoError || error instanceof SyntaxError)) throw error;
     throw damaged(name, error.message, error);
   }
@@ -58,6 +56,7 @@ export function decodeRaftSnapshot(bytes: Buffer, name = 'raft snapshot'): RaftS
 function readVoters(confState: Buffer): bigint[] {
   const voters: bigint[] = [];
   for (const { field, value } of readProto(confState)) {
+    // Field 1 of a ConfState is repeated, once for each voter.
     if (field !== 1) continue;
     if (typeof value !== 'bigint') throw new ProtoError('a voter is not a number');
     voters.push(value);
@@ -70,23 +69,22 @@ function readVoters(confState: Buffer): bigint[] {
  * ids are stored as strings and all numbers are small.
  */
 function readMembers(json: Buffer): RaftSnapshot['members'] {
-  const directory = child(
-    child(child(JSON.parse(json.toString('utf8')), 'Root'), 'Children', '0'),
-    'Children',
-    'members',
-  );
+  const root = requirePath(JSON.parse(json.toString('utf8')), 'Root');
+  const directory = requirePath(requirePath(root, 'Children', '0'), 'Children', 'members');
   const members: RaftSnapshot['members'] = [];
-  for (const [name, node] of Object.entries(asObject(child(directory, 'Children')))) {
-    if (!MEMBER_PATH.test(name)) throw new ProtoError(`'${name}' is not a member id`);
-    const attributes: unknown = JSON.parse(String(child(child(node, 'Children', 'raftAttributes'), 'Value')));
-    const peerUrls = child(attributes, 'peerURLs');
+  for (const [name, node] of Object.entries(asObject(requirePath(directory, 'Children')))) {
+    if (!MEMBER_ID.test(name)) throw new ProtoError(`'${name}' is not a member id`);
+    const attributes: unknown = JSON.parse(
+      String(requirePath(requirePath(node, 'Children', 'raftAttributes'), 'Value')),
+    );
+    const peerUrls = requirePath(attributes, 'peerURLs');
     if (!Array.isArray(peerUrls)) throw new ProtoError(`the member ${name} has no peer URLs`);
     members.push({ id: BigInt(`0x${name}`), peerUrls: peerUrls.map(String) });
   }
   return members.sort((left, right) => (left.id < right.id ? -1 : 1));
 }
 
-function child(value: unknown, ...path: string[]): unknown {
+function requirePath(value: unknown, ...path: string[]): unknown {
   let current = value;
   for (const name of path) {
     const object = asObject(current);

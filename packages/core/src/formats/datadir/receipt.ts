@@ -50,8 +50,8 @@ export async function writeReceiptIn(directory: string, { id, result }: Receipt)
 export async function readReceiptIn(directory: string): Promise<Receipt | undefined> {
   const path = join(directory, RECEIPT_NAME);
   try {
-    const found = await lstat(path);
-    if (!found.isFile() || found.size > BYTES_MAX) return undefined;
+    const stats = await lstat(path);
+    if (!stats.isFile() || stats.size > BYTES_MAX) return undefined;
     const value: unknown = JSON.parse(await readFile(path, 'utf8'));
     return isReceipt(value) ? { id: value.id, result: value.result } : undefined;
   } catch {

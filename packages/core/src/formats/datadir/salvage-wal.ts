@@ -63,7 +63,8 @@ const BOOTSTRAP_TERM = 1;
 export async function salvageWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<SalvagedWal> {
   const log = new RunBuilder();
   const yielder = new Yielder({ signal });
-  let crc: number | undefined;
+  // The CRC of the previous record. It is undefined at the start and after damage.
+  let previousCrc: number | undefined;
   let hasCleanEnd = false;
   for (const { path } of segments) {
     using source = fileSource(path);
@@ -73,15 +74,18 @@ export async function salvageWal(segments: readonly WalSegment[], signal?: Abort
       if (record === undefined) {
         const next = skipZeros(source, offset);
         if (next === source.bytes) break;
-        [crc, hasCleanEnd, offset] = [undefined, false, Math.max(next, offset + FRAME_ALIGNMENT)];
+        // These bytes are neither a record nor the zeros at the end. Try the next offset at which a frame could start.
+        [previousCrc, hasCleanEnd, offset] = [undefined, false, Math.max(next, offset + FRAME_ALIGNMENT)];
         log.interrupt();
         if (yielder.due(FRAME_ALIGNMENT)) await yielder.turn();
         continue;
       }
-      const hasValidCrc = crc !== undefined && record.crc === (record.data ? crc32c(record.data, crc) >>> 0 : crc);
+      const hasValidCrc =
+        previousCrc !== undefined &&
+        record.crc === (record.data ? crc32c(record.data, previousCrc) >>> 0 : previousCrc);
       const isAccepted = hasValidCrc && log.add(record, { path, offset });
       if (!isAccepted) log.interrupt();
-      crc = record.crc;
+      previousCrc = record.crc;
       offset += record.bytes;
       hasCleanEnd = isAccepted && offset < source.bytes;
       if (yielder.due(record.bytes)) await yielder.turn();
@@ -102,6 +106,7 @@ export class EntryReader implements Disposable {
     }
     const record = readRecord(this.#open.source, offset);
     if (record?.data === undefined) throw new Error(`${path} changed while it was read`);
+    // Field 4 of a raft entry is its data.
     return Buffer.from(new ProtoMessage(record.data, [1, 2, 3, 4]).optionalBytes(4) ?? []);
   }
 
@@ -114,7 +119,8 @@ export class EntryReader implements Disposable {
 /** Returns the record at an offset without checking its CRC, or undefined if the bytes are not a record. */
 function readRecord(source: ByteSource, offset: number): WalRecord | undefined {
   if (source.bytes - offset <= WAL_LENGTH_FIELD_BYTES) return undefined;
-  // This quick check rejects most offsets in a damaged region. It is much cheaper than parsing and catching an exception.
+  // This quick check rejects most offsets in a damaged region, and is much cheaper than parsing. No record is 4 GiB or larger, so bytes 4
+  // to 6 of the length field are zero.
   const head = source.read(offset, WAL_LENGTH_FIELD_BYTES + 1);
   if (head[WAL_LENGTH_FIELD_BYTES] !== TYPE_TAG || head.readUIntLE(4, 3) !== 0) return undefined;
   try {
@@ -167,6 +173,7 @@ class RunBuilder {
       else if (type === WAL_RECORD_TYPES.snapshot) this.#addSnapshot(message.number(1), message.number(2));
       else if (type === WAL_RECORD_TYPES.entry) {
         const bytes = message.optionalBytes(4)?.length ?? 0;
+        // The entry type 0 is a normal entry.
         const isRequest = message.number(1) === 0 && bytes > 0;
         this.#addEntry({ index: message.number(3), term: message.number(2), isRequest, ...position, bytes });
       } else return false;
@@ -187,12 +194,12 @@ class RunBuilder {
     };
   }
 
-  get #last(): LogEntry | undefined {
+  get #lastEntry(): LogEntry | undefined {
     return this.#runs.at(-1)?.at(-1);
   }
 
   #addHardState(term: number, commit: number): void {
-    this.#seeTerm(term);
+    this.#dropIfNewTerm(term);
     this.#commit = Math.max(this.#commit, commit);
   }
 
@@ -201,37 +208,40 @@ class RunBuilder {
    * supersedes those entries.
    */
   #addSnapshot(index: number, term: number): void {
+    // etcd begins every new log with a mark of index 0.
     if (index === 0) return;
     if (term === BOOTSTRAP_TERM) this.#isRestored = true;
     const run = this.#runs.at(-1);
+    // Nothing is superseded if the snapshot is older than the last run, or matches one of its entries.
     if (run === undefined || index < run[0]!.index || run[index - run[0]!.index]?.term === term) return;
     this.interrupt();
-    this.#seeTerm(term);
+    this.#dropIfNewTerm(term);
   }
 
   #addEntry(entry: LogEntry): void {
-    const last = this.#last;
+    const last = this.#lastEntry;
     this.#syncedCommit = this.#commit;
     if (last !== undefined && entry.index > last.index + 1) this.interrupt();
     const isInterrupted = this.#commitAtInterruption !== undefined;
     // A leader never replaces its own entries, so no entry can have been lost between two consecutive entries of the same term.
     const isNext = entry.index - 1 === last?.index && entry.term === last.term;
-    this.#seeTerm(entry.term);
+    this.#dropIfNewTerm(entry.term);
     this.#commitAtInterruption = undefined;
+    // The entry replaces any earlier entries with its index or a higher one.
     this.#dropAbove(entry.index - 1);
-    if ((isNext || !isInterrupted) && this.#last?.index === entry.index - 1) this.#runs.at(-1)!.push(entry);
+    if ((isNext || !isInterrupted) && this.#lastEntry?.index === entry.index - 1) this.#runs.at(-1)!.push(entry);
     else this.#runs.push([entry]);
   }
 
-  /** Handles a raft term in the log. A leader of a later term may have replaced uncommitted entries in the unreadable part. */
-  #seeTerm(term: number): void {
-    if (this.#commitAtInterruption !== undefined && term > (this.#last?.term ?? term)) {
+  /** Drops the uncommitted entries if a later term follows damage, because its leader may have replaced them in the unreadable part. */
+  #dropIfNewTerm(term: number): void {
+    if (this.#commitAtInterruption !== undefined && term > (this.#lastEntry?.term ?? term)) {
       this.#dropAbove(this.#commitAtInterruption);
     }
   }
 
   #dropAbove(index: number): void {
-    if ((this.#last?.index ?? 0) <= index) return;
+    if ((this.#lastEntry?.index ?? 0) <= index) return;
     this.#runs = this.#runs.filter((run) => run[0]!.index <= index);
     const run = this.#runs.at(-1);
     if (run !== undefined) run.length = Math.min(run.length, index - run[0]!.index + 1);

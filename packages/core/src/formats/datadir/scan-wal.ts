@@ -69,6 +69,7 @@ export async function scanWal(
     } catch (error) {
       if (!(error instanceof ProtoError)) throw error;
       const rule = error.message;
+      // Only the end of the last segment may be incomplete.
       if (!isLast || !isTorn(source, offset, error)) {
         throw new EtcdOpsError('WAL_DAMAGED', { message: `${path}: at byte ${offset}: ${rule}` });
       }
@@ -86,14 +87,12 @@ interface Frame {
   bytes: number;
 }
 
-/**
- * Returns the record at `offset` with its padding, or undefined if the segment's preallocated zeros begin there.
- * @throws ProtoError if the record's length is invalid.
- */
+/** Returns the record at `offset`, or undefined if the segment's preallocated zeros begin there. A bad length throws ProtoError. */
 export function readFrame(source: ByteSource, offset: number): Frame | undefined {
   if (source.bytes - offset < WAL_LENGTH_FIELD_BYTES) return undefined;
   const lengthField = source.read(offset, WAL_LENGTH_FIELD_BYTES).readBigUInt64LE();
   if (lengthField === 0n) return undefined;
+  // The low 56 bits are the record's length, and the top byte describes its padding.
   const recordBytes = Number(lengthField & 0x00ff_ffff_ffff_ffffn);
   const padding = walPadding(recordBytes);
   if (recordBytes + padding > source.bytes - offset - WAL_LENGTH_FIELD_BYTES) {
@@ -127,7 +126,7 @@ class WalScan {
   torn: WalSummary['torn'];
   #crc: number | undefined;
   #bytes = 0;
-  #records = 0;
+  #segmentRecords = 0;
   #identity: { memberId: bigint; clusterId: bigint } | undefined;
   #entriesFrom: number | undefined;
   #lastIndex: number | undefined;
@@ -142,15 +141,16 @@ class WalScan {
 
   beginSegment(bytes: number): void {
     this.#bytes += bytes;
-    this.#records = 0;
+    this.#segmentRecords = 0;
   }
 
   add(bytes: Buffer): void {
+    // walpb.Record {1: type, 2: crc, 3: data}
     const record = new ProtoMessage(bytes, [1, 2, 3]);
     const type = record.number(1);
     const crc = record.number(2);
     const data = record.optionalBytes(3);
-    this.#records++;
+    this.#segmentRecords++;
     if (type === WAL_RECORD_TYPES.crc) {
       // The first segment's CRC cannot be checked, because it continues from older segments that etcd has purged.
       if (this.#crc !== undefined && crc !== this.#crc) {
@@ -159,7 +159,7 @@ class WalScan {
       this.#crc = crc;
       return;
     }
-    if (this.#records === 1) throw new ProtoError(`the first record has type ${type}, not that of a CRC`);
+    if (this.#segmentRecords === 1) throw new ProtoError(`the first record has type ${type}, not that of a CRC`);
     if (data !== undefined) this.#crc = crc32c(data, this.#crc ?? 0) >>> 0;
     if (crc !== this.#crc) {
       throw new ProtoError(
@@ -206,6 +206,7 @@ class WalScan {
         return;
       }
       case WAL_RECORD_TYPES.hardState: {
+        // raftpb.HardState {1: term, 2: vote, 3: commit}
         const state = new ProtoMessage(data, [1, 2, 3]);
         this.#hardState = { term: state.number(1), commit: state.number(3) };
         return;

@@ -59,6 +59,7 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
  */
 export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.|-|$)/.exec(etcdVersion);
+  // Any major version after 3 counts as newer than all known minor versions.
   if (match === null || Number(match[1]) < 3) return undefined;
   const minor = Number(match[1]) > 3 ? Number.MAX_SAFE_INTEGER : Number(match[2]);
   return ETCD_TARGETS.findLast((target) => minorOf(target) <= minor);
@@ -73,7 +74,9 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
     // Lower `storageVersion` to the etcd version that will use the file. etcd 3.6 refuses to start from a file written by 3.7, although the
     // two formats differ only in this value.
     .map((row) => (latin1(row.key) === 'storageVersion' ? loweredToTarget(target, row) : row));
+  // The restored log has one entry for each member, and the database counts as having applied them all.
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
+  // etcd 3.4 does not store the term and the voters in the database.
   if (target !== '3.4') {
     const voters = membership.members.map(({ id }) => id.toString()).join(',');
     entries.push(entry('term', uint64(RESTORED_TERM)));

@@ -10,6 +10,7 @@ const BCRYPT_COST = 10;
  * doubles the time of the comparison.
  */
 const COMPARED_COST_MAX = 14;
+/** Matches a bcrypt hash such as `$2a$10$...`, and captures its cost. */
 export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
 /** The field of authpb.User that holds the hash. All fields of that message are length-delimited. */
 const PASSWORD_FIELD = 2;
@@ -26,19 +27,16 @@ export async function hashPassword(password: string): Promise<string> {
 
 /** Compares a password with the password hash in an entry of the bucket `authUsers`. */
 export async function matchPassword(user: Uint8Array | undefined, password: string): Promise<PasswordMatch> {
-  const hash = user === undefined ? '' : hashOf(user);
-  if (hash === '') {
-    return 'absent';
-  }
-  if (Number(BCRYPT_HASH.exec(hash)?.[1] ?? Infinity) > COMPARED_COST_MAX) {
-    return 'unknown';
-  }
+  const hash = user === undefined ? '' : storedHash(user);
+  if (hash === '') return 'absent';
+  const cost = Number(BCRYPT_HASH.exec(hash)?.[1] ?? Infinity);
+  if (cost > COMPARED_COST_MAX) return 'unknown';
   return (await (await import('bcryptjs')).compare(password, hash)) ? 'same' : 'other';
 }
 
 /** Returns the bcrypt hash in a value of the bucket `authUsers`, or undefined for a user without a password. */
 export function passwordHashOf(user: Uint8Array | undefined): string | undefined {
-  return (user && hashOf(user)) || undefined;
+  return (user && storedHash(user)) || undefined;
 }
 
 /**
@@ -53,8 +51,8 @@ export function replacePasswords(
 ): void {
   const wanted = new Map(Object.entries(hashes));
   const users = source.bucketEntries('authUsers');
-  const known = users.filter(({ value }) => hashOf(value) !== '').map(({ key }) => textOf(key));
-  const missing = [...wanted.keys()].find((name) => !known.includes(name));
+  const withPassword = users.filter(({ value }) => storedHash(value) !== '').map(({ key }) => toText(key));
+  const missing = [...wanted.keys()].find((name) => !withPassword.includes(name));
   if (missing !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -68,12 +66,12 @@ export function replacePasswords(
     });
   }
   const changed = users.map(({ key, value }) => {
-    const hash = wanted.get(textOf(key));
+    const hash = wanted.get(toText(key));
     return { key, value: hash === undefined ? value : withHash(value, hash) };
   });
   const settings = source.bucketEntries('auth').map(({ key, value }) => {
     const copy = Buffer.from(value);
-    if (textOf(key) === 'authRevision') {
+    if (toText(key) === 'authRevision') {
       copy.writeBigUInt64BE(copy.readBigUInt64BE() + BigInt(wanted.size));
     }
     return { key, value: copy };
@@ -84,25 +82,27 @@ export function replacePasswords(
 
 function withHash(user: Uint8Array, hash: string): Buffer {
   const written = new ProtoWriter();
-  for (const [field, bytes] of fieldsOf(user)) {
+  for (const [field, bytes] of readFields(user)) {
     written.bytes(field, field === PASSWORD_FIELD ? Buffer.from(hash) : bytes);
   }
   return written.finish();
 }
 
-function hashOf(user: Uint8Array): string {
-  return textOf(fieldsOf(user).find(([field]) => field === PASSWORD_FIELD)?.[1]);
+/** Returns the password hash of an encoded user, or '' if the user has none. */
+function storedHash(user: Uint8Array): string {
+  return toText(readFields(user).find(([field]) => field === PASSWORD_FIELD)?.[1]);
 }
 
-function fieldsOf(user: Uint8Array): [number, Uint8Array][] {
+function readFields(user: Uint8Array): [number, Uint8Array][] {
   const scanner = new ProtoScanner(user);
   const fields: [number, Uint8Array][] = [];
   while (scanner.nextField()) {
+    // The low 3 bits of a tag are the wire type, and the rest is the field number.
     fields.push([Math.floor(scanner.tag / 8), scanner.takeBytes()]);
   }
   return fields;
 }
 
-function textOf(bytes: Uint8Array | undefined): string {
+function toText(bytes: Uint8Array | undefined): string {
   return Buffer.from(bytes ?? []).toString();
 }

@@ -15,12 +15,13 @@ import {
   type BlockType,
 } from './delta-format.ts';
 
-/** The header of one block of a delta. `storedBytes` is the size after compression, and `plainBytes` before it. */
+/** The header of one block of a delta. docs/internals/FORMAT.md has the byte offsets. `storedBytes` is the size after compression. */
 export interface BlockHeader {
   type: BlockType;
   codec: Codec;
   storedBytes: number;
   plainBytes: number;
+  /** The number of rows or table entries. */
   items: number;
   firstRevision: number;
   lastRevision: number;
@@ -36,10 +37,7 @@ export interface BlockInput {
   lastRevision: number;
 }
 
-/**
- * Encodes one block of a delta. Returns the block's header, its (possibly compressed) content and its padding, in the order in which they
- * are written.
- */
+/** Encodes one block of a delta as its header, its possibly compressed content and its padding, which are written in this order. */
 export function encodeBlock(
   block: BlockInput,
   compressionLevel?: number,
@@ -68,10 +66,7 @@ export function encodeBlock(
   return { header, stored, padding: Buffer.alloc(paddingAt(stored.length)) };
 }
 
-/**
- * Decodes the block header at the start of `bytes`. `offset` is the position of the block in the delta.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
- */
+/** Decodes the block header at the start of `bytes`. `offset` is the block's position in the delta, for DELTA_DAMAGED errors. */
 export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   if (bytes.length < BLOCK_HEADER_BYTES) throw damagedDelta(offset, 'the object ends inside a block header');
   if (!bytes.subarray(0, 4).equals(BLOCK_MAGIC)) throw damagedDelta(offset, 'there is no block');
@@ -82,6 +77,7 @@ export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   const codec = codecOfId(bytes[5]!);
   if (type === undefined) throw damagedDelta(offset + 4, `block type ${bytes[4]} is unknown`);
   if (codec === undefined) throw damagedDelta(offset + 5, `codec ${bytes[5]} is unknown`);
+  // These bytes are reserved.
   assertZero(bytes, 6, 8, offset);
   assertZero(bytes, 20, 24, offset);
   const storedBytes = bytes.readUInt32LE(8);
@@ -89,6 +85,7 @@ export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   if (plainBytes > DELTA_BLOCK_BYTES_MAX) {
     throw damagedDelta(offset + 12, `a block of ${plainBytes} bytes exceeds the size limit`);
   }
+  // `encodeBlock` keeps a block compressed only if that makes it smaller.
   if (codec === 'none' ? storedBytes !== plainBytes : storedBytes >= plainBytes) {
     throw damagedDelta(offset + 8, `${storedBytes} stored bytes do not match ${plainBytes} uncompressed bytes`);
   }
@@ -104,10 +101,7 @@ export function decodeBlockHeader(bytes: Buffer, offset: number): BlockHeader {
   };
 }
 
-/**
- * Checks the CRCs and the padding of the block at the start of `bytes`, without decompressing it.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
- */
+/** Checks the CRCs and the padding of the block at the start of `bytes`, without decompressing it. `length` includes the padding. */
 export function checkStoredBlock(
   bytes: Buffer,
   offset: number,
@@ -134,7 +128,6 @@ export function checkStoredBlock(
 /**
  * Decodes the block at the start of `bytes`, which must contain the whole block and its padding. For an uncompressed block, the result is a
  * view of `bytes`. `crc: false` skips the CRC of the stored bytes, for a caller that compares every byte with another copy anyway.
- * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
  */
 export function decodeBlock(
   bytes: Buffer,

@@ -26,14 +26,14 @@ export function assertDeltaHash(found: string, footer: DeltaFooter): void {
 /** Checks that a header and a footer belong to the same delta. `bytes` begins with the header. */
 export function assertHeaderFits(bytes: Buffer, footer: DeltaFooter): void {
   const header = decodeDeltaHeader(bytes);
-  const same =
+  const isSameDelta =
     bytes.readUInt32LE(DELTA_HEADER_BYTES - 4) === footer.headerCrc &&
     header.codec === footer.codec &&
     header.clusterId === footer.clusterId &&
     header.timeline === footer.timeline &&
     header.epoch === footer.epoch &&
     header.firstRevision === footer.firstRevision;
-  if (!same) throw damagedDelta(0, 'the header and the footer belong to different deltas');
+  if (!isSameDelta) throw damagedDelta(0, 'the header and the footer belong to different deltas');
 }
 
 /**
@@ -55,11 +55,9 @@ export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockL
     const follows =
       location.firstRevision === previousRevision + 1 ||
       (location.firstRevision === previousRevision && offset > DELTA_HEADER_BYTES);
-    if (
-      !follows ||
-      location.lastRevision < location.firstRevision ||
-      location.rowCount <= location.lastRevision - location.firstRevision
-    ) {
+    // Every revision has at least one row.
+    const hasTooFewRows = location.rowCount <= location.lastRevision - location.firstRevision;
+    if (!follows || location.lastRevision < location.firstRevision || hasTooFewRows) {
       throw damagedDelta(
         footer.index.offset,
         `rows ${location.firstRevision} to ${location.lastRevision} do not follow ${previousRevision}`,
@@ -96,25 +94,27 @@ export function decodeRowsBlock(bytes: Buffer, location: RowsBlockLocation, opti
   if (block.rowCount !== header.items) {
     throw damagedDelta(location.offset, `a block of ${header.items} rows has ${block.rowCount}`);
   }
-  const ends = asDamage(location.offset, 'a revision is invalid', () => [
+  const firstAndLast = asDamage(location.offset, 'a revision is invalid', () => [
     block.main(0),
     block.main(block.rowCount - 1),
   ]);
-  if (ends[0] !== header.firstRevision || ends[1] !== header.lastRevision) {
-    throw damagedDelta(location.offset, `the rows ${ends[0]} to ${ends[1]} do not match their block header`);
+  if (firstAndLast[0] !== header.firstRevision || firstAndLast[1] !== header.lastRevision) {
+    throw damagedDelta(
+      location.offset,
+      `the rows ${firstAndLast[0]} to ${firstAndLast[1]} do not match their block header`,
+    );
   }
   return block;
 }
 
-/** Checks that the totals of all rows match the values in the delta's footer. */
 export function assertTotals(sequence: RowSequence, rowBytes: number, footer: DeltaFooter): void {
-  const same =
+  const totalsMatch =
     sequence.firstRevision === footer.firstRevision &&
     sequence.lastRevision === footer.lastRevision &&
     sequence.rowCount === footer.rowCount &&
     sequence.lastRevisionRows === footer.lastRevisionRows &&
     rowBytes === footer.rowBytes;
-  if (!same) throw damagedDelta(footer.bytes - DELTA_TAIL_BYTES, 'the rows do not match the footer');
+  if (!totalsMatch) throw damagedDelta(footer.bytes - DELTA_TAIL_BYTES, 'the rows do not match the footer');
   if (sequence.finishDigest() !== footer.lastRevisionDigest) {
     throw damagedDelta(
       footer.bytes - DELTA_TAIL_BYTES,
@@ -147,6 +147,7 @@ export function decodeTimesBlock(bytes: Buffer, footer: DeltaFooter): ObservedTi
   return times;
 }
 
+/** Checks that a table block belongs to this delta, and that its content, its header and the footer agree on the number of entries. */
 function assertTable(header: BlockHeader, found: number, expected: number, footer: DeltaFooter, offset: number): void {
   const belongs = header.firstRevision === footer.firstRevision && header.lastRevision === footer.lastRevision;
   if (belongs && found === expected && header.items === expected) return;

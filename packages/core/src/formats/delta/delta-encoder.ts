@@ -29,7 +29,6 @@ import { encodeIndex, encodeTimes } from './delta-tables.ts';
 import { RowBatcher, type RowBatch } from './row-batcher.ts';
 import { RowSequence } from './row-sequence.ts';
 
-/** A finished delta. */
 export interface FinishedDelta {
   bytes: Buffer;
   facts: DeltaFacts;
@@ -53,8 +52,8 @@ export class DeltaEncoder {
   );
   readonly #hash = createHash('sha256');
   readonly #hashesContent: boolean;
-  #content: DeltaContentHash | undefined;
-  readonly #parts: Buffer[] = [];
+  #contentHash: DeltaContentHash | undefined;
+  readonly #collectedParts: Buffer[] = [];
   readonly #sink: DeltaSink;
   readonly #index: RowsBlockLocation[] = [];
   readonly #leases: LeaseRecord[] = [];
@@ -67,7 +66,8 @@ export class DeltaEncoder {
   /** With `hashesContent`, `contentSha256` is available even if the bytes are streamed to a sink. */
   constructor(identity: DeltaIdentity, options: { sink?: DeltaSink; hashesContent?: boolean } = {}) {
     this.#hashesContent = options.hashesContent ?? false;
-    this.#sink = options.sink ?? ((part) => void this.#parts.push(part));
+    // Without a sink, the bytes are collected for `finish`.
+    this.#sink = options.sink ?? ((part) => void this.#collectedParts.push(part));
     this.#identity = { codec: 'none', compressionLevel: LEVEL_DEFAULT, ...identity };
   }
 
@@ -77,6 +77,7 @@ export class DeltaEncoder {
     const blocks = this.#index.length + (pending === 0 ? 0 : 1);
     const tables =
       blocks * INDEX_ENTRY_BYTES + this.#leases.length * LEASE_RECORD_BYTES + this.#times.length * TIME_ENTRY_BYTES;
+    // Allow for the header and the padding of four more blocks: the pending rows, the leases, the times and the index.
     return (
       Math.max(this.#offset, DELTA_HEADER_BYTES) + pending + tables + 4 * (BLOCK_HEADER_BYTES + 8) + DELTA_TAIL_BYTES
     );
@@ -98,7 +99,7 @@ export class DeltaEncoder {
     if (fromRow === toRow) return;
     const isFirst = this.#sequence.lastRevision === 0;
     this.#sequence.add(block, fromRow, toRow);
-    if (isFirst) this.#begin();
+    if (isFirst) this.#writeHeader();
     for (const batch of this.#batcher.add(block, fromRow, toRow)) this.#writeRows(batch);
   }
 
@@ -156,10 +157,11 @@ export class DeltaEncoder {
     };
     this.#write(encodeDeltaFooter(footer));
     const sha256 = this.#hash.digest();
+    // The hash does not cover itself, so it bypasses `#write`.
     this.#sink(sha256);
     const facts = deltaFacts({ ...footer, sha256: sha256.toString('hex') });
-    const bytes = joinAndFree(this.#parts);
-    let contentSha256 = this.#content?.hex();
+    const bytes = joinAndFree(this.#collectedParts);
+    let contentSha256 = this.#contentHash?.hex();
     return {
       bytes,
       facts,
@@ -172,7 +174,7 @@ export class DeltaEncoder {
     };
   }
 
-  #begin(): void {
+  #writeHeader(): void {
     const { clusterId, timeline, epoch, codec } = this.#identity;
     const header = encodeDeltaHeader({
       clusterId,
@@ -182,7 +184,12 @@ export class DeltaEncoder {
       firstRevision: this.#sequence.firstRevision,
     });
     if (this.#hashesContent) {
-      this.#content = new DeltaContentHash({ clusterId, timeline, epoch, firstRevision: this.#sequence.firstRevision });
+      this.#contentHash = new DeltaContentHash({
+        clusterId,
+        timeline,
+        epoch,
+        firstRevision: this.#sequence.firstRevision,
+      });
     }
     this.#headerCrc = header.readUInt32LE(DELTA_HEADER_BYTES - 4);
     this.#write(header);
@@ -203,6 +210,7 @@ export class DeltaEncoder {
     this.#index.push({ offset, storedBytes: length - BLOCK_HEADER_BYTES, rowCount, firstRevision, lastRevision });
   }
 
+  /** Writes a table block, and returns its position. An empty table is omitted. */
   #writeTable(type: 'leases' | 'times' | 'index', plain: Buffer, items: number): BlockSpan | undefined {
     if (items === 0) return undefined;
     const { firstRevision, lastRevision } = this.#sequence;
@@ -214,11 +222,12 @@ export class DeltaEncoder {
 
   /** Writes a block, and returns the length of its header and stored bytes. The caller must not use `block.plain` afterwards. */
   #writeBlock(block: BlockInput): number {
-    if (block.type !== 'index') this.#content?.add(block.type, block.plain);
+    if (block.type !== 'index') this.#contentHash?.add(block.type, block.plain);
     const { header, stored, padding } = encodeBlock(block, this.#identity.compressionLevel);
     this.#write(header);
     this.#write(stored);
     this.#write(padding);
+    // An uncompressed block now belongs to the sink, and must not be freed.
     if (stored !== block.plain) freeBuffer(block.plain);
     return header.length + stored.length;
   }

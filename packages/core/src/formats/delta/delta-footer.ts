@@ -23,7 +23,7 @@ import {
   type DeltaFacts,
 } from './delta-format.ts';
 
-/** The fields in the last 224 bytes of a delta. */
+/** The fields in the last 224 bytes of a delta. docs/internals/FORMAT.md has the byte offsets. */
 export interface DeltaFooter extends DeltaFacts {
   rowsBlocks: number;
   leaseCount: number;
@@ -36,11 +36,8 @@ export interface DeltaFooter extends DeltaFacts {
 }
 
 const CRC_OFFSET = DELTA_FOOTER_BYTES - 4;
-/**
- * The footer has an offset (u64) and a length (u32) for each of these blocks. This table gives the positions of those two fields within the
- * footer.
- */
-const SPANS = { leases: [16, 40], times: [24, 44], index: [32, 48] } as const;
+/** The positions within the footer of each block's offset (u64) and length (u32). */
+const SPAN_FIELDS = { leases: [16, 40], times: [24, 44], index: [32, 48] } as const;
 
 export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
   const bytes = Buffer.alloc(DELTA_FOOTER_BYTES);
@@ -49,8 +46,8 @@ export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
   bytes.writeUInt16LE(DELTA_FOOTER_BYTES, 10);
   bytes.writeUInt32LE(footer.rowsBlocks, 12);
   for (const name of ['leases', 'times', 'index'] as const) {
-    writeSafeUint64(bytes, footer[name]?.offset ?? 0, SPANS[name][0]);
-    bytes.writeUInt32LE(footer[name]?.length ?? 0, SPANS[name][1]);
+    writeSafeUint64(bytes, footer[name]?.offset ?? 0, SPAN_FIELDS[name][0]);
+    bytes.writeUInt32LE(footer[name]?.length ?? 0, SPAN_FIELDS[name][1]);
   }
   bytes.writeUInt32LE(footer.lastRevisionRows, 52);
   writeSafeUint64(bytes, footer.firstRevision, 56);
@@ -79,37 +76,37 @@ export function encodeDeltaFooter(footer: Omit<DeltaFooter, 'sha256'>): Buffer {
  * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check.
  */
 export function readDeltaFooter(tail: Buffer, totalBytes: number): DeltaFooter {
-  const base = totalBytes - DELTA_TAIL_BYTES;
+  const footerOffset = totalBytes - DELTA_TAIL_BYTES;
   if (totalBytes < DELTA_BYTES_MIN) throw damagedDelta(0, `${totalBytes} bytes are too few for a delta`);
   if (totalBytes > DELTA_BYTES_MAX) throw damagedDelta(0, `${totalBytes} bytes are more than a delta may have`);
   if (tail.length !== DELTA_TAIL_BYTES) {
-    throw damagedDelta(base, `the tail must have ${DELTA_TAIL_BYTES} bytes, but has ${tail.length}`);
+    throw damagedDelta(footerOffset, `the tail must have ${DELTA_TAIL_BYTES} bytes, but has ${tail.length}`);
   }
   if (!tail.subarray(0, 8).equals(FOOTER_MAGIC)) {
-    throw damagedDelta(base, 'there is no footer; the object may be truncated');
+    throw damagedDelta(footerOffset, 'there is no footer; the object may be truncated');
   }
   if (tail.readUInt16LE(8) !== DELTA_VERSION) throw unknownVersion(tail.readUInt16LE(8));
   if (tail.readUInt16LE(10) !== DELTA_FOOTER_BYTES) {
-    throw damagedDelta(base + 10, 'the footer length must be 192 in version 1');
+    throw damagedDelta(footerOffset + 10, 'the footer length must be 192 in version 1');
   }
   if (tail.readUInt32LE(CRC_OFFSET) !== crc32c(tail.subarray(0, CRC_OFFSET))) {
-    throw damagedDelta(base, 'the footer fails its CRC');
+    throw damagedDelta(footerOffset, 'the footer fails its CRC');
   }
   const codec = codecOfId(tail[168]!);
-  if (codec === undefined) throw damagedDelta(base + 168, `codec ${tail[168]} is unknown`);
-  assertZero(tail, 169, 172, base);
-  const footer = parseFields(tail, base, codec);
-  assertConsistent(footer, totalBytes, base);
+  if (codec === undefined) throw damagedDelta(footerOffset + 168, `codec ${tail[168]} is unknown`);
+  assertZero(tail, 169, 172, footerOffset);
+  const footer = parseFields(tail, footerOffset, codec);
+  assertConsistent(footer, totalBytes, footerOffset);
   return footer;
 }
 
-function parseFields(tail: Buffer, base: number, codec: Codec): DeltaFooter {
-  const span = (name: keyof typeof SPANS): BlockSpan => ({
-    offset: readSafeUint64(tail, SPANS[name][0], base),
-    length: tail.readUInt32LE(SPANS[name][1]),
+function parseFields(tail: Buffer, footerOffset: number, codec: Codec): DeltaFooter {
+  const span = (name: keyof typeof SPAN_FIELDS): BlockSpan => ({
+    offset: readSafeUint64(tail, SPAN_FIELDS[name][0], footerOffset),
+    length: tail.readUInt32LE(SPAN_FIELDS[name][1]),
   });
-  const optional = (found: BlockSpan): BlockSpan | undefined =>
-    found.offset === 0 && found.length === 0 ? undefined : found;
+  const optional = (block: BlockSpan): BlockSpan | undefined =>
+    block.offset === 0 && block.length === 0 ? undefined : block;
   return {
     codec,
     rowsBlocks: tail.readUInt32LE(12),
@@ -117,63 +114,70 @@ function parseFields(tail: Buffer, base: number, codec: Codec): DeltaFooter {
     times: optional(span('times')),
     index: span('index'),
     lastRevisionRows: tail.readUInt32LE(52),
-    firstRevision: readSafeUint64(tail, 56, base),
-    lastRevision: readSafeUint64(tail, 64, base),
-    rowCount: readSafeUint64(tail, 72, base),
-    rowBytes: readSafeUint64(tail, 80, base),
-    firstObservedMs: readSafeUint64(tail, 88, base),
-    lastObservedMs: readSafeUint64(tail, 96, base),
+    firstRevision: readSafeUint64(tail, 56, footerOffset),
+    lastRevision: readSafeUint64(tail, 64, footerOffset),
+    rowCount: readSafeUint64(tail, 72, footerOffset),
+    rowBytes: readSafeUint64(tail, 80, footerOffset),
+    firstObservedMs: readSafeUint64(tail, 88, footerOffset),
+    lastObservedMs: readSafeUint64(tail, 96, footerOffset),
     lastRevisionDigest: tail.toString('hex', 104, 136),
     clusterId: tail.readBigUInt64LE(136),
     timeline: tail.readUInt32LE(144),
     leaseCount: tail.readUInt32LE(148),
     epoch: tail.toString('hex', 152, 168),
     timeCount: tail.readUInt32LE(172),
-    bytes: readSafeUint64(tail, 176, base),
+    bytes: readSafeUint64(tail, 176, footerOffset),
     headerCrc: tail.readUInt32LE(184),
     sha256: tail.toString('hex', DELTA_FOOTER_BYTES, DELTA_TAIL_BYTES),
   };
 }
 
 /** Checks that a footer is plausible before its values are used to allocate memory. */
-function assertConsistent(footer: DeltaFooter, totalBytes: number, base: number): void {
+function assertConsistent(footer: DeltaFooter, totalBytes: number, footerOffset: number): void {
   const { firstRevision, lastRevision, rowCount, lastRevisionRows, rowsBlocks } = footer;
   if (footer.bytes !== totalBytes) {
-    throw damagedDelta(base + 176, `it was written with ${footer.bytes} bytes and now has ${totalBytes}`);
+    throw damagedDelta(footerOffset + 176, `it was written with ${footer.bytes} bytes and now has ${totalBytes}`);
   }
-  if (footer.timeline === 0) throw damagedDelta(base + 144, 'the timeline is 0, but timelines are counted from 1');
+  if (footer.timeline === 0)
+    throw damagedDelta(footerOffset + 144, 'the timeline is 0, but timelines are counted from 1');
   if (firstRevision === 0 || firstRevision > lastRevision) {
-    throw damagedDelta(base + 56, `revisions ${firstRevision} to ${lastRevision} are not a valid range`);
+    throw damagedDelta(footerOffset + 56, `revisions ${firstRevision} to ${lastRevision} are not a valid range`);
   }
+  // Each revision before the last has at least one row.
   if (rowCount < lastRevision - firstRevision + lastRevisionRows || lastRevisionRows === 0) {
-    throw damagedDelta(base + 72, `${rowCount} rows are too few for revisions ${firstRevision} to ${lastRevision}`);
+    throw damagedDelta(
+      footerOffset + 72,
+      `${rowCount} rows are too few for revisions ${firstRevision} to ${lastRevision}`,
+    );
   }
   if (rowsBlocks === 0 || rowsBlocks > rowCount) {
-    throw damagedDelta(base + 12, `${rowsBlocks} blocks cannot hold ${rowCount} rows`);
+    throw damagedDelta(footerOffset + 12, `${rowsBlocks} blocks cannot hold ${rowCount} rows`);
   }
   if (rowsBlocks * BLOCK_HEADER_BYTES > totalBytes || rowsBlocks * INDEX_ENTRY_BYTES > DELTA_BYTES_MAX) {
-    throw damagedDelta(base + 12, `${rowsBlocks} blocks do not fit into the object`);
+    throw damagedDelta(footerOffset + 12, `${rowsBlocks} blocks do not fit into the object`);
   }
-  const smallestRows = rowsBlocks * ROW_BLOCK_COUNT_BYTES + rowCount * (ROW_ENTRY_BYTES + REVISION_KEY_BYTES);
-  if (footer.rowBytes < smallestRows || (footer.codec === 'none' && footer.rowBytes > totalBytes)) {
-    throw damagedDelta(base + 80, `${rowCount} rows cannot have ${footer.rowBytes} bytes`);
+  const rowBytesMin = rowsBlocks * ROW_BLOCK_COUNT_BYTES + rowCount * (ROW_ENTRY_BYTES + REVISION_KEY_BYTES);
+  if (footer.rowBytes < rowBytesMin || (footer.codec === 'none' && footer.rowBytes > totalBytes)) {
+    throw damagedDelta(footerOffset + 80, `${rowCount} rows cannot have ${footer.rowBytes} bytes`);
   }
-  if (footer.firstObservedMs > footer.lastObservedMs) throw damagedDelta(base + 88, 'the observed times run backwards');
+  if (footer.firstObservedMs > footer.lastObservedMs)
+    throw damagedDelta(footerOffset + 88, 'the observed times run backwards');
   if (
     (footer.leases === undefined) !== (footer.leaseCount === 0) ||
     (footer.times === undefined) !== (footer.timeCount === 0)
   ) {
-    throw damagedDelta(base + 16, 'a count of leases or times does not fit its block');
+    throw damagedDelta(footerOffset + 16, 'a count of leases or times does not fit its block');
   }
   if ((footer.timeCount === 0) !== (footer.lastObservedMs === 0)) {
-    throw damagedDelta(base + 96, 'the observed times do not fit their block');
+    throw damagedDelta(footerOffset + 96, 'the observed times do not fit their block');
   }
-  assertBlocksContiguous(footer, base);
+  assertBlocksContiguous(footer, footerOffset);
 }
 
 /** Checks that the blocks of a delta are contiguous and in order: rows, leases, times, index, and then the footer. */
-function assertBlocksContiguous(footer: DeltaFooter, base: number): void {
-  let end = base;
+function assertBlocksContiguous(footer: DeltaFooter, footerOffset: number): void {
+  // Walk backwards from the footer. Each block must end where the one after it begins.
+  let end = footerOffset;
   for (const name of ['index', 'times', 'leases'] as const) {
     const span = footer[name];
     if (span === undefined) continue;
@@ -182,14 +186,14 @@ function assertBlocksContiguous(footer: DeltaFooter, base: number): void {
       span.length > BLOCK_HEADER_BYTES && span.offset % BLOCK_ALIGNMENT_BYTES === 0 && paddedEnd === end;
     if (!isValidSpan) {
       throw damagedDelta(
-        base + SPANS[name][0],
+        footerOffset + SPAN_FIELDS[name][0],
         `the ${name} block cannot lie at ${span.offset} with ${span.length} bytes`,
       );
     }
     end = span.offset;
   }
   if (end < DELTA_HEADER_BYTES + footer.rowsBlocks * BLOCK_HEADER_BYTES) {
-    throw damagedDelta(base + 12, `${footer.rowsBlocks} blocks do not fit before byte ${end}`);
+    throw damagedDelta(footerOffset + 12, `${footer.rowsBlocks} blocks do not fit before byte ${end}`);
   }
 }
 

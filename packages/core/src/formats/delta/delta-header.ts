@@ -44,7 +44,6 @@ export function encodeDeltaHeader(header: DeltaHeader): Buffer {
   return bytes;
 }
 
-/** @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check. */
 export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   if (bytes.length < DELTA_HEADER_BYTES) throw damagedDelta(0, `${bytes.length} bytes are too few for a header`);
   if (!bytes.subarray(0, 8).equals(HEADER_MAGIC)) {
@@ -61,6 +60,7 @@ export function decodeDeltaHeader(bytes: Buffer): DeltaHeader {
   }
   const codec = codecOfId(bytes[12]!);
   if (codec === undefined) throw damagedDelta(12, `codec ${bytes[12]} is unknown`);
+  // These bytes are reserved.
   assertZero(bytes, 13, 16, 0);
   assertZero(bytes, 28, 32, 0);
   assertNoKey(bytes);

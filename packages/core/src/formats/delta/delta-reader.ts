@@ -79,10 +79,7 @@ export class DeltaReader {
     this.index = index;
   }
 
-  /**
-   * Reads header, footer and index.
-   * @throws EtcdOpsError DELTA_DAMAGED with the byte offset and the failed check, and what the source throws.
-   */
+  /** Reads the header, the footer and the index. A failed check throws DELTA_DAMAGED with the byte offset. */
   static async open(source: DeltaSource): Promise<DeltaReader> {
     if (source.bytes < DELTA_BYTES_MIN) throw damagedDelta(0, `${source.bytes} bytes are too few for a delta`);
     const tailBytes = Math.min(source.bytes, TAIL_READ_BYTES);
@@ -134,7 +131,6 @@ export class DeltaReader {
   /**
    * Verifies the CRCs of the parts of the delta that a restore of this revision range does not read. These parts are the changes outside
    * the range, and the block that records when each revision was observed.
-   * @throws EtcdOpsError DELTA_DAMAGED
    */
   async checkUnread({ fromRevision = 0, toRevision = Infinity, signal }: RowBlockRange): Promise<void> {
     await this.times();
@@ -180,10 +176,11 @@ export function bufferDeltaSource(bytes: Buffer): DeltaSource {
   return { bytes: bytes.length, read: async (offset, length) => bytes.subarray(offset, offset + length) };
 }
 
+/** Returns a block with its padding, from the `tail` that was already read if it lies there. */
 async function readSpan(source: DeltaSource, tail: Buffer, span: BlockSpan): Promise<Buffer> {
   const length = span.length + paddingAt(span.length);
-  const inTail = span.offset - (source.bytes - tail.length);
-  if (inTail >= 0) return tail.subarray(inTail, inTail + length);
+  const offsetInTail = span.offset - (source.bytes - tail.length);
+  if (offsetInTail >= 0) return tail.subarray(offsetInTail, offsetInTail + length);
   return await readExactly(source, span.offset, length);
 }
 
@@ -205,28 +202,29 @@ async function* readBlocks(
   locations: readonly RowsBlockLocation[],
   yielder: Yielder,
 ): AsyncGenerator<{ location: RowsBlockLocation; bytes: Buffer }> {
-  const runs = [...runsOf(locations, source.readAheadBytes ?? ROWS_READ_BYTES)];
-  const read = (run: RowsBlockLocation[]): Promise<Buffer> =>
-    readExactly(source, run[0]!.offset, blockEnd(run.at(-1)!) - run[0]!.offset);
+  const batches = [...batchBlocks(locations, source.readAheadBytes ?? ROWS_READ_BYTES)];
+  const read = (batch: RowsBlockLocation[]): Promise<Buffer> =>
+    readExactly(source, batch[0]!.offset, blockEnd(batch.at(-1)!) - batch[0]!.offset);
   const readsAhead = source.readAheadBytes === undefined ? 0 : (source.readsAhead ?? 1);
   const ahead: Promise<Buffer>[] = [];
-  let next = 0;
-  const fill = (count: number): void => {
-    while (ahead.length < count && next < runs.length) {
-      const reading = read(runs[next++]!);
+  let nextBatch = 0;
+  const startReads = (count: number): void => {
+    while (ahead.length < count && nextBatch < batches.length) {
+      const reading = read(batches[nextBatch++]!);
       // Avoid an unhandled rejection. If this read fails, the error is thrown later, when its result is awaited.
       reading.catch(() => undefined);
       ahead.push(reading);
     }
   };
   try {
-    for (const run of runs) {
+    for (const batch of batches) {
       yielder.throwIfCancelled();
-      fill(Math.max(1, readsAhead));
+      // Even without prefetching, the current batch must be read. The second call replaces it with a later one.
+      startReads(Math.max(1, readsAhead));
       const bytes = await ahead.shift()!;
-      fill(readsAhead);
-      const start = run[0]!.offset;
-      for (const location of run) {
+      startReads(readsAhead);
+      const start = batch[0]!.offset;
+      for (const location of batch) {
         yield { location, bytes: bytes.subarray(location.offset - start, blockEnd(location) - start) };
         await yielder.tick(location.storedBytes);
       }
@@ -238,14 +236,14 @@ async function* readBlocks(
 }
 
 /** Groups adjacent blocks into batches of at most `bytesMax` bytes. A larger block forms its own batch. */
-function* runsOf(locations: readonly RowsBlockLocation[], bytesMax: number): Generator<RowsBlockLocation[]> {
-  let run: RowsBlockLocation[] = [];
+function* batchBlocks(locations: readonly RowsBlockLocation[], bytesMax: number): Generator<RowsBlockLocation[]> {
+  let batch: RowsBlockLocation[] = [];
   for (const location of locations) {
-    if (run.length > 0 && blockEnd(location) - run[0]!.offset > bytesMax) {
-      yield run;
-      run = [];
+    if (batch.length > 0 && blockEnd(location) - batch[0]!.offset > bytesMax) {
+      yield batch;
+      batch = [];
     }
-    run.push(location);
+    batch.push(location);
   }
-  if (run.length > 0) yield run;
+  if (batch.length > 0) yield batch;
 }

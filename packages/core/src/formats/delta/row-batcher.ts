@@ -15,6 +15,7 @@ export interface RowBatch {
  * write the same bytes, even if the rows were divided differently among NATS messages.
  */
 export class RowBatcher {
+  /** The table with one entry for each buffered row. `#data` has the keys and values. */
   readonly #entries = Buffer.allocUnsafe(ROWS_BLOCK_BYTES_TARGET);
   #data = Buffer.allocUnsafe(ROWS_BLOCK_BYTES_TARGET);
   #rowCount = 0;
@@ -35,7 +36,7 @@ export class RowBatcher {
   *add(block: RowBlock, fromRow: number, toRow: number): Generator<RowBatch> {
     let row = fromRow;
     while (row < toRow) {
-      const end = this.#fittingRows(block, row, toRow);
+      const end = this.#endOfFittingRows(block, row, toRow);
       if (end === row) {
         yield this.take();
         continue;
@@ -60,6 +61,7 @@ export class RowBatcher {
     };
     this.#rowCount = 0;
     this.#dataBytes = 0;
+    // Release the large buffer of an oversized row.
     if (this.#data.length > ROWS_BLOCK_BYTES_TARGET) this.#replaceData(ROWS_BLOCK_BYTES_TARGET);
     return batch;
   }
@@ -70,15 +72,16 @@ export class RowBatcher {
   }
 
   /** Returns the first row, from `row` on, that does not fit into the current block. An empty block accepts at least one row. */
-  #fittingRows(block: RowBlock, row: number, toRow: number): number {
+  #endOfFittingRows(block: RowBlock, row: number, toRow: number): number {
     const remainingBytes = ROWS_BLOCK_BYTES_TARGET - this.#plainBytes;
     const start = block.offsets[row]!;
+    // Binary search: the rows before `fitting` fit, and the rows before `tooFar` do not.
     let fitting = row;
-    let above = toRow + 1;
-    while (above - fitting > 1) {
-      const middle = (fitting + above) >>> 1;
+    let tooFar = toRow + 1;
+    while (tooFar - fitting > 1) {
+      const middle = (fitting + tooFar) >>> 1;
       if (block.offsets[middle]! - start + (middle - row) * ROW_ENTRY_BYTES <= remainingBytes) fitting = middle;
-      else above = middle;
+      else tooFar = middle;
     }
     return fitting === row && this.#rowCount === 0 ? row + 1 : fitting;
   }
@@ -86,6 +89,7 @@ export class RowBatcher {
   #copy(block: RowBlock, row: number, end: number): void {
     const from = block.offsets[row]!;
     const to = block.offsets[end]!;
+    // Only an oversized row exceeds the buffer. It is alone in its block, so no buffered data is lost.
     if (to - from > this.#data.length - this.#dataBytes) this.#replaceData(to - from);
     const entriesFrom = ROW_BLOCK_COUNT_BYTES + row * ROW_ENTRY_BYTES;
     block.bytes.copy(

@@ -8,13 +8,13 @@ import { RevisionDigest, type RowBlock } from '../rows/row-block.ts';
 export class RowSequence {
   readonly #errorFor: (rule: string) => Error;
   #digest: RevisionDigest | undefined;
+  /** The sub revision of the most recently added row. */
   #sub = 0;
   firstRevision: Revision = 0;
   /** The revision of the most recently added row, or 0 if none has been added. */
   lastRevision: Revision = 0;
   rowCount = 0;
 
-  /** `errorFor` creates the error to throw when a check fails. */
   constructor(errorFor: (rule: string) => Error) {
     this.#errorFor = errorFor;
   }
@@ -27,7 +27,7 @@ export class RowSequence {
     const { data, offsets } = block;
     let main = this.lastRevision;
     let sub = this.#sub;
-    let lastRevisionRow = fromRow;
+    let lastRevisionStart = fromRow;
     for (let row = fromRow; row < toRow; row++) {
       const offset = offsets[row]!;
       const rowMain = readMain(data, offset);
@@ -37,15 +37,16 @@ export class RowSequence {
         sub = rowSub;
         continue;
       }
+      // Otherwise the row must begin the next revision. The very first row (`main` is 0) may begin any revision above 0.
       if (rowSub !== 0 || (rowMain !== main + 1 && main !== 0) || rowMain === 0) {
-        throw this.#broken(rowMain, rowSub, main, sub);
+        throw this.#gapError(rowMain, rowSub, main, sub);
       }
       if (main === 0) this.firstRevision = rowMain;
       main = rowMain;
       sub = 0;
-      lastRevisionRow = row;
+      lastRevisionStart = row;
     }
-    this.#digestLast(block, lastRevisionRow, toRow, main);
+    this.#digestLast(block, lastRevisionStart, toRow, main);
     this.lastRevision = main;
     this.#sub = sub;
     this.rowCount += toRow - fromRow;
@@ -66,7 +67,7 @@ export class RowSequence {
     for (let row = fromRow; row < toRow; row++) this.#digest.update(block.key(row), block.value(row));
   }
 
-  #broken(rowMain: Revision, rowSub: number, main: Revision, sub: number): Error {
+  #gapError(rowMain: Revision, rowSub: number, main: Revision, sub: number): Error {
     if (main === 0) {
       return this.#errorFor(`the first row is (${rowMain}, ${rowSub}), which is not the first row of its revision`);
     }

@@ -56,13 +56,14 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
  * @throws EtcdOpsError OBJECT_DAMAGED if there is no header, or if it exceeds the maximum size.
  */
 export function ageHeaderBytes(bytes: Buffer): number | undefined {
-  const begin = bytes.subarray(0, AGE_MAGIC.length);
-  if (!AGE_MAGIC.subarray(0, begin.length).equals(begin)) {
-    const armored = AGE_ARMOR_MAGIC.subarray(0, begin.length).equals(begin)
+  const prefix = bytes.subarray(0, AGE_MAGIC.length);
+  if (!AGE_MAGIC.subarray(0, prefix.length).equals(prefix)) {
+    const armored = AGE_ARMOR_MAGIC.subarray(0, prefix.length).equals(prefix)
       ? ' but is armored: `age --decrypt` reads it'
       : '';
     throw damagedAge(`it is not a binary age file${armored}`);
   }
+  // The header ends with a line that starts with `--- ` and holds the MAC.
   const macLine = bytes.indexOf(MAC_LINE);
   const end = macLine === -1 ? -1 : bytes.indexOf('\n', macLine + MAC_LINE.length);
   if (end !== -1 && end < AGE_HEADER_BYTES_MAX) return end + 1;
@@ -70,10 +71,7 @@ export function ageHeaderBytes(bytes: Buffer): number | undefined {
   throw damagedAge(`its header has more than ${AGE_HEADER_BYTES_MAX} bytes`);
 }
 
-/**
- * Reads the unencrypted metadata in a header. Returns undefined for a file that another program encrypted.
- * @throws EtcdOpsError OBJECT_DAMAGED
- */
+/** Reads the unencrypted metadata in a header. Returns undefined for a file that another program encrypted. */
 export async function readClearFacts(header: Buffer): Promise<ClearFacts | undefined> {
   const { Decrypter } = await import('age-encryption');
   const decrypter = new Decrypter();
@@ -114,6 +112,7 @@ export async function openAgeHeader(
     throw damagedAge('its header fails its authentication', cause);
   });
   if (unwrapped !== 'no-identity') return { ...unwrapped, facts };
+  // No key matched. If one of the keys is a listed recipient, the header must be damaged.
   const recipient = facts?.recipients.find((fingerprint) => identities.fingerprints.includes(fingerprint));
   if (recipient !== undefined) {
     throw damagedAge(`the private key for its recipient ${recipient} cannot decrypt its header`);
@@ -126,7 +125,7 @@ function identityMissing(
   facts: ClearFacts | undefined,
   identities: Identities | undefined,
 ): EtcdOpsError {
-  const to = facts === undefined ? 'unknown recipients' : facts.recipients.join(' or ');
+  const recipients = facts === undefined ? 'unknown recipients' : facts.recipients.join(' or ');
   const given =
     identities === undefined
       ? 'no private key (identity) was given'
@@ -135,12 +134,12 @@ function identityMissing(
     facts === undefined
       ? { en: '', zh: '' }
       : {
-          en: ` The right key file has ${to} in its "# public key" line.`,
+          en: ` The right key file has ${recipients} in its "# public key" line.`,
           zh: `该密钥文件的 "# public key" 一行中写有 ${facts.recipients.join(' 或 ')}。`,
         };
   return new EtcdOpsError('IDENTITY_MISSING', {
-    message: `${name} is encrypted to ${to}, but ${given}`,
-    facts: { encryptedTo: to },
+    message: `${name} is encrypted to ${recipients}, but ${given}`,
+    facts: { encryptedTo: recipients },
     remedy: (say) => ({
       en: `Specify the private key with ${say.option('identity-file')}, or ETCD_OPS_IDENTITY_FILE for services.${keyFileHint.en}`,
       zh: `请用 --identity-file 指定密钥（identity）文件；服务请用 ETCD_OPS_IDENTITY_FILE。${keyFileHint.zh}`,

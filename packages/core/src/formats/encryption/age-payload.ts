@@ -11,7 +11,7 @@ export const AGE_NONCE_BYTES = 16;
 const SEALED_CHUNK_BYTES = AGE_CHUNK_BYTES + AGE_TAG_BYTES;
 const KEY_BYTES = 32;
 const CIPHER = 'chacha20-poly1305';
-const TAG = { authTagLength: AGE_TAG_BYTES };
+const CIPHER_OPTIONS = { authTagLength: AGE_TAG_BYTES };
 /** A nonce consists of an 11-byte counter, big endian, and one byte that marks the last chunk. */
 const COUNTER_HIGH_OFFSET = 3;
 const COUNTER_LOW_OFFSET = 7;
@@ -22,10 +22,7 @@ export function sealedBytesOf(plainBytes: number): number {
   return plainBytes + AGE_TAG_BYTES * Math.max(1, Math.ceil(plainBytes / AGE_CHUNK_BYTES));
 }
 
-/**
- * Returns the plain size of a payload.
- * @throws EtcdOpsError OBJECT_DAMAGED when a payload cannot have that size.
- */
+/** Returns the plain size of a payload, or throws OBJECT_DAMAGED if no payload can have the size `sealedBytes`. */
 export function plainBytesOf(sealedBytes: number): number {
   const chunks = Math.max(1, Math.ceil(sealedBytes / SEALED_CHUNK_BYTES));
   const plainBytes = sealedBytes - chunks * AGE_TAG_BYTES;
@@ -45,9 +42,9 @@ export class AgePayload {
     this.#key = createSecretKey(Buffer.from(hkdfSync('sha256', fileKey, nonce, 'payload', KEY_BYTES)));
   }
 
-  /** Encrypts one chunk of 64 KiB; only the last one may be shorter. */
-  seal(plain: Buffer, index: number, last: boolean): [Buffer, Buffer] {
-    const cipher = createCipheriv(CIPHER, this.#key, this.#nonceOf(index, last), TAG);
+  /** Encrypts one chunk of 64 KiB, and returns its ciphertext and its tag. Only the last chunk may be shorter. */
+  seal(plain: Buffer, index: number, isLast: boolean): [Buffer, Buffer] {
+    const cipher = createCipheriv(CIPHER, this.#key, this.#chunkNonce(index, isLast), CIPHER_OPTIONS);
     const sealed = cipher.update(plain);
     cipher.final();
     return [sealed, cipher.getAuthTag()];
@@ -55,14 +52,14 @@ export class AgePayload {
 
   /**
    * Decrypts one chunk with its tag. Returns data only after the tag was checked.
-   * @throws EtcdOpsError OBJECT_DAMAGED when the chunk was changed or moved, or `last` does not match.
+   * @throws EtcdOpsError OBJECT_DAMAGED when the chunk was changed or moved, or `isLast` does not match.
    */
-  open(sealed: Buffer, index: number, last: boolean): Buffer {
+  open(sealed: Buffer, index: number, isLast: boolean): Buffer {
     const end = sealed.length - AGE_TAG_BYTES;
     if (end < 0 || sealed.length > SEALED_CHUNK_BYTES) throw damagedAge(`chunk ${index} of its payload is truncated`);
     // Reject an empty last chunk after other chunks. Allowing it would give the same plaintext two valid encodings.
-    if (last && end === 0 && index > 0) throw damagedAge('its payload ends with an empty chunk');
-    const decipher = createDecipheriv(CIPHER, this.#key, this.#nonceOf(index, last), TAG);
+    if (isLast && end === 0 && index > 0) throw damagedAge('its payload ends with an empty chunk');
+    const decipher = createDecipheriv(CIPHER, this.#key, this.#chunkNonce(index, isLast), CIPHER_OPTIONS);
     decipher.setAuthTag(sealed.subarray(end));
     const plain = decipher.update(sealed.subarray(0, end));
     try {
@@ -75,10 +72,10 @@ export class AgePayload {
   }
 
   /** Returns the nonce for a chunk. The buffer is reused, so it is valid only until the next call. */
-  #nonceOf(index: number, last: boolean): Uint8Array {
+  #chunkNonce(index: number, isLast: boolean): Uint8Array {
     this.#counter.setUint32(COUNTER_HIGH_OFFSET, Math.floor(index / 2 ** 32));
     this.#counter.setUint32(COUNTER_LOW_OFFSET, index % 2 ** 32);
-    this.#counter.setUint8(LAST_FLAG_OFFSET, last ? 1 : 0);
+    this.#counter.setUint8(LAST_FLAG_OFFSET, isLast ? 1 : 0);
     return this.#nonce;
   }
 }

@@ -20,10 +20,7 @@ export interface ByteSource {
 const HEAD_READ_BYTES = 4 * 1024;
 const SEALED_CHUNK_BYTES = AGE_CHUNK_BYTES + AGE_TAG_BYTES;
 
-/**
- * Reads the unencrypted metadata of an encrypted object with one small read. Returns undefined if another program encrypted the object.
- * @throws EtcdOpsError OBJECT_DAMAGED, and errors of the source.
- */
+/** Reads the unencrypted metadata of an encrypted object with one small read. Returns undefined if another program encrypted the object. */
 export async function readSourceFacts(source: ByteSource): Promise<ClearFacts | undefined> {
   const { head, headerBytes } = await readHead(source);
   return await readClearFacts(head.subarray(0, headerBytes));
@@ -74,18 +71,18 @@ export async function openAgeSource(
     facts,
     async read(offset, length) {
       if (length === 0) return Buffer.alloc(0);
-      const from = Math.floor(offset / AGE_CHUNK_BYTES);
-      const to = Math.floor((offset + length - 1) / AGE_CHUNK_BYTES);
-      const begin = payloadAt + from * SEALED_CHUNK_BYTES;
-      const end = Math.min(source.bytes, payloadAt + (to + 1) * SEALED_CHUNK_BYTES);
+      const firstIndex = Math.floor(offset / AGE_CHUNK_BYTES);
+      const lastIndex = Math.floor((offset + length - 1) / AGE_CHUNK_BYTES);
+      const begin = payloadAt + firstIndex * SEALED_CHUNK_BYTES;
+      const end = Math.min(source.bytes, payloadAt + (lastIndex + 1) * SEALED_CHUNK_BYTES);
       const sealed = await readExactly(source, begin, end - begin);
       const parts: Buffer[] = [];
-      for (let chunk = from; chunk <= to; chunk++) {
-        const at = (chunk - from) * SEALED_CHUNK_BYTES;
+      for (let chunk = firstIndex; chunk <= lastIndex; chunk++) {
+        const at = (chunk - firstIndex) * SEALED_CHUNK_BYTES;
         parts.push(payload.open(sealed.subarray(at, at + SEALED_CHUNK_BYTES), chunk, chunk === lastChunk));
       }
       const plain = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
-      const skip = offset - from * AGE_CHUNK_BYTES;
+      const skip = offset - firstIndex * AGE_CHUNK_BYTES;
       return plain.subarray(skip, skip + length);
     },
   };
@@ -99,6 +96,7 @@ async function readHead(source: ByteSource): Promise<{ head: Buffer; headerBytes
     const headerBytes = head.length === 0 ? undefined : ageHeaderBytes(head);
     if (headerBytes !== undefined && head.length >= headerBytes + AGE_NONCE_BYTES) return { head, headerBytes };
     if (head.length === source.bytes) throw damagedAge('it ends inside of its header');
+    // The second read covers the largest possible header.
     wanted = AGE_HEADER_BYTES_MAX + AGE_NONCE_BYTES;
   }
 }

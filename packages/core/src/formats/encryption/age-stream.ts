@@ -14,7 +14,7 @@ export function encryptStage(recipients: Recipients, delta?: ClearDeltaFacts): B
     const nonce = randomBytes(AGE_NONCE_BYTES);
     const payload = new AgePayload(fileKey, nonce);
     yield Buffer.concat([header, nonce]);
-    yield* byBlocks(source, AGE_CHUNK_BYTES, (plain, index, last) => payload.seal(plain, index, last));
+    yield* transformBlocks(source, AGE_CHUNK_BYTES, (plain, index, last) => payload.seal(plain, index, last));
   };
 }
 
@@ -31,7 +31,7 @@ export function decryptStage(name: string, identities: Identities | undefined): 
       const payloadAt = headerBytes + AGE_NONCE_BYTES;
       const payload = new AgePayload(fileKey, begin.subarray(headerBytes, payloadAt));
       const sealed = withFirstChunk(begin.subarray(payloadAt), iterator);
-      yield* byBlocks(sealed, AGE_CHUNK_BYTES + AGE_TAG_BYTES, (block, index, last) => [
+      yield* transformBlocks(sealed, AGE_CHUNK_BYTES + AGE_TAG_BYTES, (block, index, last) => [
         payload.open(block, index, last),
       ]);
     } finally {
@@ -61,7 +61,8 @@ async function* withFirstChunk(first: Buffer, iterator: AsyncIterator<Buffer>): 
   }
 }
 
-async function* byBlocks(
+/** Cuts the source into blocks, and transforms each. Even an empty source has a last block. */
+async function* transformBlocks(
   source: AsyncIterable<Buffer>,
   blockBytes: number,
   transformBlock: (block: Buffer, index: number, last: boolean) => Buffer[],
@@ -92,12 +93,14 @@ class BlockCutter {
     const size = this.#buffer.length;
     let offset = 0;
     if (this.#bufferedBytes > 0) {
+      // Fill up the block that the previous call began. If that uses up all bytes, it may be the last block.
       offset = bytes.copy(this.#buffer, this.#bufferedBytes);
       this.#bufferedBytes += offset;
       if (offset === bytes.length) return;
       this.#bufferedBytes = 0;
       yield this.#buffer;
     }
+    // The strict comparison holds back a final full block too.
     for (; bytes.length - offset > size; offset += size) yield bytes.subarray(offset, offset + size);
     this.#bufferedBytes = bytes.copy(this.#buffer, 0, offset);
   }

@@ -26,7 +26,7 @@ export type Unwrapped = { fileKey: Uint8Array } | 'no-identity';
  * given, so that old backups stay readable after a key rotation.
  */
 export class Identities {
-  /** The matching recipients, and their fingerprints. */
+  /** The public keys that belong to the private keys, in the same order. */
   readonly recipients: readonly string[];
   readonly fingerprints: readonly string[];
   /**
@@ -89,13 +89,12 @@ export class Identities {
     const confirmed: string[] = [];
     for (const { name, text } of sources) {
       const found = findIdentities(text);
-      if (found.length === 0) {
-        refuseKeyless(name, text);
-      }
+      if (found.length === 0) refuseKeyless(name, text);
       for (const { secret, line } of found) {
         recipients.push(await recipientOfSecret(secret, describeLine(name, line)));
         secrets.push(secret);
       }
+      // A source without a `CONFIRMED_LINE` confirms the public keys of its own private keys.
       confirmed.push(
         ...(text
           .match(CONFIRMED_LINE)
@@ -135,18 +134,15 @@ export class Identities {
     );
   }
 
-  /**
-   * Tries all identities on an age header.
-   * @throws Error of the library when a stanza or the MAC is wrong: then the header is damaged.
-   */
+  /** Tries all identities on an age header. If the header is damaged, the library's error about a stanza or the MAC is thrown. */
   async unwrap(header: Uint8Array): Promise<Unwrapped> {
     this.#decrypter ??= this.#newDecrypter();
-    const id = hash('sha256', header, 'base64');
+    const headerHash = hash('sha256', header, 'base64');
     const fileKey =
-      this.#fileKeys.get(id) ?? (await (await this.#decrypter).decryptHeader(header).catch(() => undefined));
+      this.#fileKeys.get(headerHash) ?? (await (await this.#decrypter).decryptHeader(header).catch(() => undefined));
     if (fileKey === undefined) return await this.#explainFailure(header);
     if (this.#fileKeys.size >= FILE_KEYS_MAX) this.#fileKeys.clear();
-    this.#fileKeys.set(id, fileKey);
+    this.#fileKeys.set(headerHash, fileKey);
     return { fileKey };
   }
 
@@ -251,11 +247,12 @@ function refuseKeyless(name: string, fileText: string): never {
   );
 }
 
-async function recipientOfSecret(text: string, where: LocalizedText): Promise<string> {
+/** Validates a private key, and returns its public key. */
+async function recipientOfSecret(secret: string, where: LocalizedText): Promise<string> {
   const { Decrypter, identityToRecipient } = await import('age-encryption');
   try {
-    new Decrypter().addIdentity(text);
-    return await identityToRecipient(text);
+    new Decrypter().addIdentity(secret);
+    return await identityToRecipient(secret);
   } catch {
     // The library's message is dropped, because it might quote the key.
     throw invalidKeys(

@@ -23,7 +23,7 @@ export interface KeyText {
 }
 
 /** Caches each command's output in memory for the life of the process, because a key management service charges for and logs each call. */
-const answers = new Map<string, Promise<KeyText>>();
+const cachedKeys = new Map<string, Promise<KeyText>>();
 
 /**
  * Runs the program of `--identity-command` without a shell, and returns the private keys that it prints. A successful result is cached.
@@ -34,17 +34,18 @@ export async function identitiesOfCommand(
   command: string,
   { timeoutMs }: { timeoutMs?: number } = {},
 ): Promise<KeyText> {
-  const answer = answers.get(command) ?? ask(command, timeoutMs);
-  answers.set(command, answer);
+  const keys = cachedKeys.get(command) ?? fetchKeys(command, timeoutMs);
+  cachedKeys.set(command, keys);
   try {
-    return await answer;
+    return await keys;
   } catch (error) {
-    if (answers.get(command) === answer) answers.delete(command);
+    // Another caller may already have started a new attempt, which must stay cached.
+    if (cachedKeys.get(command) === keys) cachedKeys.delete(command);
     throw error;
   }
 }
 
-async function ask(command: string, timeoutMs: number | undefined): Promise<KeyText> {
+async function fetchKeys(command: string, timeoutMs: number | undefined): Promise<KeyText> {
   const [program, ...args] = commandWords(command);
   // The most likely mistake is to pass the key itself, which must not end up in an error message.
   if (IDENTITY.test(program)) {
@@ -59,9 +60,9 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
       },
     );
   }
-  const output = await run(program, args, timeoutMs);
+  const output = await runProgram(program, args, timeoutMs);
   const name = `The output of ${program}`;
-  const text = keyTextIn(textOf(output));
+  const text = extractKeyText(decodeOrEmpty(output));
   if (text !== undefined) return { text, name };
   throw invalidKeys(
     {
@@ -75,7 +76,7 @@ async function ask(command: string, timeoutMs: number | undefined): Promise<KeyT
   );
 }
 
-function textOf(bytes: Uint8Array): string {
+function decodeOrEmpty(bytes: Uint8Array): string {
   try {
     return decodeLines(bytes);
   } catch (error) {
@@ -88,18 +89,20 @@ function textOf(bytes: Uint8Array): string {
  * Extracts the private key from a program's output. The clients of key management services print JSON, Base64, or Base64 inside JSON. This
  * function decodes these forms, because the program runs without a shell, so the user cannot pipe its output through a decoder.
  */
-function keyTextIn(text: string): string | undefined {
-  const found = stringsIn(text).flatMap((value) => {
-    const plain = /^[\w+/=\s-]+$/.test(value) && !IDENTITY.test(value) ? textOf(Buffer.from(value, 'base64')) : value;
+function extractKeyText(text: string): string | undefined {
+  const found = jsonStrings(text).flatMap((value) => {
+    const mayBeBase64 = /^[\w+/=\s-]+$/.test(value) && !IDENTITY.test(value);
+    const plain = mayBeBase64 ? decodeOrEmpty(Buffer.from(value, 'base64')) : value;
     return IDENTITY.test(plain) ? [plain] : [];
   });
   return found.length === 0 ? undefined : found.join('\n');
 }
 
 /** Returns all strings in a JSON document. Text that is not JSON is returned as a single string. */
-function stringsIn(text: string): string[] {
+function jsonStrings(text: string): string[] {
   const strings: string[] = [];
   try {
+    // The reviver is used only to visit every value.
     JSON.parse(text, (_, value: unknown) => void (typeof value === 'string' && strings.push(value)));
     return strings;
   } catch {
@@ -107,9 +110,10 @@ function stringsIn(text: string): string[] {
   }
 }
 
-function run(program: string, args: readonly string[], givenMs: number | undefined): Promise<Buffer> {
+/** Runs the program, and returns its standard output. The program is killed when the result is settled. */
+function runProgram(program: string, args: readonly string[], givenTimeoutMs: number | undefined): Promise<Buffer> {
   const isAtTerminal = process.stdin.isTTY && process.stderr.isTTY;
-  const timeoutMs = givenMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
+  const timeoutMs = givenTimeoutMs ?? (isAtTerminal ? AT_TERMINAL_TIMEOUT_MS : TIMEOUT_MS);
   const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
   // At a terminal, the program's standard error is shown, so that the user sees its prompts. Otherwise it is captured, and kept out of our
   // log. node:child_process is loaded only here, because loading takes a millisecond and most commands start no program.
@@ -119,14 +123,14 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   });
   let [output, errorOutput] = [Buffer.alloc(0), ''];
   let timer: Disposable = new ResponseTimer(
-    () => reject(failed(program, `did not finish within ${stretched(timeoutMs) / 1000} s`, errorOutput)),
+    () => reject(commandFailed(program, `did not finish within ${stretched(timeoutMs) / 1000} s`, errorOutput)),
     timeoutMs,
   );
   const finish = (): void => {
     const { exitCode, signalCode } = child;
     const how = exitCode === null ? `was killed by ${signalCode}` : `exited with code ${exitCode}`;
     if (exitCode === 0) resolve(output);
-    else reject(failed(program, how, errorOutput));
+    else reject(commandFailed(program, how, errorOutput));
   };
   child.stdout!.on('data', (chunk: Buffer) => {
     output = Buffer.concat([output, chunk]);
@@ -143,6 +147,7 @@ function run(program: string, args: readonly string[], givenMs: number | undefin
   });
   // Node's own error is dropped, because it lists the arguments, which may contain a token.
   child.once('error', ({ code }: NodeJS.ErrnoException) => reject(notStarted(program, code)));
+  // `close` follows `exit` once the pipes are closed. If they stay open, the output so far is used after `DRAIN_MS`.
   child.once('close', finish);
   child.once('exit', () => {
     timer[Symbol.dispose]();
@@ -173,7 +178,7 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
  * Builds the error for a failed program. Long runs of letters and digits are removed from its output, because debug output may contain the
  * key or a token.
  */
-function failed(program: string, how: string, errorOutput: string): EtcdOpsError {
+function commandFailed(program: string, how: string, errorOutput: string): EtcdOpsError {
   const stderrText = errorOutput
     .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')

@@ -32,14 +32,11 @@ export function fingerprintOf(recipient: string): string {
  * @throws EtcdOpsError CONFIG_INVALID naming the line or recipient and what is wrong with it.
  */
 export async function readRecipients({ recipients = [], recipientsFile }: RecipientsSpec): Promise<Recipients> {
-  const listed = recipientsFile === undefined ? [] : await readList(recipientsFile);
+  const listed = recipientsFile === undefined ? [] : await readRecipientsFile(recipientsFile);
   return await checkRecipients([...recipients, ...listed]);
 }
 
-/**
- * Validates age recipients, and removes duplicates.
- * @throws EtcdOpsError CONFIG_INVALID
- */
+/** Validates age recipients, and removes duplicates. An invalid one throws CONFIG_INVALID. */
 export async function checkRecipients(given: readonly string[]): Promise<Recipients> {
   const texts = [...new Set(given.map(plainValue))];
   if (texts.length === 0) {
@@ -54,7 +51,7 @@ export async function checkRecipients(given: readonly string[]): Promise<Recipie
       zh: `有 ${texts.length} 个接收者，超过了上限 ${RECIPIENTS_MAX}`,
     });
   }
-  for (const text of texts) await checkOne(text);
+  for (const text of texts) await checkRecipient(text);
   const hybrids = texts.filter(isHybrid).length;
   if (hybrids > 0 && hybrids < texts.length) {
     throw invalidKeys({
@@ -65,7 +62,7 @@ export async function checkRecipients(given: readonly string[]): Promise<Recipie
   return { texts, fingerprints: texts.map(fingerprintOf) };
 }
 
-async function checkOne(text: string): Promise<void> {
+async function checkRecipient(text: string): Promise<void> {
   const shown = JSON.stringify(text.length > 40 ? `${text.slice(0, 36)}...` : text);
   if (/^AGE-SECRET-KEY-/i.test(text)) {
     throw invalidKeys(
@@ -88,7 +85,7 @@ async function checkOne(text: string): Promise<void> {
       },
     );
   }
-  // A plugin's recipient begins with `age1<plugin>1`. A classic recipient has 62 characters.
+  // A plugin's recipient begins with `age1<plugin>1`. A classic recipient, which has 62 characters, does not count as one.
   if (/^age1(?:tag|tagpq)1/.test(text) || (/^age1[a-z0-9-]+1/.test(text) && !isHybrid(text) && text.length !== 62)) {
     throw invalidKeys(
       {
@@ -116,11 +113,12 @@ async function checkOne(text: string): Promise<void> {
   }
 }
 
+/** Returns whether a recipient is a post-quantum key, which age calls hybrid. */
 export function isHybrid(text: string): boolean {
   return text.startsWith('age1pq1');
 }
 
-async function readList(path: string): Promise<string[]> {
+async function readRecipientsFile(path: string): Promise<string[]> {
   const text = await readKeyFile(path, { en: 'recipients file', zh: '接收者文件' });
   return text
     .split('\n')

@@ -14,10 +14,7 @@ const CRC_OFFSET = HEADER_BYTES - 4;
 const SHA256_BYTES = 32;
 export const LEASE_OBJECT_MAGIC = Buffer.from('89454f4c0d0a1a0a', 'hex');
 
-/**
- * The maximum number of lease records in one object. It is limited because a whole object is held in memory. Further records go into
- * additional objects.
- */
+/** The maximum number of lease records in one object, which is held in memory as a whole. Further records go into more objects. */
 export const LEASE_OBJECT_RECORDS_MAX = 2 ** 18;
 /** Maximum size: header, an incompressible block, its padding, and the SHA-256. */
 export const LEASE_OBJECT_BYTES_MAX =
@@ -56,10 +53,7 @@ export function encodeLeaseObject(object: LeaseObject, codec: Codec = 'none', co
   return Buffer.concat([body, createHash('sha256').update(body).digest()]);
 }
 
-/**
- * Decodes a whole lease object.
- * @throws EtcdOpsError OBJECT_DAMAGED with the failed check.
- */
+/** Decodes a whole lease object. Any failed check throws OBJECT_DAMAGED. */
 export function decodeLeaseObject(bytes: Buffer): LeaseObject & { codec: Codec } {
   try {
     return decode(bytes);
@@ -73,8 +67,8 @@ export function decodeLeaseObject(bytes: Buffer): LeaseObject & { codec: Codec }
  * on the codec.
  */
 export function leaseObjectTag(object: LeaseObject): string {
-  const facts = encodeHeader(object, 'none');
-  return createHash('sha256').update(facts).update(encodeLeaseRecords(object.records)).digest('hex').slice(0, 8);
+  const header = encodeHeader(object, 'none');
+  return createHash('sha256').update(header).update(encodeLeaseRecords(object.records)).digest('hex').slice(0, 8);
 }
 
 function encodeHeader({ clusterId, timeline, revision, observedMs, records }: LeaseObject, codec: Codec): Buffer {
@@ -122,6 +116,7 @@ function decodeHeader(bytes: Buffer): { facts: Omit<LeaseObject, 'records'>; cod
   }
   const codec = codecOfId(bytes[12]!);
   if (codec === undefined) throw new Error(`codec ${bytes[12]} is unknown`);
+  // These bytes are reserved.
   assertZero(bytes, 13, 16, 0);
   assertZero(bytes, 48, CRC_OFFSET, 0);
   const count = bytes.readUInt32LE(28);

@@ -12,7 +12,6 @@ import { readStoreRevisions, ROW_BUCKET } from './store-info.ts';
  * Checks all pages of a database as `checkBoltFile` does, and hashes all its rows, in one pass.
  * @returns the HashKV that an etcd with exactly these rows would report, assuming that it was either never compacted, or compacted at its
  * last revision.
- * @throws EtcdOpsError BOLT_DAMAGED, CANCELLED
  */
 export async function checkAndHashRows(
   file: BoltFile,
@@ -23,10 +22,7 @@ export async function checkAndHashRows(
   return hash;
 }
 
-/**
- * Checks all pages and rows of a database in one pass. bbolt has no checksums, so a changed byte inside a value goes unnoticed.
- * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, CANCELLED
- */
+/** Checks all pages and rows of a database in one pass. bbolt has no checksums, so a changed byte inside a value goes unnoticed. */
 export async function checkPagesAndRows(file: BoltFile, signal: AbortSignal | undefined): Promise<void> {
   // The revisions after the compact revision must have no gaps, because etcd stores a change for each revision, and only compaction removes
   // changes. etcd's first write has revision 2.
@@ -36,6 +32,7 @@ export async function checkPagesAndRows(file: BoltFile, signal: AbortSignal | un
       checkRow(leaf, entry);
       const revision = rowMain(leaf, entry);
       if (revision > previous + 1) throw damagedRow(leaf, entry, `follows revision ${previous}`);
+      // The rows at or below the compact revision must not lower the starting value.
       previous = Math.max(previous, revision);
     }
   });
@@ -46,16 +43,16 @@ export function checkRow(leaf: LeafView, entry: number): void {
   const value = leaf.value(entry);
   // The placeholder entries that `--bump-revision` writes have no value.
   if (value.length === 0) return;
-  let row;
+  let keyValue;
   try {
-    row = scanKeyValue(value);
+    keyValue = scanKeyValue(value);
   } catch (error) {
     if (!isEtcdOpsError(error, 'MVCC_DAMAGED')) throw error;
     throw damagedRow(leaf, entry, `has a value that is not an mvccpb.KeyValue: ${error.message}`);
   }
-  if (row.key.length === 0) throw damagedRow(leaf, entry, 'has an empty key');
-  if (!isTombstoneRow(leaf, entry) && row.modRevision !== rowMain(leaf, entry)) {
-    throw damagedRow(leaf, entry, `has the mod_revision ${row.modRevision}`);
+  if (keyValue.key.length === 0) throw damagedRow(leaf, entry, 'has an empty key');
+  if (!isTombstoneRow(leaf, entry) && keyValue.modRevision !== rowMain(leaf, entry)) {
+    throw damagedRow(leaf, entry, `has the mod_revision ${keyValue.modRevision}`);
   }
 }
 

@@ -16,7 +16,7 @@ interface Entry {
  * server/storage/mvcc/util.go, kvstore_compaction.go.
  */
 const COMPACT_KEYS = ['finishedCompactRev', 'scheduledCompactRev'];
-const META = 'meta';
+const META_BUCKET = 'meta';
 
 /**
  * Copies all bbolt buckets except `key`, which holds the rows. If `compactRevision` is given, the copied `meta` bucket records a finished
@@ -30,19 +30,19 @@ export async function copyOtherBuckets(
 ): Promise<void> {
   for (const name of source.bucketNames()) {
     if (name === ROW_BUCKET) continue;
-    if (name === META && compactRevision !== undefined) writeCompactedMeta(source, writer, compactRevision);
+    if (name === META_BUCKET && compactRevision !== undefined) writeCompactedMeta(source, writer, compactRevision);
     else await copyBucket(source, writer, name, progress);
   }
 }
 
 /** Copies a bucket entry by entry, with bounded memory. The copy is inline if bbolt would store it inline, and otherwise a tree. */
 async function copyBucket(source: BoltFile, writer: BoltWriter, name: string, progress: PhaseProgress): Promise<void> {
-  const small = smallBucket(source, name);
-  if (small !== undefined) return writer.replaceBucket(name, small);
+  const inlineEntries = entriesIfInline(source, name);
+  if (inlineEntries !== undefined) return writer.replaceBucket(name, inlineEntries);
   const edge = writer.rightEdge(name);
   const cursor = source.bucket(name)!.cursor();
   for (let found = cursor.first(); found; found = cursor.next()) {
-    requireNoBucket(cursor.isBucket, name);
+    refuseNestedBucket(cursor.isBucket, name);
     const { key, value } = cursor;
     edge.append(key, value);
     if (progress.due(key.length + value.length + ELEMENT_BYTES)) await progress.turn();
@@ -52,25 +52,28 @@ async function copyBucket(source: BoltFile, writer: BoltWriter, name: string, pr
 
 /** Writes the bucket `meta` with the new compact revision. */
 function writeCompactedMeta(source: BoltFile, writer: BoltWriter, revision: Revision): void {
-  const kept = entriesOf(source, META, Infinity)!.filter(({ key }) => !COMPACT_KEYS.includes(key.toString('latin1')));
+  const kept = readEntries(source, META_BUCKET, Infinity)!.filter(
+    ({ key }) => !COMPACT_KEYS.includes(key.toString('latin1')),
+  );
   const compacted = COMPACT_KEYS.map((key) => ({ key: Buffer.from(key), value: encodeRevisionKey(revision) }));
   writer.replaceBucket(
-    META,
+    META_BUCKET,
     [...kept, ...compacted].sort((left, right) => Buffer.compare(left.key, right.key)),
   );
 }
 
 /** Returns all entries of a bucket that is small enough for bbolt to store inline. Returns undefined for a larger bucket. */
-function smallBucket(source: BoltFile, name: string): Entry[] | undefined {
-  return entriesOf(source, name, source.pageSize / 4);
+function entriesIfInline(source: BoltFile, name: string): Entry[] | undefined {
+  return readEntries(source, name, source.pageSize / 4);
 }
 
-function entriesOf(source: BoltFile, name: string, bytesMax: number): Entry[] | undefined {
+/** Returns copies of all entries of a bucket, or undefined if they would need a page of more than `bytesMax`. */
+function readEntries(source: BoltFile, name: string, bytesMax: number): Entry[] | undefined {
   const entries: Entry[] = [];
   let bytes = PAGE_HEADER_BYTES;
   const cursor = source.bucket(name)!.cursor();
   for (let found = cursor.first(); found; found = cursor.next()) {
-    requireNoBucket(cursor.isBucket, name);
+    refuseNestedBucket(cursor.isBucket, name);
     bytes += ELEMENT_BYTES + cursor.key.length + cursor.value.length;
     if (bytes > bytesMax) return undefined;
     entries.push({ key: Buffer.from(cursor.key), value: Buffer.from(cursor.value) });
@@ -79,7 +82,7 @@ function entriesOf(source: BoltFile, name: string, bytesMax: number): Entry[] | 
 }
 
 /** Throws for a nested bucket. etcd has none, and skipping one would silently lose data. */
-function requireNoBucket(isBucket: boolean, name: string): void {
+function refuseNestedBucket(isBucket: boolean, name: string): void {
   if (!isBucket) return;
   throw new EtcdOpsError('MVCC_DAMAGED', {
     message: `The bucket ${name} contains a nested bucket: this is not an etcd database`,

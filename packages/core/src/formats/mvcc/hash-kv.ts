@@ -55,11 +55,13 @@ export async function hashKV(file: BoltFile, options: HashKVOptions = {}): Promi
   return { hash: await hashRows(bucket, range, superseded, yielder), revision, compactRevision };
 }
 
+/** Returns whether the bucket has a row at or below `revision`. Only the first row needs to be read. */
 function hasRowsUpTo(bucket: Bucket, revision: Revision): boolean {
   for (const leaf of bucket.leaves()) return rowMain(leaf, 0) <= revision;
   return false;
 }
 
+/** Hashes the rows up to `range.revision`. `superseded` is undefined if no row is at or below the compact revision. */
 async function hashRows(
   bucket: Bucket,
   range: RevisionRange,
@@ -71,13 +73,14 @@ async function hashRows(
   for (const leaf of bucket.leaves()) {
     const end = rowMain(leaf, leaf.count - 1) <= range.revision ? leaf.count : firstAbove(leaf, range.revision);
     const compactedEntries = superseded === undefined ? 0 : Math.min(end, firstAbove(leaf, range.compactRevision));
-    let runStart = 0;
+    // Only the first `compactedEntries` can be skipped. Hash the entries between the skipped ones together.
+    let unhashedFrom = 0;
     for (let entry = 0; entry < compactedEntries; entry++) {
-      if (!isFiltered(leaf, entry, ordinal++, range, superseded!)) continue;
-      hash = hashEntries(leaf, runStart, entry, hash);
-      runStart = entry + 1;
+      if (!isSkipped(leaf, entry, ordinal++, range, superseded!)) continue;
+      hash = hashEntries(leaf, unhashedFrom, entry, hash);
+      unhashedFrom = entry + 1;
     }
-    hash = hashEntries(leaf, runStart, end, hash);
+    hash = hashEntries(leaf, unhashedFrom, end, hash);
     if (end < leaf.count) break;
     if (yielder.due(leaf.byteLength)) await yielder.turn();
   }
@@ -85,7 +88,7 @@ async function hashRows(
 }
 
 /** Returns whether HashKV skips a row. It is called only for rows at or below the compact revision. */
-function isFiltered(
+function isSkipped(
   leaf: LeafView,
   entry: number,
   ordinal: number,

@@ -1,8 +1,9 @@
 import { requireMemory } from '../../disk/require-memory.ts';
 
 const SEGMENTS = 64;
+/** The top 6 bits of a hash select one of the 64 segments. */
 const SEGMENT_SHIFT = 26;
-const FIRST_SLOTS = 16;
+const INITIAL_SLOTS = 16;
 /** A slot has three words: the value + 1 (0 means free), and the low and high half of the hash. One cache line holds five slots. */
 const SLOT_WORDS = 3;
 
@@ -13,24 +14,27 @@ const SLOT_WORDS = 3;
  */
 export class KeyTable {
   size = 0;
-  readonly #segments: Uint32Array[] = Array.from({ length: SEGMENTS }, () => new Uint32Array(FIRST_SLOTS * SLOT_WORDS));
-  readonly #sizes = new Uint32Array(SEGMENTS);
+  readonly #segments: Uint32Array[] = Array.from(
+    { length: SEGMENTS },
+    () => new Uint32Array(INITIAL_SLOTS * SLOT_WORDS),
+  );
+  readonly #segmentSizes = new Uint32Array(SEGMENTS);
   /** The segment of the hash table that the most recent lookup used. */
-  #words: Uint32Array = this.#segments[0]!;
+  #currentSegment: Uint32Array = this.#segments[0]!;
 
   /** Returns the slot of a key, or -1. A slot is valid for `value` and `set` until the next `find` or `insert`. */
   find(hash: KeyHash): number {
-    this.#words = this.#segments[hash.high >>> SEGMENT_SHIFT]!;
-    const slot = probe(this.#words, hash.high, hash.low);
-    return this.#words[slot] === 0 ? -1 : slot;
+    this.#currentSegment = this.#segments[hash.high >>> SEGMENT_SHIFT]!;
+    const slot = probe(this.#currentSegment, hash.high, hash.low);
+    return this.#currentSegment[slot] === 0 ? -1 : slot;
   }
 
   value(slot: number): number {
-    return this.#words[slot]! - 1;
+    return this.#currentSegment[slot]! - 1;
   }
 
   set(slot: number, value: number): void {
-    this.#words[slot] = value + 1;
+    this.#currentSegment[slot] = value + 1;
   }
 
   /** Adds a key that `find` did not find. `value` must be below 2^32 - 1. */
@@ -38,7 +42,8 @@ export class KeyTable {
     const index = hash.high >>> SEGMENT_SHIFT;
     let words = this.#segments[index]!;
     // At most four fifths of the slots are used.
-    if ((this.#sizes[index]! + 1) * SLOT_WORDS * 5 > words.length * 4) {
+    if ((this.#segmentSizes[index]! + 1) * SLOT_WORDS * 5 > words.length * 4) {
+      // The other segments will soon grow too, which the second argument accounts for.
       requireMemory(2 * words.byteLength, SEGMENTS * words.byteLength);
       words = grown(words);
       this.#segments[index] = words;
@@ -47,7 +52,7 @@ export class KeyTable {
     words[slot] = value + 1;
     words[slot + 1] = hash.low;
     words[slot + 2] = hash.high;
-    this.#sizes[index]!++;
+    this.#segmentSizes[index]!++;
     this.size++;
   }
 
@@ -83,6 +88,7 @@ export class KeyHash {
   high = 0;
   low = 0;
 
+  /** Sets the hash to that of the bytes [start, end). Two 32-bit states mix in four bytes at a time, and are combined at the end. */
   update(bytes: Uint8Array, start: number, end: number): void {
     let a = 0x243f_6a88 ^ (end - start);
     let b = 0x85a3_08d3;
@@ -103,6 +109,7 @@ export class KeyHash {
   }
 }
 
+/** Mixes the bits, so that each bit of the input affects all bits of the result. */
 function avalanche(value: number): number {
   value = Math.imul(value ^ (value >>> 16), 0x21f0_aaad);
   value = Math.imul(value ^ (value >>> 15), 0x735a_2d97);

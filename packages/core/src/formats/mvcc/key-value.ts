@@ -13,7 +13,7 @@ export interface KeyValue {
   lease: bigint;
 }
 
-const NOTHING = new Uint8Array(0);
+const EMPTY = new Uint8Array(0);
 const VARINT = 0;
 const FIXED64 = 1;
 const LENGTH_DELIMITED = 2;
@@ -25,9 +25,10 @@ const FIXED32 = 5;
  * @throws EtcdOpsError MVCC_DAMAGED if the bytes are not a protobuf message.
  */
 export function scanKeyValue(bytes: Uint8Array): KeyValue {
-  const result: KeyValue = { key: NOTHING, createRevision: 0, modRevision: 0, version: 0, value: NOTHING, lease: 0n };
+  const result: KeyValue = { key: EMPTY, createRevision: 0, modRevision: 0, version: 0, value: EMPTY, lease: 0n };
   const reader = new ProtoScanner(bytes);
   while (reader.nextField()) {
+    // A tag is the field number, shifted left by 3 bits, plus the wire type.
     switch (reader.tag) {
       case (1 << 3) | LENGTH_DELIMITED:
         result.key = reader.takeBytes();
@@ -72,6 +73,7 @@ export class ProtoScanner {
     return true;
   }
 
+  /** Reads a varint, which has up to 10 bytes with 7 bits each. It throws if the value is not a safe integer. */
   takeNumber(): number {
     let result = 0;
     let scale = 1;

@@ -6,6 +6,7 @@ import { isTombstoneRow, rowMain } from './row-key.ts';
 import { hashUserKey, leaseOfRow } from './row-value.ts';
 import { ROW_BUCKET } from './store-info.ts';
 
+/** The index of the lease 0n, which stands for no lease. */
 const NO_LEASE = 0;
 
 /**
@@ -28,7 +29,7 @@ export async function leasesOfLiveKeys(
     for (let entry = 0; entry < leaf.count; entry++) {
       if (rowMain(leaf, entry) > revision) break scan;
       const lease = isTombstoneRow(leaf, entry) ? 0n : leaseOfRow(leaf, entry);
-      // Keys that never had a lease need no place in the table.
+      // Keys that never had a lease need no place in the table. While the table is empty, they need not even be hashed.
       if (lease === 0n && leaseIndexOfKey.size === 0) continue;
       hashUserKey(leaf, entry, hash);
       const slot = leaseIndexOfKey.find(hash);
@@ -43,7 +44,7 @@ export async function leasesOfLiveKeys(
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
   }
-  const alive = new Set<bigint>();
-  for (const leaseIndex of leaseIndexOfKey.values()) if (leaseIndex !== NO_LEASE) alive.add(leases[leaseIndex]!);
-  return alive;
+  const liveLeases = new Set<bigint>();
+  for (const leaseIndex of leaseIndexOfKey.values()) if (leaseIndex !== NO_LEASE) liveLeases.add(leases[leaseIndex]!);
+  return liveLeases;
 }

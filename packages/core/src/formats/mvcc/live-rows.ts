@@ -8,17 +8,18 @@ import { KeyHash } from './key-table.ts';
 const UNIT_BYTES = 8;
 const CHUNK_SHIFT = 17;
 const CHUNK_UNITS = 1 << CHUNK_SHIFT;
-/** A record is `position f64 | row bytes u32 | key bytes u32 | key`. */
+/** A record is `position f64 | row bytes u32 | key bytes u32 | key`. In `words`, the two sizes are at `unit * 2 + 2` and `+ 3`. */
 const HEADER_UNITS = 2;
 /**
  * Records of up to this many units are allocated with their exact size. Larger records are rounded up to one of eight sizes for each power
  * of two, so that freed records are likely to be reused.
  */
 const EXACT_UNITS_MAX = 32;
-const FIRST_SLOTS = 1024;
+const INITIAL_SLOTS = 1024;
 /** Each slot of the hash table has two 32-bit words: the address of a record plus 1 (or 0 for a free slot), and the hash of the key. */
 const SLOT_WORDS = 2;
 
+/** Three views of the same memory. */
 interface Chunk {
   bytes: Uint8Array;
   words: Uint32Array;
@@ -41,12 +42,13 @@ export class LiveRows {
   size = 0;
   /** The total size of the rows (newest versions) of all live keys. */
   bytes = 0;
-  #slots = new Uint32Array(FIRST_SLOTS * SLOT_WORDS);
+  #slots = new Uint32Array(INITIAL_SLOTS * SLOT_WORDS);
   readonly #hash = new KeyHash();
   readonly #chunks: Chunk[] = [];
+  /** The units used in the last chunk. It starts as full, so that the first record allocates a chunk. */
   #usedUnits = CHUNK_UNITS;
   /** The free lists by record size. Each entry is the address + 1 of a free record, whose first word links to the next one. */
-  readonly #free = new Map<number, number>();
+  readonly #freeLists = new Map<number, number>();
 
   /** Records a new version of a key. `position` identifies that version in the caller's input, and `rowBytes` is its size. */
   put(buffer: Uint8Array, key: KeySpan, position: number, rowBytes: number): void {
@@ -66,11 +68,12 @@ export class LiveRows {
     const address = this.#slots[slot]! - 1;
     const { words } = this.#chunks[address >>> CHUNK_SHIFT]!;
     const word = (address & (CHUNK_UNITS - 1)) * 2;
-    const units = unitsOf(key.end - key.start);
+    const units = recordUnits(key.end - key.start);
     this.bytes -= words[word + 2]!;
     this.size--;
-    words[word] = this.#free.get(units) ?? 0;
-    this.#free.set(units, address + 1);
+    // Put the record at the front of the free list for its size.
+    words[word] = this.#freeLists.get(units) ?? 0;
+    this.#freeLists.set(units, address + 1);
     this.#vacate(slot);
   }
 
@@ -118,7 +121,7 @@ export class LiveRows {
       this.#grow();
       slot = this.#find(buffer, key);
     }
-    const address = this.#allocate(unitsOf(key.end - key.start));
+    const address = this.#allocate(recordUnits(key.end - key.start));
     const { bytes, words } = this.#chunks[address >>> CHUNK_SHIFT]!;
     const unit = address & (CHUNK_UNITS - 1);
     words[unit * 2 + 2] = 0;
@@ -132,10 +135,11 @@ export class LiveRows {
     return slot;
   }
 
+  /** Returns the address for a new record. It reuses a freed record of the same size if there is one. */
   #allocate(units: number): number {
-    const freed = (this.#free.get(units) ?? 0) - 1;
+    const freed = (this.#freeLists.get(units) ?? 0) - 1;
     if (freed >= 0) {
-      this.#free.set(units, this.#chunks[freed >>> CHUNK_SHIFT]!.words[(freed & (CHUNK_UNITS - 1)) * 2]!);
+      this.#freeLists.set(units, this.#chunks[freed >>> CHUNK_SHIFT]!.words[(freed & (CHUNK_UNITS - 1)) * 2]!);
       return freed;
     }
     if (this.#usedUnits + units > CHUNK_UNITS) {
@@ -164,6 +168,7 @@ export class LiveRows {
     let hole = first;
     for (let slot = (hole + SLOT_WORDS) & mask; slots[slot] !== 0; slot = (slot + SLOT_WORDS) & mask) {
       const home = (slots[slot + 1]! * SLOT_WORDS) & mask;
+      // An entry must stay if the slot that its hash selects lies after the hole.
       if (((slot - home) & mask) < ((slot - hole) & mask)) continue;
       slots[hole] = slots[slot]!;
       slots[hole + 1] = slots[slot + 1]!;
@@ -190,7 +195,7 @@ export class LiveRows {
   }
 }
 
-function unitsOf(keyBytes: number): number {
+function recordUnits(keyBytes: number): number {
   const units = HEADER_UNITS + Math.ceil(keyBytes / UNIT_BYTES);
   if (units <= EXACT_UNITS_MAX) return units;
   // The step is an eighth of the highest power of two in `units`.

@@ -3,6 +3,7 @@ import { compareBytes } from '../../base/compare-bytes.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, type Revision } from '../rows/revision.ts';
 
+/** The bytes `_` and `t`. */
 const SEPARATOR = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 
@@ -34,19 +35,22 @@ export function isTombstoneRow(leaf: LeafView, entry: number): boolean {
 /** Checks that the keys within a leaf page are in order. The order between leaves is checked by the scan. */
 export function requireRowsInOrder(leaf: LeafView): void {
   const { buffer } = leaf;
-  let previous = 0;
+  let previousOffset = 0;
   let previousBytes = 0;
   for (let entry = 0; entry < leaf.count; entry++) {
     // This call throws if the entry is not a row.
     rowMain(leaf, entry);
     const offset = leaf.keyOffset(entry);
     const bytes = leaf.keyLength(entry);
-    if (entry > 0 && compareBytes(buffer, previous, previous + previousBytes, buffer, offset, offset + bytes) >= 0) {
+    if (
+      entry > 0 &&
+      compareBytes(buffer, previousOffset, previousOffset + previousBytes, buffer, offset, offset + bytes) >= 0
+    ) {
       throw new EtcdOpsError('MVCC_DAMAGED', {
         message: `Bucket key, page ${leaf.id}: row ${entry} does not come after the row before it`,
       });
     }
-    previous = offset;
+    previousOffset = offset;
     previousBytes = bytes;
   }
 }

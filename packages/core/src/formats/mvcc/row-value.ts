@@ -17,11 +17,13 @@ export function hashUserKey(leaf: LeafView, entry: number, hash: KeyHash): void 
   if (end - start >= 2 && buffer[start] === KEY_TAG) {
     let length = buffer[start + 1]!;
     let keyStart = start + 2;
+    // A byte of 0x80 or more continues the varint.
     if (length >= 0x80 && buffer[start + 2]! < 0x80) {
       length = (length & 0x7f) | (buffer[start + 2]! << 7);
       keyStart = start + 3;
     }
-    if ((length < 0x80 || keyStart === start + 3) && keyStart + length <= end) {
+    const isLengthComplete = length < 0x80 || keyStart === start + 3;
+    if (isLengthComplete && keyStart + length <= end) {
       hash.update(buffer, keyStart, keyStart + length);
       return;
     }
@@ -37,16 +39,18 @@ export function leaseOfRow(leaf: LeafView, entry: number): bigint {
   const end = offset + leaf.valueLength(entry);
   while (offset < end) {
     const tag = buffer[offset]!;
+    // Most rows have no lease, and are only skipped over here. A lease, or a tag of several bytes, is left to the full decoder.
     if (tag === LEASE_TAG || tag >= 0x80) return scanKeyValue(leaf.value(entry)).lease;
     offset++;
-    let number = 0;
+    let varint = 0;
     let scale = 1;
     while (offset < end && buffer[offset]! >= 0x80) {
-      number += (buffer[offset++]! & 0x7f) * scale;
+      varint += (buffer[offset++]! & 0x7f) * scale;
       scale *= 128;
     }
-    number += (buffer[offset++] ?? 0) * scale;
-    if ((tag & 7) === 2) offset += number;
+    varint += (buffer[offset++] ?? 0) * scale;
+    // For the wire type 2, the varint is the length of the field. For the wire type 0, it is the field's value.
+    if ((tag & 7) === 2) offset += varint;
     else if ((tag & 7) !== 0) return scanKeyValue(leaf.value(entry)).lease;
   }
   // If a field extends past the end of the value, the row is damaged. `scanKeyValue` then throws the error.

@@ -19,7 +19,6 @@ export interface RowsAboveOptions {
 /**
  * Yields the MVCC rows of a database whose revision is above `after` and at most `upTo`, in order. A revision may span blocks. The caller
  * must ensure that `after` is not below the compact revision, or rows may be missing.
- * @throws EtcdOpsError MVCC_DAMAGED, BOLT_DAMAGED
  */
 export function* rowsAbove(
   file: BoltFile,
@@ -32,22 +31,23 @@ export function* rowsAbove(
   if (bucket === undefined) return;
   const builder = new RowBlockBuilder();
   for (const leaf of bucket.leaves({ fromKey: encodeRevisionKey(after + 1) })) {
-    let ended = false;
+    let isPastEnd = false;
     // Do not yield in the middle of a leaf page. The consumer may read from the same file, which would invalidate the page's data.
-    for (let entry = leaf.first; entry < leaf.count && !ended; entry++) {
-      ended = rowMain(leaf, entry) > upTo;
-      const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
-      if (ended || options.isWanted?.(leaf.buffer, start, start + leaf.valueLength(entry)) === false) continue;
+    for (let entry = leaf.first; entry < leaf.count && !isPastEnd; entry++) {
+      isPastEnd = rowMain(leaf, entry) > upTo;
+      const valueStart = leaf.keyOffset(entry) + leaf.keyLength(entry);
+      if (isPastEnd || options.isWanted?.(leaf.buffer, valueStart, valueStart + leaf.valueLength(entry)) === false)
+        continue;
       builder.appendEncoded(leaf.key(entry), leaf.value(entry));
     }
-    if (builder.byteLength >= blockBytes) yield parse(file, builder);
-    if (ended) break;
+    if (builder.byteLength >= blockBytes) yield takeBlock(file, builder);
+    if (isPastEnd) break;
   }
-  if (builder.rowCount > 0) yield parse(file, builder);
+  if (builder.rowCount > 0) yield takeBlock(file, builder);
 }
 
 /** Parses the collected rows as a block, which checks their order and format. An error here means that the database file is damaged. */
-function parse(file: BoltFile, builder: RowBlockBuilder): RowBlock {
+function takeBlock(file: BoltFile, builder: RowBlockBuilder): RowBlock {
   try {
     return RowBlock.parse(builder.take());
   } catch (error) {

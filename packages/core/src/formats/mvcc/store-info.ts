@@ -73,10 +73,7 @@ export function readStoreInfo(file: BoltFile): StoreInfo {
   };
 }
 
-/**
- * Reads the current revision and the compaction revisions of a database.
- * @throws EtcdOpsError like `readStoreInfo`
- */
+/** Reads the current revision and the compaction revisions of a database. It throws like `readStoreInfo`. */
 export function readStoreRevisions(file: BoltFile): StoreRevisions {
   const { rows, meta } = storeBuckets(file);
   const cursor = rows.cursor();
@@ -153,6 +150,7 @@ export function decodeAlarm(key: Buffer): StoredAlarm {
   const alarm: StoredAlarm = { memberId: 0n, alarm: 'NONE' };
   const scanner = new ProtoScanner(key);
   while (scanner.nextField()) {
+    // A varint's tag is its field number, shifted left by 3 bits.
     if (scanner.tag === 1 << 3) alarm.memberId = scanner.takeBigInt();
     else if (scanner.tag === 2 << 3) {
       const type = scanner.takeNumber();

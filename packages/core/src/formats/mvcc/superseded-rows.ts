@@ -56,6 +56,7 @@ export async function findSupersededRows(
   yielder: Yielder,
 ): Promise<SupersededRows> {
   const { superseded, lastIsPut } = await markSupersededRows(bucket, range, yielder);
+  // Some key exists if an old row is still current, or if the very last row is a put. Only otherwise is another pass needed.
   const somethingAlive = !superseded.allMarked || lastIsPut || (await anyAliveAbove(bucket, range, yielder));
   if (somethingAlive) return superseded;
   const atCompaction = { compactRevision: range.compactRevision, revision: range.compactRevision };
@@ -73,7 +74,7 @@ export async function markSupersededRows(
   yielder: Pick<Yielder, 'due' | 'turn'>,
 ): Promise<{ superseded: SupersededRows; lastIsPut: boolean }> {
   const superseded = new SupersededRows();
-  const newest = new KeyTable();
+  const newestOrdinals = new KeyTable();
   const hash = new KeyHash();
   let lastIsPut = false;
   scan: for (const leaf of bucket.leaves()) {
@@ -82,12 +83,13 @@ export async function markSupersededRows(
       if (main > range.revision) break scan;
       lastIsPut = !isTombstoneRow(leaf, entry);
       hashUserKey(leaf, entry, hash);
-      const slot = newest.find(hash);
-      if (slot !== -1) superseded.mark(newest.value(slot));
+      const slot = newestOrdinals.find(hash);
+      if (slot !== -1) superseded.mark(newestOrdinals.value(slot));
       if (main > range.compactRevision) continue;
       const ordinal = superseded.next();
-      if (slot === -1) newest.insert(hash, ordinal);
-      else newest.set(slot, ordinal);
+      if (slot === -1) newestOrdinals.insert(hash, ordinal);
+      else newestOrdinals.set(slot, ordinal);
+      // A tombstone is itself superseded.
       if (!lastIsPut) superseded.mark(ordinal);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
@@ -100,20 +102,21 @@ export async function markSupersededRows(
  * revision have been deleted.
  */
 async function anyAliveAbove(bucket: Bucket, range: RevisionRange, yielder: Yielder): Promise<boolean> {
+  // The table maps each key to 1 while it exists, and to 0 after its deletion.
   const states = new KeyTable();
   const hash = new KeyHash();
-  let alive = 0;
+  let aliveCount = 0;
   scan: for (const leaf of bucket.leaves({ fromKey: encodeRevisionKey(range.compactRevision + 1) })) {
     for (let entry = leaf.first; entry < leaf.count; entry++) {
       if (rowMain(leaf, entry) > range.revision) break scan;
       const state = isTombstoneRow(leaf, entry) ? 0 : 1;
       hashUserKey(leaf, entry, hash);
       const slot = states.find(hash);
-      alive += state - (slot === -1 ? 0 : states.value(slot));
+      aliveCount += state - (slot === -1 ? 0 : states.value(slot));
       if (slot === -1) states.insert(hash, state);
       else states.set(slot, state);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
   }
-  return alive > 0;
+  return aliveCount > 0;
 }

@@ -4,6 +4,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 export const REVISION_KEY_BYTES = 17;
 /** A tombstone's revision key carries one more byte, `t`. */
 export const TOMBSTONE_KEY_BYTES = 18;
+/** The bytes `_` and `t`. */
 const SEPARATOR = 0x5f;
 const TOMBSTONE_MARK = 0x74;
 const TWO_POW_32 = 0x1_0000_0000;
@@ -59,6 +60,7 @@ export function readMain(bytes: Uint8Array, offset: number): Revision {
   return readUint64(bytes, offset);
 }
 
+/** Writes a big-endian number. Each assignment keeps only the low 8 bits. */
 function writeUint64(target: Uint8Array, offset: number, value: number): void {
   const high = Math.floor(value / TWO_POW_32);
   const low = value >>> 0;
@@ -73,6 +75,7 @@ function writeUint64(target: Uint8Array, offset: number, value: number): void {
 }
 
 function readUint64(bytes: Uint8Array, offset: number): number {
+  // The top byte of each half is multiplied, because a shift by 24 bits could make the number negative.
   const high =
     bytes[offset]! * 0x100_0000 + ((bytes[offset + 1]! << 16) | (bytes[offset + 2]! << 8) | bytes[offset + 3]!);
   const low =

@@ -23,9 +23,9 @@ const ROW_VALUE_BYTES_MAX = 2 ** 30;
 /** The number of rows for which a `RowBlockBuilder` initially allocates space. */
 const ROWS_MIN = 8;
 const DATA_BYTES_MIN = 512;
-/** A builder reuses its buffer for the next block. A buffer above this size is reused only if the current block filled enough of it. */
+/** A builder reuses its buffer for the next block. A buffer above this size is reused only if it was at least a quarter full. */
 const DATA_BYTES_KEPT = 4096;
-const KEPT_SHARE = 4;
+const KEPT_SIZE_RATIO = 4;
 
 /**
  * Collects rows in revision order, and encodes them. `take` empties the builder for reuse. An idle builder keeps little memory, which
@@ -35,7 +35,7 @@ export class RowBlockBuilder {
   #entries = new Uint32Array(0);
   #count = 0;
   #data = Buffer.alloc(0);
-  #used = 0;
+  #dataBytes = 0;
 
   get rowCount(): number {
     return this.#count;
@@ -43,7 +43,7 @@ export class RowBlockBuilder {
 
   /** Size of the block that `take` would return now. */
   get byteLength(): number {
-    return ROW_BLOCK_COUNT_BYTES + this.#count * ROW_ENTRY_BYTES + this.#used;
+    return ROW_BLOCK_COUNT_BYTES + this.#count * ROW_ENTRY_BYTES + this.#dataBytes;
   }
 
   /**
@@ -51,22 +51,22 @@ export class RowBlockBuilder {
    * block is parsed.
    */
   append(main: Revision, sub: number, tombstone: boolean, value: Uint8Array): void {
-    const offset = this.#begin(main, sub, tombstone, value.length);
+    const offset = this.#beginRow(main, sub, tombstone, value.length);
     this.#data.set(value, offset);
   }
 
   /** Like `append`, for a value in a larger buffer. */
   appendSlice(main: Revision, sub: number, tombstone: boolean, value: ByteSlice): void {
-    const offset = this.#begin(main, sub, tombstone, value.length);
+    const offset = this.#beginRow(main, sub, tombstone, value.length);
     value.copyTo(this.#data, offset);
   }
 
   /** Appends a row whose revision key is already encoded (17 or 18 bytes). */
   appendEncoded(key: Uint8Array, value: Uint8Array): void {
     this.#reserve(key.length + value.length);
-    this.#data.set(key, this.#used);
-    this.#data.set(value, this.#used + key.length);
-    this.#push(value.length, key.length === TOMBSTONE_KEY_BYTES, key.length);
+    this.#data.set(key, this.#dataBytes);
+    this.#data.set(value, this.#dataBytes + key.length);
+    this.#pushEntry(value.length, key.length === TOMBSTONE_KEY_BYTES, key.length);
   }
 
   /** Returns the encoded block and empties the builder. */
@@ -77,10 +77,10 @@ export class RowBlockBuilder {
     for (let row = 0; row < this.#count; row++, offset += ROW_ENTRY_BYTES) {
       block.writeUInt32LE(this.#entries[row]!, offset);
     }
-    this.#data.copy(block, offset, 0, this.#used);
-    const isOversized = this.#data.length > DATA_BYTES_KEPT && this.#used * KEPT_SHARE < this.#data.length;
+    this.#data.copy(block, offset, 0, this.#dataBytes);
+    const isOversized = this.#data.length > DATA_BYTES_KEPT && this.#dataBytes * KEPT_SIZE_RATIO < this.#data.length;
     this.#count = 0;
-    this.#used = 0;
+    this.#dataBytes = 0;
     if (isOversized) this.freeIfEmpty();
     return block;
   }
@@ -88,7 +88,7 @@ export class RowBlockBuilder {
   /** Drops all rows, and frees their buffers. */
   discard(): void {
     this.#count = 0;
-    this.#used = 0;
+    this.#dataBytes = 0;
     this.freeIfEmpty();
   }
 
@@ -101,31 +101,31 @@ export class RowBlockBuilder {
   }
 
   /** Reserves space for a row and writes its key. Returns the position of the value in `#data`. */
-  #begin(main: Revision, sub: number, tombstone: boolean, valueLength: number): number {
+  #beginRow(main: Revision, sub: number, tombstone: boolean, valueLength: number): number {
     const keyBytes = tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
     this.#reserve(keyBytes + valueLength);
-    const valueOffset = writeRevisionKey(this.#data, this.#used, main, sub, tombstone);
-    this.#push(valueLength, tombstone, keyBytes);
+    const valueOffset = writeRevisionKey(this.#data, this.#dataBytes, main, sub, tombstone);
+    this.#pushEntry(valueLength, tombstone, keyBytes);
     return valueOffset;
   }
 
-  #push(valueLength: number, tombstone: boolean, keyBytes: number): void {
+  #pushEntry(valueLength: number, tombstone: boolean, keyBytes: number): void {
     if (this.#count === this.#entries.length) {
       const larger = new Uint32Array(Math.max(ROWS_MIN, this.#entries.length * 2));
       larger.set(this.#entries);
       this.#entries = larger;
     }
     this.#entries[this.#count++] = ((valueLength << 1) | (tombstone ? 1 : 0)) >>> 0;
-    this.#used += keyBytes + valueLength;
+    this.#dataBytes += keyBytes + valueLength;
   }
 
   #reserve(bytes: number): void {
-    const needed = this.#used + bytes;
+    const needed = this.#dataBytes + bytes;
     if (needed <= this.#data.length) return;
     // Do not allocate from Node's shared buffer pool. A slice of the pool would keep the whole pool in memory for as long as this builder
     // exists.
     const larger = Buffer.allocUnsafeSlow(Math.max(needed, DATA_BYTES_MIN, this.#data.length * 2));
-    this.#data.copy(larger, 0, 0, this.#used);
+    this.#data.copy(larger, 0, 0, this.#dataBytes);
     freeBuffer(this.#data);
     this.#data = larger;
   }
@@ -147,10 +147,7 @@ export class RowBlock {
     this.offsets = offsets;
   }
 
-  /**
-   * Checks lengths, key shapes and strictly ascending revision keys.
-   * @throws EtcdOpsError ROW_BLOCK_DAMAGED with the row and the failed check.
-   */
+  /** Checks lengths, key shapes and strictly ascending revision keys. A failed check throws ROW_BLOCK_DAMAGED with the row. */
   static parse(bytes: Buffer): RowBlock {
     if (bytes.length < ROW_BLOCK_COUNT_BYTES) throw damaged(`${bytes.length} bytes are too few for a row count`);
     const rowCount = bytes.readUInt32LE(0);
@@ -158,27 +155,28 @@ export class RowBlock {
     if (dataOffset > bytes.length) throw damaged(`${rowCount} rows do not fit into ${bytes.length} bytes`);
     const data = bytes.subarray(dataOffset);
     const offsets = new Uint32Array(rowCount + 1);
-    let used = 0;
+    let rowStart = 0;
     for (let row = 0; row < rowCount; row++) {
       const entry = bytes.readUInt32LE(ROW_BLOCK_COUNT_BYTES + row * ROW_ENTRY_BYTES);
       const tombstone = (entry & 1) === 1;
       const keyBytes = tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES;
       const valueLength = entry >>> 1;
-      const end = used + keyBytes + valueLength;
+      const end = rowStart + keyBytes + valueLength;
       if (valueLength > ROW_VALUE_BYTES_MAX || end > data.length) {
         throw damaged(`row ${row} of ${valueLength} bytes extends past the end of the block`);
       }
-      if (data[used + 8] !== 0x5f || (tombstone && data[used + REVISION_KEY_BYTES] !== 0x74)) {
+      // A revision key has `_` after its main revision, and a tombstone's key ends in `t`.
+      if (data[rowStart + 8] !== 0x5f || (tombstone && data[rowStart + REVISION_KEY_BYTES] !== 0x74)) {
         throw damaged(`row ${row} does not begin with a revision key`);
       }
-      if (row > 0 && compareRevisions(data, offsets[row - 1]!, used) >= 0) {
+      if (row > 0 && compareRevisions(data, offsets[row - 1]!, rowStart) >= 0) {
         throw damaged(`row ${row} does not come after the row before it`);
       }
-      offsets[row] = used;
-      used = end;
+      offsets[row] = rowStart;
+      rowStart = end;
     }
-    offsets[rowCount] = used;
-    if (used !== data.length) throw damaged(`${data.length - used} bytes follow the last row`);
+    offsets[rowCount] = rowStart;
+    if (rowStart !== data.length) throw damaged(`${data.length - rowStart} bytes follow the last row`);
     return new RowBlock(bytes, rowCount, data, offsets);
   }
 
@@ -227,7 +225,7 @@ export class RowBlock {
  * A scratch buffer for length fields, shared by all digests. If each open watch allocated its own small buffer, each could keep 64 KB of
  * Node's buffer pool alive.
  */
-const LENGTH = Buffer.alloc(4);
+const LENGTH_FIELD = Buffer.alloc(4);
 
 /**
  * The digest of one revision's rows: SHA-256 over (key length u32 LE, key, value length u32 LE, value) of each row in order. A resumed
@@ -238,10 +236,10 @@ export class RevisionDigest {
   rowCount = 0;
 
   update(key: Uint8Array, value: Uint8Array): void {
-    LENGTH.writeUInt32LE(key.length);
-    this.#hash.update(LENGTH).update(key);
-    LENGTH.writeUInt32LE(value.length);
-    this.#hash.update(LENGTH).update(value);
+    LENGTH_FIELD.writeUInt32LE(key.length);
+    this.#hash.update(LENGTH_FIELD).update(key);
+    LENGTH_FIELD.writeUInt32LE(value.length);
+    this.#hash.update(LENGTH_FIELD).update(value);
     this.rowCount++;
   }
 

@@ -42,6 +42,7 @@ export interface CompactStoreOptions {
   onProgress?: ((phase: CompactPhase, bytesDone: number, bytesTotal: number) => void) | undefined;
 }
 
+/** Starts the progress reports of a phase. The phase awaits `settle` regularly, so that background writes can catch up. */
 type BeginPhase = (phase: CompactPhase, settle?: () => Promise<void>) => PhaseProgress;
 
 export interface CompactStoreReport {
@@ -79,7 +80,7 @@ export async function compactStore(
 ): Promise<CompactStoreReport> {
   using source = BoltFile.open(sourcePath, { cacheBytes: CACHE_BYTES, lower: options.lower });
   const revisions = readStoreRevisions(source);
-  const compactRevision = settleRevision(source.path, revisions, options);
+  const compactRevision = chooseCompactRevision(source.path, revisions, options);
   await using target = await NewFile.create(targetPath);
   const begin: BeginPhase = (phase, settle) =>
     new PhaseProgress({
@@ -88,14 +89,16 @@ export async function compactStore(
       onBytes: (done) => options.onProgress?.(phase, Math.min(done, source.fileBytes), source.fileBytes),
     });
   const isSnapshot = source.trailerBytes > 0;
-  const stop = new AbortController();
-  const signal = options.signal === undefined ? stop.signal : AbortSignal.any([options.signal, stop.signal]);
-  const check = isSnapshot && options.skipHashCheck !== true ? checkSnapshotHash(source, signal) : undefined;
+  const stopCheck = new AbortController();
+  const signal = options.signal === undefined ? stopCheck.signal : AbortSignal.any([options.signal, stopCheck.signal]);
+  // The source's hash is checked in the background, while the copy is written.
+  const hashCheck = isSnapshot && options.skipHashCheck !== true ? checkSnapshotHash(source, signal) : undefined;
   try {
     const dropped = compactRevision === undefined ? undefined : await findDropped(source, compactRevision, begin);
-    const counts = await write(target.workPath, { source, compactRevision, dropped, begin, sync: !isSnapshot });
+    // A snapshot is not synced on commit, because its hash is still to be appended.
+    const counts = await writeTarget(target.workPath, { source, compactRevision, dropped, begin, sync: !isSnapshot });
     if (isSnapshot) await appendSnapshotHash(target.workPath, begin('hash'));
-    await check?.settle();
+    await hashCheck?.settle();
     await target.publish();
     return {
       revision: revisions.revision,
@@ -106,12 +109,16 @@ export async function compactStore(
       hasSnapshotHash: isSnapshot,
     };
   } finally {
-    stop.abort();
+    stopCheck.abort();
   }
 }
 
 /** Returns the revision to compact at, or undefined if all history is kept. */
-function settleRevision(path: string, store: StoreRevisions, options: CompactStoreOptions): Revision | undefined {
+function chooseCompactRevision(
+  path: string,
+  store: StoreRevisions,
+  options: CompactStoreOptions,
+): Revision | undefined {
   const { revision, keepHistory = false } = options;
   if (keepHistory && revision !== undefined) {
     throw new EtcdOpsError('USAGE', {
@@ -149,7 +156,7 @@ async function findDropped(source: BoltFile, revision: Revision, begin: BeginPha
   return (await markSupersededRows(source.bucket(ROW_BUCKET)!, range, begin('scan'))).superseded;
 }
 
-async function write(
+async function writeTarget(
   path: string,
   work: {
     source: BoltFile;

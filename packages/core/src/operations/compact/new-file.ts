@@ -5,7 +5,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { processExists } from '../../base/process-start.ts';
 
 /** The error codes with which a file system reports that it does not support hard links. */
-const NO_LINKS: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK'];
+const NO_LINK_CODES: readonly unknown[] = ['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK'];
 let workFileCount = 0;
 
 /** Creates a file atomically: the file appears only when it is complete and synced to disk. An existing file is never replaced. */
@@ -42,7 +42,7 @@ export class NewFile implements AsyncDisposable {
     } catch (error) {
       const code = error instanceof Error && 'code' in error ? error.code : undefined;
       if (code === 'EEXIST') throw occupied(this.path);
-      if (NO_LINKS.includes(code)) return await renameDurably(this.workPath, this.path);
+      if (NO_LINK_CODES.includes(code)) return await renameDurably(this.workPath, this.path);
       throw new EtcdOpsError('DISK_FAILED', { message: `Cannot create ${this.path}`, cause: error });
     }
   }
@@ -58,8 +58,9 @@ async function removeStale(path: string): Promise<void> {
   const prefix = `${basename(path)}.`;
   for (const name of await readdir(dirname(path))) {
     if (!name.startsWith(prefix)) continue;
-    const owner = /^(\d{1,10})-\d+\.part$/.exec(name.slice(prefix.length))?.[1];
-    if (owner !== undefined && !processExists(Number(owner))) await rm(join(dirname(path), name), { force: true });
+    // After the prefix, the name of a temporary file is `<pid>-<counter>.part`.
+    const pid = /^(\d{1,10})-\d+\.part$/.exec(name.slice(prefix.length))?.[1];
+    if (pid !== undefined && !processExists(Number(pid))) await rm(join(dirname(path), name), { force: true });
   }
 }
 

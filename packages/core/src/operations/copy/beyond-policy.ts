@@ -19,6 +19,7 @@ export interface BeyondPolicyOptions {
  * and every copy would upload them again.
  */
 export function beyondPolicy({ source, target }: CopySides, options: BeyondPolicyOptions): Set<string> {
+  // Plan a garbage collection for the repository that the target would be after a complete copy.
   const inventory: Inventory = {
     cluster: source.inventory.cluster,
     timelines: mergeTimelines(
@@ -45,16 +46,18 @@ export function mergeTimelines(
 ): TimelineInventory[] {
   const numbers = [...new Set([...left, ...right].map(({ timeline }) => timeline))].toSorted((one, two) => one - two);
   return numbers.map((timeline) => {
+    // If both stores have the same record or key, the entry from `left` is used, because it comes last.
     const sides = [right, left].flatMap((side) => side.find((one) => one.timeline === timeline) ?? []);
     const record = sides.findLast((side) => side.record !== undefined)?.record;
     return {
       timeline,
       ...(record === undefined ? {} : { record }),
       fulls: unique(sides.flatMap(({ fulls }) => fulls)).toSorted(
-        (one, two) => one.revision - two.revision || one.createdAtMs - two.createdAtMs || compareKeys(one, two),
+        (first, second) =>
+          first.revision - second.revision || first.createdAtMs - second.createdAtMs || compareKeys(first, second),
       ),
       deltas: unique(sides.flatMap(({ deltas }) => deltas)).toSorted(
-        (one, two) => one.first - two.first || one.last - two.last || compareKeys(one, two),
+        (first, second) => first.first - second.first || first.last - second.last || compareKeys(first, second),
       ),
     };
   });

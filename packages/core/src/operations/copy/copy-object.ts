@@ -56,9 +56,10 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
   if (item.differs === true) {
     // The object differs between the two stores. If it is small, read and verify the source's copy to find out whether that copy is
     // damaged. A full snapshot is not read here, because its size in the source was already checked against its manifest.
-    if (isSmall) await readChecked(item, options);
+    if (isSmall) await readAndVerify(item, options);
     throw differs(item, options.target);
   }
+  // The target has this full snapshot without a manifest. If its bytes are the same, nothing needs to be copied.
   if (item.isInDoubt === true) {
     await assertTargetHasSameFull(item, options);
     options.onBytes(item.bytes);
@@ -67,11 +68,11 @@ export async function copyObject(item: CopyItem, options: CopyObjectOptions): Pr
   return isSmall ? await copyWhole(item, options) : await copyStream(item, options);
 }
 
-async function readChecked(item: CopyItem, options: CopyObjectOptions): Promise<Buffer> {
+async function readAndVerify(item: CopyItem, options: CopyObjectOptions): Promise<Buffer> {
   const body = Buffer.concat(await collect(checkedBytes(item, options)));
   assertDocument(item, body);
   if (item.kind === 'delta' && item.key.endsWith('.age')) {
-    await readFactsOfWhole(bufferDeltaSource(body)).catch(blameSource);
+    await readFactsOfWhole(bufferDeltaSource(body)).catch(rethrowAsProblem);
   }
   return body;
 }
@@ -79,11 +80,11 @@ async function readChecked(item: CopyItem, options: CopyObjectOptions): Promise<
 /** Checks that a large delta is not truncated. This takes one small read, and needs no decryption key. */
 async function assertDeltaEnd({ key, bytes }: CopyItem, { source, signal }: CopyObjectOptions): Promise<void> {
   const encryption = key.endsWith('.age') ? 'age' : undefined;
-  await readDeltaEnd(source, { key, bytes, encryption }, signal).catch(blameSource);
+  await readDeltaEnd(source, { key, bytes, encryption }, signal).catch(rethrowAsProblem);
 }
 
 /** Rethrows a read error. An error that concerns only this object becomes an `ObjectProblem`. */
-function blameSource(error: unknown): never {
+function rethrowAsProblem(error: unknown): never {
   if (!isEtcdOpsError(error)) throw error;
   if (error.code === 'STORE_NOT_FOUND') throw new ObjectProblem('gone', error);
   if (error.code.endsWith('_DAMAGED')) throw new ObjectProblem('damaged', error);
@@ -102,11 +103,12 @@ function differs({ key }: CopyItem, target: ObjectStore): Error {
 
 async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
   const { target, signal } = options;
-  const body = await readChecked(item, options);
+  const body = await readAndVerify(item, options);
   if ((await target.put(item.key, body, { ifAbsent: true, signal })) === 'created') return true;
+  // The key already exists in the target. That is acceptable if the content is the same, or if the record may change.
   if (isRewritable(item.key)) return false;
-  const found = await target.get(item.key, { bytesMax: Math.max(body.length, 1), signal }).catch(ignoreSizeLimit);
-  if (found === undefined || !found.equals(body)) throw differs(item, target);
+  const existing = await target.get(item.key, { bytesMax: Math.max(body.length, 1), signal }).catch(ignoreSizeLimit);
+  if (existing === undefined || !existing.equals(body)) throw differs(item, target);
   return false;
 }
 
@@ -121,7 +123,7 @@ function ignoreSizeLimit(error: unknown): undefined {
 async function copyStream(item: CopyItem, options: CopyObjectOptions): Promise<boolean> {
   const { target, signal } = options;
   let sourceError: unknown;
-  const watched = async function* (): AsyncGenerator<Buffer> {
+  const sourceBytes = async function* (): AsyncGenerator<Buffer> {
     try {
       yield* checkedBytes(item, options);
     } catch (error) {
@@ -131,7 +133,7 @@ async function copyStream(item: CopyItem, options: CopyObjectOptions): Promise<b
     }
   };
   try {
-    await target.putStream(item.key, watched(), { bytesMax: Math.max(item.bytes, 1), signal });
+    await target.putStream(item.key, sourceBytes(), { bytesMax: Math.max(item.bytes, 1), signal });
   } catch (error) {
     throw sourceError ?? error;
   }
@@ -153,7 +155,7 @@ async function* checkedBytes(item: CopyItem, options: CopyObjectOptions): AsyncG
   } catch (error) {
     // This error can mean that the bytes were corrupted in transit. It is rethrown as it is, because the stored object may still be intact.
     if (isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
-    blameSource(error);
+    rethrowAsProblem(error);
   }
 }
 
@@ -180,6 +182,7 @@ class ObjectChecksum {
       if (this.#item.kind === 'full') this.#hash.update(chunk);
       return;
     }
+    // Hash all bytes except the last 32, which are held back in `#tail`. The first branch avoids copying a large chunk.
     const joined = Buffer.concat([this.#tail, chunk.subarray(Math.max(0, chunk.length - DELTA_SHA256_BYTES))]);
     if (chunk.length >= DELTA_SHA256_BYTES) {
       this.#hash.update(this.#tail).update(chunk.subarray(0, chunk.length - DELTA_SHA256_BYTES));
@@ -191,7 +194,7 @@ class ObjectChecksum {
     this.#tail = Buffer.from(joined.subarray(hashableBytes));
   }
 
-  /** @throws ObjectProblem */
+  /** Throws an `ObjectProblem` if the size or the checksum of the whole object is wrong. */
   assert(): void {
     const { key, bytes, kind, sha256 } = this.#item;
     // Skip the size check for a record that can be overwritten, because it may have changed since the store was listed. `assertDocument`
@@ -221,10 +224,11 @@ function assertDocument({ key, kind, sha256 }: CopyItem, body: Buffer): void {
       throw damagedObject(key, 'it was replaced while it was being copied');
     }
   } catch (error) {
-    blameSource(error);
+    rethrowAsProblem(error);
   }
 }
 
+/** Decodes a document only to verify it. A kind without a decoder is accepted unchecked. */
 function decodeDocument(key: string, body: Buffer): void {
   switch (parseObjectKey(key)?.kind) {
     case 'cluster':

@@ -70,26 +70,24 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   const isTargetEmpty = sides.target.inventory.timelines.every(({ fulls }) => fulls.length === 0);
   // Even if the source's only full snapshot is damaged, its deltas are worth copying. They may continue backups that the target already
   // has.
-  const takesDeltas = !isTargetEmpty && options.scope.kind === 'all';
-  if (
-    !sides.source.inventory.timelines.some(
-      ({ fulls, deltas }) => fulls.length > 0 || (takesDeltas && deltas.length > 0),
-    )
-  ) {
-    throw noBackup(usable);
-  }
+  const acceptsLoneDeltas = !isTargetEmpty && options.scope.kind === 'all';
+  const hasBackups = sides.source.inventory.timelines.some(
+    ({ fulls, deltas }) => fulls.length > 0 || (acceptsLoneDeltas && deltas.length > 0),
+  );
+  if (!hasBackups) throw noBackup(usable);
   const timelines = scopeOfCopy(usable, options.scope).map(({ timeline, fulls, deltas, leases }) => ({
     timeline,
     fulls: fulls.filter(({ key }) => !options.exclude.has(key)),
     deltas: deltas.filter(({ key }) => !options.exclude.has(key)),
     leases: leases.filter(({ key }) => !options.exclude.has(key)),
   }));
-  const documents = documentsOf(sides, timelines, options);
+  const documents = documentKeys(sides, timelines, options);
   // In an empty target, first write the timeline records. If two copy operations start at the same time, only one of them can create these
   // records.
   const timelineRecordsFirst = isTargetEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(timelineRecordsFirst.map((key) => ({ kind: 'document', key })));
-  for (const timeline of timelines.toReversed()) addTimeline(planner, timeline, inputsToSend(usable, sides, timeline));
+  for (const timeline of timelines.toReversed())
+    addTimeline(planner, timeline, lastInputsToCopy(usable, sides, timeline));
   const summaries = timelines.flatMap((one) => summariesOfRestorable(usable.summaries, one.timeline, rangesOf(one)));
   planner.addStage(summaries.map(({ key }) => ({ kind: 'summary', key })));
   const others = documents.filter((key) => !timelineRecordsFirst.includes(key));
@@ -102,26 +100,33 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
  * a merged delta replaces, but only if the last of those small deltas is in the store. So if the target already has some of the small
  * deltas, it also needs the last one. Otherwise they would never be deleted.
  */
-function inputsToSend(source: Inventory, { target }: CopySides, { timeline, deltas }: CopiedTimeline): DeltaEntry[] {
+function lastInputsToCopy(
+  source: Inventory,
+  { target }: CopySides,
+  { timeline, deltas }: CopiedTimeline,
+): DeltaEntry[] {
   const deltasIn = ({ timelines }: Inventory): DeltaEntry[] =>
     timelines.find((one) => one.timeline === timeline)?.deltas ?? [];
-  const [inputs, deltasInTarget] = [lastInputs(deltasIn(source)), deltasIn(target.inventory)];
+  const [lastInputOf, deltasInTarget] = [lastInputs(deltasIn(source)), deltasIn(target.inventory)];
   return deltas
     .filter(
       (delta) =>
-        inputs.has(delta) && !target.objects.has(delta.key) && deltasInTarget.some((one) => contains(delta, one)),
+        lastInputOf.has(delta) && !target.objects.has(delta.key) && deltasInTarget.some((one) => contains(delta, one)),
     )
-    .map((delta) => inputs.get(delta)!);
+    .map((delta) => lastInputOf.get(delta)!);
 }
 
+/** Adds the stages of one timeline. Each full snapshot, from the newest to the oldest, is followed by the deltas that continue it. */
 function addTimeline(
   planner: CopyPlanner,
   { fulls, deltas, leases }: CopiedTimeline,
   inputs: readonly DeltaEntry[],
 ): void {
+  // Rival deltas overlap, and may belong to diverged histories. Without a full snapshot, they are copied like any others.
   const rivals = new Set(fulls.length === 0 ? [] : findRivals(deltas).flat());
   const others = [...new Set([...deltas, ...inputs])].filter((delta) => !rivals.has(delta));
   const byLast = others.toSorted((left, right) => left.last - right.last || right.first - left.first);
+  // The deltas from index `end` on have already been added with a newer full snapshot.
   let end = byLast.length;
   for (const [index, full] of [...fulls.entries()].toReversed()) {
     planner.addFull(full);
@@ -131,8 +136,8 @@ function addTimeline(
     if (full === fulls.at(-1)) for (const { key } of rivals) planner.addStage([{ kind: 'delta', key }]);
     // A delta that ends at or before this full snapshot's revision is copied with an older full snapshot. If there is no older full
     // snapshot, the delta is copied after this snapshot.
-    const begin = index === 0 ? 0 : byLast.findIndex(({ last }) => last > full.revision);
-    const start = begin === -1 ? end : Math.min(begin, end);
+    const firstAfterFull = index === 0 ? 0 : byLast.findIndex(({ last }) => last > full.revision);
+    const start = firstAfterFull === -1 ? end : Math.min(firstAfterFull, end);
     planner.addStage(byLast.slice(start, end).map(({ key }) => ({ kind: 'delta', key })));
     end = start;
   }
@@ -144,7 +149,7 @@ function addTimeline(
  * Returns the keys of the metadata to copy. This includes the records that describe the cluster and its timelines, and the pins. For the
  * copied backups, it also includes the verification results, the witnesses, and the recorded information about the cluster.
  */
-function documentsOf(
+function documentKeys(
   { source, target }: CopySides,
   timelines: readonly CopiedTimeline[],
   options: CopyPlanOptions,
@@ -161,7 +166,7 @@ function documentsOf(
   // A pin that was removed in the primary store may still exist in the off-site copy. Copying the backups back to the primary store must
   // not recreate that pin.
   for (const { pinKey } of pendingReleases(cluster, target.objects.keys())) livePins.delete(pinKey);
-  const wanted = [...source.objects.keys()].filter((key) => {
+  const proofsAndPins = [...source.objects.keys()].filter((key) => {
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'proof') return copiedFulls.has(fullId(parsed)) && !options.exclude.has(key);
     if (parsed?.kind === 'witness') return copiedTimelines.has(parsed.timeline);
@@ -173,7 +178,7 @@ function documentsOf(
     return parsed === undefined ? [] : [{ ...parsed, key }];
   });
   const facts = timelines.flatMap((timeline) => factsOfRestorable(allFacts, timeline)).map(({ key }) => key);
-  return [...records, clusterRecordKey(cluster), ...wanted, ...facts].filter((key) => source.objects.has(key));
+  return [...records, clusterRecordKey(cluster), ...proofsAndPins, ...facts].filter((key) => source.objects.has(key));
 }
 
 class CopyPlanner {
@@ -191,7 +196,7 @@ class CopyPlanner {
     const { source, target } = this.#sides;
     const sha256 = manifest.storedSha256;
     const manifestObjectKey = manifestKey(key);
-    const ofManifest: CopyItem = {
+    const manifestItem: CopyItem = {
       kind: 'manifest',
       key: manifestObjectKey,
       bytes: source.objects.get(manifestObjectKey)?.bytes ?? 0,
@@ -202,23 +207,25 @@ class CopyPlanner {
     if (target.objects.has(manifestObjectKey) && !hasFullInTarget) {
       // The target has the snapshot's manifest, but has lost the snapshot itself. Copy the manifest first, because copying it checks that
       // both stores have the same manifest.
-      this.#add([ofManifest]);
+      this.#add([manifestItem]);
       return this.#add([{ kind: 'full', key, bytes, sha256 }]);
     }
     if (hasFullInTarget && target.objects.get(key)!.bytes !== bytes) {
       return this.#add([{ kind: 'full', key, bytes, differs: true }]);
     }
     if (target.objects.has(manifestObjectKey) && targetFull?.manifest.storedSha256 !== sha256) {
-      return this.#add([{ ...ofManifest, differs: true }]);
+      return this.#add([{ ...manifestItem, differs: true }]);
     }
+    // The target has both the snapshot and its manifest.
     if (targetFull !== undefined) {
       this.#countPresent(bytes);
-      return this.#countPresent(ofManifest.bytes);
+      return this.#countPresent(manifestItem.bytes);
     }
     this.#add([{ kind: 'full', key, bytes, sha256, ...(hasFullInTarget ? { isInDoubt: true } : {}) }]);
-    this.#add([ofManifest]);
+    this.#add([manifestItem]);
   }
 
+  /** Adds a stage for the objects that the target does not have. An object that has another size there is marked with `differs`. */
   addStage(items: readonly { kind: CopyKind; key: string }[]): void {
     const { source, target } = this.#sides;
     const missing: CopyItem[] = [];

@@ -152,6 +152,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
   const run = new CopyRun(plan, report, { ...options, clock, doubts, sides });
   await copyAroundDamage(run, sides, planning);
   await recordDamage(source, sides.source.inventory, report.damaged, signal);
+  // Record in the target which revisions it should now be able to restore.
   const promise = promiseOfCopy(sides, plan);
   if (promise !== undefined) await writePromise(target, sides.target.inventory, promise, clock.now());
   await renewClusterRecord(sides, options).catch((error: unknown) => {
@@ -179,25 +180,29 @@ function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
  */
 async function copyAroundDamage(run: CopyRun, sides: CopySides, planning: CopyPlanOptions): Promise<void> {
   let failuresPlannedFor = 0;
+  // Run the first plan, and then plan and run again for as long as a round leaves more objects behind.
   for (await run.run(); run.leftBehind.size > failuresPlannedFor; await run.runMore(planCopy(sides, planning))) {
     failuresPlannedFor = run.leftBehind.size;
-    planning = { ...planning, unusable: deltasOf(run.leftBehind) };
+    planning = { ...planning, unusable: deltaKeys(run.leftBehind) };
   }
 }
 
-function deltasOf(keys: ReadonlySet<string>): Set<string> {
+function deltaKeys(keys: ReadonlySet<string>): Set<string> {
   return new Set([...keys].filter((key) => parseObjectKey(key)?.kind === 'delta'));
 }
 
 async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: number): Promise<Set<string>> {
-  const chosen = new Set([...((await options.exclude?.(sides)) ?? []), ...(await findProofsOfDamage(sides, options))]);
+  const excluded = new Set([
+    ...((await options.exclude?.(sides)) ?? []),
+    ...(await findProofsOfDamage(sides, options)),
+  ]);
   const { policy, source, target, cluster, signal } = options;
-  if (policy === undefined) return chosen;
+  if (policy === undefined) return excluded;
   const proofs = await Promise.all([source, target].map(async (store) => await readProofs(store, cluster, { signal })));
   const proven = proofs
     .flatMap(({ provenChains }) => provenChains)
     .toSorted((left, right) => Date.parse(right.record.provedAt) - Date.parse(left.record.provedAt));
-  return new Set([...chosen, ...beyondPolicy(sides, { policy, nowMs, proven })]);
+  return new Set([...excluded, ...beyondPolicy(sides, { policy, nowMs, proven })]);
 }
 
 /**
@@ -206,6 +211,7 @@ async function findExcludedKeys(sides: CopySides, options: CopyOptions, nowMs: n
  */
 async function findProofsOfDamage(sides: CopySides, { source, signal }: CopyOptions): Promise<string[]> {
   const failed = [...sides.source.objects.keys()].filter((key) => {
+    // A result that the target already has is not copied anyway.
     const parsed = sides.target.objects.has(key) ? undefined : parseObjectKey(key);
     return parsed?.kind === 'proof' && parsed.verdict === 'failed';
   });
@@ -227,6 +233,7 @@ async function readSide(
 
 type RunOptions = CopyOptions & { clock: Clock; doubts: readonly Doubt[]; sides: CopySides };
 
+/** Executes copy plans, and adds the outcome for each object to the report. */
 class CopyRun {
   #plan: CopyPlan;
   readonly #report: CopyReport;
@@ -242,6 +249,7 @@ class CopyRun {
    * fails with this error after it has copied all other objects.
    */
   refusal: ObjectProblem | undefined;
+  /** The finished objects and the read bytes, for progress reports. */
   #objects = 0;
   #bytes = 0;
 
@@ -296,7 +304,7 @@ class CopyRun {
     if (this.#signal.aborted) throw cancelled(this.#signal.reason);
     // Yield to the event loop. If both stores are local and the objects are small, the copy would otherwise block it.
     await nextTurn();
-    if (this.#isLeftBehind(item)) return this.#done(item.bytes);
+    if (this.#dependsOnFailed(item)) return this.#countFinished(item.bytes);
     let bytes = 0;
     const { source, target } = this.#options;
     const options: CopyObjectOptions = {
@@ -318,8 +326,10 @@ class CopyRun {
         throw damagedObject(item.key, recordedDamage.reason);
       }
       const isCreated = await copyObject(item, options).catch(async (error: unknown) => {
-        const isTaken = isEtcdOpsError(error, 'STORE_EXISTS');
-        if (isTaken && (await isLateRecordOfSameHistory(item.key, this.#options.sides, this.#options))) return false;
+        // Another process may have created the target's timeline record meanwhile. It counts as present if it describes the same history.
+        const alreadyExists = isEtcdOpsError(error, 'STORE_EXISTS');
+        if (alreadyExists && (await isLateRecordOfSameHistory(item.key, this.#options.sides, this.#options)))
+          return false;
         throw error;
       });
       const counted = isCreated ? this.#report.copied : this.#report.present;
@@ -329,7 +339,7 @@ class CopyRun {
       if (!(error instanceof ObjectProblem)) throw error;
       this.#leaveBehind(item.key, error);
     }
-    this.#done(item.bytes - bytes);
+    this.#countFinished(item.bytes - bytes);
   }
 
   #leaveBehind(key: string, problem: ObjectProblem): void {
@@ -345,19 +355,19 @@ class CopyRun {
    * Returns whether to skip an object. A full snapshot is skipped if its manifest could not be copied. A manifest or an archive of host
    * files is skipped if its full snapshot could not be copied.
    */
-  #isLeftBehind({ kind, key }: CopyItem): boolean {
+  #dependsOnFailed({ kind, key }: CopyItem): boolean {
     if (kind === 'full') return this.leftBehind.has(manifestKey(key));
     if (kind !== 'manifest' && kind !== 'host-files') return false;
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'manifest') return this.leftBehind.has(parsed.fullKey);
     if (parsed?.kind !== 'host-files') return false;
-    const fulls = [...this.leftBehind].map(parseObjectKey).filter((left) => left?.kind === 'full');
+    const fulls = [...this.leftBehind].map(parseObjectKey).filter((parsedKey) => parsedKey?.kind === 'full');
     return fulls.some((full) => fullId(full) === fullId(parsed));
   }
 
-  #done(restBytes: number): void {
+  #countFinished(uncountedBytes: number): void {
     this.#objects++;
-    this.#bytes += restBytes;
+    this.#bytes += uncountedBytes;
     this.#reportProgress();
   }
 

@@ -64,6 +64,7 @@ export function withoutSuperseded(stored: TimelineInventory, inventory: Inventor
   return { timeline, fulls, deltas, leases: plannedLeases(stored, { from: 0, to: Infinity, deltas }) };
 }
 
+/** Returns the full snapshot with this key, and the deltas and lease objects that follow it without a gap. */
 function chainOf(timelines: readonly CopiedTimeline[], key: string): CopiedTimeline[] {
   for (const { timeline, fulls, deltas, leases } of timelines) {
     const full = fulls.find((one) => one.key === key);
@@ -108,13 +109,14 @@ function selectSince(timelines: readonly CopiedTimeline[], timeMs: number): Copi
   });
 }
 
-/** Also returns the rival deltas that contain `revision`, because later deltas may continue any of them. */
+/** Returns the deltas after `revision`, and the rival deltas that contain it, because later deltas may continue any of them. */
 function deltasAfter(deltas: readonly DeltaEntry[], revision: number): DeltaEntry[] {
   const rivals = rivalsAt(findRivals(deltas), revision);
   return deltas.filter((delta) => delta.last > revision || rivals.includes(delta));
 }
 
 function lastSeenMs({ lastObservedMs, modifiedAtMs }: DeltaEntry): number {
+  // `lastObservedMs` is 0 if the time is unknown. The time of the upload is used instead.
   return lastObservedMs === 0 ? modifiedAtMs : lastObservedMs;
 }
 

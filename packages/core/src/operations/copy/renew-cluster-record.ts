@@ -6,13 +6,13 @@ import { isMissingOrDamaged } from '../../repository/unusable-record.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import type { CopySides } from './copy-plan.ts';
 
+/** The fields of `cluster.json` that only `init` writes. */
 const FIELDS_OF_INIT = ['hostSecrets', 'hostsNotify', 'filesRecipients'];
 
 /**
  * Replaces the target's `cluster.json` if the source has a newer one. The file must be current, because a host that is set up from the copy
  * reads the public encryption keys from that file. The bytes are copied unchanged, so that the shared secrets in it still pass their
  * authentication check. Nothing is replaced if either record is unreadable.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function renewClusterRecord(
   sides: CopySides,
@@ -32,10 +32,10 @@ export async function renewClusterRecord(
   } else if (losesSecrets(inSource.record, inTarget.record)) {
     // The target's record was recreated from scratch, and has lost the fields that only `init` writes. Restore those fields from the
     // source.
-    const ofInit = Object.entries(inSource.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
+    const initFields = Object.entries(inSource.record).filter(([field]) => FIELDS_OF_INIT.includes(field));
     await target.put(
       key,
-      encodeClusterRecord({ ...Object.fromEntries(ofInit), ...inTarget.record }),
+      encodeClusterRecord({ ...Object.fromEntries(initFields), ...inTarget.record }),
       signal && { signal },
     );
   }
@@ -46,6 +46,7 @@ export async function renewClusterRecord(
  * recreated has no secrets, so `before` may contain their only copy.
  */
 function losesSecrets(before: ClusterRecord, after: ClusterRecord): boolean {
+  // The secrets count as lost only if the encryption settings are unchanged or absent in `after`.
   const hasSameKeys =
     after.spec === undefined || isDeepStrictEqual(before.spec?.['encryption'], after.spec['encryption']);
   return before.hostSecrets !== undefined && after.hostSecrets === undefined && hasSameKeys;

@@ -19,12 +19,10 @@ export interface ReplicaOptions extends Pick<CopyOptions, 'source' | 'target' | 
   host?: string;
 }
 
+/** `sent` is the receipt in the source, and `received` is the one in the off-site copy. */
 type Receipts = Record<'sent' | 'received', CopyReceipt | undefined>;
 
-/**
- * Brings an off-site copy up to date. A receipt is written only if the whole repository was copied.
- * @throws EtcdOpsError as `copyRepository` and `requireOwnReplica`.
- */
+/** Brings an off-site copy up to date. A receipt is written only if the whole repository was copied. */
 export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onListed'>): Promise<CopyReport> {
   const { source, target, cluster, destination, host = hostname(), clock = systemClock, signal } = options;
   const startedAt = new Date(clock.now()).toISOString();
@@ -36,10 +34,12 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
       releases = pendingReleases(cluster, sides.source.objects.keys()).filter((one) => one.destination === destination);
     },
   });
-  if (options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all') return report;
+  const isPartial = options.dryRun === true || options.pins === false || (options.scope?.kind ?? 'all') !== 'all';
+  if (isPartial) return report;
 
   // Read the receipts again, because another copy from the same source may have finished in the meantime.
   const { sent, received } = await requireOwnReplica(options);
+  // Each pin that was removed in the source has left a note there. Remove the pin from the off-site copy, and then delete the note.
   for (const { pinKey, noteKey } of releases) {
     await ifPermitted(async () => {
       // Before removing a pin from the off-site copy, check that the source still does not have it. A removed pin may have been created
@@ -48,6 +48,7 @@ export async function replicate(options: ReplicaOptions & Omit<CopyOptions, 'onL
       await source.delete([noteKey]);
     });
   }
+  // The source may be one ahead already, if an earlier copy wrote only the first of the two receipts. That number is then reused.
   const sequence = Math.max(sent?.sequence ?? 0, (received?.sequence ?? 0) + 1);
   const receipt: CopyReceipt = { version: 1, kind: 'receipt', sequence, host, startedAt, pins: [] };
   await ifPermitted(async () => {
@@ -107,6 +108,7 @@ export async function requireOwnReplica(options: ReplicaOptions): Promise<Receip
   });
 }
 
+/** Returns whether a pin exists. A removed pin may remain as an `ENDED_RECORD`, which is recognised by its size. */
 async function hasPin(store: ObjectStore, key: string): Promise<boolean> {
   const found = await store.stat(key);
   return found !== undefined && found.bytes !== ENDED_RECORD.length;

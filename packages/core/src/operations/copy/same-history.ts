@@ -26,6 +26,7 @@ export interface HistoryOptions {
   signal?: AbortSignal | undefined;
 }
 
+/** Why two histories do not count as the same. In this file, `ours` is the source and `theirs` is the target. */
 type Mismatch =
   | { kind: 'id'; ours: string; theirs: string }
   | { kind: 'row'; revision: number }
@@ -58,6 +59,7 @@ export async function isLateRecordOfSameHistory(
   const [ours, theirs] = [sides.source, sides.target].map(({ inventory }) =>
     inventory.timelines.find(({ timeline }) => timelineRecordKey(options.cluster, timeline) === key),
   );
+  // Without a full snapshot in the target, there is nothing to compare.
   if (ours === undefined || theirs === undefined || theirs.fulls.length === 0) return false;
   const { target, signal } = options;
   const record = decodeTimelineRecord(
@@ -78,6 +80,7 @@ async function findMismatch(
     return await compareRows(ours, theirs, options);
   } catch (thrown) {
     const error = firstFailure(thrown);
+    // A permanent error, such as a missing key, leaves the question open. A temporary one must not lead to a refusal.
     if (!isEtcdOpsError(error) || error.retriable || error.code === 'CANCELLED') throw error;
     return { kind: 'unknown', cause: error };
   }
@@ -119,17 +122,18 @@ async function compareRows(
   const { keyHistory } = await import('../moments/key-history.ts');
   const to = Math.min(endOf(ours), endOf(theirs));
   const reading = { range: {}, to, identities: await identities?.(), signal };
-  await using others = keyHistory(target, chainTo(theirs, to), reading);
-  let other = (await others.next()).value;
-  let isShared = false;
+  await using theirRows = keyHistory(target, chainTo(theirs, to), reading);
+  let theirRow = (await theirRows.next()).value;
+  let hasCommonRow = false;
+  // Walk both histories in step. A row that only one of them has is skipped, because the other may have compacted it.
   for await (const row of keyHistory(source, chainTo(ours, to), reading)) {
-    while (other !== undefined && compareOrder(other, row) < 0) other = (await others.next()).value;
-    if (other === undefined || compareOrder(other, row) > 0) continue;
-    if (!isSameChange(row, other)) return { kind: 'row', revision: row.revision };
-    isShared = true;
+    while (theirRow !== undefined && compareOrder(theirRow, row) < 0) theirRow = (await theirRows.next()).value;
+    if (theirRow === undefined || compareOrder(theirRow, row) > 0) continue;
+    if (!isSameChange(row, theirRow)) return { kind: 'row', revision: row.revision };
+    hasCommonRow = true;
   }
   // Revision 1 is the empty state with which every history begins.
-  return isShared || to === 1 ? undefined : { kind: 'unknown' };
+  return hasCommonRow || to === 1 ? undefined : { kind: 'unknown' };
 }
 
 function compareOrder(left: StoredHistoryEntry, right: StoredHistoryEntry): number {
@@ -138,6 +142,7 @@ function compareOrder(left: StoredHistoryEntry, right: StoredHistoryEntry): numb
 
 function isSameChange({ key, put }: StoredHistoryEntry, other: StoredHistoryEntry): boolean {
   if (!key.equals(other.key)) return false;
+  // A change without `put` is a deletion.
   if (put === undefined || other.put === undefined) return put === other.put;
   return put.lease === other.put.lease && Buffer.compare(put.value, other.put.value) === 0;
 }

@@ -30,9 +30,10 @@ export async function findRowDifference(
   using replay = BoltFile.open(paths.replay);
   const { compactRevision } = readStoreInfo(database);
   const [stored, replayed] = [database.bucket(ROW_BUCKET)!.cursor(), replay.bucket(ROW_BUCKET)!.cursor()];
+  // A revision that no entry of the log can have written is damage too.
   const differenceAt = (key: Buffer, isDamage = false): RowDifference => {
     const revision = decodeRevisionKey(key).main;
-    return { revision, isDamage: isDamage || !isWrittenBy(entries, database, revision) };
+    return { revision, isDamage: isDamage || !canLogHaveWritten(entries, database, revision) };
   };
   const yielder = new Yielder({ signal });
   let hasReplayedRow = replayed.first();
@@ -60,17 +61,19 @@ export async function findRowDifference(
  * setting that is not stored in the data directory.
  */
 export function findOtherDifference(paths: { database: string; replay: string }): 'leases' | 'users' | undefined {
-  const [left, right] = [paths.database, paths.replay].map((path) => {
+  const [stored, replayed] = [paths.database, paths.replay].map((path) => {
     using file = BoltFile.open(path);
     const { authEnabled, authRevision, term } = readStoreInfo(file);
+    // An auth revision of 0 counts as 1, which is the initial value.
     return { term, leases: [...readLeases(file).keys()].join(), users: `${authEnabled} ${authRevision || 1n}` };
   });
   // Skip the comparison for etcd 3.4, whose database stores no raft term. etcd 3.4 advances its applied index only when keys are written,
   // so changes to leases and users may have been applied twice.
-  if (left!.term === undefined) return undefined;
-  return (['leases', 'users'] as const).find((part) => left![part] !== right![part]);
+  if (stored!.term === undefined) return undefined;
+  return (['leases', 'users'] as const).find((part) => stored![part] !== replayed![part]);
 }
 
+/** Returns whether two rows have the same key, value and lease. */
 function isSamePut(stored: Buffer, replayed: Buffer): boolean {
   const [left, right] = [scanKeyValue(stored), scanKeyValue(replayed)];
   return (
@@ -80,7 +83,7 @@ function isSamePut(stored: Buffer, replayed: Buffer): boolean {
   );
 }
 
-function isWrittenBy(entries: readonly LogEntry[], file: BoltFile, revision: Revision): boolean {
+function canLogHaveWritten(entries: readonly LogEntry[], file: BoltFile, revision: Revision): boolean {
   const rows = readRows(file, revision);
   using reader = new EntryReader();
   return entries.some((entry) => entry.isRequest && canWrite(decodeRaftRequest(reader.read(entry)), rows));

@@ -71,6 +71,7 @@ export async function continueBackups(
 ): Promise<{ entries: LogEntry[]; doubts: Doubts } | undefined> {
   const { stored, path, signal } = options;
   if (!(await stored.restore(path, { revision: stored.revision, history: OVERLAP_REVISIONS_MAX }))) return undefined;
+  // That restore was needed only for the digests of its newest revisions.
   const expected = digestRows(path, stored.revision - OVERLAP_REVISIONS_MAX, stored.revision);
   await rm(path);
   for (const run of runs.toReversed()) {
@@ -83,6 +84,7 @@ export async function continueBackups(
   return undefined;
 }
 
+/** Restores the backups at the anchor, and replays the rest of the log. Returns undefined unless that reproduces the later backups. */
 async function continueAt(
   { revision, position }: Anchor,
   run: readonly LogEntry[],
@@ -97,9 +99,12 @@ async function continueAt(
   const { earlier, assumed } = requestsWithoutRows(afterFull, index, new Set(readLeases(file).keys()));
   const entries = run.slice(position + 1);
   const doubts = await replayInto(path, entries, { before: [...assumed, ...earlier], signal });
+  // Count the assumed leases as uncertainties of the replay.
   addDoubts(doubts, { unknownLease: assumed.length });
   const replayedDigests = digestRows(path, revision, stored.revision);
-  const agrees = [...replayedDigests].every(([one, rows]) => rows.join() === expected.get(one)?.join());
+  const agrees = [...replayedDigests].every(
+    ([replayedRevision, rows]) => rows.join() === expected.get(replayedRevision)?.join(),
+  );
   return agrees && replayedDigests.size >= OVERLAP_REVISIONS_MIN ? { entries, doubts } : undefined;
 }
 
@@ -112,6 +117,7 @@ async function findAnchors(
   expected: RowDigests,
   signal: AbortSignal | undefined,
 ): Promise<Anchor[]> {
+  // First find the rows that occur only once in the backups, then their positions in the log, and keep those with one position.
   const rows = [...expected].flatMap(([revision, digests]) => digests.map((digest) => ({ revision, digest })));
   const unique = [...Map.groupBy(rows, ({ digest }) => digest).values()].filter(({ length }) => length === 1).flat();
   const positions = new Map(unique.map(({ digest }) => [digest, new Set<number>()]));
@@ -119,7 +125,7 @@ async function findAnchors(
   using reader = new EntryReader();
   for (const [position, entry] of run.entries()) {
     for (const write of entry.isRequest ? writesOf(decodeRaftRequest(reader.read(entry))) : []) {
-      if (write.kind === 'put') positions.get(digestOf(write))?.add(position);
+      if (write.kind === 'put') positions.get(rowDigest(write))?.add(position);
     }
     if (yielder.due(entry.bytes)) await yielder.turn();
   }
@@ -165,17 +171,18 @@ function requestsWithoutRows(
   return { earlier, assumed };
 }
 
+/** Returns the digests for the revisions [from, to], as far as the file has them. Compacted revisions are left out. */
 function digestRows(path: string, from: Revision, to: Revision): RowDigests {
   using file = BoltFile.open(path);
   const { finishedCompact, revision: last } = readStoreRevisions(file);
   const digests: RowDigests = new Map();
   for (let revision = Math.max(from, finishedCompact + 1); revision <= Math.min(to, last); revision++) {
-    digests.set(revision, readRows(file, revision).map(digestOf));
+    digests.set(revision, readRows(file, revision).map(rowDigest));
   }
   return digests;
 }
 
-function digestOf({ key, value }: Row): string {
+function rowDigest({ key, value }: Row): string {
   return createHash('sha256')
     .update(`${value?.length} ${key}`)
     .update(value ?? '')

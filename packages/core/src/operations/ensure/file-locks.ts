@@ -3,28 +3,28 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { responseTimeout } from '../../base/response-timer.ts';
 
 /** The exit code with which a lock test reports that another process holds the lock. */
-const CONFLICT = 75;
-const PROBE_TIMEOUT_MS = 30_000;
+const LOCKED_EXIT_CODE = 75;
+const TEST_TIMEOUT_MS = 30_000;
 /**
  * External commands that test a lock, because Node cannot call flock(2). macOS has no flock(1), so Perl is used there. In the Perl code, 6
  * means LOCK_EX | LOCK_NB.
  */
-const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
-  flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'true'],
+const TEST_COMMANDS: Readonly<Record<string, (path: string) => string[]>> = {
+  flock: (path) => ['--nonblock', '--conflict-exit-code', String(LOCKED_EXIT_CODE), path, 'true'],
   perl: (path) => [
     '-e',
-    `open(F, '<', shift) or exit 1; exit(flock(F, 6) ? 0 : $!{EWOULDBLOCK} ? ${CONFLICT} : 1)`,
+    `open(F, '<', shift) or exit 1; exit(flock(F, 6) ? 0 : $!{EWOULDBLOCK} ? ${LOCKED_EXIT_CODE} : 1)`,
     '--',
     path,
   ],
 };
 
 /** External commands that acquire a file lock. Each prints a line once it has the lock, and keeps the lock until its stdin closes. */
-const HOLDERS: typeof PROBES = {
-  flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'sh', '-c', 'echo; read _'],
+const HOLD_COMMANDS: typeof TEST_COMMANDS = {
+  flock: (path) => ['--nonblock', '--conflict-exit-code', String(LOCKED_EXIT_CODE), path, 'sh', '-c', 'echo; read _'],
   perl: (path) => [
     '-e',
-    `open(F, '<', shift) or exit 1; flock(F, 6) or exit($!{EWOULDBLOCK} ? ${CONFLICT} : 1); syswrite(STDOUT, $/); <STDIN>`,
+    `open(F, '<', shift) or exit 1; flock(F, 6) or exit($!{EWOULDBLOCK} ? ${LOCKED_EXIT_CODE} : 1); syswrite(STDOUT, $/); <STDIN>`,
     '--',
     path,
   ],
@@ -49,12 +49,13 @@ export async function findLockHolder(
   paths: readonly string[],
   lockList = '/proc/locks',
 ): Promise<LockHolder | undefined> {
-  const locks = kernelLocks(lockList);
+  const locks = readKernelLocks(lockList);
   for (const path of paths) {
     const id = fileId(path);
     const lock = id === undefined ? undefined : locks?.get(id);
     if (lock !== undefined) return { path, pid: lock.pid };
   }
+  // /proc/locks may be missing, or hide the locks of other containers, so also try to lock the first file that exists.
   const path = paths.find((one) => fileId(one) !== undefined);
   if (path === undefined) return undefined;
   const isHeld = await isLocked(path);
@@ -69,15 +70,14 @@ export async function findLockHolder(
  */
 export async function holdLock(path: string): Promise<AsyncDisposable | undefined> {
   const { spawn } = await import('node:child_process');
-  for (const [program, argsFor] of Object.entries(HOLDERS)) {
+  for (const [program, argsFor] of Object.entries(HOLD_COMMANDS)) {
     // The child runs in its own process group, so that the lock survives Ctrl-C while the caller is still cleaning up.
     const child = spawn(program, argsFor(path), { stdio: ['pipe', 'pipe', 'ignore'], detached: true });
     const ended = new Promise((resolve) => child.once('exit', resolve).once('error', resolve));
     const held = new Promise((resolve) => child.stdout.once('data', () => resolve('held')));
+    // The outcome is 'held', an exit code, or the error of a missing program. After an unexpected one, the next program is tried.
     const outcome = await Promise.race([held, ended]);
-    if (outcome === CONFLICT) {
-      return undefined;
-    }
+    if (outcome === LOCKED_EXIT_CODE) return undefined;
     if (outcome === 'held') {
       return {
         async [Symbol.asyncDispose]() {
@@ -97,7 +97,7 @@ export async function holdLock(path: string): Promise<AsyncDisposable | undefine
 }
 
 /** Parses `/proc/locks`. A line looks like `1: FLOCK  ADVISORY  WRITE 1234 08:01:5678 0 EOF`, with device numbers in hex. */
-function kernelLocks(lockList: string): Map<string, { pid: number | undefined }> | undefined {
+function readKernelLocks(lockList: string): Map<string, { pid: number | undefined }> | undefined {
   const locks = new Map<string, { pid: number | undefined }>();
   let text: string;
   try {
@@ -131,13 +131,13 @@ function fileId(path: string): string | undefined {
 async function isLocked(path: string): Promise<boolean | undefined> {
   // The module is loaded on demand, because it also loads the network modules, which few commands need.
   const { execFile } = await import('node:child_process');
-  for (const [program, argsFor] of Object.entries(PROBES)) {
+  for (const [program, argsFor] of Object.entries(TEST_COMMANDS)) {
     const code = await new Promise((resolve) => {
-      execFile(program, argsFor(path), { signal: responseTimeout(PROBE_TIMEOUT_MS) }, (error) =>
+      execFile(program, argsFor(path), { signal: responseTimeout(TEST_TIMEOUT_MS) }, (error) =>
         resolve(error === null ? 0 : error.code),
       );
     });
-    if (code === 0 || code === CONFLICT) return code === CONFLICT;
+    if (code === 0 || code === LOCKED_EXIT_CODE) return code === LOCKED_EXIT_CODE;
   }
   return undefined;
 }

@@ -75,10 +75,7 @@ export interface InspectOptions {
 /** The names that etcd creates in `member`. It creates the WAL as `wal.tmp` first, and tests write access with `.touch`. */
 const MEMBER_ENTRY = /^(?:snap|wal|\.touch)/;
 
-/**
- * Checks a data directory by the rules that etcd applies at startup. The directory is not changed.
- * @throws EtcdOpsError DISK_FAILED, CANCELLED.
- */
+/** Checks a data directory by the rules that etcd applies at startup. The directory is not changed. */
 export async function inspectDataDir(options: InspectOptions): Promise<DataDirState> {
   const dataDir = resolve(options.dataDir);
   const walDir = options.walDir === undefined ? join(dataDir, 'member', 'wal') : resolve(options.walDir);
@@ -86,34 +83,36 @@ export async function inspectDataDir(options: InspectOptions): Promise<DataDirSt
   const stateByNames = classifyByFileNames(dataDir, options.walDir === undefined ? undefined : walDir);
   if (stateByNames !== undefined) return stateByNames;
   const databasePath = join(snapDir, 'db');
-  const segments = attempt(() => (isDirectory(walDir) ? listWalSegments(walDir) : []));
+  const segments = catchDamage(() => (isDirectory(walDir) ? listWalSegments(walDir) : []));
   const walPaths = segments.ok ? segments.value.map(({ path }) => path) : [];
+  // A running etcd is reported first, even if its log looks damaged.
   const holder = await findLockHolder([databasePath, ...walPaths.toReversed()]);
   if (holder !== undefined) return { kind: 'running', ...holder };
-  if (!segments.ok) return brokenBy(segments.error, undefined);
+  if (!segments.ok) return asBrokenState(segments.error, undefined);
   let clusterId: bigint | undefined;
   try {
-    if (segments.value.length === 0) throw new Broken(`${walDir} contains no write-ahead log`);
+    if (segments.value.length === 0) throw new BrokenError(`${walDir} contains no write-ahead log`);
     const wal = await scanWal(segments.value, options.signal);
     clusterId = wal.clusterId;
     return await inspectMember({ snapDir, databasePath, wal, segments: segments.value }, options);
   } catch (error) {
-    return brokenBy(error, clusterId);
+    return asBrokenState(error, clusterId);
   }
 }
 
 /** Converts an error to the state `broken`. An error that does not indicate damage is rethrown. */
-function brokenBy(error: unknown, clusterId: bigint | undefined): DataDirState {
+function asBrokenState(error: unknown, clusterId: bigint | undefined): DataDirState {
   const reason = brokenReason(error);
   if (reason === undefined) throw error;
   return { kind: 'broken', reason, clusterId, ...(isEtcdOpsError(error) ? { damage: error.code } : {}) };
 }
 
-class Broken extends Error {}
+/** A missing file, or a contradiction between files. It has no error code. */
+class BrokenError extends Error {}
 
 /** Returns why the directory is broken, or undefined if the error does not indicate damage. */
 function brokenReason(error: unknown): string | undefined {
-  if (error instanceof Broken) return error.message;
+  if (error instanceof BrokenError) return error.message;
   if (!isEtcdOpsError(error)) return undefined;
   // Exit code 4 means damaged data.
   return error.exitCode === 4 ? describeError(error) : undefined;
@@ -128,21 +127,22 @@ async function inspectMember(
   if (wal.torn !== undefined) {
     warnings.push(new Warning('logEndTorn', { path: wal.torn.path, rule: wal.torn.rule }));
   }
-  if (!isFile(databasePath)) throw new Broken(`${databasePath} is missing`);
+  if (!isFile(databasePath)) throw new BrokenError(`${databasePath} is missing`);
   using file = BoltFile.open(databasePath);
   if (options.checkPages !== false) await checkPagesAndRows(file, options.signal);
   const info = readStoreInfo(file);
-  const start = startOf(wal, snapDir, { info, etcdVersion: options.etcdVersion, warnings });
+  const start = findLogStart(wal, snapDir, { info, etcdVersion: options.etcdVersion, warnings });
   const lastIndex = checkLog(wal, start, found.segments);
   if (info.consistentIndex > BigInt(lastIndex)) {
-    throw new Broken(`the database has applied entry ${info.consistentIndex}, but the log ends at ${lastIndex}`);
+    throw new BrokenError(`the database has applied entry ${info.consistentIndex}, but the log ends at ${lastIndex}`);
   }
-  if (info.consistentIndex < BigInt(start.index) && !isFile(snapDatabase(snapDir, start.index))) {
-    throw new Broken(
+  // A database behind the raft snapshot is valid only if the database that the leader sent with that snapshot still waits there.
+  if (info.consistentIndex < BigInt(start.index) && !isFile(receivedDatabasePath(snapDir, start.index))) {
+    throw new BrokenError(
       `the database has applied entry ${info.consistentIndex}, but the raft snapshot begins at ${start.index}`,
     );
   }
-  const digest = options.digestOf === undefined ? undefined : digestFrom(file, options.digestOf);
+  const digest = options.digestOf === undefined ? undefined : digestOrNull(file, options.digestOf);
   const entriesAhead = lastIndex - Number(info.consistentIndex);
   const { checkPages = true, applyLog = checkPages, signal } = options;
   if (checkPages) await compareWithLog(file, { segments: found.segments, info, lastIndex }, signal);
@@ -173,7 +173,7 @@ async function inspectMember(
  * has reached the snapshot's index, and 3.8 writes no `.snap` files. Source: etcd server/etcdserver/bootstrap.go, recoverSnapshot, of
  * release-3.6 and release-3.7.
  */
-function startOf(
+function findLogStart(
   wal: WalSummary,
   snapDir: string,
   { info, etcdVersion, warnings }: { info: StoreInfo; etcdVersion: string | undefined; warnings: Warning[] },
@@ -204,11 +204,11 @@ async function compareWithLog(
 ): Promise<void> {
   const { runs, syncedCommit: commit } = await salvageWal(segmentsFrom(segments, Number(info.consistentIndex)), signal);
   if (commit > lastIndex) {
-    throw new Broken(`the log is unreadable after entry ${lastIndex}, but entries up to ${commit} are committed`);
+    throw new BrokenError(`the log is unreadable after entry ${lastIndex}, but entries up to ${commit} are committed`);
   }
   const match = matchLog(file, runs);
   if (match.kind === 'contradicts') {
-    throw new Broken(`the database does not contain the data that entry ${match.index} of the log wrote`);
+    throw new BrokenError(`the database does not contain the data that entry ${match.index} of the log wrote`);
   }
 }
 
@@ -233,24 +233,27 @@ async function replayIfPossible(
 function checkLog(wal: WalSummary, start: { index: number }, segments: readonly WalSegment[]): number {
   const first = segments[0]!;
   if (first.firstIndex > start.index) {
-    throw new Broken(`the log begins at entry ${first.firstIndex}, and no usable raft snapshot covers earlier entries`);
+    throw new BrokenError(
+      `the log begins at entry ${first.firstIndex}, and no usable raft snapshot covers earlier entries`,
+    );
   }
   const lastIndex = Math.max(wal.lastIndex ?? 0, start.index);
+  // The entries after the start must be contiguous, if there are any.
   if (wal.entriesFrom !== undefined && wal.lastIndex! > start.index && wal.entriesFrom > start.index + 1) {
-    throw new Broken(`entries ${start.index + 1} to ${wal.entriesFrom - 1} are missing from the log`);
+    throw new BrokenError(`entries ${start.index + 1} to ${wal.entriesFrom - 1} are missing from the log`);
   }
   if (wal.hardState !== undefined && wal.hardState.commit > lastIndex) {
-    throw new Broken(`the log marks entry ${wal.hardState.commit} as committed, but ends at ${lastIndex}`);
+    throw new BrokenError(`the log marks entry ${wal.hardState.commit} as committed, but ends at ${lastIndex}`);
   }
   return lastIndex;
 }
 
 /** Returns the path under which etcd keeps a database from the leader until the raft snapshot is applied. */
-function snapDatabase(snapDir: string, index: number): string {
+function receivedDatabasePath(snapDir: string, index: number): string {
   return join(snapDir, `${index.toString(16).padStart(16, '0')}.snap.db`);
 }
 
-function digestFrom(file: BoltFile, revision: Revision): string | null {
+function digestOrNull(file: BoltFile, revision: Revision): string | null {
   return digestOfRevision(file, revision)?.digest ?? null;
 }
 
@@ -264,18 +267,18 @@ function countMembers(file: BoltFile): number {
 
 /** Classifies the directory by its file names alone. Returns undefined if it looks like an etcd data directory. */
 function classifyByFileNames(dataDir: string, separateWalDir: string | undefined): DataDirState | undefined {
-  const names = entriesOf(dataDir);
-  const walNames = separateWalDir === undefined ? [] : entriesOf(separateWalDir);
+  const names = listNames(dataDir);
+  const walNames = separateWalDir === undefined ? [] : listNames(separateWalDir);
   if (names === 'file') return { kind: 'foreign', reason: `${dataDir} is not a directory` };
   if (walNames === 'file') return { kind: 'foreign', reason: `${separateWalDir} is not a directory` };
   if (names.includes('member') && isDirectory(join(dataDir, 'member'))) {
-    const inside = entriesOf(join(dataDir, 'member'));
+    const memberNames = listNames(join(dataDir, 'member'));
     const hasOnlyEtcdFiles =
-      inside !== 'file' && inside.every((name) => MEMBER_ENTRY.test(name) || name === RECEIPT_NAME);
+      memberNames !== 'file' && memberNames.every((name) => MEMBER_ENTRY.test(name) || name === RECEIPT_NAME);
     if (!hasOnlyEtcdFiles) {
       return { kind: 'foreign', reason: `${dataDir}/member contains files that etcd does not write` };
     }
-    return inside.length === 0 && walNames.length === 0 ? { kind: 'missing' } : undefined;
+    return memberNames.length === 0 && walNames.length === 0 ? { kind: 'missing' } : undefined;
   }
   if (names.length > 0) {
     return { kind: 'foreign', reason: `${dataDir} contains '${names[0]}', but no 'member' directory` };
@@ -290,7 +293,8 @@ function classifyByFileNames(dataDir: string, separateWalDir: string | undefined
   return { kind: 'missing' };
 }
 
-function entriesOf(path: string): string[] | 'file' {
+/** Lists a directory, without names such as `lost+found` that do not count as content. Returns 'file' if the path is a file. */
+function listNames(path: string): string[] | 'file' {
   try {
     return readdirSync(path).filter(occupies);
   } catch (error) {
@@ -309,7 +313,7 @@ function isFile(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
-function attempt<T>(work: () => T): { ok: true; value: T } | { ok: false; error: unknown } {
+function catchDamage<T>(work: () => T): { ok: true; value: T } | { ok: false; error: unknown } {
   try {
     return { ok: true, value: work() };
   } catch (error) {

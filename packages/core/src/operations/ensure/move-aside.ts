@@ -17,19 +17,21 @@ export interface MovedAside {
  */
 export async function moveAside(path: string, options: { what: 'member' | 'wal'; stamp: string }): Promise<MovedAside> {
   const directory = resolve(path);
-  const target = freeName(`${directory}.broken-${options.stamp}`);
+  const target = unusedName(`${directory}.broken-${options.stamp}`);
   try {
     await renameDurably(directory, target);
     return { to: target, undo: () => renameDurably(target, directory) };
   } catch (error) {
-    if (!isMountPoint(error)) throw error;
+    if (!isUnmovable(error)) throw error;
   }
-  const inside = freeName(join(directory, `${options.what}.broken-${options.stamp}`));
+  // The directory itself cannot be renamed, so move its content.
+  const inside = unusedName(join(directory, `${options.what}.broken-${options.stamp}`));
   if (options.what === 'member') {
     await renameDurably(join(directory, 'member'), inside);
     return { to: inside, undo: () => renameDurably(inside, join(directory, 'member')) };
   }
   await mkdir(inside, { mode: 0o700 });
+  // Leave the folders of earlier moves where they are, as well as the one that was just created.
   const names = (await readdir(directory)).filter((name) => name !== 'lost+found' && !brokenName.test(name));
   await moveAll(names, directory, inside);
   return { to: inside, undo: () => moveAll(names, inside, directory) };
@@ -42,7 +44,7 @@ async function moveAll(names: readonly string[], from: string, to: string): Prom
 }
 
 /** Returns whether a rename failed because the directory is a mount point, or because its parent may not be changed. */
-function isMountPoint(error: unknown): boolean {
+function isUnmovable(error: unknown): boolean {
   return (
     error instanceof Error &&
     'code' in error &&
@@ -51,7 +53,7 @@ function isMountPoint(error: unknown): boolean {
 }
 
 /** Returns a path that does not exist yet, so that two directories that are moved in the same second get different names. */
-function freeName(path: string): string {
+function unusedName(path: string): string {
   for (let number = 0; ; number++) {
     const candidate = number === 0 ? path : join(dirname(path), `${basename(path)}-${number}`);
     if (!existsSync(candidate)) return candidate;

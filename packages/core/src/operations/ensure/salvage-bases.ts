@@ -27,6 +27,7 @@ export interface Base {
  * leader, and `db.tmp` during a defragmentation.
  */
 const DATABASE_NAME = /^(?:db|[0-9a-f]{16}\.snap\.db|db\.tmp.*)$/;
+/** Captures the raft index in `<term>-<index>.snap`, `<index>.snap.db` and `<term>-<index>.snap.broken`. Both numbers are in hex. */
 const INDEX_IN_NAME = /^(?:[0-9a-f]{16}-)?([0-9a-f]{16})\.snap(?:\.db|\.broken)?$/;
 
 /** Lists the databases in `member/snap`, with `db` first. Also returns the highest raft index in the names of the raft snapshots. */
@@ -57,6 +58,7 @@ export async function openBase(
   // Refuse a database to which no raft entry was applied. etcd creates such an empty database whenever the file is missing. If the cluster
   // did not start empty, replaying the log on that database would give a wrong state.
   if (index === 0) throw refuse('it has not applied any raft entry');
+  // Find the run that contains the database's last entry, or begins directly after it.
   const run = log.runs.find((one) => one[0]!.index <= index + 1 && index <= one.at(-1)!.index) ?? [];
   const lastApplied = run.find((entry) => entry.index === index);
   const isOtherTerm = lastApplied !== undefined && term !== undefined && lastApplied.term !== term;
@@ -68,8 +70,9 @@ export async function openBase(
   readLeases(file);
   // Ignore the log entries if their raft term differs from the term that the database expects. They may be obsolete entries of a former
   // leader, and the damage may have destroyed the next leader's entries that replaced them.
-  const later = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
-  const entries = (later[0]?.term ?? 0) < (term ?? 0) ? [] : later;
+  const laterEntries = isOtherTerm ? [] : run.filter((entry) => entry.index > index);
+  const startsInOlderTerm = (laterEntries[0]?.term ?? 0) < (term ?? 0);
+  const entries = startsInOlderTerm ? [] : laterEntries;
   const match = matchLog(file, isOtherTerm ? [] : log.runs);
   if (match.kind === 'contradicts') {
     throw refuse(`it does not contain the data that entry ${match.index} of the log wrote`);

@@ -102,15 +102,13 @@ export async function salvageDataDir(options: SalvageOptions): Promise<Salvage> 
   const segments = statSync(walDir, { throwIfNoEntry: false })?.isDirectory() === true ? findWalSegments(walDir) : [];
   const log = await salvageWal(segments, signal);
   const snap = readSnapDir(join(dataDir, 'member', 'snap'));
-  const knownIndex = Math.max(
-    log.runs.at(-1)?.at(-1)?.index ?? 0,
-    log.commit,
-    (segments.at(-1)?.firstIndex ?? 0) - 1,
-    snap.lastIndex,
-  );
-  const search = new BaseSearch(log, knownIndex, options);
+  const lastEntryIndex = log.runs.at(-1)?.at(-1)?.index ?? 0;
+  const beforeLastSegment = (segments.at(-1)?.firstIndex ?? 0) - 1;
+  // The highest raft index that is known to have existed, even if its entry is lost.
+  const highestIndex = Math.max(lastEntryIndex, log.commit, beforeLastSegment, snap.lastIndex);
+  const search = new BaseSearch(log, highestIndex, options);
   if (options.isDatabaseDistrusted !== true) await search.tryDatabases(snap.databases);
-  const fromDataDir = await chooseOwnState(search.best, log, options);
+  const fromDataDir = await chooseDatabaseOrLog(search.best, log, options);
   let { state } = fromDataDir;
   state = (await search.tryFulls(state?.end.index ?? 0)) ?? state;
   const stored = options.stored?.(log.clusterId);
@@ -123,19 +121,20 @@ export async function salvageDataDir(options: SalvageOptions): Promise<Salvage> 
     clusterId: log.clusterId,
     state,
     problems: search.problems,
-    missing: findMissingWrites(log, state?.end.index ?? 0, Math.max(knownIndex, search.claimedIndex)),
+    missing: findMissingWrites(log, state?.end.index ?? 0, Math.max(highestIndex, search.claimedIndex)),
     mayBeStored: areBackupsAhead(),
+    // The disagreement is irrelevant if a backup gave a better state.
     disagreement: state === fromDataDir.state ? fromDataDir.disagreement : undefined,
   };
 }
 
 /** Chooses between two states: the best database in the data directory, and the state rebuilt by replaying the whole raft log. */
-async function chooseOwnState(
+async function chooseDatabaseOrLog(
   base: SourcedBase | undefined,
   log: SalvagedWal,
   options: SalvageOptions,
 ): Promise<Pick<Salvage, 'state' | 'disagreement'>> {
-  const database = base && (await build(base, 'database', options));
+  const database = base && (await buildFromBase(base, 'database', options));
   const replay = await buildFromLog(log, database?.end.index ?? 0, options);
   if (base === undefined || database === undefined || replay === undefined) return { state: database ?? replay };
   const difference = await findRowDifference(
@@ -146,13 +145,17 @@ async function chooseOwnState(
   // The state rebuilt from the raft log may replace the database only if the replay met no uncertainties, and produced at least as many
   // revisions. A database with more revisions than the whole log must have been copied into the directory by an operator.
   const mayReplace = countDoubts(replay.doubts) === 0 && replay.info.revision >= database.info.revision;
-  const trusted = mayReplace && difference?.isDamage !== false ? 'log' : 'database';
+  // The databases agree, or the difference is certainly damage in the member's database.
+  const isEqualOrDamaged = difference?.isDamage !== false;
+  const trusted = mayReplace && isEqualOrDamaged ? 'log' : 'database';
   const state = trusted === 'log' ? replay : database;
   if (difference !== undefined) {
     return { state, disagreement: { about: 'keys', revision: difference.revision, trusted } };
   }
+  // The remaining comparisons make sense only if both states end at the same raft entry.
   if (replay.end.index !== database.end.index) return { state };
   if (replay.info.revision !== database.info.revision) {
+    // The base's own rows were equal, so the first revision after them is reported.
     return { state, disagreement: { about: 'keys', revision: readStoreInfoAt(base.path).revision + 1, trusted } };
   }
   const about = findOtherDifference({ database: database.path, replay: replay.path });
@@ -168,27 +171,30 @@ class BaseSearch {
   readonly problems: string[] = [];
   /** The highest raft index that any database in the directory records as applied, including damaged databases. */
   claimedIndex = 0;
-  #fullIndex: number | undefined;
+  /** The raft index of the newest readable full snapshot. `tryFulls` sets it for `tryDeltas`, and must therefore be called first. */
+  #newestFullIndex: number | undefined;
   readonly #log: SalvagedWal;
-  readonly #knownIndex: number;
+  readonly #highestIndex: number;
   readonly #options: SalvageOptions;
 
-  constructor(log: SalvagedWal, knownIndex: number, options: SalvageOptions) {
+  constructor(log: SalvagedWal, highestIndex: number, options: SalvageOptions) {
     this.#log = log;
-    this.#knownIndex = knownIndex;
+    this.#highestIndex = highestIndex;
     this.#options = options;
   }
 
+  /** Tries each database, and the previous commit of a damaged one. The one that gets furthest in the log becomes `best`. */
   async tryDatabases(paths: readonly string[]): Promise<void> {
     const { scratchDir, signal } = this.#options;
     for (const [position, path] of paths.entries()) {
-      if ((this.best?.end.index ?? -1) >= this.#knownIndex) return;
+      if ((this.best?.end.index ?? -1) >= this.#highestIndex) return;
       const isIntact = await this.#runCatchingDamage(async () => {
         this.claimedIndex = Math.max(this.claimedIndex, Number(readStoreInfoAt(path).consistentIndex));
         await this.#keepIfBest(path, { kind: 'database', name: path });
       }, this.problems);
       if (isIntact) continue;
       const previous = join(scratchDir, `previous-${position}`);
+      // Damage in the previous commit is not reported, so its problems go to a throwaway list.
       await this.#runCatchingDamage(async () => {
         if (!(await copyPreviousCommit(path, previous, signal))) return;
         await this.#keepIfBest(previous, { kind: 'previous-commit', name: path });
@@ -200,15 +206,16 @@ class BaseSearch {
   /** Tries the full snapshots in turn, and returns the first state that gets further in the raft log than `reachedIndex`. */
   async tryFulls(reachedIndex: number): Promise<SalvagedState | undefined> {
     const { fulls, signal } = this.#options;
+    // No backup can help once the last entry of the log is reached.
     if (fulls === undefined || reachedIndex >= (this.#log.runs.at(-1)?.at(-1)?.index ?? 0)) return undefined;
     for await (const { key, path } of fulls(this.#log.clusterId)) {
       let base: Base | undefined;
       await this.#runCatchingDamage(async () => {
-        this.#fullIndex ??= Number(readStoreInfoAt(path).consistentIndex);
+        this.#newestFullIndex ??= Number(readStoreInfoAt(path).consistentIndex);
         base = await openBase(path, this.#log, { isBackup: true, signal });
       }, []);
       if (base === undefined || base.end.index <= reachedIndex) continue;
-      return await build({ ...base, source: { kind: 'backup', name: key } }, 'backup', this.#options);
+      return await buildFromBase({ ...base, source: { kind: 'backup', name: key } }, 'backup', this.#options);
     }
     return undefined;
   }
@@ -219,7 +226,7 @@ class BaseSearch {
     const runs = this.#log.runs.filter((run) => run.at(-1)!.index > reachedIndex);
     if (runs.length === 0) return undefined;
     const path = join(scratchDir, 'deltas');
-    const continued = await continueBackups(runs, { stored, fullIndex: this.#fullIndex ?? 0, path, signal });
+    const continued = await continueBackups(runs, { stored, fullIndex: this.#newestFullIndex ?? 0, path, signal });
     if (continued === undefined) return undefined;
     const { entries, doubts } = continued;
     const { index, term } = entries.at(-1)!;
@@ -246,7 +253,11 @@ class BaseSearch {
   }
 }
 
-async function build(base: SourcedBase, name: string, { scratchDir, signal }: SalvageOptions): Promise<SalvagedState> {
+async function buildFromBase(
+  base: SourcedBase,
+  name: string,
+  { scratchDir, signal }: SalvageOptions,
+): Promise<SalvagedState> {
   const path = join(scratchDir, name);
   await cloneOrCopy(base.path, path, signal);
   return await applyEntries({ ...base, path }, signal);

@@ -29,8 +29,8 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
       uid: String(uid),
       gid: String(gid),
       mtime: mtime.toFixed(6),
-      ...(isText(path) ? {} : { [RAW_PATH]: path.toString('base64') }),
-      ...(target === undefined || isText(target) ? {} : { [RAW_LINK]: target.toString('base64') }),
+      ...(isUtf8(path) ? {} : { [RAW_PATH]: path.toString('base64') }),
+      ...(target === undefined || isUtf8(target) ? {} : { [RAW_LINK]: target.toString('base64') }),
     };
     const header: Headers = {
       name: path.toString(),
@@ -50,10 +50,9 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
 
 /**
  * Unpacks and validates an archive that `packHostFiles` wrote.
- * @param name of the object, for errors.
  * @throws EtcdOpsError OBJECT_DAMAGED for anything that `packHostFiles` does not write.
  */
-export async function unpackHostFiles(name: string, packed: Buffer): Promise<HostFile[]> {
+export async function unpackHostFiles(objectName: string, packed: Buffer): Promise<HostFile[]> {
   const { extract } = await import('tar-stream');
   const files: HostFile[] = [];
   try {
@@ -63,24 +62,24 @@ export async function unpackHostFiles(name: string, packed: Buffer): Promise<Hos
     archive.end(plain);
     for await (const entry of archive) {
       const content = await buffer(entry as AsyncIterable<Buffer>);
-      files.push(fileOf(entry.header as Headers, content));
+      files.push(toHostFile(entry.header as Headers, content));
     }
-    assertTree(files);
+    assertSafeToExtract(files);
   } catch (cause) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
-      message: { en: `${name} is not a valid archive of host files`, zh: `${name} 不是有效的主机文件归档` },
+      message: { en: `${objectName} is not a valid archive of host files`, zh: `${objectName} 不是有效的主机文件归档` },
       remedy: (say) => ({
         en: `Use the host files that were backed up with another full snapshot. ${say.command('list')} shows them.`,
         zh: `请使用随另一个全量备份一起备份的主机文件。${say.command('list')} 会列出它们。`,
       }),
-      facts: { key: name },
+      facts: { key: objectName },
       cause,
     });
   }
   return files;
 }
 
-function fileOf(header: Headers, content: Buffer): HostFile {
+function toHostFile(header: Headers, content: Buffer): HostFile {
   const { name, type, mode = 0, linkname, pax } = header;
   const readPaxNumber = (key: string): number => {
     const value = Number(pax?.[key]);
@@ -89,16 +88,16 @@ function fileOf(header: Headers, content: Buffer): HostFile {
   };
   const readName = (key: string, text: string): Buffer =>
     pax?.[key] === undefined ? Buffer.from(text) : Buffer.from(pax[key], 'base64');
-  const facts = {
+  const attributes = {
     path: readName(RAW_PATH, name.replace(/\/$/, '')),
     mode: mode & 0o7777,
     uid: readPaxNumber('uid'),
     gid: readPaxNumber('gid'),
     mtime: readPaxNumber('mtime'),
   };
-  if (type === 'directory') return { ...facts, type };
-  if (type === 'file') return { ...facts, type, content };
-  if (type === 'symlink') return { ...facts, type, target: readName(RAW_LINK, linkname ?? '') };
+  if (type === 'directory') return { ...attributes, type };
+  if (type === 'file') return { ...attributes, type, content };
+  if (type === 'symlink') return { ...attributes, type, target: readName(RAW_LINK, linkname ?? '') };
   throw new Error(`${name} has the unsupported file type ${type}`);
 }
 
@@ -106,7 +105,7 @@ function fileOf(header: Headers, content: Buffer): HostFile {
  * Checks that the entries are safe to extract: no name may point outside the directory, and no entry may be inside a link or a file. The
  * archive is not trusted: the keys that encrypt it are public, so anyone who can write to the store could have created it.
  */
-function assertTree(files: readonly HostFile[]): void {
+function assertSafeToExtract(files: readonly HostFile[]): void {
   const types = new Map<string, HostFile['type']>();
   for (const { path, type } of files) {
     const name = path.toString('latin1');
@@ -117,6 +116,7 @@ function assertTree(files: readonly HostFile[]): void {
     types.set(name, type);
   }
   for (const name of types.keys()) {
+    // Check each parent directory of the entry.
     for (let end = name.lastIndexOf('/'); end > 0; end = name.lastIndexOf('/', end - 1)) {
       const parent = types.get(name.slice(0, end));
       if (parent === undefined || parent === 'directory') continue;
@@ -125,6 +125,6 @@ function assertTree(files: readonly HostFile[]): void {
   }
 }
 
-function isText(bytes: Buffer): boolean {
+function isUtf8(bytes: Buffer): boolean {
   return Buffer.from(bytes.toString()).equals(bytes);
 }

@@ -30,10 +30,11 @@ export interface NewestFull extends FullKeyFacts {
 export class FullFollower {
   readonly #store: ObjectStore;
   readonly #cluster: string;
+  /** The newest timeline that has been found, or 0 if there is none yet. */
   #timeline = 0;
   #searchedMs = -Infinity;
   /** The next listing of full snapshots starts after this key. */
-  #after: string | undefined;
+  #listAfter: string | undefined;
 
   constructor(store: ObjectStore, cluster: string) {
     this.#store = store;
@@ -45,29 +46,32 @@ export class FullFollower {
     if (await this.#mayHaveNewTimeline()) {
       for (let next = await this.#nextTimeline(); next > 0; next = await this.#nextTimeline()) {
         this.#timeline = next;
-        this.#after = undefined;
+        this.#listAfter = undefined;
       }
       this.#searchedMs = performance.now();
     }
     if (this.#timeline === 0) return undefined;
     const folder = `${timelinePrefix(this.#cluster, this.#timeline)}full/`;
     let newest: NewestFull | undefined;
-    for await (const { key } of this.#store.list(folder, this.#after === undefined ? {} : { after: this.#after })) {
+    for await (const { key } of this.#store.list(
+      folder,
+      this.#listAfter === undefined ? {} : { after: this.#listAfter },
+    )) {
       const parsed = parseObjectKey(key);
       if (parsed?.kind === 'manifest') newest = { ...parsed, key: parsed.fullKey, hosts: [], versions: new Map() };
       // The keys of host files sort after the manifest of their full snapshot.
       if (parsed?.kind !== 'host-files' || newest === undefined || fullId(parsed) !== fullId(newest)) continue;
       newest.hosts.push(parsed.host);
-      if (parsed.changedAtMs !== undefined) {
-        newest.versions.set(parsed.host, parsed.changedAtMs);
-      }
+      if (parsed.changedAtMs !== undefined) newest.versions.set(parsed.host, parsed.changedAtMs);
     }
-    if (newest !== undefined) this.#after = folder + hostFilesFolder(newest).full;
+    // This key sorts just before the snapshot's own objects, so the next listing returns them again.
+    if (newest !== undefined) this.#listAfter = folder + hostFilesFolder(newest).full;
     return newest;
   }
 
   async #mayHaveNewTimeline(): Promise<boolean> {
-    if (this.#after === undefined || this.#store.localPath !== undefined) return true;
+    // Always search until a full snapshot has been found, and in a local store, where a listing is cheap.
+    if (this.#listAfter === undefined || this.#store.localPath !== undefined) return true;
     if (performance.now() - this.#searchedMs > SEARCH_PERIOD_MS) return true;
     return (await this.#store.stat(timelineRecordKey(this.#cluster, this.#timeline + 1))) !== undefined;
   }

@@ -22,7 +22,7 @@ const PAUSE_MS = 200;
  * A file that changed within this time counts as still changing. Linux file timestamps advance in steps of up to 10 ms, so a second change
  * within that time could get the same timestamp.
  */
-const STAMP_MS = 20;
+const TIMESTAMP_STEP_MS = 20;
 const SLASH = Buffer.from('/');
 const MEBIBYTE = 1024 * 1024;
 
@@ -61,6 +61,7 @@ export async function readHostFiles(paths: readonly string[], exclude: readonly 
   });
 }
 
+/** Collects the files in one attempt, and remembers the attributes of each in order to detect changes. */
 class Reader {
   readonly files: HostFile[] = [];
   readonly #fingerprints = new Map<string, { path: Buffer; stats: string }>();
@@ -101,34 +102,36 @@ class Reader {
    */
   #isRecent(stampMs: bigint): boolean {
     const aheadMs = Number(stampMs) - Date.now();
-    return stampMs >= this.#beganMs - STAMP_MS && aheadMs <= STAMP_MS;
+    return stampMs >= this.#beganMs - TIMESTAMP_STEP_MS && aheadMs <= TIMESTAMP_STEP_MS;
   }
 
   async #add(path: Buffer, stats: BigIntStats): Promise<void> {
     const name = path.toString('latin1');
     if (this.#fingerprints.has(name)) return;
     this.#fingerprints.set(name, { path, stats: fingerprint(stats) });
-    if (this.#fingerprints.size > HOST_FILES_MAX) throw tooMuch(path, `there are more than ${HOST_FILES_MAX} files`);
-    const facts = {
+    if (this.#fingerprints.size > HOST_FILES_MAX) throw tooLarge(path, `there are more than ${HOST_FILES_MAX} files`);
+    const attributes = {
+      // Paths in the archive have no leading slash.
       path: path.subarray(1),
       mode: Number(stats.mode & 0o7777n),
       uid: Number(stats.uid),
       gid: Number(stats.gid),
+      // The time is in seconds, with a precision of microseconds.
       mtime: Number(stats.mtimeNs / 1_000n) / 1_000_000,
     };
     if (stats.isSymbolicLink()) {
       const target = await readlink(path, { encoding: 'buffer' }).catch(() => {
         throw new ChangedError(shown(path));
       });
-      this.files.push({ ...facts, type: 'symlink', target });
+      this.files.push({ ...attributes, type: 'symlink', target });
     } else if (stats.isDirectory()) {
       // The root directory `/` gets no entry, because its name in the archive would be empty.
-      if (path.length > 1) this.files.push({ ...facts, type: 'directory' });
+      if (path.length > 1) this.files.push({ ...attributes, type: 'directory' });
       await this.#addFolder(path);
     } else if (stats.isFile()) {
-      this.files.push({ ...facts, type: 'file', content: await this.#read(path, stats) });
+      this.files.push({ ...attributes, type: 'file', content: await this.#read(path, stats) });
     } else {
-      const why = `it is a ${kindOf(stats)}`;
+      const why = `it is a ${specialFileKind(stats)}`;
       throw refusedFile(shown(path), {
         problem: 'kind',
         why,
@@ -141,23 +144,23 @@ class Reader {
     const names = await readdir(path, { encoding: 'buffer' }).catch((error: unknown) => {
       throw unreadable(path, error);
     });
-    for (const name of names.toSorted((one, two) => one.compare(two))) {
-      const inside = Buffer.concat(path.length === 1 ? [SLASH, name] : [path, SLASH, name]);
-      if (isExcluded(inside.toString(), this.#exclude) || (await isEtcdData(inside))) continue;
-      const stats = await lstat(inside, { bigint: true }).catch(() => {
-        throw new ChangedError(shown(inside));
+    for (const name of names.toSorted((left, right) => left.compare(right))) {
+      const childPath = Buffer.concat(path.length === 1 ? [SLASH, name] : [path, SLASH, name]);
+      if (isExcluded(childPath.toString(), this.#exclude) || (await isEtcdData(childPath))) continue;
+      const stats = await lstat(childPath, { bigint: true }).catch(() => {
+        throw new ChangedError(shown(childPath));
       });
-      await this.#add(inside, stats);
+      await this.#add(childPath, stats);
     }
   }
 
   async #read(path: Buffer, stats: BigIntStats): Promise<Buffer> {
     if (stats.size > HOST_FILE_BYTES_MAX) {
-      throw tooMuch(path, `it is larger than ${HOST_FILE_BYTES_MAX / MEBIBYTE} MiB`);
+      throw tooLarge(path, `it is larger than ${HOST_FILE_BYTES_MAX / MEBIBYTE} MiB`);
     }
     this.#bytes += Number(stats.size);
     if (this.#bytes > HOST_FILES_BYTES_MAX) {
-      throw tooMuch(path, `the total size of the files exceeds ${HOST_FILES_BYTES_MAX / MEBIBYTE} MiB`);
+      throw tooLarge(path, `the total size of the files exceeds ${HOST_FILES_BYTES_MAX / MEBIBYTE} MiB`);
     }
     // If the file was replaced by a link or a pipe in the meantime, these flags avoid following the link or blocking on the pipe.
     const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
@@ -181,16 +184,17 @@ function fingerprint({ ino, size, mode, uid, gid, mtimeNs, ctimeNs }: BigIntStat
   return [ino, size, mode, uid, gid, mtimeNs, ctimeNs].join(' ');
 }
 
-function kindOf(stats: BigIntStats): string {
+function specialFileKind(stats: BigIntStats): string {
   if (stats.isSocket()) return 'socket';
   return stats.isFIFO() ? 'pipe' : 'device';
 }
 
+/** Formats an absolute path for a message. `shownPath` expects a path without the leading slash. */
 function shown(path: Buffer): string {
   return shownPath(path.subarray(1));
 }
 
-function tooMuch(path: Buffer, why: string): Error {
+function tooLarge(path: Buffer, why: string): Error {
   const remedy = {
     en: 'Back up only certificates, keys, configuration and manifests. Exclude other files with --files-exclude.',
     zh: '请只指定证书、密钥、配置和清单；其余的用 --files-exclude 排除。',

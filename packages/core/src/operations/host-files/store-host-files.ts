@@ -23,10 +23,7 @@ export async function sealHostFiles(files: readonly HostFile[], recipients: Reci
   return await encryptBuffer(await packHostFiles(files), recipients);
 }
 
-/**
- * Downloads, decrypts and unpacks the stored files of a host.
- * @throws EtcdOpsError IDENTITY_MISSING, OBJECT_DAMAGED, STORE_...
- */
+/** Downloads, decrypts and unpacks the stored files of a host. It throws IDENTITY_MISSING if no private key matches. */
 export async function fetchHostFiles(
   store: ObjectStore,
   { key }: HostFilesEntry,
@@ -52,9 +49,11 @@ export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey:
  */
 export async function completeHostFiles(store: ObjectStore, { timelines }: Inventory): Promise<boolean> {
   const newest = newestFullOf({ timelines });
+  // Only `compact` builds a full snapshot from an older one. Its manifest names that one in `proof.base`.
   if (newest?.manifest.cause !== 'compact') return false;
   const { hostFiles = [], manifest } = newest;
   const base = timelines.flatMap(({ fulls }) => fulls).find(({ key }) => key === manifest.proof?.['base']);
+  // An archive is missing unless the newest snapshot has an equally new one for that host.
   const missing = (base?.hostFiles ?? []).filter(({ host, changedAtMs = 0 }) =>
     hostFiles.every((one) => one.host !== host || (one.changedAtMs ?? 0) < changedAtMs),
   );
@@ -71,14 +70,15 @@ export async function completeHostFiles(store: ObjectStore, { timelines }: Inven
 export async function findHostFiles(
   store: ObjectStore,
   inventory: Inventory,
-  { host, target: named, identities }: { host: string; target: RestoreTarget; identities?: Identities | undefined },
+  { host, target: requested, identities }: { host: string; target: RestoreTarget; identities?: Identities | undefined },
 ): Promise<HostFilesEntry> {
-  const target = resolvePin(inventory, named);
+  const target = resolvePin(inventory, requested);
   const newest = chooseHostFiles(inventory, host, target);
   if (target.kind !== 'revision') return newest;
   const plan = await planRestoreFrom(store, inventory, target, { identities }).catch((error: unknown) => {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && !isEtcdOpsError(error, 'PROOF_FAILED')) throw error;
   });
+  // Ignore the timelines after the one that has the revision.
   const timelines = inventory.timelines.filter(
     ({ timeline }) => timeline <= (target.timeline ?? plan?.timeline ?? Infinity),
   );
@@ -110,6 +110,7 @@ export function chooseHostFiles(
     .filter(isWanted)
     .flatMap(({ hostFiles = [] }) => hostFiles);
   const ofHost = ofAllHosts.filter((entry) => entry.host === host);
+  // If all of the host's archives are newer than the requested time, use the oldest.
   const chosen = ofHost.findLast(({ changedAtMs = 0 }) => changedAtMs <= changedByMs) ?? ofHost[0];
   if (chosen !== undefined) return chosen;
   const hosts = [...new Set(ofAllHosts.map((entry) => entry.host))].toSorted();

@@ -21,7 +21,7 @@ import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
 import { makeDirectories } from '../../base/make-directories.ts';
 import { shownPath, type HostFile } from './host-file.ts';
 
-const SHOWN_MAX = 5;
+const SHOWN_PATHS_MAX = 5;
 const SLASH = Buffer.from('/');
 
 export interface WriteHostFilesOptions {
@@ -52,12 +52,12 @@ export async function writeHostFiles(
   const directory = resolve(options.directory);
   try {
     await makeDirectories(directory, 0o700);
-    const tree = new Tree(await realpath(directory, { encoding: 'buffer' }), keepOwners);
-    const missing = await missingFiles(files, tree, overwrite);
+    const tree = new TargetTree(await realpath(directory, { encoding: 'buffer' }), keepOwners);
+    const missing = await filesToWrite(files, tree, overwrite);
     // Parent directories are created before their children.
     const folders = files
       .filter(({ type }) => type === 'directory')
-      .toSorted((one, two) => Buffer.compare(one.path, two.path));
+      .toSorted((left, right) => Buffer.compare(left.path, right.path));
     const createdFolders: { folder: HostFile; path: Buffer }[] = [];
     try {
       for (const folder of folders) {
@@ -84,21 +84,20 @@ export async function writeHostFiles(
 }
 
 /** Returns the files and links that do not exist yet, or that may be replaced. */
-async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: boolean): Promise<HostFile[]> {
+async function filesToWrite(files: readonly HostFile[], tree: TargetTree, overwrite: boolean): Promise<HostFile[]> {
   const missing: HostFile[] = [];
   const occupied: Buffer[] = [];
   for (const file of files) {
     const existing = await tree.find(file);
-    if (
-      file.type === 'directory' ? existing === 'other' : existing === 'folder' || (existing === 'other' && !overwrite)
-    ) {
-      occupied.push(file.path);
-    }
+    // Nothing may replace a directory, or be replaced by one. Other content is replaced only with `overwrite`.
+    const isBlocked =
+      file.type === 'directory' ? existing === 'other' : existing === 'folder' || (existing === 'other' && !overwrite);
+    if (isBlocked) occupied.push(file.path);
     if (file.type !== 'directory' && existing !== 'same') missing.push(file);
   }
   if (occupied.length === 0) return missing;
-  const more = occupied.length > SHOWN_MAX ? ` and ${occupied.length - SHOWN_MAX} more` : '';
-  const names = occupied.slice(0, SHOWN_MAX).map((path) => shownPath(path).slice(1));
+  const more = occupied.length > SHOWN_PATHS_MAX ? ` and ${occupied.length - SHOWN_PATHS_MAX} more` : '';
+  const names = occupied.slice(0, SHOWN_PATHS_MAX).map((path) => shownPath(path).slice(1));
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: `${shownPath(tree.root.subarray(1))} already contains different files at these paths: ${names.join(', ')}${more}`,
     remedy: {
@@ -109,7 +108,8 @@ async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: b
   });
 }
 
-class Tree {
+/** The target directory. Its methods take paths relative to it, as bytes, because file names need not be valid UTF-8. */
+class TargetTree {
   /** The target directory, with symbolic links resolved. */
   readonly root: Buffer;
   readonly #keepOwners: boolean;
@@ -121,13 +121,13 @@ class Tree {
 
   /** Reports what exists at the file's path. `same` means a file or link with equal content. */
   async find({ path, type, content, target }: HostFile): Promise<'none' | 'same' | 'folder' | 'other'> {
-    const parent = await this.#parent(path, false);
+    const parent = await this.#resolveParent(path, false);
     if (parent === undefined) return 'none';
     const targetPath = join(parent, baseName(path));
-    const stats = await lstat(targetPath).catch(orMissing);
+    const stats = await lstat(targetPath).catch(ignoreMissing);
     if (stats === undefined) return 'none';
     if (stats.isDirectory()) return 'folder';
-    // A symbolic link is accepted where the archive has a directory. `#parent` checks the link's target when a path inside it is used.
+    // A symbolic link is accepted where the archive has a directory. `#resolveParent` checks its target when a path inside it is used.
     if (type === 'directory' && stats.isSymbolicLink()) return 'folder';
     const isSame =
       (type === 'file' &&
@@ -142,8 +142,8 @@ class Tree {
 
   /** Creates a directory and returns its resolved path, or returns undefined if it already exists. */
   async makeFolder(path: Buffer): Promise<Buffer | undefined> {
-    const targetPath = join((await this.#parent(path, true))!, baseName(path));
-    if ((await lstat(targetPath).catch(orMissing)) !== undefined) return undefined;
+    const targetPath = join((await this.#resolveParent(path, true))!, baseName(path));
+    if ((await lstat(targetPath).catch(ignoreMissing)) !== undefined) return undefined;
     await mkdir(targetPath, { mode: 0o700 });
     return targetPath;
   }
@@ -169,6 +169,7 @@ class Tree {
     });
   }
 
+  /** Gives a file or directory its owner, mode and time. */
   async finish(targetPath: Buffer, { uid, gid, mode, mtime, type }: HostFile): Promise<void> {
     if (this.#keepOwners) await chown(targetPath, uid, gid);
     // The set-user-ID bit is dropped, because no configuration file needs it and the archive's origin is not authenticated.
@@ -178,7 +179,7 @@ class Tree {
 
   /** Writes a file under a temporary name, and gives it its final name when it is complete. */
   async #put({ path }: HostFile, overwrite: boolean, write: (temporary: Buffer) => Promise<void>): Promise<void> {
-    const parent = (await this.#parent(path, true))!;
+    const parent = (await this.#resolveParent(path, true))!;
     const temporary = join(parent, Buffer.from(`.etcd-ops-${randomBytes(6).toString('hex')}`));
     const targetPath = join(parent, baseName(path));
     try {
@@ -195,11 +196,11 @@ class Tree {
    * Resolves the parent directory of a path. Existing symbolic links are followed as long as they stay inside the target directory. Returns
    * undefined if the parent is missing and `createsMissing` is false.
    */
-  async #parent(path: Buffer, createsMissing: boolean): Promise<Buffer | undefined> {
+  async #resolveParent(path: Buffer, createsMissing: boolean): Promise<Buffer | undefined> {
     let targetPath = this.root;
-    for (const part of partsOf(path).slice(0, -1)) {
+    for (const part of splitPath(path).slice(0, -1)) {
       const next = join(targetPath, part);
-      const stats = await lstat(next).catch(orMissing);
+      const stats = await lstat(next).catch(ignoreMissing);
       if (stats === undefined) {
         if (!createsMissing) return undefined;
         await mkdir(next, { mode: 0o755 });
@@ -213,8 +214,9 @@ class Tree {
   }
 
   #isInside(targetPath: Buffer): boolean {
-    const inside = join(this.root, Buffer.alloc(0));
-    return targetPath.equals(this.root) || targetPath.subarray(0, inside.length).equals(inside);
+    // Joining an empty name appends the slash.
+    const rootPrefix = join(this.root, Buffer.alloc(0));
+    return targetPath.equals(this.root) || targetPath.subarray(0, rootPrefix.length).equals(rootPrefix);
   }
 }
 
@@ -228,11 +230,12 @@ function refused(requested: Buffer, targetPath: Buffer): EtcdOpsError {
   });
 }
 
+/** Joins two paths of bytes. A folder of length 1 is `/`. */
 function join(folder: Buffer, name: Buffer): Buffer {
   return Buffer.concat(folder.length === 1 ? [SLASH, name] : [folder, SLASH, name]);
 }
 
-function partsOf(path: Buffer): Buffer[] {
+function splitPath(path: Buffer): Buffer[] {
   return path
     .toString('latin1')
     .split('/')
@@ -240,9 +243,9 @@ function partsOf(path: Buffer): Buffer[] {
 }
 
 function baseName(path: Buffer): Buffer {
-  return partsOf(path).at(-1)!;
+  return splitPath(path).at(-1)!;
 }
 
-function orMissing(error: NodeJS.ErrnoException): undefined {
+function ignoreMissing(error: NodeJS.ErrnoException): undefined {
   if (error.code !== 'ENOENT') throw error;
 }

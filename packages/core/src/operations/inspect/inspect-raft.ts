@@ -21,23 +21,23 @@ export interface InspectedWal extends WalSummary {
   v2Writes: number;
 }
 
-/** Parses the path of one WAL file into the `WalSegment` object that `listWalSegments` would return for it. */
+/** Describes one WAL file as `listWalSegments` would. Its name is `<sequence>-<first index>.wal` in hex, or else both numbers are 0. */
 export function walSegmentOf(path: string): WalSegment {
   const match = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal/.exec(basename(path));
-  const number = (hex: string | undefined): bigint => BigInt(`0x${hex ?? '0'}`);
-  return { path, sequence: number(match?.[1]), firstIndex: Number(number(match?.[2])) };
+  const parseHex = (hex: string | undefined): bigint => BigInt(`0x${hex ?? '0'}`);
+  return { path, sequence: parseHex(match?.[1]), firstIndex: Number(parseHex(match?.[2])) };
 }
 
 /**
  * Reads WAL segments as etcd does, and counts their entries. This function is stricter than etcd in two ways. First, the log must contain
  * all entries up to its committed index. Second, an impossible record length is reported as damage, whereas etcd would truncate the log at
  * that record.
- * @throws EtcdOpsError WAL_DAMAGED, CANCELLED.
  */
 export async function inspectWal(segments: readonly WalSegment[], signal?: AbortSignal): Promise<InspectedWal> {
   const counts = { entries: 0, configChanges: 0, v2Writes: 0 };
   const summary = await scanWal(segments, signal, ({ type, data }) => {
     counts.entries++;
+    // The type 0 is a normal entry.
     if (type !== 0) counts.configChanges++;
     else if (v2WriteOf(data) !== undefined) counts.v2Writes++;
   });
@@ -64,6 +64,7 @@ export async function inspectWal(segments: readonly WalSegment[], signal?: Abort
 function refuseDamagedLength({ path, offset, rule }: NonNullable<WalSummary['torn']>): void {
   using source = fileSource(path);
   const bytesLeft = source.bytes - offset - WAL_LENGTH_FIELD_BYTES;
+  // The low 56 bits of the length field are the record's length.
   const recordBytes = source.read(offset, WAL_LENGTH_FIELD_BYTES).readBigUInt64LE() & 0x00ff_ffff_ffff_ffffn;
   if (recordBytes <= BigInt(bytesLeft) || bytesLeft < SECTOR_BYTES) return;
   if (source.read(source.bytes - SECTOR_BYTES, SECTOR_BYTES).some((byte) => byte !== 0)) return;
@@ -76,14 +77,12 @@ export interface InspectedRaftSnapshot extends RaftSnapshot {
   v2: V2Keys;
 }
 
-/**
- * Reads a `.snap` file completely.
- * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED.
- */
+/** Reads a `.snap` file completely. Damage throws RAFT_SNAPSHOT_DAMAGED. */
 export function inspectRaftSnapshot(path: string): InspectedRaftSnapshot {
   // Call `readRaftSnapshot` first, because it verifies the CRC and rejects a file that is too large.
   const snapshot = readRaftSnapshot(path);
   try {
+    // The protobuf fields are {1: CRC, 2: raftpb.Snapshot {1: v2 store as JSON, 2: metadata}}.
     const body = new ProtoMessage(readFileSync(path), [1, 2]).bytes(2);
     return { ...snapshot, v2: v2KeysOf(new ProtoMessage(body, [1, 2]).bytes(1)) };
   } catch (error) {

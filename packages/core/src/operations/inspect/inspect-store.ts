@@ -62,7 +62,8 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
   const { signal, onProgress, checkHash = true } = options;
   using file = BoltFile.open(path);
   const { fileBytes, pageSize } = file;
-  const hashing = file.trailerBytes === 0 || !checkHash ? undefined : checkSnapshotHash(file, signal);
+  // The appended hash is checked in the background. A wrong one throws in `finally`, so a returned result can say `right`.
+  const hashCheck = file.trailerBytes === 0 || !checkHash ? undefined : checkSnapshotHash(file, signal);
   try {
     onProgress?.('pages', 0, 0);
     const pages = await checkBoltFile(file, { signal });
@@ -71,7 +72,7 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
     const rows = await countRows(file, options);
     onProgress?.('hash', 0, 0);
     const hash = await hashKV(file, { signal });
-    const facts = {
+    const inspected = {
       info,
       databaseBytes: fileBytes,
       pageSize,
@@ -81,18 +82,18 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
       members: readStoredMembers(file),
       hash,
     };
-    return { ...facts, trailingHash: hashing === undefined ? 'absent' : 'right' };
+    return { ...inspected, trailingHash: hashCheck === undefined ? 'absent' : 'right' };
   } catch (error) {
-    throw namingFile(path, error);
+    throw withPath(path, error);
   } finally {
     // Before reporting the structural error, wait for the check of the snapshot's hash. If the hash is wrong, report that instead, because
     // it explains the structural error.
-    await hashing?.settle();
+    await hashCheck?.settle();
   }
 }
 
 /** Adds the database file's path to an error, because the code that decodes the keys does not know the path. */
-function namingFile(path: string, error: unknown): unknown {
+function withPath(path: string, error: unknown): unknown {
   if (!isEtcdOpsError(error, 'MVCC_DAMAGED') || error.facts['path'] !== undefined) return error;
   return new EtcdOpsError('MVCC_DAMAGED', { message: `${path}: ${error.message}`, facts: { path }, cause: error });
 }
@@ -123,13 +124,14 @@ export function readStoredMembers(file: BoltFile): StoredMember[] {
   const cursor = file.bucket('members')?.cursor();
   if (cursor === undefined) return members;
   for (let found = cursor.first(); found; found = cursor.next()) {
+    // Remove leading zeros.
     const id = cursor.key.toString('latin1').replace(/^0+(?=.)/, '');
-    members.push({ id, ...memberFrom(cursor.value, id) });
+    members.push({ id, ...parseMember(cursor.value, id) });
   }
   return members;
 }
 
-function memberFrom(value: Buffer, id: string): Omit<StoredMember, 'id'> {
+function parseMember(value: Buffer, id: string): Omit<StoredMember, 'id'> {
   try {
     const parsed = JSON.parse(value.toString('utf8')) as { name?: unknown; peerURLs?: unknown };
     const peerUrls = Array.isArray(parsed.peerURLs) ? parsed.peerURLs.map(String) : [];

@@ -56,6 +56,7 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
     const decompress = decompressStream(codec, { plainBytesMax });
     const sink = await newFileSink(plain, { highWaterMark: CHUNK_BYTES });
     if (archive !== undefined) return await pipeline(unpackSnapshot(path), sink, { signal });
+    // The decompressed content may still be an archive, such as a `.tar.gz`. Anything else passes through unchanged.
     const extractSnapshot = (content: AsyncIterable<Buffer>): AsyncIterable<Buffer> => unpackSnapshot(path, content);
     const source = createReadStream(path, { highWaterMark: CHUNK_BYTES });
     let done = 0;
@@ -67,6 +68,7 @@ async function unpack(path: string, plain: string, options: PlainDatabaseOptions
     if (signal?.aborted === true) {
       throw new EtcdOpsError('CANCELLED', { message: 'The operation was cancelled', cause: error });
     }
+    // Errors that already name the file, or that have their own remedy, are kept. The others get the file's path.
     if (isEtcdOpsError(error) && (error.code === 'IDENTITY_MISSING' || error.facts['path'] === path)) throw error;
     if (isOutOfSpace(error)) throw error;
     if (isEtcdOpsError(error)) {

@@ -30,7 +30,7 @@ export interface RecognisedFile {
  * encode protobuf field 1 (the record type) with the value 4, and the tag of field 2 (the CRC).
  */
 const WAL_START = Buffer.from('080410', 'hex');
-const NAMES: readonly (readonly [RegExp, FileKind])[] = [
+const KINDS_BY_NAME: readonly (readonly [RegExp, FileKind])[] = [
   [/\.delta$/, 'delta'],
   [/\.leases$/, 'leases'],
   [/\.wal$/, 'wal'],
@@ -44,30 +44,31 @@ const NAMES: readonly (readonly [RegExp, FileKind])[] = [
  * @throws EtcdOpsError STORE_NOT_FOUND when the file does not exist, OBJECT_DAMAGED when its type is unknown.
  */
 export function recogniseFile(path: string): RecognisedFile {
-  const facts = statSync(path, { throwIfNoEntry: false });
-  if (facts?.isFile() !== true) {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() !== true) {
     throw new EtcdOpsError('STORE_NOT_FOUND', {
       message:
-        facts === undefined
+        stats === undefined
           ? { en: `There is no file ${path}`, zh: `文件 ${path} 不存在` }
           : { en: `${path} is not a regular file`, zh: `${path} 不是普通文件` },
       remedy: { en: 'Check the path.', zh: '请检查路径。' },
     });
   }
-  const head = readHead(path, facts.size);
+  const head = readHead(path, stats.size);
   if (isAge(path, head)) {
-    const inside = path.replace(/\.age$/, '');
-    const kind = kindOfName(inside) ?? 'database';
-    return { kind, codec: codecOfName(inside) ?? 'none', encryption: 'age', bytes: facts.size };
+    const plainPath = path.replace(/\.age$/, '');
+    const kind = kindOfName(plainPath) ?? 'database';
+    return { kind, codec: codecOfName(plainPath) ?? 'none', encryption: 'age', bytes: stats.size };
   }
   const packing = packingOfFile(path);
   if (packing === 'zip' || packing === 'tar') {
-    return { kind: 'database', codec: 'none', archive: packing, bytes: facts.size };
+    return { kind: 'database', codec: 'none', archive: packing, bytes: stats.size };
   }
   // Use the file name to recognise zlib, because its first bytes are too common to identify a file.
   const codec = packing ?? codecOfName(path) ?? 'none';
+  // Only databases are compressed as a whole.
   const kind = codec === 'none' ? (kindOfBytes(head) ?? kindOfName(path)) : 'database';
-  if (kind !== undefined) return { kind, codec, bytes: facts.size };
+  if (kind !== undefined) return { kind, codec, bytes: stats.size };
   const begins = head.length === 0 ? 'it is empty' : `it begins with ${head.subarray(0, 16).toString('hex')}`;
   throw new EtcdOpsError('OBJECT_DAMAGED', {
     message: { en: `${path} is not a file of etcd or etcd-ops: ${begins}`, zh: `${path} 不是 etcd 或 etcd-ops 的文件` },
@@ -107,5 +108,5 @@ function kindOfBytes(head: Buffer): FileKind | undefined {
 }
 
 function kindOfName(path: string): FileKind | undefined {
-  return NAMES.find(([pattern]) => pattern.test(basename(path)))?.[1];
+  return KINDS_BY_NAME.find(([pattern]) => pattern.test(basename(path)))?.[1];
 }

@@ -11,7 +11,7 @@ export interface V2Keys {
 const EXAMPLES_MAX = 3;
 /** The directory of the v2 store that contains the user keys. Source: etcd server/etcdserver, StoreKeysPrefix. */
 const USER_ROOT = '1';
-const WRITES = new Set(['PUT', 'POST', 'DELETE']);
+const WRITE_METHODS = new Set(['PUT', 'POST', 'DELETE']);
 
 interface V2Node {
   Children?: unknown;
@@ -36,6 +36,7 @@ export function v2KeysOf(json: Buffer): V2Keys {
       if (userKeys.examples.length < EXAMPLES_MAX) userKeys.examples.push(next.path);
       continue;
     }
+    // The children are pushed in reverse, so that they are visited in their stored order.
     for (const [name, node] of Object.entries(children).toReversed()) {
       unvisited.push({ path: `${next.path}/${name}`, node: asObject(node) });
     }
@@ -48,25 +49,28 @@ export function v2KeysOf(json: Buffer): V2Keys {
  * etcdserverpb.Request {1: id, 2: method, 3: path}, or field 2 of an InternalRaftRequest.
  */
 export function v2WriteOf(data: Buffer): string | undefined {
-  return pathOfRequest(data) ?? fieldsOf(data)?.flatMap(({ field, value }) => nested(field, value))[0];
+  return writtenPath(data) ?? tryReadProto(data)?.flatMap(({ field, value }) => pathInField(field, value))[0];
 }
 
-function nested(field: number, value: bigint | Buffer): string[] {
-  const path = field === 2 && typeof value !== 'bigint' ? pathOfRequest(value) : undefined;
+function pathInField(field: number, value: bigint | Buffer): string[] {
+  const path = field === 2 && typeof value !== 'bigint' ? writtenPath(value) : undefined;
   return path === undefined ? [] : [path];
 }
 
-function pathOfRequest(data: Buffer): string | undefined {
-  const fields = fieldsOf(data);
-  const text = (number: number): string => {
-    const value = fields?.find(({ field }) => field === number)?.value;
+/** Returns the user key that an etcdserverpb.Request writes, without the prefix `/1`. Returns undefined for any other bytes. */
+function writtenPath(data: Buffer): string | undefined {
+  const fields = tryReadProto(data);
+  const textField = (fieldNumber: number): string => {
+    const value = fields?.find(({ field }) => field === fieldNumber)?.value;
     return typeof value === 'object' ? value.toString('utf8') : '';
   };
-  const path = text(3);
-  return WRITES.has(text(2)) && path.startsWith(`/${USER_ROOT}/`) ? path.slice(USER_ROOT.length + 1) : undefined;
+  const path = textField(3);
+  return WRITE_METHODS.has(textField(2)) && path.startsWith(`/${USER_ROOT}/`)
+    ? path.slice(USER_ROOT.length + 1)
+    : undefined;
 }
 
-function fieldsOf(data: Buffer): ReturnType<typeof readProto> | undefined {
+function tryReadProto(data: Buffer): ReturnType<typeof readProto> | undefined {
   try {
     return readProto(data);
   } catch (error) {

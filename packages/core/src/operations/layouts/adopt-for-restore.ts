@@ -53,23 +53,24 @@ export async function adoptForRestore(options: AdoptOptions): Promise<Adopted> {
   const adopter = new Adopter(options);
   const damaged: Adopted['damaged'] = [];
   const exclude = new Set<string>();
-  let wanted = scope;
+  let fixedScope = scope;
   for (;;) {
-    const keys = keysFor(without(repository.inventory, exclude), wanted);
+    const keys = keysFor(without(repository.inventory, exclude), fixedScope);
     try {
       await adopter.adopt(keys);
       break;
     } catch (error) {
+      // A snapshot that the user has named has no substitute.
       if (!(error instanceof DamagedObjectError) || scope.kind === 'snapshot') throw error;
-      wanted = resolveLatest(repository.inventory, wanted);
+      fixedScope = resolveLatest(repository.inventory, fixedScope);
       exclude.add(error.objectKey);
       damaged.push({ key: error.objectKey, problem: error.rule });
-      requireStillRestorable(without(repository.inventory, exclude), wanted, error);
+      requireStillRestorable(without(repository.inventory, exclude), fixedScope, error);
     }
   }
   const inventory = await readInventory(store, cluster, { signal });
   const foreignKeyOf = (nativeKey: string): string => adopter.foreignKeyOf(nativeKey);
-  return { inventory, target: nativeTarget(scope, wanted, adopter), foreignKeyOf, damaged };
+  return { inventory, target: convertedTarget(scope, fixedScope, adopter), foreignKeyOf, damaged };
 }
 
 /**
@@ -83,6 +84,7 @@ function resolveLatest(inventory: Inventory, scope: AdoptScope): AdoptScope {
 }
 
 function requireStillRestorable(inventory: Inventory, scope: AdoptScope, damage: DamagedObjectError): void {
+  // A whole timeline is imported as far as it is intact.
   if (scope.kind === 'timeline') return;
   try {
     keysFor(inventory, scope);
@@ -91,6 +93,7 @@ function requireStillRestorable(inventory: Inventory, scope: AdoptScope, damage:
   }
 }
 
+/** Adds the newest restorable state to the error's remedy, if there is one. */
 function withNewest(inventory: Inventory, damage: DamagedObjectError): DamagedObjectError {
   try {
     return damage.withNewest(planRestore(inventory, { kind: 'latest' }, { allowOlder: true }));
@@ -108,7 +111,7 @@ function keysFor(inventory: Inventory, scope: AdoptScope): Set<string> {
     }
     case 'latest':
     case 'snapshot':
-      return keysOf(planRestore(inventory, scope, { allowOlder: true }));
+      return keysOfPlan(planRestore(inventory, scope, { allowOlder: true }));
     case 'revision':
       return keysForRevision(inventory, scope);
     case 'time':
@@ -116,7 +119,7 @@ function keysFor(inventory: Inventory, scope: AdoptScope): Set<string> {
   }
 }
 
-function keysOf({ full, deltas }: RestorePlan): Set<string> {
+function keysOfPlan({ full, deltas }: RestorePlan): Set<string> {
   return new Set([full, ...deltas].map(({ key }) => key));
 }
 
@@ -126,15 +129,15 @@ function keysOf({ full, deltas }: RestorePlan): Set<string> {
  */
 function keysForRevision(inventory: Inventory, target: Extract<RestoreTarget, { kind: 'revision' }>): Set<string> {
   try {
-    return keysOf(planRestore(inventory, target));
+    return keysOfPlan(planRestore(inventory, target));
   } catch (error) {
     if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
     const timelines = timelinesFor(inventory, target.timeline);
-    const above = timelines.flatMap(({ fulls }) =>
+    const laterFulls = timelines.flatMap(({ fulls }) =>
       fulls.filter(({ revision }) => revision >= target.revision).slice(0, 1),
     );
-    if (above.length === 0) throw error;
-    return new Set(above.map(({ key }) => key));
+    if (laterFulls.length === 0) throw error;
+    return new Set(laterFulls.map(({ key }) => key));
   }
 }
 
@@ -147,20 +150,20 @@ function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind
   const keys = new Set<string>();
   let refusal: unknown;
   try {
-    for (const key of keysOf(planRestore(inventory, target))) keys.add(key);
+    for (const key of keysOfPlan(planRestore(inventory, target))) keys.add(key);
   } catch (error) {
     if (!isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
     refusal = error;
   }
   for (const { timeline, fulls, deltas } of timelinesFor(inventory, target.timeline)) {
-    const next = deltas.find(({ lastObservedMs }) => lastObservedMs > target.timeMs);
-    if (next === undefined) continue;
+    const spanning = deltas.find(({ lastObservedMs }) => lastObservedMs > target.timeMs);
+    if (spanning === undefined) continue;
     // The changes in this delta are needed to find the exact revision. So exclude the later full snapshots, which a restore plan would
     // otherwise use instead of the delta.
-    const exclude = new Set(fulls.filter(({ revision }) => revision >= next.first).map(({ key }) => key));
+    const exclude = new Set(fulls.filter(({ revision }) => revision >= spanning.first).map(({ key }) => key));
     try {
-      const after = planRestore(inventory, { kind: 'revision', revision: next.last, timeline }, { exclude });
-      for (const key of keysOf(after)) keys.add(key);
+      const after = planRestore(inventory, { kind: 'revision', revision: spanning.last, timeline }, { exclude });
+      for (const key of keysOfPlan(after)) keys.add(key);
     } catch (error) {
       if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && !isEtcdOpsError(error, 'NO_BACKUP')) throw error;
     }
@@ -169,18 +172,21 @@ function keysForTime(inventory: Inventory, target: Extract<RestoreTarget, { kind
   return keys;
 }
 
-function nativeTarget(scope: AdoptScope, wanted: AdoptScope, adopter: Adopter): RestoreTarget {
+/** Translates the scope to a target among the converted backups. `wanted` is the scope after `resolveLatest` may have fixed it. */
+function convertedTarget(scope: AdoptScope, wanted: AdoptScope, adopter: Adopter): RestoreTarget {
   if (scope.kind === 'timeline') {
     return { kind: 'latest', ...(scope.timeline === undefined ? {} : { timeline: scope.timeline }) };
   }
   if (scope.kind === 'snapshot') return { kind: 'snapshot', key: adopter.nativeKeyOf(scope.key) };
+  // `wanted` is never a timeline here. The test only narrows its type.
   return wanted.kind === 'timeline' ? scope : wanted;
 }
 
 class Adopter {
   readonly #options: AdoptOptions;
   readonly #objects: Map<string, ForeignObject>;
-  readonly #adopted = new Map<string, string>();
+  /** Maps the key of each converted object in the other tool's repository to its key in ours. */
+  readonly #nativeKeys = new Map<string, string>();
 
   constructor(options: AdoptOptions) {
     this.#options = options;
@@ -195,24 +201,25 @@ class Adopter {
         throw new EtcdOpsError('CANCELLED', { message: 'Reading the backups was cancelled' });
       }
       const object = this.#objects.get(key)!;
-      if (!this.#adopted.has(key)) {
+      if (!this.#nativeKeys.has(key)) {
         const createdAtMs = object.createdSeconds * 1000;
         const native =
           object.kind === 'full'
             ? (await adoptFull(source, { ...object, createdAtMs }, this.#options)).key
-            : (await adoptDelta(source, object, this.#options)).keys.at(-1)!;
-        this.#adopted.set(key, native);
+            : // A large delta becomes several deltas, of which the last one is recorded.
+              (await adoptDelta(source, object, this.#options)).keys.at(-1)!;
+        this.#nativeKeys.set(key, native);
       }
       onObject?.(++done, keys.size);
     }
   }
 
   foreignKeyOf(native: string): string {
-    return [...this.#adopted].find(([, key]) => key === native)?.[0] ?? native;
+    return [...this.#nativeKeys].find(([, key]) => key === native)?.[0] ?? native;
   }
 
   nativeKeyOf(foreign: string): string {
-    const found = [...this.#adopted].find(([key]) => key === foreign || key.endsWith(`/${foreign}`));
+    const found = [...this.#nativeKeys].find(([key]) => key === foreign || key.endsWith(`/${foreign}`));
     return found![1];
   }
 }

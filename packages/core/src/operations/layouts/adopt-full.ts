@@ -45,7 +45,7 @@ export async function adoptFull(source: ImportSource, full: ForeignFull, target:
   const path = join(scratchDir, `full-${randomUUID()}`);
   try {
     const checked = await blaming(full.key, async () => {
-      await fetch(source, full, path, signal);
+      await fetchPlain(source, full, path, signal);
       return await checkFull(path, signal);
     });
     return await storeFull(path, full, checked, target);
@@ -67,11 +67,12 @@ export function importIdOf(key: string): string {
 export function targetOfStore(info: Pick<StoreInfo, 'storageVersion' | 'clusterVersion' | 'term'>): EtcdTarget {
   const written = info.storageVersion ?? info.clusterVersion;
   const storedLine = written === undefined ? undefined : targetOfVersion(written);
+  // A database with a term was written by 3.5 or later, even if its cluster version is still 3.4.
   if (storedLine !== undefined && (storedLine !== '3.4' || info.term === undefined)) return storedLine;
   return info.term === undefined ? '3.4' : '3.5';
 }
 
-async function fetch(
+async function fetchPlain(
   source: ImportSource,
   full: ForeignFull,
   path: string,
@@ -94,6 +95,7 @@ async function checkFull(path: string, signal: AbortSignal | undefined): Promise
   const { size } = await stat(path);
   const damage = transferDamage(path, 'it');
   if (damage !== undefined) throw damage;
+  // A database consists of whole pages, so only the appended hash leaves this remainder.
   if (size % 512 !== TRAILER_BYTES) {
     throw new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', {
       message: 'the SHA-256 that etcd appends is missing (was the file copied from a data directory?)',
@@ -143,6 +145,7 @@ async function storeFull(
     lastRevisionRows,
     lastRevisionDigest: recipients === undefined || digest === null ? digest : await sealDigest(digest),
     clusterId: clusterId.toString(16),
+    // The member that took the snapshot is unknown.
     memberId: '0',
     etcdVersion: info.storageVersion ?? `${targetOfStore(info)}.0`,
     createdAt: new Date(keyFields.createdAtMs).toISOString(),

@@ -11,6 +11,7 @@ const EMPTY = Buffer.alloc(0);
 const [OPEN_BRACKET, CLOSE_BRACKET, COMMA] = [0x5b, 0x5d, 0x2c];
 /** The value of DELETE in etcd's mvccpb.Event.EventType. */
 const DELETE = 1n;
+/** Matches a time such as `2024-05-01T12:00:00.123456789+08:00`, and captures the part up to the seconds, the fraction and the zone. */
 const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
 
 /** One change of a key, as recorded in the deltas of the Go etcd-ops and of gardener. */
@@ -35,6 +36,7 @@ export class EventScanner {
   #base = 0;
   /** Without this threshold, a large event would be parsed again for each of its chunks. */
   #bytesBeforeNextParse = 1;
+  /** The position in the array: before `[`, before the first event, after an event, or after `]`. */
   #state: 'begin' | 'first' | 'next' | 'end' = 'begin';
 
   constructor(options: { eventBytesMax?: number } = {}) {
@@ -50,6 +52,7 @@ export class EventScanner {
     const cursor = new JsonCursor(bytes, 0, this.#base);
     let parsedBytes = 0;
     try {
+      // The loop ends only when the cursor runs out of bytes, and throws `NEED_MORE`. The incomplete event is parsed again later.
       for (;;) {
         const event = this.#step(cursor);
         parsedBytes = cursor.position;
@@ -67,6 +70,7 @@ export class EventScanner {
         message: `The event at byte ${this.#base} has more than ${this.#eventBytesMax} bytes`,
       });
     }
+    // If nothing could be parsed, wait until twice as many bytes are there.
     this.#bytesBeforeNextParse = parsedBytes === 0 ? Math.min(rest.length * 2, this.#eventBytesMax + 1) : 1;
   }
 
@@ -116,6 +120,7 @@ function readEvent(cursor: JsonCursor): KeyEvent {
     } else cursor.skip();
   });
   if (kv === undefined) throw cursor.damaged('an event has no kv');
+  // The type 0 is a put.
   if (type !== 0n && type !== DELETE) throw cursor.damaged(`an event has the type ${type}`);
   const isDelete = type === DELETE;
   requireValidEvent(cursor, kv, isDelete);

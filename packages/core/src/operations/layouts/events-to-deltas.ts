@@ -36,29 +36,31 @@ export async function* eventsToDeltas(
 ): AsyncGenerator<FinishedDelta, void, undefined> {
   const { first, last, bytesMax, signal } = options;
   const yielder = new Yielder({ signal });
-  let piece = new DeltaBuilder(options.identity);
+  let delta = new DeltaBuilder(options.identity);
   let revision = first - 1;
+  // The sub revision of the next row, or -1 before the first event.
   let sub = -1;
   for await (const event of events) {
     const { modRevision } = event.kv;
     if (sub < 0 || modRevision !== revision) {
       requireNext(modRevision, revision, last);
-      if (piece.byteLength >= bytesMax) {
-        yield piece.finish();
-        piece = new DeltaBuilder(options.identity);
+      if (delta.byteLength >= bytesMax) {
+        yield delta.finish();
+        delta = new DeltaBuilder(options.identity);
       }
       revision = modRevision;
       sub = 0;
     }
-    await yielder.tick(piece.add(event, sub++));
+    await yielder.tick(delta.add(event, sub++));
   }
   if (revision !== last) {
     const missing = sub < 0 ? 'it contains no event' : `it ends at revision ${revision}`;
     throw damaged(`${missing}, but its name says that it contains the revisions ${first} to ${last}`);
   }
-  yield piece.finish();
+  yield delta.finish();
 }
 
+/** Throws unless `found` is the revision after `revision`, and at most `last`. */
 function requireNext(found: number, revision: number, last: number): void {
   if (found === revision + 1 && found <= last) return;
   if (found <= revision) throw damaged(`revision ${found} comes after revision ${revision}`);
@@ -69,9 +71,9 @@ function requireNext(found: number, revision: number, last: number): void {
 class DeltaBuilder {
   readonly #encoder: DeltaEncoder;
   readonly #builder = new RowBlockBuilder();
-  /** Latest observed revision and time, not yet passed to the encoder. */
-  #time: { revision: number; observedMs: number } | undefined;
-  #timeFromMs = 0;
+  /** The latest observed revision and time, which the encoder has not received yet. */
+  #pendingTime: { revision: number; observedMs: number } | undefined;
+  #stepStartMs = 0;
 
   constructor(identity: DeltaIdentity) {
     this.#encoder = new DeltaEncoder(identity);
@@ -105,18 +107,20 @@ class DeltaBuilder {
     if (this.#builder.rowCount > 0) this.#encoder.addRows(RowBlock.parse(this.#builder.take()));
   }
 
+  /** Keeps only the last time of each step of `TIME_STEP_MS`. A step never ends within a revision. */
   #recordTime(revision: number, observedMs: number): void {
-    const known = this.#time;
-    if (known === undefined || (revision !== known.revision && observedMs - this.#timeFromMs >= TIME_STEP_MS)) {
+    const known = this.#pendingTime;
+    if (known === undefined || (revision !== known.revision && observedMs - this.#stepStartMs >= TIME_STEP_MS)) {
       this.#flushTime();
-      this.#timeFromMs = observedMs;
+      this.#stepStartMs = observedMs;
     }
-    this.#time = { revision, observedMs: Math.max(observedMs, this.#time?.observedMs ?? 0) };
+    this.#pendingTime = { revision, observedMs: Math.max(observedMs, this.#pendingTime?.observedMs ?? 0) };
   }
 
   #flushTime(): void {
-    if (this.#time !== undefined) this.#encoder.addTime(this.#time.revision, this.#time.observedMs);
-    this.#time = undefined;
+    if (this.#pendingTime !== undefined)
+      this.#encoder.addTime(this.#pendingTime.revision, this.#pendingTime.observedMs);
+    this.#pendingTime = undefined;
   }
 }
 

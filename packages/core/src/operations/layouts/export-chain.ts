@@ -54,9 +54,9 @@ export function planExport(
   const exportEnd = Math.min(upTo, Math.max(...usable.map(({ revision }) => coverage.reachFrom(revision))));
   const targetEnd = Math.max(
     0,
-    ...targetTimelines.flatMap((one) => [
-      ...one.fulls.map((full) => full.revision),
-      ...one.deltas.map(({ last }) => last),
+    ...targetTimelines.flatMap((timeline) => [
+      ...timeline.fulls.map((full) => full.revision),
+      ...timeline.deltas.map(({ last }) => last),
     ]),
   );
   const sourceEnd = Math.max(...fulls.map(({ revision }) => coverage.reachFrom(revision)));
@@ -74,13 +74,16 @@ export function planExport(
   }
   const targetCoverage = new DeltaCoverage(
     targetTimelines
-      .flatMap((one) => one.deltas)
+      .flatMap((timeline) => timeline.deltas)
       .toSorted((left, right) => left.first - right.first || left.last - right.last),
   );
+  // The deltas of a full snapshot end at the next full snapshot, or earlier at a gap.
   const links = usable.map((full, index) => {
-    const next = usable[index + 1]?.revision ?? exportEnd;
-    const to = Math.max(full.revision, Math.min(next, coverage.reachFrom(full.revision)));
-    const isInTarget = targetTimelines.some((one) => one.fulls.some(({ revision }) => revision === full.revision));
+    const nextRevision = usable[index + 1]?.revision ?? exportEnd;
+    const to = Math.max(full.revision, Math.min(nextRevision, coverage.reachFrom(full.revision)));
+    const isInTarget = targetTimelines.some((timeline) =>
+      timeline.fulls.some(({ revision }) => revision === full.revision),
+    );
     return { full, writesFull: !isInTarget, to, reached: Math.min(to, targetCoverage.reachFrom(full.revision)) };
   });
   return onlyNewest ? links.slice(-1) : links;
@@ -116,6 +119,7 @@ export interface ExportReport {
 export async function exportChain(links: readonly ExportLink[], options: ExportOptions): Promise<ExportReport> {
   const report: ExportReport = { keys: [], fulls: 0, deltas: 0, bytes: 0 };
   const { source, timeline } = options;
+  // Check all chains for diverged histories before anything is written.
   for (const { full, to } of links) {
     const chain = {
       full,
@@ -152,7 +156,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
     manifest.encryption === undefined
       ? pipeline(stored, decompress, ignoreError)
       : pipeline(stored, decryptStage(full.key, identities), decompress, ignoreError);
-  async function* checked(): AsyncGenerator<Buffer> {
+  async function* verifiedChunks(): AsyncGenerator<Buffer> {
     const hash = createHash('sha256');
     for await (const chunk of plain) {
       hash.update(chunk);
@@ -162,7 +166,8 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule: 'its SHA-256 does not match its manifest' });
   }
   const key = `${folder}/${path}`;
-  const packed: AsyncIterable<Buffer> = pipeline(checked, compressStream(codec, 6), ignoreError);
+  const compressionLevel = 6;
+  const packed: AsyncIterable<Buffer> = pipeline(verifiedChunks, compressStream(codec, compressionLevel), ignoreError);
   report.bytes += await blaming(full.key, async () => {
     return await target.putStream(key, packed, signal === undefined ? {} : { signal });
   });
@@ -182,10 +187,11 @@ async function exportDeltas(link: ExportLink, options: ExportOptions, report: Ex
   for await (const { entry, reader } of fetchDeltas({ store: source, deltas, identities, signal })) {
     await blaming(entry.key, async () => {
       requireSameHistory(entry, reader.facts, full);
-      const times = new Times(await reader.times(), reachedMsOf(full));
+      const times = new RevisionTimes(await reader.times(), reachedMsOf(full));
       for await (const block of reader.rowBlocks({ fromRevision: writer.last + 1, toRevision: to, signal })) {
         for (let row = block.firstRowAbove(writer.clip(entry)); row < block.firstRowAbove(to); row++) {
           const main = block.main(row);
+          // Start a new object only between two revisions.
           if (main !== writer.last && writer.bytes >= deltaBytesMax) await writer.flush();
           const isTombstone = block.isTombstone(row);
           writer.add({ main, isTombstone, value: block.value(row), observedMs: times.at(main) });
@@ -208,20 +214,20 @@ function requireSameHistory(
 }
 
 /** Looks up when a revision was captured. If the revision has no recorded time, the time of the next revision that has one is used. */
-class Times {
+class RevisionTimes {
   readonly #times: readonly ObservedTime[];
-  readonly #otherwiseMs: number;
+  readonly #fallbackMs: number;
   #next = 0;
 
   constructor(times: readonly ObservedTime[], otherwiseMs: number) {
     this.#times = times;
-    this.#otherwiseMs = otherwiseMs;
+    this.#fallbackMs = otherwiseMs;
   }
 
   /** Returns the time of a revision. The calls must be in ascending order of revisions. */
   at(revision: number): number {
     while (this.#next < this.#times.length - 1 && this.#times[this.#next]!.revision < revision) this.#next++;
-    return this.#times[this.#next]?.observedMs ?? this.#otherwiseMs;
+    return this.#times[this.#next]?.observedMs ?? this.#fallbackMs;
   }
 }
 
@@ -233,7 +239,7 @@ class DeltaWriter {
   #first: number;
   #observedMs: number;
   #entry: DeltaEntry | undefined;
-  #clip: number;
+  #exportedBeforeEntry: number;
   /** Revision of the event added last. */
   last: number;
   /** Size of the events not yet written. */
@@ -243,7 +249,7 @@ class DeltaWriter {
     this.#options = options;
     this.#report = report;
     this.#first = start.after + 1;
-    this.#clip = start.after;
+    this.#exportedBeforeEntry = start.after;
     this.last = start.after;
     this.#observedMs = start.observedMs;
   }
@@ -254,15 +260,17 @@ class DeltaWriter {
    * of them may be skipped.
    */
   clip(entry: DeltaEntry): number {
-    if (entry !== this.#entry) this.#clip = this.last;
+    if (entry !== this.#entry) this.#exportedBeforeEntry = this.last;
     this.#entry = entry;
-    return this.#clip;
+    return this.#exportedBeforeEntry;
   }
 
   add(row: { main: number; isTombstone: boolean; value: Uint8Array; observedMs: number }): void {
+    // The exported times never decrease.
     this.#observedMs = Math.max(this.#observedMs, row.observedMs);
     const event = encodeEvent({ ...row, observedMs: this.#observedMs });
     this.#events.push(event);
+    // One more byte is for the comma.
     this.bytes += event.length + 1;
     this.last = row.main;
   }
@@ -275,7 +283,8 @@ class DeltaWriter {
     const createdSeconds = Math.floor(this.#observedMs / 1000);
     const name = { kind: 'delta' as const, first: this.#first, last: this.last, createdSeconds, codec, isFinal: false };
     const key = `${folder}/${foreignPath(layout, name)}`;
-    const packed = compressBlock(codec, hashed, 6);
+    const compressionLevel = 6;
+    const packed = compressBlock(codec, hashed, compressionLevel);
     await target.put(key, packed, { ifAbsent: true, ...(signal === undefined ? {} : { signal }) });
     this.#report.keys.push(key);
     this.#report.deltas++;

@@ -12,7 +12,7 @@ import type { ForeignCodec } from './snapshot-name.ts';
 const PLAIN_BYTES_MAX = 256 * 1024 ** 3;
 const SHA256_BYTES = 32;
 const CHUNK_BYTES = 512 * 1024;
-const NOTHING = Buffer.alloc(0);
+const EMPTY = Buffer.alloc(0);
 
 /** The advice to show when a file does not contain a snapshot. */
 export const OTHER_FILE = {
@@ -22,10 +22,7 @@ export const OTHER_FILE = {
 
 type Bytes = AsyncIterable<Buffer>;
 
-/**
- * Decompresses a stream only as far as the caller reads it, so that checking the first bytes does not decompress the rest.
- * @throws EtcdOpsError OBJECT_DAMAGED; errors of the source.
- */
+/** Decompresses a stream only as far as the caller reads it, so that checking the first bytes does not decompress the rest. */
 export async function* decompressed(source: Bytes, codec: ForeignCodec | 'zstd'): AsyncGenerator<Buffer> {
   if (codec === 'none') return yield* source;
   if (codec === 'lzw') return yield* lzwDecompress(source);
@@ -48,7 +45,7 @@ export async function* readDeltaJson(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Buffer, void, undefined> {
   const hash = createHash('sha256');
-  let tail: Buffer = NOTHING;
+  let tail: Buffer = EMPTY;
   const stored = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal });
   for await (const chunk of decompressed(stored, codec)) {
     // Always hold back the last bytes, because they are the hash if the file ends here.
@@ -56,17 +53,17 @@ export async function* readDeltaJson(
     const end = Math.max(0, bytes.length - SHA256_BYTES);
     const body = bytes.subarray(0, end);
     tail = Buffer.from(bytes.subarray(end));
-    if (body.includes(0)) throw wrong('it contains zero bytes before the SHA-256 at its end, so it is not JSON');
+    if (body.includes(0)) throw damagedDelta('it contains zero bytes before the SHA-256 at its end, so it is not JSON');
     hash.update(body);
     if (end > 0) yield body;
   }
-  if (tail.length < SHA256_BYTES) throw wrong('it is too short to end with a SHA-256 checksum');
+  if (tail.length < SHA256_BYTES) throw damagedDelta('it is too short to end with a SHA-256 checksum');
   const found = hash.digest('hex');
   if (found !== tail.toString('hex')) {
-    throw wrong(`its SHA-256 is ${found}, but the checksum at its end is ${tail.toString('hex')}`);
+    throw damagedDelta(`its SHA-256 is ${found}, but the checksum at its end is ${tail.toString('hex')}`);
   }
 }
 
-function wrong(rule: string): EtcdOpsError {
+function damagedDelta(rule: string): EtcdOpsError {
   return new EtcdOpsError('DELTA_DAMAGED', { message: rule });
 }

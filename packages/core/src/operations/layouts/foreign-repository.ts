@@ -45,13 +45,13 @@ export async function readForeignRepository(
     if (parsed === undefined) others.push(object.key);
     else found.push({ ...parsed, ...object });
   }
-  const layout = options.layout ?? layoutOf(found);
+  const layout = options.layout ?? newestLayout(found);
   if (layout === undefined) return undefined;
-  const own = found.filter((object) => object.layout === layout);
-  if (own.length === 0) return undefined;
+  const inLayout = found.filter((object) => object.layout === layout);
+  if (inLayout.length === 0) return undefined;
   others.push(...found.filter((object) => object.layout !== layout).map(({ key }) => key));
-  const objects = withTimelines(own);
-  return { layout, objects, inventory: inventoryOf(folder, objects, others) };
+  const objects = withTimelines(inLayout);
+  return { layout, objects, inventory: buildInventory(folder, objects, others) };
 }
 
 /**
@@ -60,11 +60,12 @@ export async function readForeignRepository(
  */
 export function mayHaveForeign({ cluster, foreign }: Inventory): boolean {
   const prefix = clusterPrefix(cluster);
+  // If the cluster's name is encoded in our keys, the other tool's folder is a different one, which has not been listed.
   return prefix !== `${cluster}/` || foreign.some((key) => parseForeignKey(key.slice(prefix.length)) !== undefined);
 }
 
 /** Returns which tool's directory layout the newest snapshot uses. */
-function layoutOf(found: readonly ForeignKey[]): ForeignLayout | undefined {
+function newestLayout(found: readonly ForeignKey[]): ForeignLayout | undefined {
   const newest = found.reduce<ForeignKey | undefined>(
     (best, one) => (best !== undefined && best.createdSeconds > one.createdSeconds ? best : one),
     undefined,
@@ -83,24 +84,24 @@ function withTimelines(found: readonly (ForeignKey & ObjectInfo)[]): ForeignObje
       left.createdSeconds - right.createdSeconds || left.last - right.last || (left.key < right.key ? -1 : 1),
   );
   let timeline = 1;
-  let highest = 0;
+  let highestRevision = 0;
   return ordered.map((object) => {
-    if (object.kind === 'full' && object.last < highest) {
+    if (object.kind === 'full' && object.last < highestRevision) {
       timeline++;
-      highest = 0;
+      highestRevision = 0;
     }
-    highest = Math.max(highest, object.last);
+    highestRevision = Math.max(highestRevision, object.last);
     return { ...object, timeline };
   });
 }
 
-function inventoryOf(cluster: string, objects: readonly ForeignObject[], foreign: string[]): Inventory {
+function buildInventory(cluster: string, objects: readonly ForeignObject[], foreign: string[]): Inventory {
   const timelines = new Map<number, TimelineInventory>();
   for (const object of objects) {
     const timeline = timelines.get(object.timeline) ?? { timeline: object.timeline, fulls: [], deltas: [] };
     timelines.set(object.timeline, timeline);
-    if (object.kind === 'full') timeline.fulls.push(fullOf(cluster, object));
-    else timeline.deltas.push(deltaOf(object));
+    if (object.kind === 'full') timeline.fulls.push(toFullEntry(cluster, object));
+    else timeline.deltas.push(toDeltaEntry(object));
   }
   for (const { fulls, deltas } of timelines.values()) {
     fulls.sort((left, right) => left.revision - right.revision || left.createdAtMs - right.createdAtMs);
@@ -109,11 +110,11 @@ function inventoryOf(cluster: string, objects: readonly ForeignObject[], foreign
   return { cluster, timelines: [...timelines.values()], foreign, incomplete: [], damaged: [] };
 }
 
-function deltaOf({ key, bytes, modifiedAtMs, timeline, first, last, createdSeconds }: ForeignObject): DeltaEntry {
+function toDeltaEntry({ key, bytes, modifiedAtMs, timeline, first, last, createdSeconds }: ForeignObject): DeltaEntry {
   return { key, timeline, first, last, lastObservedMs: createdSeconds * 1000, bytes, modifiedAtMs };
 }
 
-function fullOf(cluster: string, object: ForeignObject): FullEntry {
+function toFullEntry(cluster: string, object: ForeignObject): FullEntry {
   const { key, bytes, modifiedAtMs, timeline, last, createdSeconds, codec } = object;
   const createdAtMs = createdSeconds * 1000;
   const at = new Date(createdAtMs).toISOString();
@@ -141,6 +142,7 @@ function fullOf(cluster: string, object: ForeignObject): FullEntry {
       etcdVersion: 'unknown',
       createdAt: at,
       finishedAt: at,
+      // A manifest cannot name lzw.
       codec: codec === 'lzw' ? 'none' : codec,
       plainBytes: bytes,
       plainSha256: UNKNOWN_SHA256,

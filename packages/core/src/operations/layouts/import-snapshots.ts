@@ -61,16 +61,17 @@ export interface ImportReport {
 export async function planImport(job: ImportJob, { store, cluster, signal }: AdoptTarget): Promise<ImportStep[]> {
   const inventory = await readInventory(store, cluster, { signal });
   requireOnlyImports(inventory, store);
-  const there = new Map(
+  // The timeline of each full snapshot in the target, by its import ID.
+  const importedFulls = new Map(
     inventory.timelines.flatMap(({ timeline, fulls }) => fulls.map(({ manifest }) => [manifest.taskId, timeline])),
   );
   const coverage = new Map(inventory.timelines.map(({ timeline, deltas }) => [timeline, new DeltaCoverage(deltas)]));
-  const timelineOf = numberTimelines(job.items, inventory, there);
+  const timelineOf = numberTimelines(job.items, inventory, importedFulls);
   return job.items.map((sourceItem) => {
     const item = { ...sourceItem, timeline: timelineOf.get(sourceItem.timeline)! };
     const isThere =
       item.kind === 'full'
-        ? there.has(importIdOf(item.key))
+        ? importedFulls.has(importIdOf(item.key))
         : (coverage.get(item.timeline)?.runs ?? []).some(({ from, to }) => from <= item.first && item.last <= to);
     return { item, action: isThere ? 'there' : 'import' };
   });
@@ -86,31 +87,35 @@ export async function planImport(job: ImportJob, { store, cluster, signal }: Ado
 function numberTimelines(
   items: readonly ImportItem[],
   { timelines }: Inventory,
-  there: ReadonlyMap<string | undefined, number>,
+  importedFulls: ReadonlyMap<string | undefined, number>,
 ): Map<number, number> {
+  // Only the first timeline of the source can continue the target's newest one.
   const numbers = new Map<number, number>();
   let newest = timelines.at(-1)?.timeline ?? 0;
   let targetEnd = Math.max(0, ...(timelines.at(-1) === undefined ? [] : chains(timelines.at(-1)!).map(({ to }) => to)));
   for (const timeline of [...new Set(items.map((item) => item.timeline))].toSorted((left, right) => left - right)) {
     const fulls = items.filter((item) => item.kind === 'full' && item.timeline === timeline);
-    const importedAs = fulls.map(({ key }) => there.get(importIdOf(key))).find((number) => number !== undefined);
+    const importedAs = fulls
+      .map(({ key }) => importedFulls.get(importIdOf(key)))
+      .find((targetNumber) => targetNumber !== undefined);
     const firstRevision = Math.min(...fulls.map(({ last }) => last));
     // When a single snapshot file is imported, its revision is given as 0, because it is unknown until the file is read.
     const continues = newest > 0 && numbers.size === 0 && (firstRevision === 0 || firstRevision >= targetEnd);
-    const number = importedAs ?? (continues ? newest : newest + 1);
-    numbers.set(timeline, number);
-    newest = Math.max(newest, number);
+    const targetNumber = importedAs ?? (continues ? newest : newest + 1);
+    numbers.set(timeline, targetNumber);
+    newest = Math.max(newest, targetNumber);
     targetEnd = Infinity;
   }
   return numbers;
 }
 
 function requireOnlyImports(inventory: Inventory, store: ObjectStore): void {
-  const captured = inventory.timelines.find(
+  // Deltas without a full snapshot cannot come from an import, which writes full snapshots first.
+  const notImported = inventory.timelines.find(
     ({ fulls, deltas }) =>
       fulls.some(({ manifest }) => manifest.cause !== 'import') || (fulls.length === 0 && deltas.length > 0),
   );
-  if (captured === undefined) return;
+  if (notImported === undefined) return;
   throw new EtcdOpsError('TARGET_OCCUPIED', {
     message: {
       en: `${inventory.cluster} in ${store.description} already contains backups that were not imported, so nothing can be imported into it`,
@@ -123,10 +128,7 @@ function requireOnlyImports(inventory: Inventory, store: ObjectStore): void {
   });
 }
 
-/**
- * Executes a plan object by object. Skips and reports damaged snapshots. An interrupted import can be resumed.
- * @throws EtcdOpsError STORE_..., DISK_FAILED, CANCELLED.
- */
+/** Executes a plan object by object. It skips and reports damaged snapshots. An interrupted import can be resumed. */
 export async function importSnapshots(
   job: ImportJob,
   plan: readonly ImportStep[],
@@ -157,6 +159,7 @@ export async function importSnapshots(
   return report;
 }
 
+/** Writes the cluster record and the timeline records, unless they exist. Each timeline after the first is recorded as a fork. */
 async function writeRecords(
   plan: readonly ImportStep[],
   { store, cluster, clusterId, signal }: AdoptTarget,
@@ -171,15 +174,15 @@ async function writeRecords(
   for (const timeline of timelines) {
     const ofTimeline = plan.filter(({ item }) => item.timeline === timeline).map(({ item }) => item);
     const ofPreviousTimeline = plan.filter(({ item }) => item.timeline === timeline - 1).map(({ item }) => item);
-    const started = Math.min(...ofTimeline.map(createdMsOf));
+    const startedMs = Math.min(...ofTimeline.map(createdMsOf));
     const facts = {
       version: 1,
       kind: 'timeline',
       timeline,
       clusterId: id,
-      startedAt: new Date(started).toISOString(),
+      startedAt: new Date(startedMs).toISOString(),
     } as const;
-    const previous = Math.max(0, ...ofPreviousTimeline.map(({ last }) => last));
+    const previousEnd = Math.max(0, ...ofPreviousTimeline.map(({ last }) => last));
     const bytes = encodeTimelineRecord(
       timeline === 1
         ? { ...facts, startedAtRevision: 0, cause: 'first' }
@@ -188,7 +191,7 @@ async function writeRecords(
             startedAtRevision: Math.min(...ofTimeline.map(({ last }) => last)),
             cause: 'fork',
             previousTimeline: timeline - 1,
-            previousRevision: previous,
+            previousRevision: previousEnd,
           },
     );
     await putOnce(store, timelineRecordKey(cluster, timeline), bytes, options);

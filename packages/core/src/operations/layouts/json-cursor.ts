@@ -52,14 +52,14 @@ export class JsonCursor {
       const name = this.text();
       this.expect(COLON);
       read(name);
-      if (!this.#continues(CLOSE_BRACE)) return;
+      if (!this.#takeSeparator(CLOSE_BRACE)) return;
     }
   }
 
   /** Reads a string; '' for null. */
   text(): string {
     if (this.#takeNull()) return '';
-    const [start, end] = this.#string();
+    const [start, end] = this.#scanString();
     const raw = this.bytes.toString('utf8', start, end);
     if (!raw.includes('\\')) return raw;
     try {
@@ -90,12 +90,14 @@ export class JsonCursor {
     for (;;) {
       const byte = this.bytes[this.position];
       if (byte === undefined) throw NEED_MORE;
+      // The bytes 0x30 to 0x39 are the digits.
       if (byte < 0x30 || byte > 0x39) break;
       this.position++;
       if (this.position - firstDigit > INTEGER_DIGITS_MAX) throw this.damaged('a number has too many digits');
     }
-    const follows = this.bytes[this.position];
-    const isWhole = follows === COMMA || follows === CLOSE_BRACE || follows === CLOSE_BRACKET || follows! <= 0x20;
+    const nextByte = this.bytes[this.position];
+    // A whole number ends at a separator or at white space, and not at `.` or `e`.
+    const isWhole = nextByte === COMMA || nextByte === CLOSE_BRACE || nextByte === CLOSE_BRACKET || nextByte! <= 0x20;
     const hasLeadingZero = this.bytes[firstDigit] === 0x30 && this.position - firstDigit > 1;
     if (this.position === firstDigit || !isWhole || hasLeadingZero) throw this.damaged('a whole number was expected');
     const value = BigInt(this.bytes.toString('latin1', start, this.position));
@@ -114,7 +116,7 @@ export class JsonCursor {
   skip(depth = 0): void {
     if (depth > DEPTH_MAX) throw this.damaged('it is nested too deeply');
     const byte = this.peek();
-    if (byte === QUOTE) this.#string();
+    if (byte === QUOTE) this.#scanString();
     else if (byte === OPEN_BRACE) {
       this.object(() => this.skip(depth + 1));
     } else if (byte === OPEN_BRACKET) {
@@ -124,8 +126,8 @@ export class JsonCursor {
         return;
       }
       do this.skip(depth + 1);
-      while (this.#continues(CLOSE_BRACKET));
-    } else this.#literal();
+      while (this.#takeSeparator(CLOSE_BRACKET));
+    } else this.#skipLiteral();
   }
 
   damaged(rule: string, cause?: unknown): EtcdOpsError {
@@ -133,7 +135,7 @@ export class JsonCursor {
   }
 
   /** Reads the separator after a value. Returns true for a comma, and false for `close`. */
-  #continues(close: number): boolean {
+  #takeSeparator(close: number): boolean {
     const byte = this.peek();
     if (byte !== COMMA && byte !== close) throw this.damaged(`',' or '${String.fromCharCode(close)}' is missing`);
     this.position++;
@@ -141,21 +143,23 @@ export class JsonCursor {
   }
 
   /** Reads a string, and returns the start and end offsets of its content. */
-  #string(): [number, number] {
+  #scanString(): [number, number] {
     this.expect(QUOTE);
     const start = this.position;
     for (let end = start; ; end++) {
       end = this.bytes.indexOf(QUOTE, end);
       if (end === -1) throw NEED_MORE;
-      let slashes = end;
-      while (slashes > start && this.bytes[slashes - 1] === BACKSLASH) slashes--;
-      if ((end - slashes) % 2 === 1) continue;
+      let backslashesStart = end;
+      while (backslashesStart > start && this.bytes[backslashesStart - 1] === BACKSLASH) backslashesStart--;
+      // A quote after an odd number of backslashes is escaped.
+      if ((end - backslashesStart) % 2 === 1) continue;
       this.position = end + 1;
       return [start, end];
     }
   }
 
-  #literal(): void {
+  /** Skips a number, `true`, `false` or `null`. */
+  #skipLiteral(): void {
     const start = this.position;
     for (;;) {
       const byte = this.bytes[this.position];
@@ -170,8 +174,9 @@ export class JsonCursor {
   }
 
   #takeNull(): boolean {
+    // 0x6e is `n`, with which only `null` can begin.
     if (this.peek() !== 0x6e) return false;
-    this.#literal();
+    this.#skipLiteral();
     return true;
   }
 }

@@ -1,5 +1,6 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 
+/** The codes 0 to 255 stand for single bytes. These two clear the table and end the stream. */
 const CLEAR = 256;
 const END = 257;
 const WIDTH_MIN = 9;
@@ -18,6 +19,7 @@ export async function* lzwDecompress(source: AsyncIterable<Buffer>): AsyncGenera
 }
 
 class LzwDecoder {
+  /** Each code in the table stands for the bytes of its `#prefix` code, followed by its `#suffix` byte. */
   readonly #prefix = new Uint16Array(TABLE_LENGTH);
   readonly #suffix = new Uint8Array(TABLE_LENGTH);
   readonly #stack = new Uint8Array(TABLE_LENGTH);
@@ -76,6 +78,7 @@ class LzwDecoder {
     const isNew = code > this.#highest;
     let length = isNew ? 1 : 0;
     let walk = isNew ? this.#previousCode! : code;
+    // Follow the prefixes back to a single byte, which is the first byte of the result.
     for (; walk > END; walk = this.#prefix[walk]!) this.#stack[length++] = this.#suffix[walk]!;
     this.#stack[length++] = walk;
     if (isNew) this.#stack[0] = walk;
@@ -84,6 +87,7 @@ class LzwDecoder {
     return length;
   }
 
+  /** Adds the previous code's bytes, followed by `firstByte`, to the table. The codes get wider when the next one would not fit. */
   #define(firstByte: number): void {
     if (this.#previousCode === undefined || this.#highest + 1 >= TABLE_LENGTH) return;
     this.#highest++;

@@ -44,9 +44,7 @@ function packingOf(head: Buffer): Packing | undefined {
  * checksum field itself counted as spaces.
  */
 function hasTarChecksum(head: Buffer): boolean {
-  if (head.length < SIGNATURE_BYTES) {
-    return false;
-  }
+  if (head.length < SIGNATURE_BYTES) return false;
   const sum = Buffer.from(head.subarray(0, SIGNATURE_BYTES))
     .fill(' ', 148, 156)
     .reduce((total, byte) => total + byte, 0);
@@ -58,7 +56,6 @@ function hasTarChecksum(head: Buffer): boolean {
  * does, but must contain only one database. The error for a second database may come only after the last chunk, so the caller must not use
  * the output until the iteration has ended.
  * @param content The bytes of the file after decryption or decompression, if that is needed.
- * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGenerator<Buffer> {
   // The index of a zip archive is at its end, so a zip archive can be read only from a file, not from a stream.
@@ -71,20 +68,21 @@ export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGener
 /**
  * Passes on the bytes of a database. It fails if the first bytes are not those of a bbolt file, or if the data far exceeds the size in the
  * bbolt meta pages. This keeps a decompression bomb from filling the disk.
- * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* boundedDatabase(path: string, source: Bytes): AsyncGenerator<Buffer> {
   const { head, bytes } = await peek(source);
   const declared = declaredBytes(head);
-  let count = 0;
+  let bytesSeen = 0;
   for await (const chunk of bytes) {
+    // This is checked inside the loop, so that leaving the loop closes the source.
     if (declared === undefined) throw noDatabase(path);
-    count += chunk.length;
-    if (count > 2 * declared + SLACK_BYTES) throw tooLong(path, declared);
+    bytesSeen += chunk.length;
+    if (bytesSeen > 2 * declared + SLACK_BYTES) throw tooLong(path, declared);
     yield chunk;
   }
 }
 
+/** Decompresses a stream if it begins like gzip or zstd, and passes on any other stream. */
 async function decompress(source: Bytes): Promise<Peeked> {
   const peeked = await peek(source);
   const codec = packingOf(peeked.head);
@@ -96,20 +94,21 @@ async function* onlyDatabase(
   entries: AsyncIterable<{ name: string; content: Bytes }>,
 ): AsyncGenerator<Buffer> {
   const names: string[] = [];
-  let found: string | undefined;
+  let databaseName: string | undefined;
   for await (const { name, content } of entries) {
     const { head, bytes } = await decompress(content);
+    // One more name than is shown indicates that the list is incomplete.
     if (names.length <= NAMES_SHOWN) names.push(name);
     if (!beginsDatabase(head)) {
       // Leaving the loop closes this archive entry without unpacking the rest of it.
       for await (const _ of bytes) break;
       continue;
     }
-    if (found !== undefined) throw severalSnapshots(path, found, name);
-    found = name;
+    if (databaseName !== undefined) throw severalSnapshots(path, databaseName, name);
+    databaseName = name;
     yield* boundedDatabase(path, bytes);
   }
-  if (found === undefined) throw noSnapshot(path, names);
+  if (databaseName === undefined) throw noSnapshot(path, names);
 }
 
 interface Peeked {
@@ -118,6 +117,7 @@ interface Peeked {
   bytes: Bytes;
 }
 
+/** Reads enough bytes to recognise the format, without consuming them. */
 async function peek(source: Bytes): Promise<Peeked> {
   const iterator = source[Symbol.asyncIterator]();
   const chunks: Buffer[] = [];

@@ -40,7 +40,9 @@ export interface ForeignKey extends SnapshotName {
   version: 'seed' | 'v1' | 'v2';
 }
 
+/** Captures the kind, the first and last revision, the time and the two suffixes of a name such as `Incr-13-20-1706877127.gz.final`. */
 const NAME = /^(Full|Incr)-(\d{1,19})-(\d{1,19})-(\d{1,12})((?:\.gz|\.zlib|\.Z)?)((?:\.final)?)$/;
+/** Matches `Backup-20240202/<file>`, `v1/Backup-<seconds>/<file>` and `v2/<file>`, with one group for each layout and one for the file. */
 const LAYOUT_PATH = /^(?:(Backup-\d{8})|(v1)\/Backup-\d{1,12}|(v2))\/([^/]+)$/;
 
 /** Parses the file name of a snapshot of the Go etcd-ops or gardener. Returns undefined if neither tool would recognise the name. */

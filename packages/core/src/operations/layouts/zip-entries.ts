@@ -6,18 +6,13 @@ import { OTHER_FILE } from './foreign-bytes.ts';
 
 const FILES_MAX = 25_000;
 
-/**
- * Yields the files of a zip archive that are not empty. The CRC is not checked, because a snapshot ends with etcd's own SHA-256.
- * @throws EtcdOpsError OBJECT_DAMAGED
- */
+/** Yields the files of a zip archive that are not empty. The CRC is not checked, because a snapshot ends with etcd's own SHA-256. */
 export async function* zipEntries(path: string): AsyncGenerator<{ name: string; content: AsyncIterable<Buffer> }> {
   const { default: yauzl } = await import('yauzl');
   await using file = await open(path);
   const { size } = await file.stat();
   class Reader extends yauzl.RandomAccessReader {
-    /**
-     * Opens the file again for each stream. Streams cannot share a file descriptor, because destroying one stream would close it for all.
-     */
+    /** Opens the file again for each stream. Streams cannot share a descriptor, because destroying one would close it for all. */
     override _readStreamForRange(start: number, end: number): ReadStream {
       return createReadStream(path, { start, end: end - 1 });
     }

@@ -96,6 +96,7 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
   return await mergeIn(scratch.path, job, options);
 }
 
+/** Writes the merged delta into the temporary directory, uploads it unless an intact copy exists, and verifies the upload. */
 async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): Promise<MergedDelta> {
   const { store, recipients, signal } = options;
   const path = join(scratch, 'merged.delta');
@@ -107,16 +108,16 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const key = deltaKey(name);
   const summary = { key, inputs: job.inputs.length, inputBytes: job.bytes, rows: facts.rowCount, first, last };
   const spoolDir = scratch;
-  const existing = await entryOf(store, { ...name, key });
+  const existing = await statDelta(store, { ...name, key });
   if (existing !== undefined && (await isIntact(existing, { spoolDir, writtenSha256: facts.sha256 }, options))) {
     return { ...summary, outcome: 'exists', bytes: existing.bytes };
   }
-  const aborting = signal === undefined ? {} : { signal };
-  if (recipients === undefined) await store.putFile(key, path, { move: true, ...aborting });
-  else await store.putStream(key, await encryptMerged(path, merged, recipients), aborting);
+  const signalOption = signal === undefined ? {} : { signal };
+  if (recipients === undefined) await store.putFile(key, path, { move: true, ...signalOption });
+  else await store.putStream(key, await encryptMerged(path, merged, recipients), signalOption);
   // Read the merged delta back from the store and verify it. Garbage collection will delete the input deltas, so the stored copy must be
   // intact.
-  const stored = (await entryOf(store, { ...name, key }))!;
+  const stored = (await statDelta(store, { ...name, key }))!;
   try {
     const known = { spoolDir, writtenSha256: facts.sha256 };
     await checkDeltaObject({ store, entry: stored, ...known, identities: options.identities, claims: [], signal });
@@ -145,7 +146,7 @@ async function encryptMerged(
   return encryptStage(recipients, { ...position, plainBytes, content, lastRevisionDigest })(readFileAhead(path));
 }
 
-async function entryOf(
+async function statDelta(
   store: ObjectStore,
   name: Omit<DeltaEntry, 'bytes' | 'modifiedAtMs'> & { cluster: string },
 ): Promise<DeltaEntry | undefined> {
@@ -153,9 +154,7 @@ async function entryOf(
   return found === undefined ? undefined : { ...name, bytes: found.bytes, modifiedAtMs: found.modifiedAtMs };
 }
 
-/**
- * Verifies a merged delta that is already in the store. The process that wrote it may have been killed, or a bad disk may have damaged it.
- */
+/** Verifies a merged delta that is already in the store. Its writer may have been killed, or a bad disk may have damaged it. */
 async function isIntact(
   entry: DeltaEntry,
   known: { spoolDir: string; writtenSha256: string },
@@ -179,6 +178,7 @@ async function writeMerged(
   const { store, identities, signal } = options;
   const { inputs: deltas, first, last } = job;
   await using file = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable: false }) });
+  // The encoder pushes its output into `parts`. A batch is freed once `file.write` has accepted the next, because it is then on disk.
   const parts: Buffer[] = [];
   let inFlight: Buffer[] = [];
   const writeParts = async (): Promise<void> => {
@@ -207,6 +207,7 @@ async function writeMerged(
       encoder ??= newEncoder(reader, options, parts);
       clusterId ??= reader.facts.clusterId;
       requireSameHistory(entry, reader, clusterId);
+      // The inputs may overlap, so skip the revisions that are already merged.
       const mergedUpTo = Math.max(first - 1, encoder.lastRevision);
       for await (const block of reader.rowBlocks({ fromRevision: mergedUpTo + 1, toRevision: last, signal })) {
         encoder.addRows(block, block.firstRowAbove(mergedUpTo), block.firstRowAbove(last));
@@ -214,6 +215,7 @@ async function writeMerged(
         await yielder.tick(block.bytes.length);
       }
       leases.add(await reader.leases());
+      // Add the lease objects up to this delta's end after its own records, which keeps the order of capture.
       while ((leaseObjects[0]?.revision ?? Infinity) <= reader.facts.lastRevision) {
         leases.add(leaseObjects.shift()!.records);
       }
@@ -240,10 +242,10 @@ async function writeMerged(
  * it may already contain these records.
  */
 async function readUnmergedLeases({ leases, inputs }: MergeJob, options: MergeOptions): Promise<LeaseObject[]> {
-  const isFolded = (entry: LeaseEntry): boolean => inputs.some((input) => foldsIn(input, entry));
+  const isAlreadyMerged = (entry: LeaseEntry): boolean => inputs.some((input) => foldsIn(input, entry));
   const leaseObjects: LeaseObject[] = [];
   for (const entry of leases) {
-    if (!isFolded(entry)) leaseObjects.push(await readStoredLeases(options.store, entry, options));
+    if (!isAlreadyMerged(entry)) leaseObjects.push(await readStoredLeases(options.store, entry, options));
   }
   return leaseObjects;
 }

@@ -76,7 +76,9 @@ export function planMerges(
       windows.has(windowName({ timeline: timeline.timeline, first, last }));
     const mergeable = timeline.deltas.filter(({ key }) => !keys.has(key));
     const leases = (timeline.leases ?? []).filter(({ key }) => !keys.has(key));
-    const jobs = runsOf(mergeable).flatMap((run) => planRun({ cluster, ...timeline, isLeft }, run, policy, nowMs));
+    const jobs = splitAtGaps(mergeable).flatMap((run) =>
+      planUnbroken({ cluster, ...timeline, isLeft }, run, policy, nowMs),
+    );
     return jobs.map((job) => ({ ...job, leases: leases.filter((entry) => foldsIn(job, entry)) }));
   });
 }
@@ -84,7 +86,7 @@ export function planMerges(
 type Span = Pick<MergeJob, 'first' | 'last'>;
 
 /** Deltas that cover the revisions from `from` on without a gap. */
-interface Run {
+interface UnbrokenDeltas {
   from: number;
   /** Sorted by last revision. */
   deltas: DeltaEntry[];
@@ -92,9 +94,9 @@ interface Run {
   timesMs: number[];
 }
 
-function planRun(
+function planUnbroken(
   { cluster, timeline, isLeft }: Pick<MergeJob, 'cluster' | 'timeline'> & { isLeft: (window: Span) => boolean },
-  run: Run,
+  run: UnbrokenDeltas,
   policy: MergePolicy,
   nowMs: number,
 ): Omit<MergeJob, 'leases'>[] {
@@ -103,6 +105,7 @@ function planRun(
     const nearby = new NearbyDeltas(run.deltas);
     for (const { first, last } of closedWindows(run, windowMs, nowMs - policy.settleMs)) {
       const candidates = nearby.touching(first, last);
+      // Skip a window that failed recently, or that lies within a longer window that is already planned.
       if (isLeft({ first, last }) || jobs.some((job) => job.first <= first && job.last >= last)) continue;
       const inputs = chooseDeltas(candidates, first - 1, last) ?? [];
       const bytes = inputs.reduce((sum, delta) => sum + delta.bytes, 0);
@@ -134,7 +137,7 @@ class NearbyDeltas {
 
 /** Returns the range of revisions in each time window that has ended. */
 function closedWindows(
-  { from, deltas, timesMs }: Run,
+  { from, deltas, timesMs }: UnbrokenDeltas,
   windowMs: number,
   closedByMs: number,
 ): { first: number; last: number }[] {
@@ -142,9 +145,11 @@ function closedWindows(
   let first = from;
   for (const [index, { last }] of deltas.entries()) {
     const window = Math.floor(timesMs[index]! / windowMs);
-    const next = timesMs[index + 1];
-    if (next !== undefined && Math.floor(next / windowMs) === window) continue;
+    const nextMs = timesMs[index + 1];
+    // Only the last delta of a window ends it.
+    if (nextMs !== undefined && Math.floor(nextMs / windowMs) === window) continue;
     if ((window + 1) * windowMs > closedByMs) break;
+    // An earlier delta may already cover these revisions.
     if (last >= first) windows.push({ first, last });
     first = Math.max(first, last + 1);
   }
@@ -152,7 +157,7 @@ function closedWindows(
 }
 
 /** Splits deltas into groups that have no gap. */
-function runsOf(deltas: readonly DeltaEntry[]): Run[] {
+function splitAtGaps(deltas: readonly DeltaEntry[]): UnbrokenDeltas[] {
   const byLast = deltas.toSorted((left, right) => left.last - right.last || left.first - right.first);
   return new DeltaCoverage(deltas).runs.map(({ from, to }) => {
     const ofRun = byLast.filter(({ first, last }) => first >= from && last <= to);
@@ -160,13 +165,14 @@ function runsOf(deltas: readonly DeltaEntry[]): Run[] {
     return {
       from,
       deltas: ofRun,
+      // Each time is the running maximum.
       timesMs: ofRun.map((delta) => (latestMs = Math.max(latestMs, delta.lastObservedMs))),
     };
   });
 }
 
 function assertPolicy({ windowsMs, settleMs, bytesMax }: MergePolicy): void {
-  const isStep = (windowMs: number, index: number): boolean => {
+  const isValidWindow = (windowMs: number, index: number): boolean => {
     const before = windowsMs[index - 1];
     return (
       Number.isSafeInteger(windowMs) &&
@@ -174,7 +180,7 @@ function assertPolicy({ windowsMs, settleMs, bytesMax }: MergePolicy): void {
       (before === undefined || (windowMs > before && windowMs % before === 0))
     );
   };
-  if (windowsMs.length > 0 && windowsMs.every(isStep) && settleMs >= 0 && bytesMax > 0) return;
+  if (windowsMs.length > 0 && windowsMs.every(isValidWindow) && settleMs >= 0 && bytesMax > 0) return;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `The merge windows ${windowsMs.join(', ')} ms are invalid: each window must be a whole multiple of the one before it`,
