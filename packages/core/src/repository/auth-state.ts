@@ -48,8 +48,10 @@ export function laterAuthChange(full: FullEntry, inventory: Inventory, writers: 
     ...fulls.map((other) => ({ ...other.manifest, since: usersOf(other.manifest).asOf ?? '' })),
     ...writers.flatMap((writer) => (writer.timeline === timeline ? (writer.auth ?? []) : [])),
   ]
+    // The times are ISO strings, so they can be compared as text. An unknown time is '', which is before every other.
     .filter((seen) => seen.since > (usersOf(manifest).asOf ?? manifest.seenAt ?? '') && authDiffers(manifest, seen))
     .toSorted((left, right) => left.since.localeCompare(right.since));
+  // Authentication that was turned on later has its own warning. Otherwise, report the first change.
   const enabled = manifest.authEnabled === false ? changes.find(({ authEnabled }) => authEnabled === true) : undefined;
   if (enabled !== undefined) return [new Warning('authEnabledLater', { time: enabled.since })];
   return changes.slice(0, 1).map(({ since }) => new Warning('usersChangedLater', { time: since }));

@@ -35,16 +35,16 @@ export async function canOpenNewest(
   const inventory = options.inventory ?? (await readInventory(store, cluster, options));
   const { full, deltas } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
   const newest = deltas.at(-1);
-  const tried = encryptedEnds({ full, deltas });
+  const toCheck = encryptedEnds({ full, deltas });
   const facts = {
     full: full.key,
     ...(newest === undefined ? {} : { newestDelta: newest.key }),
-    encrypted: tried.length > 0,
+    encrypted: toCheck.length > 0,
     recipients: full.manifest.encryption?.recipients ?? [],
   };
   try {
     await fetchAll(
-      tried,
+      toCheck,
       (entry, signal) => assertOpens(entry.key, storedDeltaSource(store, entry, signal), identities),
       options,
     );
@@ -72,6 +72,7 @@ export async function requireIdentity(
   );
 }
 
+/** Returns the full snapshot, the last delta and the first delta, as far as they are encrypted. */
 function encryptedEnds({ full, deltas }: Pick<RestorePlan, 'full' | 'deltas'>): (FullEntry | DeltaEntry)[] {
   return [full, ...deltas.slice(-1), ...deltas.slice(0, 1)].filter(isEncrypted);
 }

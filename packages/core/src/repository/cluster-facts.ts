@@ -45,13 +45,13 @@ interface Sample {
  * Caches the list of facts records for each listing of the backups. The cache ensures that a restore uses the same records when it runs as
  * when it was planned.
  */
-const listedAround = new WeakMap<Inventory, { position: string; entries: FactsEntry[] }>();
+// `position` is the timeline and revision of the last call.
+const listingCache = new WeakMap<Inventory, { position: string; entries: FactsEntry[] }>();
 
 /**
  * Returns the compact revision, database size and quota that the cluster had at a revision. The values come from the nearest manifests and
  * facts records. Backups of older versions and of other tools have no facts records. A damaged or missing record is skipped, because a
  * restore is exact without it.
- * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function readClusterFacts(
   store: ObjectStore,
@@ -60,12 +60,12 @@ export async function readClusterFacts(
   { signal }: { signal?: AbortSignal | undefined } = {},
 ): Promise<ClusterFacts> {
   const fulls = inventory.timelines.find((found) => found.timeline === timeline)?.fulls ?? [];
-  const [position, known] = [`${timeline} ${revision}`, listedAround.get(inventory)];
+  const [position, known] = [`${timeline} ${revision}`, listingCache.get(inventory)];
   const entries =
     known?.position === position
       ? known.entries
       : await listAround(store, { cluster: inventory.cluster, timeline, revision, fulls, signal });
-  listedAround.set(inventory, { position, entries });
+  listingCache.set(inventory, { position, entries });
   const records = await fetchAll(entries, ({ key }, ahead) => readRecord(store, key, ahead), { signal });
   const samples = [
     ...records.flatMap((record) => (record === undefined ? [] : samplesOfRecord(record))),
@@ -75,13 +75,15 @@ export async function readClusterFacts(
   const after = samples.find((sample) => sample.revision > revision);
   const member = nearestMember(fulls, revision);
   const settings = member?.flags === undefined ? {} : { settings: member.flags };
+  // If the member was not sampled from then on, a compaction or growth may have gone unseen, so only its settings are known.
   if (before?.isFollowed !== true) return { ...describeQuota(member?.quotaBytes), ...settings };
-  const bound = before.revision === revision ? before : after;
-  const isBounded = bound !== undefined && bound.compactRevision <= revision;
+  // The next sample limits the compact revision from above, unless it shows a compaction beyond the requested revision.
+  const nextSample = before.revision === revision ? before : after;
+  const hasUpperBound = nextSample !== undefined && nextSample.compactRevision <= revision;
   return {
     compactRevision: before.compactRevision,
-    ...(isBounded ? { compactRevisionMax: Math.max(bound.compactRevision, before.compactRevision) } : {}),
-    dbSizeBytes: Math.min(before.databaseBytes, bound?.databaseBytes ?? Infinity),
+    ...(hasUpperBound ? { compactRevisionMax: Math.max(nextSample.compactRevision, before.compactRevision) } : {}),
+    dbSizeBytes: Math.min(before.databaseBytes, nextSample?.databaseBytes ?? Infinity),
     ...describeQuota(before.quotaBytes ?? member?.quotaBytes),
     ...settings,
   };
@@ -136,7 +138,7 @@ function factsAround(
   facts: readonly FactsEntry[],
   { timeline, from, to }: { timeline: number; from: number; to: number },
 ): FactsEntry[] {
-  // The records are listed in key order, which sorts them by their first revision.
+  // The records are in key order, which sorts them by their first revision.
   const own = facts.filter((entry) => entry.timeline === timeline);
   const before = own.findLast(({ last }) => last < from);
   const after = own.find(({ first }) => first > to);
@@ -155,6 +157,7 @@ export function storedQuota({ quotaBytes, isQuotaOff }: MemberSettings): { quota
   return quotaBytes === undefined ? {} : { quotaBytes };
 }
 
+/** Returns the member settings of the last full snapshot at or before `revision` that records them, or else of the first that does. */
 function nearestMember(fulls: readonly FullEntry[], revision: number): FullEntry['manifest']['member'] {
   const known = fulls.filter(({ manifest }) => manifest.member !== undefined);
   return (known.findLast((full) => full.revision <= revision) ?? known[0])?.manifest.member;

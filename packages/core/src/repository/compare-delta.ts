@@ -33,7 +33,6 @@ const DAMAGE: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'LIMIT_
  * Compares a delta with the object that is stored under its key. Encrypted deltas are compared by their metadata: the cluster, the
  * timeline, the revision range, and the digest of the final revision. If all of these are equal, the deltas are assumed to contain the same
  * changes. The daemon checks these fields too when it resumes capturing after a delta.
- * @throws EtcdOpsError of the store, CANCELLED.
  */
 export async function compareStoredDelta(
   store: ObjectStore,
@@ -64,10 +63,11 @@ async function comparePlain(
 ): Promise<StoredDeltaVerdict['verdict']> {
   const stored = await store.get(key, { bytesMax: bytes, ...(signal === undefined ? {} : { signal }) });
   if (stored.equals(delta.bytes)) return 'equal';
-  const decoded = await decodeDelta(stored, { signal });
-  if (deltaContentSha256(decoded) === delta.contentSha256) return 'equal';
-  const own = await decodeDelta(delta.bytes, { signal });
-  return isSameHistory(decoded.facts, own.facts) && rowsSha256(decoded) === rowsSha256(own)
+  const decodedStored = await decodeDelta(stored, { signal });
+  // The bytes can differ although the content is the same, for example because of compression.
+  if (deltaContentSha256(decodedStored) === delta.contentSha256) return 'equal';
+  const decodedNew = await decodeDelta(delta.bytes, { signal });
+  return isSameHistory(decodedStored.facts, decodedNew.facts) && rowsSha256(decodedStored) === rowsSha256(decodedNew)
     ? 'same-rows'
     : 'other-rows';
 }
@@ -78,21 +78,22 @@ async function compareEncrypted(
   { facts, contentSha256 }: Delta,
   signal: AbortSignal | undefined,
 ): Promise<StoredDeltaVerdict['verdict']> {
+  // An encrypted delta has a few unencrypted facts in its header. `digestFits` compares their sealed digests with plain ones.
   const stored = (await readSourceFacts(storedDeltaSource(store, found, signal)))?.delta;
   if (stored === undefined) return 'unreadable';
   if (digestFits(stored.content, contentSha256)) return 'equal';
   const isSame =
-    isSameHistory(identityOf(stored), facts) && digestFits(stored.lastRevisionDigest, facts.lastRevisionDigest);
+    isSameHistory(historyOf(stored), facts) && digestFits(stored.lastRevisionDigest, facts.lastRevisionDigest);
   return isSame ? 'same-rows' : 'other-rows';
 }
 
-type History = Pick<DeltaFacts, 'clusterId' | 'timeline' | 'firstRevision' | 'lastRevision'>;
+type HistoryRange = Pick<DeltaFacts, 'clusterId' | 'timeline' | 'firstRevision' | 'lastRevision'>;
 
-function identityOf({ clusterId, ...facts }: ClearDeltaFacts): History {
+function historyOf({ clusterId, ...facts }: ClearDeltaFacts): HistoryRange {
   return { ...facts, clusterId: BigInt(`0x${clusterId}`) };
 }
 
-function isSameHistory(one: History, other: History): boolean {
+function isSameHistory(one: HistoryRange, other: HistoryRange): boolean {
   return (
     one.clusterId === other.clusterId &&
     one.timeline === other.timeline &&

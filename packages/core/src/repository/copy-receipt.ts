@@ -57,6 +57,7 @@ export async function readReceipt(
   try {
     return decodeDocument(RECEIPT, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...(signal && { signal }) }));
   } catch (error) {
+    // A receipt that a later release wrote must not be replaced as if it were damaged.
     if (!isMissingOrDamaged(error) || error instanceof LaterFormatError) throw error;
     return undefined;
   }
@@ -73,6 +74,7 @@ export async function readReplicaReceipt(
     if (!isEtcdOpsError(error, 'STORE_DENIED')) throw error;
     return undefined;
   });
+  // A store that has been promoted is no longer a copy.
   return receipt?.isPromoted === true ? undefined : receipt;
 }
 

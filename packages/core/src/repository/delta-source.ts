@@ -8,7 +8,7 @@ import type { ObjectStore } from '../storage/common/object-store.ts';
 import type { DeltaEntry } from './inventory.ts';
 
 /** Deltas up to this size are downloaded whole. Opening an encrypted one by ranges would read up to three 64 KiB chunks anyway. */
-const OPENED_BYTES = 192 * 1024;
+const WHOLE_BYTES_MAX = 192 * 1024;
 
 export interface OpenDeltaOptions {
   /** Keys to decrypt deltas; not needed for unencrypted ones. */
@@ -49,15 +49,15 @@ export function storedDeltaSource(
 export async function plainDeltaSource(
   store: ObjectStore,
   delta: StoredDelta,
-  { identities, signal, isWhole = delta.bytes <= OPENED_BYTES }: OpenDeltaOptions = {},
+  { identities, signal, isWhole = delta.bytes <= WHOLE_BYTES_MAX }: OpenDeltaOptions = {},
 ): Promise<DeltaSource> {
   const stored = storedDeltaSource(store, delta, signal);
   const source = isWhole ? bufferDeltaSource(await stored.read(0, delta.bytes)) : stored;
-  return delta.encryption === undefined ? source : await openDeltaSource(delta.key, source, identities);
+  return delta.encryption === undefined ? source : await decryptingSource(delta.key, source, identities);
 }
 
 /** Reads the plaintext of an encrypted delta. The unencrypted metadata in its header must match its content. */
-async function openDeltaSource(
+async function decryptingSource(
   key: string,
   source: ByteSource,
   identities: Identities | undefined,
@@ -107,6 +107,7 @@ export async function readDeltaEnd(store: ObjectStore, delta: StoredDelta, signa
     const offset = Math.max(0, delta.bytes - DELTA_TAIL_BYTES);
     return { ...readDeltaFooter(await source.read(offset, delta.bytes - offset), delta.bytes), recipients: [] };
   }
+  // The header of an encrypted delta repeats these fields unencrypted.
   const { delta: facts, recipients = [] } = (await readFactsOfWhole(source)) ?? {};
   if (facts === undefined) {
     throw new EtcdOpsError('DELTA_DAMAGED', { message: `${delta.key} has no unencrypted metadata in its header` });

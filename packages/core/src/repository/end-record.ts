@@ -18,6 +18,7 @@ export async function endRecord(store: ObjectStore, key: string): Promise<void> 
     await store.delete([key]);
   } catch (refusal) {
     if (!isEtcdOpsError(refusal, 'STORE_DENIED')) throw refusal;
+    // Without a lock, a permission is missing, and that must be reported.
     if ((await store.objectLock?.(key).catch(() => undefined)) === undefined) throw refusal;
     await store.put(key, ENDED_RECORD).catch(() => Promise.reject(refusal));
   }
@@ -33,6 +34,7 @@ export async function deleteUnlessLocked(store: ObjectStore, keys: readonly stri
     await store.delete(keys);
   } catch (refusal) {
     if (!isEtcdOpsError(refusal, 'STORE_DENIED')) throw refusal;
+    // The refusal is harmless if every record is either locked or gone.
     for (const key of keys) {
       if (!(await isLockedNow(store, key, nowMs)) && (await store.stat(key)) !== undefined) throw refusal;
     }

@@ -69,14 +69,16 @@ export function resolvePin<Target extends { kind: string; key?: string }>(
   inventory: Inventory,
   target: Target,
 ): Target | PinnedTarget {
+  // `target.key` is the name that the user typed.
   const pin = target.kind === 'snapshot' ? findPin(inventory.retention?.pins ?? [], target.key ?? '') : undefined;
   if (pin === undefined) return target;
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   // If the name matches both a full snapshot and a pin, the full snapshot takes precedence.
   if (fulls.some(({ key }) => key === target.key || key.endsWith(`/${target.key}`))) return target;
+  // Plan by revision if the pin is at another revision than its snapshot, or if the snapshot is gone or has failed a verification.
   const { revision, timeline, full: key } = pin;
-  const isFull = fulls.some((full) => full.key === key && full.revision === revision);
-  return isFull && !unusableObjects(inventory).has(key)
+  const pinsWholeFull = fulls.some((full) => full.key === key && full.revision === revision);
+  return pinsWholeFull && !unusableObjects(inventory).has(key)
     ? { kind: 'snapshot', key }
     : { kind: 'revision', revision, timeline };
 }

@@ -29,8 +29,9 @@ export function seenMsAtOrBelow(
   full: FullEntry,
   { fulls, deltas }: Pick<TimelineInventory, 'fulls' | 'deltas'>,
 ): number | undefined {
-  const own = seenMsOf(full);
-  if (own !== undefined) return own;
+  const fullSeenMs = seenMsOf(full);
+  if (fullSeenMs !== undefined) return fullSeenMs;
+  // 0 stands for an unknown time.
   const below = [
     ...fulls.filter(({ revision }) => revision <= full.revision).map((other) => seenMsOf(other) ?? 0),
     ...deltas.filter(({ last }) => last <= full.revision).map(({ lastObservedMs }) => lastObservedMs),
@@ -45,8 +46,8 @@ export function seenMsAtOrBelow(
  * must not record a guess.
  */
 export function seenMsOfSources(full: TimedFull, deltas: readonly { lastObservedMs: number }[]): number | undefined {
-  const own = seenMsOf(full);
+  const fullSeenMs = seenMsOf(full);
   const last = deltas.at(-1);
-  if (last === undefined) return own;
-  return last.lastObservedMs === 0 ? undefined : Math.max(last.lastObservedMs, own ?? 0);
+  if (last === undefined) return fullSeenMs;
+  return last.lastObservedMs === 0 ? undefined : Math.max(last.lastObservedMs, fullSeenMs ?? 0);
 }

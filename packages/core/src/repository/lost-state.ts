@@ -45,10 +45,10 @@ interface KeyCounts {
 /** Returns whether most etcd keys disappeared between two counts. Keys that expired with their leases do not count as lost. */
 export function areMostKeysLost(before: KeyCounts, now: KeyCounts): boolean {
   if (before.keys === undefined || now.keys === undefined) return false;
-  const lasting = (counts: KeyCounts): number => counts.keys! - (counts.leasedKeys ?? 0);
+  const unleasedKeys = (counts: KeyCounts): number => counts.keys! - (counts.leasedKeys ?? 0);
   return (
     isMostlyLost(before.keys, now.keys) &&
-    (before.leasedKeys === undefined || isMostlyLost(lasting(before), lasting(now)))
+    (before.leasedKeys === undefined || isMostlyLost(unleasedKeys(before), unleasedKeys(now)))
   );
 }
 
@@ -75,19 +75,23 @@ export function lostStates(inventory: Inventory): LostState[] {
   const newest = newestFullOf(inventory);
   if (newest === undefined) return [];
   const pinned: TimelineEnd[] = (inventory.retention?.pins ?? []).map(({ record }) => record);
-  const lastWithHistory = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganAnew(one, inventory))!;
-  const forks = [...pinned, ...endsNotPinned(inventory, newest, pinned)].flatMap((record): LostState[] => {
-    const before = allFulls.find(({ key }) => key === record.full);
-    if (record.endedBy === undefined || before === undefined || newest.timeline < record.endedBy) return [];
-    const origin = restoreAfter(inventory, record, newest);
-    const isLossless = origin?.isLossless && origin.timeline === record.timeline && origin.revision >= record.revision;
+  // The newest timeline that did not begin with an empty etcd. If it or a later one has ended, etcd is still without its data.
+  const lastWithHistory = inventory.timelines.findLast((one) => one.fulls.length > 0 && !beganEmpty(one, inventory))!;
+  // Losses that ended a timeline: compare the last state of each ended timeline with the newest full snapshot.
+  const forkLosses = [...pinned, ...unpinnedEnds(inventory, newest, pinned)].flatMap((end): LostState[] => {
+    const before = allFulls.find(({ key }) => key === end.full);
+    // Only the pins that mark the end of a timeline have `endedBy`.
+    if (end.endedBy === undefined || before === undefined || newest.timeline < end.endedBy) return [];
+    const origin = restoreAfter(inventory, end, newest);
+    // The cluster was restored to exactly the end of that timeline, or beyond it.
+    const isLossless = origin?.isLossless && origin.timeline === end.timeline && origin.revision >= end.revision;
     const what =
       !isLossless && areMostKeysLost(before.manifest, newest.manifest)
         ? 'keys'
         : origin === undefined && isOtherCluster(before.manifest.clusterId, newest.manifest.clusterId)
           ? 'cluster'
           : undefined;
-    const { timeline, revision } = record;
+    const { timeline, revision } = end;
     // An etcd at revision 1 was never written to.
     const isOpen = timeline >= lastWithHistory.timeline && revision > 1;
     if (what === undefined && !isOpen) return [];
@@ -104,12 +108,15 @@ export function lostStates(inventory: Inventory): LostState[] {
       (range) => range.timeline === timeline && range.to === revision,
     )?.toTimeMs;
     const time = endMs === undefined ? before.manifest.createdAt : new Date(endMs).toISOString();
-    const pin = record.id === undefined ? {} : { pin: record.id };
-    const states = { before: { ...factsOf(before), revision, time }, now: factsOf(newest) };
+    const pin = end.id === undefined ? {} : { pin: end.id };
+    const states = { before: { ...stateOfFull(before), revision, time }, now: stateOfFull(newest) };
     return [{ what: what ?? 'keys', ...states, ...pin, ...(isOpen && { isOpen }) }];
   });
+  // A loss within the newest timeline.
   const drop = suddenDrop(inventory.timelines.find(({ timeline }) => timeline === newest.timeline)?.fulls ?? []);
-  return drop === undefined ? forks : [...forks, { what: 'keys', before: factsOf(drop), now: factsOf(newest) }];
+  return drop === undefined
+    ? forkLosses
+    : [...forkLosses, { what: 'keys', before: stateOfFull(drop), now: stateOfFull(newest) }];
 }
 
 /**
@@ -118,6 +125,7 @@ export function lostStates(inventory: Inventory): LostState[] {
  */
 export function openLosses(inventory: Inventory): LostState[] {
   const open = lostStates(inventory).filter(({ isOpen }) => isOpen);
+  // Report each timeline once.
   const byTimeline = new Map(open.map((loss) => [loss.before.timeline, loss]));
   return [...byTimeline.values()].toSorted((left, right) => right.before.revision - left.before.revision);
 }
@@ -127,7 +135,7 @@ export function openLosses(inventory: Inventory): LostState[] {
  * refill an empty etcd, and the old keys may exist only in deltas. The check therefore prefers the raft index, and uses key counts only for
  * snapshots that do not record it.
  */
-function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean {
+function beganEmpty(begun: TimelineInventory, { timelines }: Inventory): boolean {
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
   const first = begun.fulls.find(isOfCluster)?.manifest;
   if (ended === undefined || first === undefined) return false;
@@ -137,16 +145,18 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
   const startRevision = begun.record?.startedAtRevision ?? revision;
-  const end = endOf(ended);
-  const isTraced = origins !== undefined && encryption === undefined && cause === 'fork';
+  const endRevision = endOf(ended);
+  // The search for an origin has run, and could read all data. If it found none, the cluster was not restored from these backups.
+  const wasOriginSearched = origins !== undefined && encryption === undefined && cause === 'fork';
   if (raftIndex === undefined) {
-    return origin === undefined && (isTraced || areMostKeysLost(ended.fulls.at(-1)!.manifest, first));
+    return origin === undefined && (wasOriginSearched || areMostKeysLost(ended.fulls.at(-1)!.manifest, first));
   }
   // A short shared history is no evidence of a restore, because a client that fills an empty etcd may repeat the first writes of the old
   // history.
-  if (origin !== undefined) return origin.timeline === ended.timeline && 2 * startRevision + START_ENTRIES_MAX < end;
+  if (origin !== undefined)
+    return origin.timeline === ended.timeline && 2 * startRevision + START_ENTRIES_MAX < endRevision;
   // Without the decryption key, the shared history can be determined reliably only for a snapshot that was never compacted.
-  return isTraced || compactRevision === -1 || 2 * startRevision < end;
+  return wasOriginSearched || compactRevision === -1 || 2 * startRevision < endRevision;
 }
 
 /**
@@ -154,6 +164,7 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
  * raft entry, so this can happen only after a restore has started a new raft log.
  */
 function wasRestored({ raftIndex, revision }: FullManifest): boolean {
+  // A new etcd is at revision 1 before any write, hence the `+ 1`.
   return raftIndex !== undefined && raftIndex + 1 < revision;
 }
 
@@ -168,6 +179,7 @@ function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEn
     return found && lastRestoredState(found);
   };
   let state = restoredInto(newest.timeline);
+  // Follow the restores back until one comes from the ended timeline or an earlier one.
   while (state !== undefined && state.timeline > end.timeline) state = restoredInto(state.timeline);
   return state ?? restoredInto(end.endedBy);
 }
@@ -179,9 +191,10 @@ type TimelineEnd = Pick<PinRecord, 'timeline' | 'revision' | 'full' | 'endedBy'>
  * Returns the final states of ended timelines that are not pinned yet. The pin is written together with the record of the next timeline.
  * That can happen one delta period after the next timeline's first full snapshot.
  */
-function endsNotPinned(inventory: Inventory, newest: FullEntry, pinned: readonly TimelineEnd[]): TimelineEnd[] {
+function unpinnedEnds(inventory: Inventory, newest: FullEntry, pinned: readonly TimelineEnd[]): TimelineEnd[] {
   const endedBy = newest.timeline;
   const begun = inventory.timelines.find(({ timeline }) => timeline === endedBy)!;
+  // If the new timeline has its record or a delta, the pin has been written, and may since have been removed on purpose.
   if (begun.record !== undefined || begun.deltas.length > 0 || pinned.some((pin) => pin.endedBy === endedBy)) return [];
   const last = restorableRanges(inventory).findLast(({ timeline }) => timeline < endedBy);
   const ended = inventory.timelines.find(({ timeline }) => timeline === last?.timeline);
@@ -207,7 +220,7 @@ function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
   });
 }
 
-function factsOf({ timeline, revision, manifest }: FullEntry): LostState['before'] {
+function stateOfFull({ timeline, revision, manifest }: FullEntry): LostState['before'] {
   const { clusterId, keys, createdAt: time } = manifest;
   return { timeline, revision, clusterId, ...(keys === undefined ? {} : { keys }), time };
 }

@@ -20,6 +20,7 @@ const ROUND_BUMP_STEP = 100_000;
  */
 function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
   const all = [...fulls.flatMap(({ manifest }) => manifest.origins ?? []), ...traced];
+  // Keep one origin for each start revision, and only one from an earlier timeline. The last entry for a key wins.
   return [...new Map(all.map((one) => [one.timeline === timeline ? one.startsAt : 'fork', one])).values()];
 }
 
@@ -52,16 +53,19 @@ export function lastRestoredState(timeline: TimelineInventory): RestoredState | 
  * @param after The last restorable revision before that snapshot.
  */
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
+  // A bump marks all earlier revisions as compacted, so the snapshot's compact revision is where the restored cluster began.
   const { compactRevision: startsAt, origins, raftIndex = Infinity } = full.manifest;
   const recorded = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
   // Correct a wrong record from etcd-ops 0.9 or earlier. If etcd had never been written to (revision 1), and the decryption key was
   // unavailable, those versions assumed that any restored data continued the empty etcd's history.
   if (recorded?.isLowerBound === true && after === 1) return { ...recorded, revision: 0 };
+  // Without a record and without a jump, the result is undefined.
   if (recorded !== undefined || startsAt <= after) return recorded;
   const jump = startsAt - after;
   // Every write needs a raft entry. If the raft log is at least as long as the jump, the revisions may really have been written, so no bump
   // is assumed.
   if (origins !== undefined && raftIndex >= jump) return undefined;
+  // The jump looks like a safe bump, or like a manual one.
   const isBump = (jump >= SAFE_BUMP_MIN && startsAt % SAFE_BUMP_STEP === 0) || jump % ROUND_BUMP_STEP === 0;
   return isBump ? { timeline: timeline.timeline, revision: after, startsAt, isLowerBound: true } : undefined;
 }

@@ -27,11 +27,12 @@ export class PackBehind implements AsyncDisposable {
   readonly #path: string;
   readonly #options: PackBehindOptions;
   readonly #disposed = new AbortController();
-  readonly #sums = new RunSummer();
+  /** Checksums of the bytes that were read back. `finish` compares them with those of the bytes that were written. */
+  readonly #readChecksums = new RunSummer();
   #writtenBytes = 0;
   #readBytes = 0;
-  #isWhole = false;
-  #awaited: { bytes: number; resolve: () => void } | undefined;
+  #isSourceComplete = false;
+  #waitingReader: { bytes: number; resolve: () => void } | undefined;
   #packing: Promise<PackedFile | undefined> | undefined;
 
   constructor(path: string, options: PackBehindOptions) {
@@ -43,7 +44,7 @@ export class PackBehind implements AsyncDisposable {
   reached(bytes: number): void {
     this.#writtenBytes = bytes;
     void this.#start();
-    if (bytes >= (this.#awaited?.bytes ?? Infinity)) this.#wake();
+    if (bytes >= (this.#waitingReader?.bytes ?? Infinity)) this.#wake();
   }
 
   /**
@@ -53,21 +54,22 @@ export class PackBehind implements AsyncDisposable {
    * @throws EtcdOpsError SPOOL_DAMAGED if the bytes read differ from the bytes written, and the errors of `packFile`.
    */
   async finish(runs: RunChecksums): Promise<PackedFile | undefined> {
-    this.#isWhole = true;
+    this.#isSourceComplete = true;
     this.#wake();
     const packed = await this.#start();
-    if (packed === undefined || isDeepStrictEqual(this.#sums.finish(), runs)) return packed;
+    if (packed === undefined || isDeepStrictEqual(this.#readChecksums.finish(), runs)) return packed;
     throw asSpoolDamage(this.#path, new EtcdOpsError('OBJECT_DAMAGED', { message: 'its checksums differ' }));
   }
 
   /** Stops the work, and waits until it no longer touches either file. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposed.abort();
-    this.#isWhole = true;
+    this.#isSourceComplete = true;
     this.#wake();
     await this.#packing?.catch(() => undefined);
   }
 
+  /** Starts packing on the first call, and returns the same promise afterwards. */
   #start(): Promise<PackedFile | undefined> {
     if (this.#packing === undefined) {
       this.#packing = this.#pack();
@@ -77,6 +79,7 @@ export class PackBehind implements AsyncDisposable {
     return this.#packing;
   }
 
+  /** Returns undefined, and deletes the packed file, if it grows beyond `shareMax` or the disk has no space for it. */
   async #pack(): Promise<PackedFile | undefined> {
     const { target, shareMax } = this.#options;
     const tooLarge = new AbortController();
@@ -96,21 +99,22 @@ export class PackBehind implements AsyncDisposable {
 
   async *#chunks(): AsyncGenerator<Buffer> {
     for await (const chunk of recycledChunks(this.#path, (bytes) => this.#untilWritten(bytes))) {
-      this.#sums.update(chunk);
+      this.#readChecksums.update(chunk);
       this.#readBytes += chunk.length;
       yield chunk;
     }
   }
 
+  /** Waits until the source file has this many bytes, or is complete. */
   async #untilWritten(bytes: number): Promise<void> {
-    if (this.#isWhole || this.#writtenBytes >= bytes) return;
+    if (this.#isSourceComplete || this.#writtenBytes >= bytes) return;
     await new Promise<void>((resolve) => {
-      this.#awaited = { bytes, resolve };
+      this.#waitingReader = { bytes, resolve };
     });
   }
 
   #wake(): void {
-    this.#awaited?.resolve();
-    this.#awaited = undefined;
+    this.#waitingReader?.resolve();
+    this.#waitingReader = undefined;
   }
 }

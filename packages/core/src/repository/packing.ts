@@ -90,6 +90,7 @@ export function checksumFields(
   const sizes = { plainBytes: plain.bytes, plainSha256: plain.sha256 };
   const fields = { ...sizes, storedBytes: stored.bytes, storedSha256: stored.sha256 };
   if (runs === undefined) return fields;
+  // The manifest of an encrypted snapshot gets no CRCs. It records only that the file was verified against them.
   if (recipients !== undefined) return { ...fields, readBack: true };
   return { ...fields, plainCrc32: runs, ...(stored.crc32 === undefined ? {} : { storedCrc32: stored.crc32 }) };
 }
@@ -104,6 +105,7 @@ export async function packFile(file: PlainFile, options: PackOptions): Promise<P
   if (!isStoredAsIs(options.packing)) {
     return await packChunks(check.while(recycledChunks(file.path)), { ...options, hasRuns: file.runs !== undefined });
   }
+  // Nothing has to be packed, but the file must still be read back once to verify it.
   if (file.isReadBack !== true) await check.readAll(options.signal);
   return file;
 }
@@ -121,7 +123,8 @@ export async function packChunks(
   const file = await open(target, 'wx', 0o600);
   // The file is synced in steps, because one sync of the whole file would delay the syncs of an etcd on the same disk.
   await using syncing = new SyncBehind(file);
-  async function* admit(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  // This stage sees each packed chunk before it is written. It paces the syncs, and checks the free disk space.
+  async function* throttle(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     let bytes = 0;
     for await (const chunk of chunks) {
       await syncing.reached(bytes);
@@ -133,7 +136,7 @@ export async function packChunks(
   }
   // Use a large write buffer to batch small chunks, because encryption emits each authentication tag as a separate chunk.
   const sink = file.createWriteStream({ flush: true, highWaterMark: CHUNK_BYTES });
-  const packed = await packInto(sink, plain, options, admit);
+  const packed = await packInto(sink, plain, options, throttle);
   await syncing.finish();
   return { path: target, ...packed };
 }
@@ -170,22 +173,23 @@ export async function putPacked(
   return packed.value;
 }
 
+/** Runs the pipeline: compress, encrypt, measure, write to `sink`. `throttle` is an optional stage before the measuring. */
 async function packInto(
   sink: Writable,
   plain: AsyncIterable<Buffer>,
   { packing, signal, hasRuns }: Pick<PackOptions, 'packing' | 'signal'> & { hasRuns: boolean },
-  admit = (chunks: AsyncIterable<Buffer>) => chunks,
+  throttle = (chunks: AsyncIterable<Buffer>) => chunks,
 ): Promise<StoredBytes> {
   const { codec, compressionLevel, recipients } = packing;
   const hash = createHash('sha256');
   const hasCrc = hasRuns && recipients === undefined;
   const compress = compressStream(codec, compressionLevel, PACKED_CHUNK_BYTES);
-  let sum = 0;
+  let crc = 0;
   let bytes = 0;
   async function* measure(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    for await (const chunk of admit(chunks)) {
+    for await (const chunk of throttle(chunks)) {
       hash.update(chunk);
-      if (hasCrc) sum = crc32(chunk, sum);
+      if (hasCrc) crc = crc32(chunk, crc);
       bytes += chunk.length;
       yield chunk;
     }
@@ -197,7 +201,7 @@ async function packInto(
   } else {
     await pipeline(plain, compress, encryptStage(recipients), measure, sink, { signal });
   }
-  return { bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
+  return { bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(crc) } : {}) };
 }
 
 /** Yields a copy of each chunk. The source reuses its buffers, but encryption keeps the end of a chunk until the next chunk has arrived. */
@@ -220,6 +224,7 @@ class PlainCheck {
     for await (const _ of this.while(readFileAhead(this.#path, { signal }))) continue;
   }
 
+  /** Passes the chunks through, and verifies them on the way. */
   async *while(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
     for await (const chunk of chunks) {
       this.#orThrow(() => this.#runs?.update(chunk));

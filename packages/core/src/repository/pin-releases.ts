@@ -13,10 +13,7 @@ import { retentionRecordKey } from './keys/retention-key.ts';
 import { readClusterRecord } from './repository-records.ts';
 import { isDamagedRecord } from './unusable-record.ts';
 
-/**
- * Matches the key of the record of a completed copy to a secondary store. With a pin id appended, it matches the key of a release note,
- * which records that a pin was removed.
- */
+/** Matches a copy receipt, `<cluster>/receipt/sent-<destination>.json`, or a release note, which adds `_<pin id>` to the name. */
 const SENT = /^[^/]+\/receipt\/sent-([\w-]+?)(?:_(\d{13}-[0-9a-f]{8}))?\.json$/;
 
 export interface PinRelease {
@@ -26,17 +23,16 @@ export interface PinRelease {
 }
 
 /**
- * Removes a pin from a store. It also writes "release notes", small records that make the next copy remove the pin from the secondary
- * stores. The pin is deleted before the notes are written, so that removing it works even if the store is out of space. If the function is
- * interrupted in between, the secondary stores merely keep more backups than needed.
- * @throws EtcdOpsError STORE_...
+ * Removes a pin from a store, and writes a release note for each replica. The pin is deleted first, so that this works even if the store
+ * is out of space. After an interruption in between, the replicas merely keep more backups than needed.
  */
 export async function releasePin(store: ObjectStore, cluster: string, id: string): Promise<void> {
   const replicas = await replicasOf(store, cluster);
   await endRecord(store, retentionRecordKey({ kind: 'pin', cluster, id }));
   for (const destination of replicas) {
+    // Only the name of a note matters, so its content is a placeholder.
     await store.put(receiptKey(cluster, `${destination}_${id}`), ENDED_RECORD).catch((error: unknown) => {
-      throw isEtcdOpsError(error) ? notNoted(error, id, destination) : error;
+      throw isEtcdOpsError(error) ? noteFailedError(error, id, destination) : error;
     });
   }
 }
@@ -55,7 +51,7 @@ export function pendingReleases(cluster: string, keys: Iterable<string>): PinRel
  * needed because a primary store that was rebuilt from a copy has no receipts yet.
  */
 async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<string>> {
-  const [receipts, asReplica, record] = await Promise.all([
+  const [receipts, replicaReceipt, record] = await Promise.all([
     collect(store.list(`${clusterPrefix(cluster)}receipt/`)),
     readReplicaReceipt(store, cluster),
     readClusterRecord(store, cluster).catch((error: unknown) => {
@@ -65,14 +61,14 @@ async function replicasOf(store: ObjectStore, cluster: string): Promise<Set<stri
   ]);
   const schema = z.array(z.object({ name: z.string().regex(/^[\w-]+$/), replica: z.boolean().optional() }));
   // The cluster record in a secondary store describes the primary store, so its destinations do not apply here.
-  const recorded = asReplica === undefined ? (schema.safeParse(record?.spec?.['destinations']).data ?? []) : [];
+  const recorded = replicaReceipt === undefined ? (schema.safeParse(record?.spec?.['destinations']).data ?? []) : [];
   return new Set([
     ...receipts.flatMap(({ key }) => SENT.exec(key)?.[1] ?? []),
     ...recorded.filter(({ replica }) => replica).map(({ name }) => name),
   ]);
 }
 
-function notNoted(cause: EtcdOpsError, id: string, destination: string): EtcdOpsError {
+function noteFailedError(cause: EtcdOpsError, id: string, destination: string): EtcdOpsError {
   return new EtcdOpsError('STORE_FAILED', {
     message: {
       en: `The pin ${id} was removed from this store, but remains in ${destination}: ${describeError(cause)}`,

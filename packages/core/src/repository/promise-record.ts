@@ -39,7 +39,7 @@ const promiseRecordSchema = lazily(() =>
 export type PromiseRecord = z.infer<ReturnType<typeof promiseRecordSchema>>;
 
 export interface StoredPromise {
-  /** The object keys of the `promise` records, which store the restorable range, in ascending order. Only the newest record applies. */
+  /** The object keys of the `promise` records, in ascending order. Only the newest record applies. */
   keys: string[];
   /** The content of the newest record. It is absent if that record cannot be read. */
   record?: PromiseRecord;
@@ -57,11 +57,7 @@ export async function listPromises(
   return listed.map(({ key }) => key).filter((key) => parseRetentionKey(key) !== undefined);
 }
 
-/**
- * Reads the newest `promise` record, which stores the revisions that should be restorable. A record that is damaged, or is in an archive
- * storage class, counts as absent. The next garbage collection replaces it.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Reads the newest promise. A record that is damaged or archived counts as absent, and the next garbage collection replaces it. */
 export async function readPromise(
   store: ObjectStore,
   keys: string[],
@@ -78,17 +74,14 @@ export async function readPromise(
   }
 }
 
-/**
- * Writes a `promise` record, which stores the revisions that should be restorable. Each record gets a new name, so that this also works in
- * stores where objects cannot be overwritten.
- * @throws EtcdOpsError STORE_...
- */
+/** Writes a promise. Each record gets a new name, so that this also works in stores where objects cannot be overwritten. */
 export async function writePromise(
   store: ObjectStore,
   { cluster, promise: earlier }: { cluster: string; promise?: StoredPromise },
   record: PromiseRecord,
   nowMs: number,
 ): Promise<void> {
+  // Never replace the record of a later release, or write the same content again.
   if (earlier?.isOfLaterFormat === true || isDeepStrictEqual(earlier?.record, record)) return;
   // The name must sort last, even if the previous record was written by a host whose clock was ahead.
   const lastMs = Number.parseInt(parseRetentionKey(earlier?.keys.at(-1) ?? '')?.id ?? '0', 10);
@@ -96,6 +89,7 @@ export async function writePromise(
   await store.put(retentionRecordKey({ kind: 'promise', cluster, id }), encodeDocument(KIND, record));
   // Keep the previous record until the next change, because a reader may have just listed it. Older records are deleted; it does no harm if
   // an object lock prevents that.
+  // An unreadable previous record is of no use to a reader, so it is deleted too.
   const replaced = earlier?.keys.slice(0, earlier.record === undefined ? undefined : -1) ?? [];
   if (replaced.length > 0) await orError(() => store.delete(replaced));
 }

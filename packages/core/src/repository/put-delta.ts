@@ -60,8 +60,8 @@ export async function putDelta(
   });
   if (verdict === 'equal') return { outcome: 'equal', key, storedBytes };
   if (settle && verdict === 'same-rows') return { outcome: 'same-rows', key, storedBytes };
-  if (settle && verdict === 'unreadable') return await putBeside(store, key, delta, options);
-  throw otherContent(store, key, error);
+  if (settle && verdict === 'unreadable') return await putUnderLaterName(store, key, delta, options);
+  throw conflictError(store, key, error);
 }
 
 /**
@@ -69,15 +69,15 @@ export async function putDelta(
  * which the delta's last revision was observed. This function increases that time by one millisecond, in both the key and the content,
  * until it finds a free key. The time is only an upper bound, so a later value is still correct.
  */
-async function putBeside(
+async function putUnderLaterName(
   store: ObjectStore,
   key: string,
   delta: FinishedDelta,
   options: PutDeltaOptions,
 ): Promise<StoredDelta> {
   const parsed = parseObjectKey(key);
-  if (parsed?.kind !== 'delta') throw otherContent(store, key);
-  let refused: unknown;
+  if (parsed?.kind !== 'delta') throw conflictError(store, key);
+  let lastConflict: unknown;
   for (let laterMs = 1; laterMs < NAMES_MAX; laterMs++) {
     const later = await withLaterEnd(delta, laterMs);
     const next = deltaKey({ ...parsed, lastObservedMs: later.facts.lastObservedMs });
@@ -85,12 +85,13 @@ async function putBeside(
       return await putDelta(store, next, later, { ...options, settle: false });
     } catch (error) {
       if (!isEtcdOpsError(error, 'STORE_EXISTS')) throw error;
-      refused = error;
+      lastConflict = error;
     }
   }
-  throw refused;
+  throw lastConflict;
 }
 
+/** Returns the facts that an encrypted delta has in its unencrypted header, by which it can be compared without a key. */
 async function readClearFacts({ bytes, facts, contentSha256 }: FinishedDelta): Promise<ClearDeltaFacts> {
   return {
     clusterId: facts.clusterId.toString(16),
@@ -103,7 +104,7 @@ async function readClearFacts({ bytes, facts, contentSha256 }: FinishedDelta): P
   };
 }
 
-function otherContent(store: ObjectStore, key: string, cause?: unknown): EtcdOpsError {
+function conflictError(store: ObjectStore, key: string, cause?: unknown): EtcdOpsError {
   const why = cause === undefined ? '' : ` (${describeError(cause)})`;
   return new EtcdOpsError('STORE_EXISTS', {
     message: `${key} already exists in ${store.description} with different content${why}`,

@@ -44,6 +44,7 @@ export class ReadCache {
     return true;
   }
 
+  /** Caches a read that is still in progress, so that other readers can wait for it. The caller must have reserved the memory. */
   async keep(name: string, reading: Promise<Buffer>): Promise<Buffer> {
     this.#reads.set(
       name,
@@ -58,21 +59,24 @@ export class ReadCache {
  * damaged or removed in the store. A store that already has a cache is returned unchanged.
  */
 export function withReadCache(store: ObjectStore, cache = new ReadCache()): ObjectStore {
+  // Only a cached view has `preload`.
   if (store.preload !== undefined) return store;
   const limits = store.localPath === undefined ? REMOTE_BYTES_MAX : LOCAL_BYTES_MAX;
   const nameOf = (key: string): string => `${store.description} ${key}`;
   const reserve = (bytes: number): boolean => bytes <= limits.object && cache.reserve(bytes, limits.total);
 
   /** Returns the whole object if it is cached, or worth caching. */
-  const getEntire = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
+  const getWhole = async (key: string, { offset, length, objectBytes, ...options }: ReadOptions) => {
     const name = nameOf(key);
     const earlierRead = cache.find(name);
     // Await only if the object has been requested before. Otherwise this read must be registered synchronously, so that concurrent readers
     // share one request.
     const cached = earlierRead && (await earlierRead);
+    // Without the object's size, no memory can be reserved for it.
     if (cached !== undefined || objectBytes === undefined) return cached;
-    const isWanted = (offset ?? length) === undefined || length === objectBytes || objectBytes <= limits.whole;
-    if (!isWanted || !reserve(objectBytes)) return undefined;
+    // Read the whole object if all of it was requested, or if it is small.
+    const isWorthWholeRead = (offset ?? length) === undefined || length === objectBytes || objectBytes <= limits.whole;
+    if (!isWorthWholeRead || !reserve(objectBytes)) return undefined;
     return await cache.keep(name, store.get(key, { ...options, objectBytes, bytesMax: objectBytes }));
   };
 
@@ -81,18 +85,20 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
     if (!isImmutable(key)) return await store.get(key, options);
     const { offset, length, bytesMax = Infinity } = options;
     const name = `${nameOf(key)} ${offset} ${length}`;
-    const cached = (await getEntire(key, options))?.subarray(offset).subarray(0, length) ?? (await cache.find(name));
+    // Take the range from the whole object if possible, and otherwise from an earlier read of exactly this range.
+    const cached = (await getWhole(key, options))?.subarray(offset).subarray(0, length) ?? (await cache.find(name));
     if (cached !== undefined && cached.length <= bytesMax) return Buffer.from(cached);
     const bytes = await store.get(key, options);
     return reserve(bytes.length) ? Buffer.from(await cache.keep(name, Promise.resolve(bytes))) : bytes;
   };
 
+  // Streams are cached only for whole objects of a remote store.
   async function* stream(key: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
     const { offset, length, objectBytes = Infinity } = options;
-    const isCached = store.localPath === undefined && (offset ?? length) === undefined && isImmutable(key);
-    const cached = isCached ? await cache.find(nameOf(key)) : undefined;
+    const isCacheable = store.localPath === undefined && (offset ?? length) === undefined && isImmutable(key);
+    const cached = isCacheable ? await cache.find(nameOf(key)) : undefined;
     if (cached !== undefined) return yield Buffer.from(cached);
-    if (!isCached || !reserve(objectBytes)) return yield* store.stream(key, options);
+    if (!isCacheable || !reserve(objectBytes)) return yield* store.stream(key, options);
     const copy = Buffer.allocUnsafe(objectBytes);
     let bytes = 0;
     for await (const chunk of store.stream(key, options)) {
@@ -100,6 +106,7 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
       bytes += chunk.length;
       yield chunk;
     }
+    // Cache the copy only if the object had the expected size.
     if (bytes === objectBytes) await cache.keep(nameOf(key), Promise.resolve(copy));
   }
 
@@ -108,7 +115,7 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
     const small = objects.filter(({ key, bytes }) => bytes <= limits.whole && isImmutable(key));
     await fetchAll(
       small,
-      ({ key, bytes }, ahead) => orError(() => getEntire(key, { objectBytes: bytes, signal: ahead })),
+      ({ key, bytes }, ahead) => orError(() => getWhole(key, { objectBytes: bytes, signal: ahead })),
       {
         signal,
       },
@@ -116,6 +123,7 @@ export function withReadCache(store: ObjectStore, cache = new ReadCache()): Obje
   };
 
   const overrides: Partial<ObjectStore> = { get, stream, preload };
+  // Every other member, including the optional ones, comes from the store itself.
   return new Proxy(store, {
     get(target, name): unknown {
       const member: unknown = Reflect.get(Object.hasOwn(overrides, name) ? overrides : target, name);

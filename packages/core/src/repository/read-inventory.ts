@@ -70,7 +70,6 @@ interface Listing {
  *
  * `onListed` is called for every object. If it is given, the folders `witness` and `facts` are listed too. They are otherwise skipped,
  * because they grow by hundreds of objects a day.
- * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readInventory(
   store: ObjectStore,
@@ -79,8 +78,9 @@ export async function readInventory(
 ): Promise<Inventory> {
   const { signal, onListed } = options;
   const listing = await listCluster(store, cluster, signal, onListed);
-  const inventory = new InventoryBuilder(cluster, listing.foreign);
+  const builder = new InventoryBuilder(cluster, listing.foreign);
   const damagedRecords: DamagedEntry[] = [];
+  // Read all records in parallel. The last two jobs return nothing, and add what they read to the builder.
   const [doubts, retention, promise] = await Promise.all([
     readDoubts(store, listing.proofs, {
       signal,
@@ -92,26 +92,26 @@ export async function readInventory(
     readPromise(store, listing.promises, signal),
     fetchAll(
       [...listing.timelineRecords],
-      ([timeline, key], ahead) => inventory.addTimelineRecord(timeline, key, () => readDocument(store, key, ahead)),
+      ([timeline, key], ahead) => builder.addTimelineRecord(timeline, key, () => readDocument(store, key, ahead)),
       { signal },
     ),
     fetchAll(
-      inventory.addPairs(listing),
-      (pair, ahead) => inventory.addFull(pair, () => readDocument(store, manifestKey(pair.key), ahead)),
+      builder.addPairs(listing),
+      (pair, ahead) => builder.addFull(pair, () => readDocument(store, manifestKey(pair.key), ahead)),
       { signal },
     ),
   ]);
-  for (const delta of listing.deltas) inventory.addDelta(delta);
-  for (const leases of listing.leases) inventory.addLeases(leases);
+  for (const delta of listing.deltas) builder.addDelta(delta);
+  for (const leases of listing.leases) builder.addLeases(leases);
   damagedRecords.push(
-    ...retention.damaged.map(({ key, reason, isUnavailable: is }) => ({
+    ...retention.damaged.map(({ key, reason, isUnavailable: wasRefused }) => ({
       key,
       reason,
-      ...(is && { isUnavailable: is }),
+      ...(wasRefused && { isUnavailable: wasRefused }),
     })),
   );
-  const unavailable = inventory.unavailableFulls(listing);
-  const found = inventory.finish();
+  const unavailable = builder.unavailableFulls(listing);
+  const found = builder.finish();
   const strayHostFiles = attachHostFiles(found.timelines, listing);
   const result: Inventory = {
     ...found,
@@ -127,14 +127,15 @@ export async function readInventory(
     ...(doubts.length === 0 ? {} : { doubts }),
   };
   if (promise === undefined || lostSpans(result).length === 0) return result;
-  // Check for a newer record of the restorable range. Garbage collection writes that record, and then deletes backups. If it runs without a
-  // grace period, it may have done both while this function was reading the repository.
+  // The apparent gap may come from an outdated promise. Garbage collection writes a new one, and then deletes backups. If it runs without
+  // a grace period, it may have done both while this function was reading the repository.
   const keys = await listPromises(store, cluster, signal);
   return keys.at(-1) === promise.keys.at(-1)
     ? result
     : { ...result, promise: (await readPromise(store, keys, signal)) ?? promise };
 }
 
+/** Lists a cluster's folder, and sorts the objects by kind. It reads no object. */
 export async function listCluster(
   store: ObjectStore,
   cluster: string,
@@ -182,6 +183,7 @@ export async function listCluster(
   return listing;
 }
 
+/** Sorts a key that `parseObjectKey` does not know. Notices and receipts are ours too, so they are not foreign. */
 function addUnparsed({ displaced, foreign }: Listing, key: string): void {
   const folder = displacedFolder(key);
   if (folder !== undefined) displaced.add(folder);
@@ -203,6 +205,7 @@ class InventoryBuilder {
   readonly #foreign: string[];
   readonly #incomplete: IncompleteEntry[] = [];
   readonly #damaged: DamagedEntry[] = [];
+  /** The store's errors for objects that it refuses to return, by key. */
   readonly #refusals = new Map<string, Error>();
   /** Full snapshots whose manifests name another cluster, because the folder was renamed or they were copied into the wrong folder. */
   readonly #fullsWithOtherName: { full: FullObject; manifest: FullManifest }[] = [];
@@ -239,8 +242,9 @@ class InventoryBuilder {
     return pairs;
   }
 
+  /** Adds a full snapshot if its manifest matches its name and size, and otherwise records the damage. */
   async addFull(full: FullObject, read: () => Promise<Buffer>): Promise<void> {
-    const manifest = await this.#decoded(manifestKey(full.key), async () => decodeManifest(await read()));
+    const manifest = await this.#tryDecode(manifestKey(full.key), async () => decodeManifest(await read()));
     if (manifest === undefined) return;
     const { key, bytes } = full;
     if (
@@ -250,15 +254,26 @@ class InventoryBuilder {
       this.#damaged.push({ key: manifestKey(key), reason: 'the manifest belongs to another full snapshot' });
     } else if (manifest.storedBytes !== bytes) {
       this.#damaged.push({ key, reason: `it has ${bytes} bytes, but its manifest records ${manifest.storedBytes}` });
-    } else if (manifest.cluster === full.cluster) this.#push(full, manifest);
+    } else if (manifest.cluster === full.cluster) this.#addUsableFull(full, manifest);
     else this.#fullsWithOtherName.push({ full, manifest });
   }
 
-  #push({ key, timeline, revision, createdAtMs, bytes, modifiedAtMs }: FullObject, manifest: FullManifest): void {
-    this.#timeline(timeline).fulls.push({ key, timeline, revision, createdAtMs, bytes, modifiedAtMs, manifest });
+  #addUsableFull(
+    { key, timeline, revision, createdAtMs, bytes, modifiedAtMs }: FullObject,
+    manifest: FullManifest,
+  ): void {
+    this.#getOrAddTimeline(timeline).fulls.push({
+      key,
+      timeline,
+      revision,
+      createdAtMs,
+      bytes,
+      modifiedAtMs,
+      manifest,
+    });
   }
 
-  /** Adds the full snapshots of a renamed folder under the folder's current name. */
+  /** Adds the full snapshots of a renamed folder under its current name, and returns the former name. Stray ones count as damaged. */
   #adoptRenamedFulls(): string | undefined {
     if (this.#fullsWithOtherName.length === 0) return undefined;
     const own = [...this.#timelines.values()].flatMap(({ fulls }) => fulls);
@@ -272,7 +287,7 @@ class InventoryBuilder {
       return startedAt === undefined ? undefined : Date.parse(startedAt);
     });
     for (const { full, manifest } of this.#fullsWithOtherName) {
-      if (former !== undefined) this.#push(full, { ...manifest, cluster: this.#cluster });
+      if (former !== undefined) this.#addUsableFull(full, { ...manifest, cluster: this.#cluster });
       else {
         const reason = `it is a backup of ${manifest.cluster}, but is in the repository of ${this.#cluster}`;
         this.#damaged.push({ key: manifestKey(full.key), reason });
@@ -282,9 +297,9 @@ class InventoryBuilder {
   }
 
   async addTimelineRecord(timeline: number, key: string, read: () => Promise<Buffer>): Promise<void> {
-    const record = await this.#decoded(key, async () => decodeTimelineRecord(await read()));
+    const record = await this.#tryDecode(key, async () => decodeTimelineRecord(await read()));
     if (record === undefined) return;
-    if (record.timeline === timeline) this.#timeline(timeline).record = record;
+    if (record.timeline === timeline) this.#getOrAddTimeline(timeline).record = record;
     else {
       this.#damaged.push({
         key,
@@ -300,13 +315,13 @@ class InventoryBuilder {
       return;
     }
     const entry = { key, timeline, first, last, lastObservedMs, bytes, modifiedAtMs };
-    this.#timeline(timeline).deltas.push(encryption === undefined ? entry : { ...entry, encryption });
+    this.#getOrAddTimeline(timeline).deltas.push(encryption === undefined ? entry : { ...entry, encryption });
   }
 
   addLeases(found: ObjectInfo & LeaseObjectKeyFacts): void {
     const { key, timeline, revision, observedMs, bytes, modifiedAtMs, encryption } = found;
     const entry = { key, timeline, revision, observedMs, bytes, modifiedAtMs };
-    const own = this.#timeline(timeline);
+    const own = this.#getOrAddTimeline(timeline);
     (own.leases ??= []).push(encryption === undefined ? entry : { ...entry, encryption });
   }
 
@@ -318,6 +333,7 @@ class InventoryBuilder {
     const [refusal] = this.#refusals.values();
     if (refusal === undefined) return [];
     const complete = [...fulls.values()].filter(({ key }) => manifests.has(key)).sort(compareKeys);
+    // The refused object is a timeline record, and there is no full snapshot to go on with.
     if (complete.length === 0) throw refusal;
     return complete.flatMap((full) => {
       const error = this.#refusals.get(manifestKey(full.key));
@@ -356,7 +372,7 @@ class InventoryBuilder {
    * Reads and decodes one object. Returns undefined if the object was removed since the listing, or is damaged. Damage is added to the
    * inventory.
    */
-  async #decoded<T>(key: string, decode: () => Promise<T>): Promise<T | undefined> {
+  async #tryDecode<T>(key: string, decode: () => Promise<T>): Promise<T | undefined> {
     try {
       return await decode();
     } catch (error) {
@@ -368,7 +384,7 @@ class InventoryBuilder {
     }
   }
 
-  #timeline(timeline: number): TimelineInventory {
+  #getOrAddTimeline(timeline: number): TimelineInventory {
     const known = this.#timelines.get(timeline);
     if (known !== undefined) return known;
     const added: TimelineInventory = { timeline, fulls: [], deltas: [] };
@@ -408,6 +424,7 @@ function attachHostFiles(timelines: readonly TimelineInventory[], listed: Listed
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'full') present.add(fullId(parsed));
   }
+  // This filter also attaches each archive to its snapshot.
   return listed.hostFiles.filter((entry) => {
     const full = usable.get(fullId(entry));
     if (full !== undefined) (full.hostFiles ??= []).push(entry);

@@ -36,7 +36,7 @@ export interface RetentionRecords {
   ended?: ObjectInfo[];
 }
 
-type Reading = { signal?: AbortSignal | undefined };
+type Cancellable = { signal?: AbortSignal | undefined };
 
 /**
  * Reads the records that control garbage collection: pins, holds and marks. Each kind is listed separately, which avoids listing all
@@ -45,7 +45,7 @@ type Reading = { signal?: AbortSignal | undefined };
 export async function readRetentionRecords(
   store: ObjectStore,
   cluster: string,
-  { kinds = ['pin', 'hold', 'mark'], ...options }: Reading & { kinds?: readonly RetentionRecordKind[] } = {},
+  { kinds = ['pin', 'hold', 'mark'], ...options }: Cancellable & { kinds?: readonly RetentionRecordKind[] } = {},
 ): Promise<RetentionRecords> {
   const list = (kind: string, signal: AbortSignal): Promise<ObjectInfo[]> =>
     collect(store.list(`${clusterPrefix(cluster)}${kind}/`, { signal }));
@@ -56,7 +56,7 @@ export async function readRetentionRecords(
 export async function readListedRecords(
   store: ObjectStore,
   listed: readonly ObjectInfo[],
-  options: Reading = {},
+  options: Cancellable = {},
 ): Promise<RetentionRecords> {
   const records: RetentionRecords = { pins: [], holds: [], marks: [], damaged: [] };
   const wanted = listed.flatMap((info) => {
@@ -67,23 +67,26 @@ export async function readListedRecords(
     // A locked record that no longer applies is overwritten with a short placeholder. Recognise placeholders by their size instead of
     // reading them, because an Azure container with object locks keeps thousands. Pins are the exception. They are always read, so that a
     // damaged pin that happens to have this size is not ignored.
-    const isEnded = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
+    const isPlaceholder = kind !== 'pin' && info.bytes === ENDED_RECORD.length;
     const get = (): Promise<Buffer> => store.get(info.key, { bytesMax: DOCUMENT_BYTES_MAX, signal });
-    return { info, kind, bytes: isEnded ? ENDED_RECORD : await orError(get) };
+    return { info, kind, bytes: isPlaceholder ? ENDED_RECORD : await orError(get) };
   };
   for await (const { info, kind, bytes } of prefetch(wanted, read, { signal: options.signal })) {
     const { key, modifiedAtMs } = info;
     try {
+      // `read` returns its error as a value, so that it is handled below together with decoding errors.
       if (bytes instanceof Error) throw bytes;
       if (bytes.equals(ENDED_RECORD)) {
         (records.ended ??= []).push(info);
         continue;
       }
       const found = { key, modifiedAtMs };
+      // `inPresentFolder` updates the cluster name and the keys in a record if the repository's folder was renamed.
       if (kind === 'pin') records.pins.push({ ...found, record: inPresentFolder(key, decodePin(bytes)) });
       if (kind === 'hold') records.holds.push({ ...found, record: inPresentFolder(key, decodeHold(bytes)) });
       if (kind === 'mark') records.marks.push({ ...found, record: inPresentFolder(key, decodeMark(bytes)) });
     } catch (error) {
+      // The record was deleted since the listing.
       if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) continue;
       // The store refuses to return this record. For holds and marks, throw the error. If such a record were reported as unreadable,
       // garbage collection would delete it. For a pin, only report the problem, because pins live long enough to be moved to archive

@@ -1,7 +1,6 @@
 import { decodeClusterName } from './keys/cluster-name.ts';
 import { clusterPrefix } from './keys/object-key.ts';
 
-/** A full snapshot with the cluster name that its manifest records. */
 interface NamedFull {
   /** The cluster name in the manifest. */
   cluster: string;
@@ -24,13 +23,16 @@ export function formerName(
   startedAtMs: (timeline: number) => number | undefined,
 ): string | undefined {
   const oldestFirst = fulls.toSorted((left, right) => left.createdAtMs - right.createdAtMs);
+  // The names in the order in which they were used, such as [old, new].
   const namesOverTime = oldestFirst.map((full) => full.cluster).filter((name, index, all) => name !== all[index - 1]);
   // A name that comes back after another name cannot be explained by a rename.
   if (new Set(namesOverTime).size !== namesOverTime.length) return undefined;
   const hasCurrentName = namesOverTime.includes(cluster);
+  // The folder was renamed, and no snapshot has been taken since.
   if (!hasCurrentName) return namesOverTime.at(-1);
   const withFormerName = oldestFirst.filter((full) => full.cluster !== cluster);
   const belongsToItsTimeline = ({ timeline, createdAtMs, cause }: NamedFull): boolean =>
+    // An imported snapshot may be older than its timeline.
     cause === 'import' || (startedAtMs(timeline) ?? Infinity) <= createdAtMs;
   return namesOverTime.at(-1) === cluster && withFormerName.every(belongsToItsTimeline)
     ? namesOverTime.at(-2)
@@ -48,6 +50,7 @@ export function inPresentFolder<T extends { cluster: string }>(key: string, reco
   return { ...(withPrefix(record, former, present) as T), cluster };
 }
 
+/** Replaces the prefix in every string inside a JSON value. */
 function withPrefix(value: unknown, former: string, present: string): unknown {
   if (typeof value === 'string') return value.startsWith(former) ? present + value.slice(former.length) : value;
   if (Array.isArray(value)) return value.map((one) => withPrefix(one, former, present));

@@ -27,8 +27,9 @@ export interface RepositoryHead {
 }
 
 /** The errors that mean that the delta itself is damaged or missing. */
-const UNUSABLE: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'];
+const UNUSABLE_CODES: readonly ErrorCode[] = ['DELTA_DAMAGED', 'OBJECT_DAMAGED', 'STORE_NOT_FOUND'];
 
+/** `delta` is the delta that has the digest of `revision`. It is undefined if a full snapshot has it. */
 interface HeadObject {
   timeline: TimelineInventory;
   revision: number;
@@ -43,7 +44,6 @@ interface HeadObject {
  * The search stops before a delta with a damaged footer, so that its revisions are captured again. It also stops at a gap, because etcd may
  * still have the missing revisions.
  * @returns undefined when the repository has nothing to resume from.
- * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function repositoryHead(
   store: ObjectStore,
@@ -77,8 +77,9 @@ export async function readInventoryHead(
         return { ...position, digest: end.lastRevisionDigest, clusterId: end.clusterId };
       }
     } catch (error) {
-      if (!isEtcdOpsError(error) || !UNUSABLE.includes(error.code)) throw error;
+      if (!isEtcdOpsError(error) || !UNUSABLE_CODES.includes(error.code)) throw error;
     }
+    // The delta is unreadable, or does not match its name. Search again without it.
     unusable.add(delta.key);
   }
 }
@@ -91,6 +92,7 @@ function newestHead(inventory: Inventory): HeadObject | undefined {
     const { from, to } = new DeltaCoverage(timeline.deltas).runs.at(-1)!;
     return { timeline, revision: to, delta: chooseDeltas(timeline.deltas, from - 1, to)!.at(-1) };
   }
+  // The chain that reaches furthest, and the newest of those that tie.
   const chain = chains(timeline).reduce((best, found) => (found.to >= best.to ? found : best));
   const delta = chooseDeltas(timeline.deltas, chain.full.revision, chain.to)!.at(-1);
   if (delta !== undefined || fullWithDigest(timeline, chain.to).manifest.lastRevisionDigest !== null) {

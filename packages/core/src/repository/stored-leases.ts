@@ -44,6 +44,7 @@ export async function putLeases(
   if ((await store.put(key, stored, { ifAbsent: true, ...cancel })) === 'created') {
     return { outcome: 'created', storedBytes: stored.length };
   }
+  // The object exists already. Check that it is intact, unless that would need the decryption key.
   if (recipients === undefined) {
     await blaming(key, async () => {
       decodeLeaseObject(await store.get(key, { bytesMax: STORED_BYTES_MAX, ...cancel }));
@@ -52,10 +53,7 @@ export async function putLeases(
   return { outcome: 'equal', storedBytes: stored.length };
 }
 
-/**
- * Reads and checks a lease object.
- * @throws DamagedObjectError with the object's key; EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED.
- */
+/** Reads and checks a lease object. Damage is thrown as a `DamagedObjectError`. */
 export async function readStoredLeases(
   store: ObjectStore,
   entry: LeaseEntry,

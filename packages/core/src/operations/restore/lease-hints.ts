@@ -37,19 +37,21 @@ export async function readLeaseHints(
   const missing = new Set(wanted);
   const records: LeaseRecord[] = [];
   const warnings: Warning[] = [];
-  const take = (found: readonly LeaseRecord[]): void => {
+  const takeMissing = (found: readonly LeaseRecord[]): void => {
     for (const record of found) {
       if (!missing.has(record.id) || record.grantedTtlSeconds === 0) continue;
       records.push(record);
       missing.delete(record.id);
     }
   };
-  const learned = await readLeaseRecords(store, leases.slice(0, HINT_OBJECTS_MAX), options);
-  warnings.push(...learned.warnings);
-  take(learned.records);
+  // Search the lease objects first, and the deltas only for the TTLs that are still missing.
+  const fromObjects = await readLeaseRecords(store, leases.slice(0, HINT_OBJECTS_MAX), options);
+  warnings.push(...fromObjects.warnings);
+  takeMissing(fromObjects.records);
   if (missing.size === 0) return { records, warnings };
   for await (const { entry, found } of leasesOfDeltas(store, deltas.slice(0, HINT_OBJECTS_MAX), options)) {
-    if (!isEtcdOpsError(found)) take(found);
+    // `found` is the delta's lease records, or the error that prevented reading them.
+    if (!isEtcdOpsError(found)) takeMissing(found);
     else warnings.push(new Warning('leaseSearchFailed', { key: entry.key, problem: describeError(found) }));
     if (missing.size === 0) break;
   }

@@ -19,6 +19,7 @@ export interface LeasePlan {
   /** Numbers of leases whose TTL comes from the full snapshot (`kept`) and from captured lease records (`fromDeltas`). */
   kept: number;
   fromDeltas: number;
+  /** The leases that were given `unknownTtlSeconds`. */
   unknown: bigint[];
 }
 
@@ -33,20 +34,21 @@ export function planLeases(input: LeasePlanInput): LeasePlan {
   for (const [id, fact] of facts) if (fact.known !== undefined) candidates.add(id);
   for (const id of [...candidates].toSorted(compareAsBytes)) {
     const fact = facts.get(id);
-    if (fact?.gone !== undefined && !usedAfter(id, fact.gone, fact, input)) continue;
-    const base = input.base.get(id);
-    // Prefer the newest record, because a lease ID can be granted again with a different TTL.
+    // Omit a lease that had ended by the restored revision.
+    if (fact?.gone !== undefined && !wasGrantedAgain(id, fact.gone, fact, input)) continue;
+    const ofFull = input.base.get(id);
+    // Prefer the newest record, because a lease ID can be granted again with a different TTL. The hint ranks below the snapshot.
     const fromDelta =
-      fact?.known?.grantedTtlSeconds ?? (base === undefined ? fact?.hint?.grantedTtlSeconds : undefined);
+      fact?.known?.grantedTtlSeconds ?? (ofFull === undefined ? fact?.hint?.grantedTtlSeconds : undefined);
     if (fromDelta !== undefined) plan.fromDeltas++;
-    else if (base !== undefined) plan.kept++;
+    else if (ofFull !== undefined) plan.kept++;
     else plan.unknown.push(id);
-    plan.ttlSeconds.set(id, fromDelta ?? base ?? input.unknownTtlSeconds);
+    plan.ttlSeconds.set(id, fromDelta ?? ofFull ?? input.unknownTtlSeconds);
   }
   return plan;
 }
 
-interface LeaseFacts {
+interface LeaseSummary {
   /** The lease's newest record that has a TTL and is not later than the restored revision. */
   known?: LeaseRecord;
   /**
@@ -72,11 +74,12 @@ export interface LeaseIndexScope {
  * revision at which etcd was queried (`askedAtRevision`).
  */
 export class LeaseIndex {
-  readonly facts = new Map<bigint, LeaseFacts>();
+  readonly facts = new Map<bigint, LeaseSummary>();
   /** Leases that had ended by this revision may have been removed from this index to save memory. */
   forgottenUpTo: Revision = -1;
   readonly #scope: LeaseIndexScope;
-  #sweep = { atSize: SWEEP_LEASES_MIN, upTo: -1 };
+  /** The next sweep runs when the index has `atSize` leases, and removes those that ended by the revision `upTo`. */
+  #nextSweep = { atSize: SWEEP_LEASES_MIN, upTo: -1 };
 
   constructor(scope: LeaseIndexScope) {
     this.#scope = scope;
@@ -91,10 +94,11 @@ export class LeaseIndex {
     for (const record of records) {
       const fact = this.facts.get(record.id) ?? {};
       const { askedAtRevision } = record;
-      const inTime = askedAtRevision <= revision && askedAtRevision >= outdatedBelow;
-      if (record.source === 'gone' && inTime) fact.gone = Math.max(fact.gone ?? 0, askedAtRevision);
+      const isInRange = askedAtRevision <= revision && askedAtRevision >= outdatedBelow;
+      // A record in range sets `gone` or `known`. One out of range is at most a `hint`, and only if it has a TTL.
+      if (record.source === 'gone' && isInRange) fact.gone = Math.max(fact.gone ?? 0, askedAtRevision);
       else if (record.source === 'gone' || record.grantedTtlSeconds <= 0) continue;
-      else if (!inTime) fact.hint = isBetterHint(record, fact.hint, revision) ? record : fact.hint!;
+      else if (!isInRange) fact.hint = isBetterHint(record, fact.hint, revision) ? record : fact.hint!;
       else if (fact.known === undefined || fact.known.askedAtRevision <= askedAtRevision) fact.known = record;
       this.facts.set(record.id, fact);
     }
@@ -107,15 +111,16 @@ export class LeaseIndex {
    * keys.
    */
   compactedAt(revision: Revision): void {
-    const { atSize, upTo } = this.#sweep;
+    const { atSize, upTo } = this.#nextSweep;
     if (this.facts.size < atSize) return;
     for (const [id, { gone = Infinity, known, hint }] of this.facts) {
       const lastSeenRevision = Math.max(known?.askedAtRevision ?? 0, hint?.askedAtRevision ?? 0);
+      // Keep a lease that was granted again. Keep one of the full snapshot too, because without `gone` it would be restored.
       if (gone <= upTo && lastSeenRevision <= gone && !this.#scope.ofFull.has(id)) this.facts.delete(id);
     }
     this.forgottenUpTo = upTo;
     const { size } = this.facts;
-    this.#sweep = { atSize: size + Math.max(SWEEP_LEASES_MIN, size / 4), upTo: revision };
+    this.#nextSweep = { atSize: size + Math.max(SWEEP_LEASES_MIN, size / 4), upTo: revision };
   }
 }
 
@@ -135,7 +140,7 @@ function isBetterHint(
 }
 
 /** Returns true if the lease was seen again after it had ended, which means that its ID was granted again. */
-function usedAfter(id: bigint, gone: Revision, fact: LeaseFacts, input: LeasePlanInput): boolean {
+function wasGrantedAgain(id: bigint, gone: Revision, fact: LeaseSummary, input: LeasePlanInput): boolean {
   return (input.referenced.get(id) ?? 0) > gone || (fact.known?.askedAtRevision ?? 0) > gone;
 }
 

@@ -56,6 +56,7 @@ export class MemberStages {
         const stage = { member, data, snapDir: join(data.content, 'member', 'snap') };
         const databasePath = join(stage.snapDir, 'db');
         members.push({ ...stage, databasePath, wal: undefined, walDir: join(data.content, 'member', 'wal') });
+        // The data stage is added first, so that it is discarded if preparing the WAL stage fails.
         if (walDir !== undefined) {
           const wal = await StagedDirectory.prepare(walDir, { request, signal });
           members[members.length - 1] = { ...stage, databasePath, wal, walDir: wal.content };
@@ -120,6 +121,7 @@ export class MemberStages {
    */
   async discard(): Promise<void> {
     const stages = this.#stages().toReversed();
+    // A stage is lost if another process has taken it over. `close` deletes only the working directory.
     const lost = await Promise.all(stages.map((stage) => stage.isLost()));
     // A failed deletion must not stop the other deletions or hide the original error. The next restore cleans up.
     for (const stage of stages) await (lost.includes(true) ? stage.close() : stage.discard()).catch(() => undefined);
@@ -140,6 +142,7 @@ async function removeUnusedWal(marker: Partial<StageMarker>, walDir: string | un
   const entries = await readdir(walDir).catch(() => []);
   const path = join(walDir, FIRST_WAL_NAME);
   const found = await lstat(path).catch(() => undefined);
-  const unused = found !== undefined && found.ino === note['walInode'] && found.mtimeMs === note['walModifiedMs'];
-  if (unused && entries.filter(occupies).length === 1) await rm(path);
+  // `publish` noted these two values. Delete the file only if it is unchanged, and nothing else occupies the directory.
+  const isUntouched = found !== undefined && found.ino === note['walInode'] && found.mtimeMs === note['walModifiedMs'];
+  if (isUntouched && entries.filter(occupies).length === 1) await rm(path);
 }

@@ -66,10 +66,7 @@ const PLAN_CODES: readonly ErrorCode[] = [
   'STORE_NOT_FOUND',
 ];
 
-/**
- * Plans and runs the restore of a point in time, for a caller that has no plan yet.
- * @throws as `planRestoreFrom` and `restorePlanned`.
- */
+/** Plans and runs the restore of a point in time, for a caller that has no plan yet. */
 export async function restoreAround(options: RestoreAroundOptions): Promise<RestoreAroundReport> {
   const { restoreTo, allowOlder, safeBump: wanted, ...rest } = options;
   const { store, inventory, identities, signal } = options;
@@ -104,6 +101,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
   const exclude = new Set<string>();
   const damaged: DamageFound[] = [];
   let { plan } = options;
+  // Each attempt that finds a damaged object excludes it, and plans again.
   for (;;) {
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const heldPlan = held.plan;
@@ -111,18 +109,19 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
     // If the restore now starts from a different full snapshot, check the new plan's deltas for diverged histories. So far, only the
     // revisions of the original plan have been checked.
     if (heldPlan.full.key !== options.plan.full.key) await requireOneHistory(store, inventory, heldPlan, options);
-    const withChoices = <Report extends BuiltReport>(report: Report) => {
+    const completeReport = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
       const chosen = safeBump === undefined ? {} : { safeBump };
       return { ...report, ...chosen, warnings: [...warnings, ...report.warnings], plan: heldPlan, damaged };
     };
     try {
       const receiptOption = receipt && {
-        receipt: { id: receipt.id, resultOf: (built: BuiltReport) => receipt.resultOf(withChoices(built)) },
+        receipt: { id: receipt.id, resultOf: (built: BuiltReport) => receipt.resultOf(completeReport(built)) },
       };
       const hints = leaseHintsFor(heldPlan, inventory, exclude);
-      return withChoices(await restore({ ...rest, ...bump, inventory, plan: heldPlan, ...hints, ...receiptOption }));
+      return completeReport(await restore({ ...rest, ...bump, inventory, plan: heldPlan, ...hints, ...receiptOption }));
     } catch (error) {
+      // Give up on any other error, on an object that was already excluded, and after the last attempt.
       if (
         !(error instanceof DamagedObjectError) ||
         exclude.has(error.objectKey) ||
@@ -142,6 +141,7 @@ export async function restorePlanned(options: RestorePlannedOptions): Promise<Re
   }
 }
 
+/** Computes the safe bump if one is wanted. `true` asks for one with the default settings. */
 function bumpFor(
   wanted: RestoreAroundOptions['safeBump'],
   inventory: Inventory,

@@ -25,7 +25,9 @@ export async function restoreError(thrown: unknown, { dataDirs, signal, forecast
       cause: error,
     });
   }
+  // Unwrap an error about a full disk, so that it gets the remedy below.
   const cause = isEtcdOpsError(error, 'DISK_FAILED') && isDiskFull(error.cause) ? error.cause : error;
+  // Only a file system error, which has a `syscall`, is translated.
   if (isEtcdOpsError(cause) || !(cause instanceof Error) || !('syscall' in cause)) return error;
   const path = dataDirs.join(', ');
   const message = `${path}: The restore could not write its directory; nothing was left behind`;
@@ -34,13 +36,13 @@ export async function restoreError(thrown: unknown, { dataDirs, signal, forecast
   const { bytes, unpackedBytes } = await forecast();
   // Count the disk space for the WAL separately. The restored WAL is a sparse file, but at startup etcd allocates the full size of that
   // file and of the next WAL segment.
-  const [database, log] = [bytes, WAL_START_BYTES].map(megabytes);
+  const [databaseMb, walMb] = [bytes, WAL_START_BYTES].map(megabytes);
   const unpacked = unpackedBytes === undefined ? undefined : megabytes(unpackedBytes);
   return new EtcdOpsError('DISK_FAILED', {
     ...details,
     remedy: {
-      en: `Each member needs about ${database} MB for its database, and etcd needs another ${log} MB for its write-ahead log when it starts${unpacked === undefined ? '' : `. The unpacked full snapshot takes another ${unpacked} MB until the restore ends`}. Free up disk space, or specify a directory on another disk.`,
-      zh: `每个成员的数据库约需 ${database} MB，etcd 启动时其日志另需 ${log} MB${unpacked === undefined ? '' : `；恢复结束之前，解包的全量备份还要占用 ${unpacked} MB`}。请腾出空间，或指定其他磁盘上的目录。`,
+      en: `Each member needs about ${databaseMb} MB for its database, and etcd needs another ${walMb} MB for its write-ahead log when it starts${unpacked === undefined ? '' : `. The unpacked full snapshot takes another ${unpacked} MB until the restore ends`}. Free up disk space, or specify a directory on another disk.`,
+      zh: `每个成员的数据库约需 ${databaseMb} MB，etcd 启动时其日志另需 ${walMb} MB${unpacked === undefined ? '' : `；恢复结束之前，解包的全量备份还要占用 ${unpacked} MB`}。请腾出空间，或指定其他磁盘上的目录。`,
     },
   });
 }

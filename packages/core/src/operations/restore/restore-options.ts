@@ -183,6 +183,7 @@ export interface RestoreSettings {
 }
 
 const FETCHERS_MAX = 64;
+/** etcd's `MaxLeaseTTL`. */
 const LEASE_TTL_SECONDS_MAX = 9_000_000_000;
 
 /** All directories that a restore creates: each member's data directory, and its separate log directory if it has one. */
@@ -190,10 +191,7 @@ export function directoriesOf(members: readonly { dataDir: string; walDir?: stri
   return members.flatMap(({ dataDir, walDir }) => (walDir === undefined ? [dataDir] : [dataDir, walDir]));
 }
 
-/**
- * Validates the options of a restore and fills in the defaults. It resolves symbolic links, but changes no file.
- * @throws EtcdOpsError USAGE naming what is wrong.
- */
+/** Validates the options of a restore and fills in the defaults. It resolves symbolic links, but changes no file. */
 export function settleOptions(options: RestoreOptions): RestoreSettings {
   const membership = options.membership ?? computeMembership(options.initialCluster, options.token);
   if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is specified', zh: '没有指定数据目录' });
@@ -221,7 +219,7 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
     raftTerm: options.raftTerm,
     members,
     target,
-    leaseUnknownTtlSeconds: bounded(
+    leaseUnknownTtlSeconds: requireInRange(
       'leaseUnknownTtlSeconds',
       options.leaseUnknownTtlSeconds ?? 60,
       LEASE_TTL_SECONDS_MAX,
@@ -229,7 +227,7 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
     leases: options.leases ?? 'renew',
     bumpedRevision: bumpedRevision(options),
     fetchersMax:
-      options.fetchersMax === undefined ? undefined : bounded('fetchersMax', options.fetchersMax, FETCHERS_MAX),
+      options.fetchersMax === undefined ? undefined : requireInRange('fetchersMax', options.fetchersMax, FETCHERS_MAX),
     verify: options.verify ?? true,
     sha256: options.sha256 ?? false,
     skipHashCheck: options.skipHashCheck ?? false,
@@ -239,16 +237,18 @@ export function settleOptions(options: RestoreOptions): RestoreSettings {
 function settleMember(wanted: RestoreMember, membership: Membership): RestoreSettings['members'][number] {
   const dataDir = resolve(wanted.dataDir);
   const walDir = wanted.walDir === undefined ? undefined : resolve(wanted.walDir);
+  // A WAL directory that is given, but is the default one, needs no staging directory of its own.
   const isDefault = walDir === undefined || walDir === join(dataDir, 'member', 'wal');
   return { member: memberByName(membership, wanted.member), dataDir, walDir: isDefault ? undefined : walDir };
 }
 
 function bumpedRevision({ bumpRevision, plan }: RestoreOptions): Revision | undefined {
   if (bumpRevision === undefined) return undefined;
-  return plan.revision + bounded('bumpRevision', bumpRevision, Number.MAX_SAFE_INTEGER - plan.revision);
+  return plan.revision + requireInRange('bumpRevision', bumpRevision, Number.MAX_SAFE_INTEGER - plan.revision);
 }
 
-function bounded(name: string, value: number, max: number): number {
+/** Returns `value` if it is a whole number from 1 to `max`. */
+function requireInRange(name: string, value: number, max: number): number {
   if (!Number.isSafeInteger(value) || value < 1 || value > max) {
     throw usage({
       en: `${name} must be a whole number from 1 to ${max}, not ${value}`,

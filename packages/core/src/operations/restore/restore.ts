@@ -48,6 +48,7 @@ export async function restore(given: RestoreOptions): Promise<RestoreReport> {
   try {
     stages = await MemberStages.prepare(settings.members, { request: options.receipt?.id, signal: options.signal });
     const report = await buildMembers(stages, options, settings, phases);
+    // The receipt is written before the rename, so that a later process can finish the restore if this one is killed.
     if (options.receipt !== undefined) {
       await stages.sign({ id: options.receipt.id, result: options.receipt.resultOf(report) });
     }
@@ -56,15 +57,16 @@ export async function restore(given: RestoreOptions): Promise<RestoreReport> {
     return { ...report, phaseMs: phases.elapsedMs };
   } catch (error) {
     await stages?.discard();
-    const roughly = { bytes: options.plan.expectedDbBytes };
+    const roughForecast = { bytes: options.plan.expectedDbBytes };
     throw await restoreError(error, {
       dataDirs: options.dataDirs.map(({ dataDir }) => dataDir),
       signal: options.signal,
-      forecast: () => forecastDatabase(options).catch(() => roughly),
+      forecast: () => forecastDatabase(options).catch(() => roughForecast),
     });
   }
 }
 
+/** Builds the database in the first member's staging directory, copies it to the other members, and assembles the report. */
 async function buildMembers(
   stages: MemberStages,
   options: RestoreOptions,
@@ -73,8 +75,8 @@ async function buildMembers(
 ): Promise<BuiltReport> {
   const { plan, signal } = options;
   const { full, deltas } = plan;
-  const first = stages.members[0]!;
-  const built = await buildDatabase(first, options, settings, phases);
+  const firstStage = stages.members[0]!;
+  const built = await buildDatabase(firstStage, options, settings, phases);
   const { fetched, appended, leases, warnings, database } = built;
   const databaseBytes = database.bytes;
   const { lower } = fetched;
@@ -82,7 +84,7 @@ async function buildMembers(
   await phases.run('members', databaseBytes * (stages.members.length - 1), (onBytes) =>
     writeMembers(stages, settings, { signal, onBytes, databaseBytes }),
   );
-  const hash = options.hashKv === true ? await hashOf(first.databasePath, signal) : undefined;
+  const hash = options.hashKv === true ? await hashOf(firstStage.databasePath, signal) : undefined;
   return {
     cluster: plan.cluster,
     timeline: plan.timeline,
@@ -120,13 +122,13 @@ interface BuiltDatabase extends Pick<WrittenRows, 'fetched' | 'appended'> {
 }
 
 async function buildDatabase(
-  first: MemberStages['members'][number],
+  firstStage: MemberStages['members'][number],
   options: RestoreOptions,
   settings: RestoreSettings,
   phases: Phases,
 ): Promise<BuiltDatabase> {
-  const path = first.databasePath;
-  const spoolDir = join(first.data.content, 'spool');
+  const path = firstStage.databasePath;
+  const spoolDir = join(firstStage.data.content, 'spool');
   await mkdir(spoolDir, { mode: 0o700 });
   await using opened = new AsyncDisposableStack();
 
@@ -138,7 +140,8 @@ async function buildDatabase(
 
   // 2. Write the leases and the membership of the new cluster. Leases need a separate step, because they are not among the watched key
   //    changes.
-  const alarms = keepLastingAlarms(written, history.limits);
+  // This also rewrites the `alarm` bucket if it removes an alarm.
+  const alarms = dropOutdatedAlarms(written, history.limits);
   const { leases, warnings } = await phases.run('leases', 0, () =>
     blaming(options.plan.full.key, () =>
       writeStoreBuckets(writer, { ...facts, info: { ...facts.info, alarms } }, appended, options, settings),
@@ -160,11 +163,13 @@ async function buildDatabase(
   const database = describeDatabase(bytes, compaction, history.limits, options);
   const prefixes = options.onlyPrefix?.map(keyText);
   if (prefixes !== undefined) {
+    // A restore of prefixes always rewrites the rows, so there is a compaction.
     warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));
   }
   return { fetched, appended, leases, warnings: [...warnings, ...outcomeWarnings(database)], database };
 }
 
+/** Writes each member's raft files, and copies the first member's database to the others. */
 async function writeMembers(
   stages: MemberStages,
   settings: RestoreSettings,
@@ -201,7 +206,7 @@ async function hashOf(path: string, signal: AbortSignal | undefined): Promise<No
  * database is too large after all, etcd raises the alarm again. The alarm is kept if the cluster's real quota is unknown and the restore
  * compacted nothing, because the database may then still be too large.
  */
-function keepLastingAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
+function dropOutdatedAlarms({ writer, facts, compaction }: WrittenRows, quota: Quota): StoredAlarm[] {
   const { alarms } = facts.info;
   const canBeOutdated = quota.quotaSource !== 'default' || compaction !== undefined;
   if (!canBeOutdated || writer.fileBytes > usableQuota(quota) || !alarms.some(isNoSpace)) return alarms;

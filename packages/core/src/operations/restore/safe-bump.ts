@@ -46,7 +46,7 @@ const RATE_ASSUMED = 50_000;
  * The upper limit for the estimated write rate, which no etcd reaches. The times in object names can suggest a higher rate, but only
  * because of clock skew, or because a daemon caught up on many changes at once.
  */
-const RATE_TOP = 1_000_000;
+const RATE_MAX = 1_000_000;
 const SECOND_MS = 1000;
 const SAFETY_FACTOR = 2;
 /** The bumped revision is rounded up to a multiple of this number, so that it is easy to recognise in a log. */
@@ -65,27 +65,30 @@ interface Point {
  * period. Merging deltas never lowers the result.
  */
 export function planSafeBump(inventory: Inventory, options: SafeBumpOptions): SafeBump {
-  const points = inventory.timelines.map(pointsOf);
-  const begins = inventory.timelines.flatMap(beginOf);
+  // 1. Find the highest revision, and the latest time, that any backup shows.
+  const pointsByTimeline = inventory.timelines.map(pointsOf);
+  const starts = inventory.timelines.flatMap(startPointOf);
   const restored: Point = { revision: options.revision, timeMs: 0 };
-  const all: Point[] = [...points.flat(), ...begins, ...unusablePoints(inventory), restored];
+  const all: Point[] = [...pointsByTimeline.flat(), ...starts, ...unusablePoints(inventory), restored];
   const highest = all.reduce((best, point) => {
     const isHigher = point.revision > best.revision || (point.revision === best.revision && point.timeMs > best.timeMs);
     return isHigher ? point : best;
   });
   const latestMs = latestOf(all.map(({ timeMs }) => timeMs));
+  // 2. Choose the write rate.
   const highestRate = inventory.timelines.reduce(
-    (most, found, at) => Math.max(most, densestSecond(found, points[at]!)),
+    (most, timeline, index) => Math.max(most, peakRevisionsPerSecond(timeline, pointsByTimeline[index]!)),
     0,
   );
   const rateIsAssumed = highestRate <= RATE_ASSUMED;
-  const ratePerSecond = rateIsAssumed ? RATE_ASSUMED : Math.min(highestRate, RATE_TOP);
-  // If the backups record no capture time, assume that the last change was captured one day before the newest full snapshot was created.
+  const ratePerSecond = rateIsAssumed ? RATE_ASSUMED : Math.min(highestRate, RATE_MAX);
+  // 3. Estimate how long the cluster has run since. Without a capture time, count from one day before the newest full snapshot.
   const newestFullMs = latestOf(inventory.timelines.flatMap(({ fulls }) => fulls.map(reachedMsOf)));
   const assumedLagMs = DAY_MS + (newestFullMs === 0 ? 0 : Math.max(0, options.nowMs - newestFullMs));
   const lagMs = Math.max(options.lagMsMin ?? LAG_MS_MIN, latestMs === 0 ? assumedLagMs : options.nowMs - latestMs);
-  const ahead = Math.ceil(SAFETY_FACTOR * ratePerSecond * (lagMs / 1000));
-  const revision = Math.min(Math.ceil((highest.revision + ahead + 1) / ROUND_TO) * ROUND_TO, REVISION_MAX);
+  // 4. Go past the revisions that it can have written in that time.
+  const unseenRevisions = Math.ceil(SAFETY_FACTOR * ratePerSecond * (lagMs / 1000));
+  const revision = Math.min(Math.ceil((highest.revision + unseenRevisions + 1) / ROUND_TO) * ROUND_TO, REVISION_MAX);
   const facts = {
     by: revision - options.revision,
     revision,
@@ -133,7 +136,7 @@ function observedAtMs(full: FullEntry): number {
  * Returns the first revision and the start time of a timeline, if that time is reliable. For backups that were imported from another tool,
  * the start time comes from the imported files, and is not reliable.
  */
-function beginOf({ record, fulls }: TimelineInventory): Point[] {
+function startPointOf({ record, fulls }: TimelineInventory): Point[] {
   const isCaptured = fulls.every(({ manifest }) => manifest.cause !== 'import');
   return record === undefined || !isCaptured
     ? []
@@ -163,7 +166,8 @@ function unusablePoints({ incomplete, damaged }: Inventory): Point[] {
  * known, so merging can raise the bound but never lower it.
  * @param points The known revisions and times of the timeline, sorted by revision.
  */
-function densestSecond({ fulls, deltas }: TimelineInventory, points: readonly Point[]): number {
+function peakRevisionsPerSecond({ fulls, deltas }: TimelineInventory, points: readonly Point[]): number {
+  // The revision before the first backup is the base from which that backup's revisions are counted.
   const lowest = Math.min(fulls[0]?.revision ?? Infinity, (deltas[0]?.first ?? Infinity) - 1);
   const known: Point[] = [{ revision: lowest, timeMs: 0 }];
   for (const { revision, timeMs } of points) {

@@ -21,6 +21,7 @@ const HEARTBEAT_MS = 2_000;
  * disk that blocks the process.
  */
 const SILENCE_MS = 15_000;
+/** How many times a heartbeat is checked while waiting for it. */
 const POLLS = 30;
 /**
  * Caches the last heartbeat of each restore process that was found to be dead. That process is checked again only if it writes a newer
@@ -74,10 +75,10 @@ export class StageLock implements Disposable {
    * the marker file until the caller has finished cleaning up.
    */
   async take(note?: StageMarker['note']): Promise<void> {
-    const beat = join(this.#work, heartbeatFileName(this.id));
-    await writeFile(beat, '');
+    const heartbeatPath = join(this.#work, heartbeatFileName(this.id));
+    await writeFile(heartbeatPath, '');
     await this.note(note);
-    this.#heartbeat = keepTouched(beat, HEARTBEAT_MS);
+    this.#heartbeat = keepTouched(heartbeatPath, HEARTBEAT_MS);
   }
 
   /** Writes the marker file. `note` is recovery data that a later restore needs if this process is killed. */
@@ -95,6 +96,7 @@ export class StageLock implements Disposable {
     await writeFileAtomic(join(this.#work, MARKER), Buffer.from(`${JSON.stringify(marker)}\n`));
   }
 
+  /** Returns whether another restore owns the directory. A missing marker counts as lost only once `take` has written one. */
   async isLost(): Promise<boolean> {
     const { id } = await readMarker(this.#work);
     return id !== this.id && (id !== undefined || this.#heartbeat !== undefined);
@@ -124,22 +126,25 @@ export async function isAtWork(
   { silenceMs = SILENCE_MS, signal }: { silenceMs?: number; signal?: AbortSignal | undefined } = {},
 ): Promise<boolean> {
   const { id, host, pid, processStart: start } = marker;
+  // Without a readable marker, there is no owner.
   if (pid === undefined) return false;
   const ownNamespace = pidNamespaceId();
   // Marker files from earlier etcd-ops releases do not record the PID namespace (`place`). If the marker has this host's name, assume the
   // PID namespace of this process.
   const pidNamespace = marker.place ?? (host === hostname() ? ownNamespace : '');
+  // In the same namespace, check the process directly. Its start time tells it apart from a later process with the same PID.
   if (pidNamespace === ownNamespace && ownNamespace !== '' && start !== undefined) {
     return pid !== process.pid && processStart(pid) === start;
   }
+  // A marker without an ID has no separate heartbeat file.
   const path = join(work, id === undefined ? MARKER : heartbeatFileName(id));
-  const firstHeartbeatMs = await touchedAt(path);
+  const firstHeartbeatMs = await modifiedMs(path);
   if (firstHeartbeatMs === undefined || deadHeartbeats.get(id ?? work) === firstHeartbeatMs) return false;
   for (let poll = 0; poll < POLLS; poll++) {
     await delay(silenceMs / POLLS, undefined, { signal });
     // Any change to the heartbeat file means that the restore is running. Even a deleted heartbeat file counts, because only a running
     // restore deletes it.
-    if ((await touchedAt(path)) !== firstHeartbeatMs) return true;
+    if ((await modifiedMs(path)) !== firstHeartbeatMs) return true;
   }
   deadHeartbeats.set(id ?? work, firstHeartbeatMs);
   return false;
@@ -153,7 +158,7 @@ function heartbeatFileName(id: string): string {
  * Returns the modification time of a file. It opens the file, because only then does a network file system refresh the attributes from the
  * server.
  */
-async function touchedAt(path: string): Promise<number | undefined> {
+async function modifiedMs(path: string): Promise<number | undefined> {
   try {
     await using file = await open(path);
     return (await file.stat()).mtimeMs;

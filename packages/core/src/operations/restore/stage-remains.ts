@@ -9,7 +9,7 @@ import { StageLock, isAtWork, MARKER, readMarker, type StageMarker } from './sta
  * Matches the names that a restore may leave in its working directory, besides the marker file. `content-*` is the result that was being
  * built, and `gone-*` is an entry that was being deleted.
  */
-const OWN_NAME = /^(?:content|gone)-[0-9a-f-]{36}$/;
+const LEFTOVER_NAME = /^(?:content|gone)-[0-9a-f-]{36}$/;
 
 /**
  * Inspects the working directory `work`, in which a restore builds its result, for leftovers of a killed restore. Returns the content of
@@ -22,9 +22,11 @@ export async function remainsAt(
 ): Promise<Partial<StageMarker> | 'foreign' | undefined> {
   const entries = await namesIn(work);
   if (entries === undefined) return undefined;
-  // A directory without a marker file may still belong to a restore that was killed before writing the marker, or after removing it.
-  const isOurs = entries !== 'no directory' && entries.every((name) => name.startsWith(MARKER) || OWN_NAME.test(name));
-  if (!isOurs && !entries.includes(MARKER)) return 'foreign';
+  // The directory belongs to a restore if it has the marker file. Without it, the restore may have been killed before writing the
+  // marker or after removing it, so the other names decide.
+  const hasOnlyLeftovers =
+    entries !== 'no directory' && entries.every((name) => name.startsWith(MARKER) || LEFTOVER_NAME.test(name));
+  if (!hasOnlyLeftovers && !entries.includes(MARKER)) return 'foreign';
   const marker = await readMarker(work);
   if (await isAtWork(work, marker, { signal })) {
     throw occupied(work, `the process ${marker.pid} on ${marker.host} is restoring into it`);
@@ -43,6 +45,7 @@ export async function clearRemains(work: string, kept: readonly string[]): Promi
     try {
       await rename(join(work, name), gone);
     } catch (error) {
+      // The entry has been deleted or moved since the listing.
       if (systemErrorCode(error) === 'ENOENT') continue;
       throw error;
     }
@@ -85,6 +88,7 @@ export function occupied(path: string, rule: string): EtcdOpsError {
   return new EtcdOpsError('TARGET_OCCUPIED', { message: `${path}: ${rule}`, facts: { path } });
 }
 
+/** Lists a directory. Returns 'no directory' if the path is something else, and undefined if it does not exist. */
 async function namesIn(work: string): Promise<string[] | 'no directory' | undefined> {
   try {
     return (await lstat(work)).isDirectory() ? await readdir(work) : 'no directory';

@@ -40,21 +40,22 @@ export class StagedDirectory {
   readonly #inside: boolean;
   /** The parent directories that were created for the target, deepest first. */
   readonly #madeParents: string[];
-  #content: string;
+  #contentName: string;
   #lock: StageLock | undefined;
-  #published: string | undefined;
+  /** The path to which `publish` has moved the content. */
+  #publishedPath: string | undefined;
 
   private constructor(target: string, inside: boolean, content: string, madeParents: string[] = []) {
     this.target = target;
     this.#inside = inside;
-    this.#work = workOf(target, inside);
-    this.#content = content;
+    this.#work = workDirOf(target, inside);
+    this.#contentName = content;
     this.#madeParents = madeParents;
   }
 
   /** Directory to build in. */
   get content(): string {
-    return join(this.#work, this.#content);
+    return join(this.#work, this.#contentName);
   }
 
   /** @throws EtcdOpsError TARGET_OCCUPIED when the target contains data, or another restore is working on it. */
@@ -70,9 +71,9 @@ export class StagedDirectory {
       const inside = await requireAbsentOrEmpty(target);
       // The target exists, so this restore works inside it. But a killed restore may have run before the target was created or mounted, and
       // left its working directory next to the target. Delete that directory.
-      if (inside) await removeRemains(workOf(target, false), { onStale, signal });
-      const lock = new StageLock(workOf(target, inside), request);
-      stage = new StagedDirectory(target, inside, contentOf(lock), inside ? [] : await makeParents(target));
+      if (inside) await removeRemains(workDirOf(target, false), { onStale, signal });
+      const lock = new StageLock(workDirOf(target, inside), request);
+      stage = new StagedDirectory(target, inside, contentName(lock), inside ? [] : await makeParents(target));
       stage.#lock = lock;
       await stage.#begin(lock, { onStale, signal });
       return stage;
@@ -83,10 +84,10 @@ export class StagedDirectory {
     }
   }
 
-  /** Whether another process is working on this target for the same request. */
+  /** Whether another process is working on this target for the same request, either inside the target or beside it. */
   static async isAtWork(path: string, request: string): Promise<boolean> {
     for (const inside of [true, false]) {
-      const work = workOf(resolve(path), inside);
+      const work = workDirOf(resolve(path), inside);
       const marker = await readMarker(work);
       if (marker.request === request && (await isAtWork(work, marker))) return true;
     }
@@ -101,10 +102,11 @@ export class StagedDirectory {
     const target = resolve(path);
     if (activeTargets.has(target)) throw occupied(target, 'another restore in this process is using it');
     for (const inside of [true, false]) {
-      const work = workOf(target, inside);
+      const work = workDirOf(target, inside);
       const marker = await remainsAt(work, signal);
       if (marker === undefined || marker === 'foreign') continue;
       const names = (await readdir(work)).filter((name) => name.startsWith(CONTENT));
+      // Prefer the content that is named after the marker's owner. After an interrupted takeover, it still has an earlier owner's name.
       const own = `${CONTENT}-${marker.id}`;
       return new StagedDirectory(target, inside, names.includes(own) ? own : (names[0] ?? own));
     }
@@ -120,11 +122,12 @@ export class StagedDirectory {
     const lock = new StageLock(this.#work, request);
     await lock.take(note);
     this.#lock = lock;
-    const left = this.content;
-    this.#content = contentOf(lock);
+    // Rename the content after the new lock, so that the previous owner no longer finds it.
+    const oldContent = this.content;
+    this.#contentName = contentName(lock);
     // The content is missing if the killed restore had already moved it to the target.
-    if ((await entryType(left)) !== undefined) await rename(left, this.content);
-    await clearRemains(this.#work, [...lock.names, this.#content]);
+    if ((await entryType(oldContent)) !== undefined) await rename(oldContent, this.content);
+    await clearRemains(this.#work, [...lock.names, this.#contentName]);
   }
 
   /** Stops using the working directory without deleting anything, so that the next restore finds it as it is. */
@@ -150,6 +153,7 @@ export class StagedDirectory {
     let from = this.content;
     let to = this.target;
     if (this.#inside) {
+      // The target itself must stay, so only the single entry of the content is moved into it.
       if (entries.length !== 1) {
         throw new Error(
           `${this.content} contains ${entries.length} entries, but only one can be moved to the target atomically`,
@@ -163,7 +167,7 @@ export class StagedDirectory {
       throw occupied(this.target, `another process created ${basename(to)} during the restore`);
     }
     await rename(from, to);
-    this.#published = to;
+    this.#publishedPath = to;
     await syncDirectory(dirname(to));
   }
 
@@ -177,7 +181,8 @@ export class StagedDirectory {
       // Release the working directory, and stop its heartbeat, only after the cleanup. Otherwise another restore could start there during
       // the cleanup.
       await this.#lock?.release();
-      if (this.#published === undefined) {
+      if (this.#publishedPath === undefined) {
+        // Nothing was restored, so remove the parents that were created for the target, if they are still empty.
         for (const parent of this.#madeParents) await rmdir(parent).catch(() => undefined);
       }
       await syncDirectory(dirname(this.#work)).catch(() => undefined);
@@ -190,11 +195,11 @@ export class StagedDirectory {
   /** Deletes the restored files, even if they were already moved to the target. */
   async discard(): Promise<void> {
     try {
-      if (this.#published !== undefined && !(await this.isLost())) {
-        await rm(this.#published, { recursive: true, force: true });
+      if (this.#publishedPath !== undefined && !(await this.isLost())) {
+        await rm(this.#publishedPath, { recursive: true, force: true });
       }
     } finally {
-      this.#published = undefined;
+      this.#publishedPath = undefined;
       await this.close();
     }
   }
@@ -230,17 +235,18 @@ export class StagedDirectory {
       }
       if (left === undefined) throw occupied(this.#work, 'another restore was using it until just now');
       await inheritRemains(this.#work, { lock, left, onStale });
+      // The cleanup is done, so rewrite the marker without the previous owner's recovery data.
       await this.note();
     }
     await mkdir(this.content, { mode: 0o700 });
   }
 }
 
-function contentOf({ id }: StageLock): string {
+function contentName({ id }: StageLock): string {
   return `${CONTENT}-${id}`;
 }
 
-function workOf(target: string, inside: boolean): string {
+function workDirOf(target: string, inside: boolean): string {
   return inside ? join(target, WORK_INSIDE) : `${target}.part`;
 }
 
@@ -259,7 +265,7 @@ export async function refuseOccupiedMember({
   await requireAbsentOrEmpty(dataDir);
   // A killed restore may already have moved its WAL directory to the final path. That is not an error, because the next restore deletes
   // that WAL.
-  const wasBegun = [true, false].some((inside) => existsSync(workOf(dataDir, inside)));
+  const wasBegun = [true, false].some((inside) => existsSync(workDirOf(dataDir, inside)));
   if (walDir !== undefined && !wasBegun) await requireAbsentOrEmpty(walDir);
 }
 
@@ -285,10 +291,10 @@ async function requireAbsentOrEmpty(target: string): Promise<boolean> {
  */
 async function makeParents(target: string): Promise<string[]> {
   const parent = dirname(target);
-  const first = await makeDirectories(parent, 0o755);
-  if (first === undefined) return [];
+  const topmostMade = await makeDirectories(parent, 0o755);
+  if (topmostMade === undefined) return [];
   const made: string[] = [];
-  for (let path = parent; path.length >= first.length; path = dirname(path)) made.push(path);
+  for (let path = parent; path.length >= topmostMade.length; path = dirname(path)) made.push(path);
   for (const path of made) await syncDirectory(dirname(path));
   return made;
 }
@@ -299,7 +305,7 @@ async function entryType(path: string): Promise<'directory' | 'dangling' | 'othe
     const found = await lstat(path);
     if (!found.isSymbolicLink()) return found.isDirectory() ? 'directory' : 'other';
     isLink = true;
-    // A link to an empty directory is a valid target; a dangling link is not.
+    // Listing the link throws if it does not lead to a directory. A link to an empty directory is a valid target.
     readdirSync(path);
     return 'directory';
   } catch (error) {

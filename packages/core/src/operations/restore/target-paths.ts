@@ -9,13 +9,13 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 /**
  * Checks that the directories of a restore do not overlap, and are outside the backup repository. Symbolic links are followed, because two
  * paths may lead to the same directory. The paths in `directories` must be absolute.
- * @throws EtcdOpsError USAGE naming the directories as given.
  */
 export function checkTargetPaths(
   directories: readonly string[],
   { store, plan }: { store: Pick<ObjectStore, 'localPath'>; plan: Pick<RestorePlan, 'cluster' | 'full'> },
 ): void {
   const targets = directories.map((given) => ({ given, real: resolveLinks(given) }));
+  // `root` is undefined unless the store is a local directory.
   const root = rootOf(store, plan.full.key);
   targets.forEach(({ given, real }, index) => {
     for (const other of targets.slice(0, index)) refuseOverlap({ given, real }, other);
@@ -23,6 +23,7 @@ export function checkTargetPaths(
   });
 }
 
+/** A directory as the user named it, and with its symbolic links resolved. */
 interface TargetPath {
   given: string;
   real: string;
@@ -60,8 +61,9 @@ function refuseOverlap(one: TargetPath, other: TargetPath): void {
  */
 function refuseInRepository({ given, real }: TargetPath, root: string, cluster: string): void {
   const [folder, timeline] = relative(root, real).split(sep);
-  const own = clusterPrefix(cluster).slice(0, -1);
-  if (folder !== own && !/^t\d{8}$/.test(timeline ?? '')) return;
+  const ownFolder = clusterPrefix(cluster).slice(0, -1);
+  // A timeline folder has a name such as `t00000001`.
+  if (folder !== ownFolder && !/^t\d{8}$/.test(timeline ?? '')) return;
   throw new EtcdOpsError('USAGE', {
     message: {
       en: `The directory ${given} is inside the repository ${join(root, folder!)}: etcd's data must not be stored among the backups`,

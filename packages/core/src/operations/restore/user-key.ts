@@ -1,3 +1,4 @@
+/** The protobuf tag of field 1 with a length prefix: `1 << 3 | 2`. */
 const KEY_TAG = 0x0a;
 
 /**
@@ -15,6 +16,7 @@ export class UserKey {
     if (start >= end || bytes[start] !== KEY_TAG) return;
     let offset = start + 1;
     let length = 0;
+    // Decode the key's length, a varint of at most 4 bytes. Its last byte is below 0x80, and the key follows it.
     for (let shift = 0; offset < end && shift < 28; shift += 7) {
       const byte = bytes[offset++]!;
       length |= (byte & 0x7f) << shift;

@@ -21,7 +21,7 @@ const REMOVALS_BETWEEN_CHECKS = 200;
  * deletions. The usual cause is an object lock. The oldest records are deleted first, and their locks expire first, so the remaining
  * records would be locked too.
  */
-const STAYING_RECORDS_MAX = 5;
+const REFUSED_RECORDS_MAX = 5;
 /**
  * Matches the errors of a store that is out of space. There is no common error code: MinIO and Ceph mention a quota, and file systems
  * return ENOSPC or EDQUOT.
@@ -79,10 +79,12 @@ export async function applyCollection(
     recordsRemoved: 0,
     recordsRefused: [],
   };
+  // 1. Write the new marks and the promise. A full store does not stop the run, because the deletions may free space.
   const outOfSpaceError = await catchOutOfSpace(async () => {
     await writeMarks(store, cluster, collection.stage.mark, options.now());
     await recordPromise(collection, options);
   });
+  // 2. Delete the objects that are due. Without a grace period, that includes those that this run has just chosen to mark.
   if (collection.stage.remove.length > 0 || (options.graceMs === 0 && report.marked.length > 0)) {
     await removeDue(
       collection,
@@ -91,13 +93,13 @@ export async function applyCollection(
     );
   }
   if (outOfSpaceError !== undefined) await finishInFullStore(outOfSpaceError, collection, options, report);
-  // Read the clock before reading the pins and holds, which expire. If the clock were read later, a record that was renewed in the meantime
-  // could appear to have expired.
+  // 3. Clean up the records and leftovers. Read the clock before the pins and holds. If it were read later, a record that was renewed in
+  // the meantime could appear to have expired.
   const nowMs = options.now();
   const records = await readRetentionRecords(store, cluster, { signal });
   await tidyMarks(collection, records, options, report);
   for (const key of expiredRecords(records, { nowMs, released: collection.releasedPins })) {
-    if (await tryRecord(key, () => endRecord(store, key), options, report)) report.recordsRemoved++;
+    if (await tryChangeRecord(key, () => endRecord(store, key), options, report)) report.recordsRemoved++;
   }
   await deleteEndedRecords(records, options, report);
   report.swept = await (options.sweep ?? (async () => await sweepStore(options)))();
@@ -106,8 +108,7 @@ export async function applyCollection(
 }
 
 async function recordPromise({ inventory, losses, promise }: Collection, options: CollectionOptions): Promise<void> {
-  // Do not write the record of restorable revisions into an empty repository. The directory may be empty only because its disk is not
-  // mounted.
+  // Do not write a promise if nothing is restorable. The directory may be empty only because its disk is not mounted.
   if (losses.left.length === 0) return;
   const nowMs = options.now();
   await writePromise(
@@ -126,10 +127,7 @@ async function catchOutOfSpace(write: () => Promise<void>): Promise<EtcdOpsError
   throw outcome;
 }
 
-/**
- * Finishes garbage collection in a store that was out of space. The deletions may have freed space, so this tries again to record the
- * restorable range. It throws if some of the requested work could not be done.
- */
+/** Tries again to record the promise, because the deletions may have freed space. Throws if some requested work could not be done. */
 async function finishInFullStore(
   outOfSpaceError: EtcdOpsError,
   collection: Collection,
@@ -137,13 +135,15 @@ async function finishInFullStore(
   { marked, removed }: CollectionReport,
 ): Promise<void> {
   const { inventory } = collection;
-  // This write can still fail, because a store may take minutes to notice the freed space. The old record of restorable revisions then
-  // stays in place, so the backups that were just deleted are reported as a gap.
+  // This write can still fail, because a store may take minutes to notice the freed space.
   if ((await catchOutOfSpace(() => recordPromise(collection, options))) !== undefined) {
+    // Losses can be accepted only by writing the promise.
     if (options.acceptsLosses === true) throw outOfSpaceError;
+    // The old promise would report the backups that were just deleted as a gap. Delete it, unless it also shows a real loss.
     const isObsolete = removed.length > 0 && lostSpans(inventory).length === 0;
     if (isObsolete && inventory.promise?.record !== undefined) await options.store.delete(inventory.promise.keys);
   }
+  // With a grace period, the backups cannot be deleted without the marks that could not be written.
   if (options.graceMs === 0 || marked.length === 0) return;
   throw EtcdOpsError.relayed(outOfSpaceError.code, {
     message: describeError(outOfSpaceError),
@@ -186,6 +186,7 @@ async function putMark(store: ObjectStore, key: string, record: MarkRecord): Pro
   await store.put(key, encodeMark(record));
 }
 
+/** Deletes the due objects in batches, and reads the holds and pins again before each batch. It adds its results to `report`. */
 async function removeDue(
   { inventory, plan }: Collection,
   options: ApplyCollectionOptions & { needsNoMark: boolean },
@@ -210,6 +211,7 @@ async function removeDue(
     const result: RemovedObjects = await removeObjects(store, batch, { signal, onRemoved });
     report.removed.push(...result.removed);
     report.refused.push(...result.refused);
+    // `removeObjects` gave up after several refusals in a row, so the later batches are not tried either.
     if (result.untried.length > 0) {
       report.untried = result.untried.length + due.length - batch.length;
       return;
@@ -230,7 +232,7 @@ async function tidyMarks(
   const { store, cluster } = options;
   const gone = new Set(report.removed);
   const keysToRemove = new Set(plan.remove.filter((decision) => !gone.has(decision)).flatMap(({ keys }) => keys));
-  const staying = new Set(plan.keep.flatMap(({ keys }) => keys));
+  const keptKeys = new Set(plan.keep.flatMap(({ keys }) => keys));
   const refusedKeys = new Set(report.refused.flatMap(({ decision }) => decision.keys));
   const at = new Date(options.now()).toISOString();
   const prefix = clusterPrefix(cluster);
@@ -238,28 +240,30 @@ async function tidyMarks(
     const keys = markedKeys(mark);
     const stillMarked = keys.filter((key) => keysToRemove.has(key));
     if (stillMarked.length === 0) {
-      await tryRecord(mark.key, () => endRecord(store, mark.key), options, report);
+      await tryChangeRecord(mark.key, () => endRecord(store, mark.key), options, report);
       continue;
     }
     const refused = stillMarked.filter((key) => refusedKeys.has(key));
     // Rewrite a mark only if it lists an object that is now being kept. It is harmless if a mark lists objects that were already deleted,
     // because readers see from the store's listing that those are gone.
-    const isStale = keys.some((key) => staying.has(key));
+    const isStale = keys.some((key) => keptKeys.has(key));
     if (refused.length === 0 && !isStale) continue;
-    const refusalsByKey = new Map((mark.record.refused ?? []).map((one) => [prefix + one.key, one]));
+    // Keys in a mark are relative to the cluster's prefix. Count the new refusals, and keep only those of objects still to be deleted.
+    const refusalsByKey = new Map((mark.record.refused ?? []).map((refusal) => [prefix + refusal.key, refusal]));
     for (const key of refused) {
       refusalsByKey.set(key, { key: key.slice(prefix.length), at, times: (refusalsByKey.get(key)?.times ?? 0) + 1 });
     }
-    const noted = [...refusalsByKey].filter(([key]) => keysToRemove.has(key)).map(([, one]) => one);
+    const refusals = [...refusalsByKey].filter(([key]) => keysToRemove.has(key)).map(([, refusal]) => refusal);
     const record = {
       ...mark.record,
       keys: stillMarked.map((key) => key.slice(prefix.length)),
-      ...(noted.length === 0 ? {} : { refused: noted }),
+      ...(refusals.length === 0 ? {} : { refused: refusals }),
     };
-    await tryRecord(mark.key, () => putMark(store, mark.key, record), options, report);
+    await tryChangeRecord(mark.key, () => putMark(store, mark.key, record), options, report);
   }
+  // Remove damaged marks. A mark that a later release wrote only looks damaged to this one.
   for (const { key, kind, isOfLaterFormat } of records.damaged) {
-    if (kind === 'mark' && !isOfLaterFormat) await tryRecord(key, () => endRecord(store, key), options, report);
+    if (kind === 'mark' && !isOfLaterFormat) await tryChangeRecord(key, () => endRecord(store, key), options, report);
   }
 }
 
@@ -279,21 +283,22 @@ function expiredRecords(
   ].map(({ key }) => key);
 }
 
+/** Tries again to delete records that `endRecord` could only declare ended, because the store refused to delete them. */
 async function deleteEndedRecords(
   { ended = [] }: RetentionRecords,
   options: ApplyCollectionOptions,
   report: CollectionReport,
 ): Promise<void> {
-  let staying = 0;
-  for (const { key } of ended.toSorted((stillMarked, right) => stillMarked.modifiedAtMs - right.modifiedAtMs)) {
+  let refusals = 0;
+  for (const { key } of ended.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs)) {
     options.signal?.throwIfAborted();
-    const isGone = await tryRecord(key, () => options.store.delete([key]), options, report);
-    if (!isGone && ++staying === STAYING_RECORDS_MAX) return;
+    const isGone = await tryChangeRecord(key, () => options.store.delete([key]), options, report);
+    if (!isGone && ++refusals === REFUSED_RECORDS_MAX) return;
   }
 }
 
 /** Writes or deletes one pin, hold or mark, and returns whether the store accepted the change. A refusal does not stop the run. */
-async function tryRecord(
+async function tryChangeRecord(
   key: string,
   change: () => Promise<void>,
   { store, now }: ApplyCollectionOptions,

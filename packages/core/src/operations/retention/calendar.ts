@@ -9,16 +9,16 @@ const DAY_MS = 24 * HOUR_MS;
  * later periods get higher numbers.
  */
 export class Calendar {
-  readonly #offsets: (timeMs: number) => number;
+  readonly #offsetAt: (timeMs: number) => number;
 
   /** @throws EtcdOpsError CONFIG_INVALID for an unknown time zone. */
   constructor(timeZone: string) {
-    this.#offsets = timeZone === 'UTC' ? () => 0 : offsetsOf(timeZone);
+    this.#offsetAt = timeZone === 'UTC' ? () => 0 : offsetLookup(timeZone);
   }
 
   /** Returns the sequence number of the calendar period that contains this time. */
   numberOf(timeMs: number, period: CalendarPeriod): number {
-    const offsetMs = this.#offsets(timeMs);
+    const offsetMs = this.#offsetAt(timeMs);
     // To number the hours, apply only the minutes of the time zone's UTC offset, and ignore its whole hours. The hour that repeats at the
     // end of daylight saving time then counts as two separate hours.
     if (period === 'hour') return Math.floor((timeMs + (offsetMs % HOUR_MS)) / HOUR_MS);
@@ -32,7 +32,6 @@ export class Calendar {
   }
 }
 
-/** Whether the time zone is known on this host. */
 function isTimeZone(timeZone: string): boolean {
   try {
     return new Intl.DateTimeFormat('en-US', { timeZone }).resolvedOptions().timeZone !== '';
@@ -45,7 +44,7 @@ function isTimeZone(timeZone: string): boolean {
  * Returns a function that gives the time zone's offset from UTC in milliseconds. Looking up an offset is slow, so it is normally done only
  * for the start and the end of each day.
  */
-function offsetsOf(timeZone: string): (timeMs: number) => number {
+function offsetLookup(timeZone: string): (timeMs: number) => number {
   if (!isTimeZone(timeZone)) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: `${timeZone} is not a time zone`, zh: `${timeZone} 不是时区` },
@@ -65,10 +64,11 @@ function offsetsOf(timeZone: string): (timeMs: number) => number {
     minute: 'numeric',
     second: 'numeric',
   });
-  const known = new Map<number, number>();
+  const cachedOffsets = new Map<number, number>();
   const offsetAt = (timeMs: number): number => {
-    const found = known.get(timeMs);
+    const found = cachedOffsets.get(timeMs);
     if (found !== undefined) return found;
+    // The offset is the local clock reading, taken as if it were UTC, minus the real time. Both are in whole seconds.
     const parts = Object.fromEntries(format.formatToParts(timeMs).map(({ type, value }) => [type, Number(value)]));
     const localMs = Date.UTC(
       parts['year']!,
@@ -79,13 +79,13 @@ function offsetsOf(timeZone: string): (timeMs: number) => number {
       parts['second'],
     );
     const offsetMs = localMs - Math.floor(timeMs / 1000) * 1000;
-    known.set(timeMs, offsetMs);
+    cachedOffsets.set(timeMs, offsetMs);
     return offsetMs;
   };
   return (timeMs) => {
-    const dayMs = Math.floor(timeMs / DAY_MS) * DAY_MS;
-    const atBegin = offsetAt(dayMs);
+    const dayStartMs = Math.floor(timeMs / DAY_MS) * DAY_MS;
+    const startOffset = offsetAt(dayStartMs);
     // On a day with a clock change, look up the exact time.
-    return atBegin === offsetAt(dayMs + DAY_MS) ? atBegin : offsetAt(timeMs);
+    return startOffset === offsetAt(dayStartMs + DAY_MS) ? startOffset : offsetAt(timeMs);
   };
 }

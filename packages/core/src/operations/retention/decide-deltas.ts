@@ -15,7 +15,8 @@ export function decideDeltas(
   kept: KeptChains,
   options: Pick<RetentionOptions, 'nowMs' | 'orphanGraceMs'>,
 ): ObjectDecision[] {
-  const isOld = ({ modifiedAtMs }: DeltaEntry): boolean => options.nowMs - modifiedAtMs >= options.orphanGraceMs;
+  const isPastGrace = ({ modifiedAtMs }: DeltaEntry): boolean => options.nowMs - modifiedAtMs >= options.orphanGraceMs;
+  // One set of revisions for each reason code. The first span with that code supplies the reason's text.
   const spansByCode = Map.groupBy(kept.spans, ({ code }) => code);
   const neededRanges = [...spansByCode.values()].map((spans) => ({ set: new RevisionSpans(spans), ...spans[0]! }));
   const inAnyChain = new RevisionSpans(kept.chains.map(({ full, to }) => ({ first: full.revision + 1, last: to })));
@@ -23,6 +24,7 @@ export function decideDeltas(
   const oldestKeptRevision = keptFulls[0]?.revision ?? Infinity;
   const newestFullRevision = timeline.fulls.at(-1)?.revision ?? 0;
   const inWindow = new RevisionSpans(kept.window?.restorable ?? []);
+  // Rivals are deltas that overlap. Later deltas may continue any of those at a full snapshot's revision, so a restore needs them all.
   const rivals = findRivals(timeline.deltas);
   const rivalsOfFulls = new Set(keptFulls.flatMap(({ revision }) => rivalsAt(rivals, revision)));
 
@@ -30,14 +32,16 @@ export function decideDeltas(
     const keep = (code: RetentionCode, reason: string) => ({ remove: false, code, reason });
     const remove = (code: RetentionCode, reason: string) => ({ remove: true, code, reason });
     if (inWindow.meets(delta)) return keep('window', 'inside of the point-in-time window');
-    const need = neededRanges.find(({ set }) => set.meets(delta));
-    if (need !== undefined) return keep(need.code === 'rule' ? 'needed' : need.code, whyNeeded(need));
+    const neededRange = neededRanges.find(({ set }) => set.meets(delta));
+    if (neededRange !== undefined)
+      return keep(neededRange.code === 'rule' ? 'needed' : neededRange.code, whyNeeded(neededRange));
     if (rivalsOfFulls.has(delta)) return keep('needed', 'a kept full needs it');
     // Keep a delta that is newer than the newest full snapshot, unless the cluster has since moved on to a new timeline. Keep it even if
     // revisions before it are missing, because those may still be uploaded, or a new snapshot may follow.
     if (delta.last > newestFullRevision && !kept.isClosed) return keep('unrecorded', 'nothing newer replaces it yet');
     if (inAnyChain.meets(delta) || delta.last <= oldestKeptRevision) return remove('unneeded', 'no kept full needs it');
-    if (!isOld(delta)) return keep('young', 'no chain reaches it, but it is young');
+    // No full snapshot leads to this delta. What is missing may still be on its way, so wait for the grace period.
+    if (!isPastGrace(delta)) return keep('young', 'no chain reaches it, but it is young');
     return remove('stranded', 'no chain reaches it');
   };
   return timeline.deltas.map((delta) => {

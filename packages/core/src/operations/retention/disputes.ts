@@ -1,6 +1,5 @@
 /**
- * Handles a dispute. This happens when a second daemon (`rival`) takes over the repository while the original `host` is still running, and
- * the two back up different etcd clusters. The second daemon's backups go into a new timeline.
+ * Handles a dispute between the original `host` and the `rival` that took over. The rival's backups go into a new timeline.
  *
  * Each of the two histories gets a pin. An operator chooses one history by removing the other history's pin. The pin IDs are derived from
  * the number of the new timeline, so a daemon can find the pins without listing the store.
@@ -43,6 +42,7 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
   const hostPin = pins.findLast(({ id, dispute }) => dispute !== undefined && id === pinId('host', dispute.timeline));
   if (hostPin?.dispute === undefined) return undefined;
   const { dispute, timeline, revision } = hostPin;
+  // The operator has chosen the host if the rival's pin is gone. The dispute ends once a later timeline has a full snapshot.
   const isSettled = !pins.some(({ id }) => id === pinId('rival', dispute.timeline));
   const hasResumed = timelines.some((one) => one.timeline > dispute.timeline && one.fulls.length > 0);
   return isSettled && hasResumed ? undefined : { ...dispute, before: { timeline, revision }, isSettled };
@@ -51,27 +51,27 @@ export function findDispute({ retention, timelines }: Inventory): Dispute | unde
 /**
  * Checks whether the given timeline began when a daemon took over the repository from a running host with different data. If so, returns
  * that original host, and whether an operator has chosen it. If not, the check takes only one request to the store.
- * @throws EtcdOpsError STORE_...
  */
 export async function readDisplacedHost(
   store: ObjectStore,
   cluster: string,
   timeline: number,
 ): Promise<{ host: string; isChosen: boolean } | undefined> {
-  const read = (side: Side) => {
+  const readPin = (side: Side) => {
     const key = retentionRecordKey({ kind: 'pin', cluster, id: pinId(side, timeline) });
+    // Pass a made-up listing entry, so that the record is read without listing the store.
     return readListedRecords(store, [{ key, bytes: 0, modifiedAtMs: 0 }]);
   };
-  const host = (await read('host')).pins[0]?.record.dispute?.host;
+  const host = (await readPin('host')).pins[0]?.record.dispute?.host;
   if (host === undefined) return undefined;
-  const { pins, damaged } = await read('rival');
+  const { pins, damaged } = await readPin('rival');
+  // A damaged pin of the rival still counts as existing.
   return { host, isChosen: pins.length + damaged.length === 0 };
 }
 
 /**
  * Pins both histories of a dispute. The original host's history is pinned at `lastCaptured`, the last state that it captured, because later
  * revisions may come from the other daemon. Returns false if no backup of the original host is left.
- * @throws EtcdOpsError as `createPin` does.
  */
 export async function openDispute(
   store: ObjectStore,
@@ -80,6 +80,7 @@ export async function openDispute(
   lastCaptured: Dispute['before'],
 ): Promise<boolean> {
   const inventory = await readInventory(store, cluster);
+  // Backups may end before `lastCaptured`, so find the last range that begins at or before it.
   const range = restorableRanges(inventory).findLast(
     (one) => one.timeline === lastCaptured.timeline && one.from <= lastCaptured.revision,
   );
@@ -103,10 +104,7 @@ export async function openDispute(
   return true;
 }
 
-/**
- * Removes the pins of both histories of a dispute.
- * @throws EtcdOpsError STORE_...
- */
+/** Removes the pins of both histories of a dispute. */
 export async function withdrawDispute(store: ObjectStore, cluster: string, timeline: number): Promise<void> {
   for (const side of ['host', 'rival'] as const) {
     await releasePin(store, cluster, pinId(side, timeline));
@@ -117,7 +115,6 @@ export async function withdrawDispute(store: ObjectStore, cluster: string, timel
  * Ends the timeline of the daemon that took over the repository, by starting a new, empty timeline. Otherwise the next daemon could append
  * its backups to that timeline by mistake. It would not notice the divergence if its etcd has compacted the timeline's last revision,
  * because nothing is then left to compare.
- * @throws EtcdOpsError STORE_...
  */
 export async function closeTimeline(
   store: ObjectStore,

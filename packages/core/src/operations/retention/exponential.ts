@@ -31,21 +31,23 @@ export function exponentialKeeps(timesMs: readonly number[], nowMs: number): Set
   const endOfDayMs = Math.floor(nowMs / DAY_MS) * DAY_MS + DAY_MS;
   const calendar = new Calendar('UTC');
   for (const [index, timeMs] of timesMs.entries()) {
-    const newerMs = timesMs[index + 1];
-    if (newerMs === undefined || timeMs > nowMs) {
+    const nextMs = timesMs[index + 1];
+    // Keep the newest snapshot, and any that is dated in the future.
+    if (nextMs === undefined || timeMs > nowMs) {
       kept.add(index);
       continue;
     }
-    const age = endOfDayMs - timeMs;
-    const isLastOf = (period: (ms: number) => number): boolean => period(timeMs) !== period(newerMs);
+    const ageMs = endOfDayMs - timeMs;
+    // A snapshot is the last of its period if the next snapshot is in another period.
+    const isLastOf = (period: (ms: number) => number): boolean => period(timeMs) !== period(nextMs);
     const isLastOfCalendarWeek = isLastOf((ms) => calendar.numberOf(ms, 'week'));
     // Ages are counted back from midnight at the end of today, so an age of up to one day means that the snapshot was taken today.
-    if (age <= DAY_MS) {
+    if (ageMs <= DAY_MS) {
       if (hourOf(timeMs) === hourOf(nowMs) || isLastOf(hourOf)) kept.add(index);
-    } else if (age <= DAILY_DAYS * DAY_MS) {
+    } else if (ageMs <= DAILY_DAYS * DAY_MS) {
       if (isLastOf(dayOf)) kept.add(index);
-    } else if (age <= WEEKLY_DAYS * DAY_MS) {
-      if (isLastOf((ms) => weekBefore(ms, endOfDayMs - DAY_MS)) || isLastOfCalendarWeek) kept.add(index);
+    } else if (ageMs <= WEEKLY_DAYS * DAY_MS) {
+      if (isLastOf((ms) => weeksBefore(ms, endOfDayMs - DAY_MS)) || isLastOfCalendarWeek) kept.add(index);
     }
   }
   return kept;
@@ -60,6 +62,6 @@ function dayOf(timeMs: number): number {
 }
 
 /** Number of whole weeks before `endMs`. */
-function weekBefore(timeMs: number, endMs: number): number {
+function weeksBefore(timeMs: number, endMs: number): number {
   return Math.floor((endMs - 1 - timeMs) / WEEK_MS);
 }

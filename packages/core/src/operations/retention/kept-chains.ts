@@ -29,27 +29,29 @@ export function keptChains(
   options: RetentionOptions,
 ): Map<number, KeptChains> {
   const chainsOf = new Map(inventory.timelines.map((timeline) => [timeline.timeline, chains(timeline)]));
-  const all = inventory.timelines.flatMap(({ fulls }) => fulls);
+  const allFulls = inventory.timelines.flatMap(({ fulls }) => fulls);
   const lastWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newestChain = chainsOf.get(lastWithFull?.timeline ?? 0)?.at(-1);
   const clock = clockOf(inventory, options.nowMs);
   // Interim snapshots are not counted, or they would displace older snapshots, and a busy cluster would keep less history than a quiet one.
-  const counted = all.filter(({ manifest }) => manifest.interim !== true);
+  const counted = allFulls.filter(({ manifest }) => manifest.interim !== true);
   const wanted = wantedFulls(
     counted.map((full) => ({ key: full.key, reachedMs: reachedMsOf(full) })),
     policy,
     clock,
   );
-  const keys = new Set(all.map(({ key }) => key));
+  const fullKeys = new Set(allFulls.map(({ key }) => key));
   const unusable = unusableObjects(inventory);
   const required: RequiredFulls = {
     newest: newestChain?.full.key,
-    newestTrusted: all.findLast(({ key }) => !unusable.has(key))?.key,
+    newestTrusted: allFulls.findLast(({ key }) => !unusable.has(key))?.key,
     newestCounted: counted.at(-1)?.key,
-    proven: options.proven?.find(({ record }) => keys.has(record.full)),
+    // The first verified chain whose full snapshot still exists.
+    proven: options.proven?.find(({ record }) => fullKeys.has(record.full)),
     wanted,
-    hosts: newestHostFiles(all),
+    hosts: newestHostFiles(allFulls),
   };
+  // The window prefers to start from a full snapshot that is kept anyway.
   const keptWithoutWindow = new Set(
     [...wanted.keys(), required.newest, required.proven?.record.full].filter((key) => key !== undefined),
   );
@@ -84,6 +86,7 @@ interface RequiredFulls {
   newestCounted: string | undefined;
   proven: ProvenState | undefined;
   wanted: ReadonlyMap<string, string>;
+  /** The hosts whose newest files are stored with each snapshot. */
   hosts: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -99,6 +102,7 @@ function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
   return hosts;
 }
 
+/** Collects what one timeline keeps. A full snapshot that is kept for several reasons reports the first, so the order matters. */
 function keptOf(
   timelineChains: readonly Chain[],
   { newest, newestTrusted, newestCounted, proven, wanted, hosts }: RequiredFulls,
@@ -106,10 +110,11 @@ function keptOf(
 ): Pick<KeptChains, 'fulls' | 'spans'> {
   const fulls = new Map<string, { code: RetentionCode; reason: string }>();
   const spans: KeptChains['spans'] = [];
+  // Keeps a chain's full snapshot, and its deltas up to `last`: all of them by default, and none if `last` is the snapshot's revision.
   const keep = ({ full, to }: Chain, code: RetentionCode, reason: string, last?: number): void => {
     if (!fulls.has(full.key)) fulls.set(full.key, { code, reason });
-    const above = { first: full.revision + 1, last: last ?? to };
-    if (above.first <= above.last) spans.push({ ...above, code, reason });
+    const deltaSpan = { first: full.revision + 1, last: last ?? to };
+    if (deltaSpan.first <= deltaSpan.last) spans.push({ ...deltaSpan, code, reason });
   };
   const byKey = new Map(timelineChains.map((chain) => [chain.full.key, chain]));
   const find = (key: string | undefined): Chain | undefined => (key === undefined ? undefined : byKey.get(key));
@@ -126,6 +131,7 @@ function keptOf(
     const reason = wanted.get(chain.full.key);
     if (reason !== undefined) keep(chain, 'rule', reason, withBase ? chain.to : chain.full.revision);
   }
+  // An interim snapshot is kept only where the deltas around it are kept anyway, because it shortens their restore.
   const oldestWithDeltas = timelineChains.find(
     ({ full }) => full.key === newestCounted || (withBase && wanted.has(full.key)),
   );
@@ -138,6 +144,7 @@ function keptOf(
   for (const chain of timelineChains) {
     if (window?.fulls.has(chain.full.key) === true) keep(chain, 'window', inWindow, chain.full.revision);
   }
+  // A lead is the range of deltas between a full snapshot and the start of the window.
   for (const lead of window?.leads ?? []) {
     spans.push({ ...lead, code: 'window', reason: 'leads into the point-in-time window' });
   }
@@ -175,6 +182,7 @@ export function clockOf({ timelines }: Inventory, nowMs: number): RetentionClock
   const { fulls = [], deltas = [] } = timelines.findLast((timeline) => timeline.fulls.length > 0) ?? {};
   const full = fulls.at(-1);
   if (full === undefined) return { nowMs, agingMs: nowMs, calendarMs: nowMs };
+  // Ignore times in the future, which come from a wrong clock. 0 means that no usable time is known.
   const reachedMs = reachedMsOf(full);
   let newestMs = reachedMs <= nowMs ? reachedMs : 0;
   for (const { last, lastObservedMs } of deltas) {

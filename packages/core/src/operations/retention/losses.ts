@@ -24,16 +24,17 @@ export function lossesOf(inventory: Inventory, removed: readonly RetentionDecisi
 function withTimes(spans: readonly Span[], inventory: Inventory): RestorableRange[] {
   const byTimeline = Map.groupBy(spans, ({ timeline }) => timeline);
   return inventory.timelines.flatMap(({ timeline, fulls, deltas }) => {
-    const own = byTimeline.get(timeline) ?? [];
-    const ranges: RestorableRange[] = own.map((span) => ({ ...span }));
-    const note = (revision: number, timeMs: number): void => {
-      const range = ranges[firstEndingFrom(own, revision)];
+    const ownSpans = byTimeline.get(timeline) ?? [];
+    const ranges: RestorableRange[] = ownSpans.map((span) => ({ ...span }));
+    const widenTimes = (revision: number, timeMs: number): void => {
+      const range = ranges[firstEndingFrom(ownSpans, revision)];
+      // Skip a revision that is in none of the ranges, and an unknown time (0).
       if (range === undefined || range.from > revision || timeMs === 0) return;
       range.fromTimeMs = Math.min(range.fromTimeMs ?? Infinity, timeMs);
       range.toTimeMs = Math.max(range.toTimeMs ?? 0, timeMs);
     };
-    for (const full of fulls) note(full.revision, reachedMsOf(full));
-    for (const { last, lastObservedMs } of deltas) note(last, lastObservedMs);
+    for (const full of fulls) widenTimes(full.revision, reachedMsOf(full));
+    for (const { last, lastObservedMs } of deltas) widenTimes(last, lastObservedMs);
     return ranges;
   });
 }

@@ -37,11 +37,13 @@ export function nextPromise(
   const clock = clockOf(inventory, nowMs);
   const startMs = clock.agingMs - windowMs;
   const fulls = countedFulls(inventory, lost);
+  // A lost snapshot has no key, so the index serves as the key.
   const wanted = wantedFulls(
     fulls.map(({ reachedMs }, index) => ({ key: String(index), reachedMs })),
     policy,
     clock,
   );
+  // The newest snapshot, and those inside the window, keep their deltas under every policy.
   const isRecent = (full: (typeof fulls)[number]): boolean =>
     full === fulls.at(-1) || (windowMs > 0 && full.reachedMs > startMs);
   const keptFulls = fulls.filter((full, index) => wanted.has(String(index)) || isRecent(full));
@@ -53,14 +55,15 @@ export function nextPromise(
   // The point-in-time window also needs some revisions from before its start. Its oldest point in time is restored from an earlier full
   // snapshot, so all revisions since that snapshot are needed.
   if (windowMs > 0 && lost.length > 0) {
-    const chainsOf = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
-    const needs = windowNeeds(inventory, chainsOf, { startMs, windowMs, keptFulls: new Set() });
+    const chainsByTimeline = new Map(inventory.timelines.map((one) => [one.timeline, chains(one)]));
+    const needs = windowNeeds(inventory, chainsByTimeline, { startMs, windowMs, keptFulls: new Set() });
     for (const [timeline, { from }] of needs) policySpans.push({ timeline, from, to: Infinity });
     // `windowNeeds` has no entry for a timeline that has lost all its full snapshots. Such a timeline ended when the next one began. So it
     // overlaps the point-in-time recovery window if the next one began inside that window.
     for (const { timeline, record } of inventory.timelines) {
-      const isInside = Date.parse(record?.startedAt ?? '') > startMs && !chainsOf.get(timeline - 1)?.length;
-      if (isInside) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });
+      const followsLostTimeline =
+        Date.parse(record?.startedAt ?? '') > startMs && !chainsByTimeline.get(timeline - 1)?.length;
+      if (followsLostTimeline) policySpans.push({ timeline: timeline - 1, from: 1, to: Infinity });
     }
   }
   // A temporarily unreadable full snapshot counts as neither restorable nor lost, so its revisions stay in the recorded range.

@@ -18,6 +18,7 @@ import { Warning } from '../../base/warnings.ts';
 import { pollUntil } from '../../base/waiting.ts';
 import { findPin, isLivePin, pinsNamed } from '../../repository/find-pin.ts';
 
+/** The most objects that `isStored` checks one by one. */
 const SINGLE_CHECKS_MAX = 4 * READS_AHEAD;
 const NAME_CONFLICT_WAIT = { everyMs: 100, timeoutMs: 3_000 };
 
@@ -69,6 +70,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   await requireFreeName(store, options);
   const planned = options.plan ?? (await planRestoreFrom(store, inventory, target, { identities, signal }));
   const { timeline, revision, full } = planned;
+  // Hold the chain until the pin is written, so that garbage collection does not delete it meanwhile.
   await using _ = await holdObjects(store, {
     cluster,
     purpose: 'pin',
@@ -95,6 +97,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
   const key = retentionRecordKey({ kind: 'pin', cluster, id });
   await store.put(key, encodePin(record));
   try {
+    // Check the name again, because another process may have created a pin with it at the same time.
     await requireFreeName(store, options, id);
     // Garbage collection marks objects before it deletes them, and deletes each mark last. So read the marks first, and then check that the
     // objects exist. An object that had no mark and still exists is not being deleted.
@@ -103,10 +106,11 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
     const countMarked = (one: RestorePlan): number => keysOf(one).filter((name) => markedNow.has(name)).length;
     const isIntact = countMarked(planned) === 0 && (await isStored(store, planned, signal));
     const plan = planStillThere(isIntact ? inventory : await readInventory(store, cluster, { signal }), planned);
-    const marked = countMarked(plan);
-    const warning = new Warning('pinnedWhileMarked', { count: marked });
-    return { record, plan, warnings: marked === 0 ? planned.warnings : [...planned.warnings, warning] };
+    const markedCount = countMarked(plan);
+    const warning = new Warning('pinnedWhileMarked', { count: markedCount });
+    return { record, plan, warnings: markedCount === 0 ? planned.warnings : [...planned.warnings, warning] };
   } catch (error) {
+    // Do not leave a pin behind whose creation has failed.
     await endRecord(store, key).catch(() => undefined);
     throw error;
   }
@@ -114,8 +118,7 @@ export async function createPin(store: ObjectStore, options: PinOptions): Promis
 
 /**
  * Ensures that no other active pin has the same name. If two processes create pins concurrently, at least one of them sees the other's pin.
- * The pin that was created later is then removed. The process that created the earlier pin waits for this removal.
- * @throws EtcdOpsError USAGE
+ * The later pin is then removed, and the earlier pin's process waits for that. `ownId` is set once the caller has written its own pin.
  */
 export async function requireFreeName(
   store: ObjectStore,
@@ -127,6 +130,7 @@ export async function requireFreeName(
   const isDecided = async (): Promise<boolean> => {
     const { pins } = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
     sameNamePin = pinsNamed(pins, name).find((pin) => pin.id !== ownId && isLivePin(pin, nowMs));
+    // IDs sort by creation time. Keep waiting only while the other pin is the later one.
     return sameNamePin === undefined || ownId === undefined || sameNamePin.id < ownId;
   };
   await pollUntil(isDecided, { ...NAME_CONFLICT_WAIT, signal });
@@ -148,11 +152,11 @@ export async function requireFreeName(
  * first plan before their pin was written.
  */
 function planStillThere(inventory: Inventory, { full, revision, timeline }: RestorePlan): RestorePlan {
-  const isThere = inventory.timelines.some(({ fulls }) => fulls.some(({ key }) => key === full.key));
-  const isFull = revision === full.revision && isThere;
+  const fullExists = inventory.timelines.some(({ fulls }) => fulls.some(({ key }) => key === full.key));
+  const isFullAlone = revision === full.revision && fullExists;
   return planRestore(
     inventory,
-    isFull ? { kind: 'snapshot', key: full.key } : { kind: 'revision', revision, timeline },
+    isFullAlone ? { kind: 'snapshot', key: full.key } : { kind: 'revision', revision, timeline },
   );
 }
 
@@ -170,16 +174,13 @@ async function isStored(store: ObjectStore, plan: RestorePlan, signal: AbortSign
   return !(await fetchAll(keys, (key) => store.stat(key), { signal })).includes(undefined);
 }
 
+/** `record` is missing if the pin was unreadable. */
 interface RemovedPin {
   id: string;
   record?: PinRecord;
 }
 
-/**
- * Removes a pin. The pin is identified by its name, its ID, or the last part of its ID.
- * @returns the pin's record, or undefined if the record was unreadable.
- * @throws EtcdOpsError STORE_NOT_FOUND, which lists the existing pins.
- */
+/** Removes a pin by its name, its ID, or the last part of its ID. If there is no such pin, the error lists the existing pins. */
 export async function removePin(
   store: ObjectStore,
   { cluster, id, signal }: { cluster: string; id: string; signal?: AbortSignal | undefined },
@@ -193,11 +194,13 @@ export async function removePins(
   { cluster, ids, signal }: { cluster: string; ids: readonly string[]; signal?: AbortSignal | undefined },
 ): Promise<RemovedPin[]> {
   const records = await readRetentionRecords(store, cluster, { kinds: ['pin'], signal });
+  // Find all pins before removing any. The map merges two references to the same pin.
   const found = new Map(ids.map((id) => pinToRemove(records, cluster, id)).map((pin) => [pin.id, pin]));
   for (const id of found.keys()) await releasePin(store, cluster, id);
   return [...found.values()];
 }
 
+/** Finds the one pin that `id` refers to, by name, ID or end of the ID. A damaged pin can be found only by its ID. */
 function pinToRemove({ pins, damaged }: RetentionRecords, cluster: string, id: string): RemovedPin {
   const keys = [...pins.map(({ key }) => key), ...damaged.filter(({ kind }) => kind === 'pin').map(({ key }) => key)];
   const idOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1, -'.json'.length);
@@ -205,8 +208,8 @@ function pinToRemove({ pins, damaged }: RetentionRecords, cluster: string, id: s
     pins.filter(({ record }) => record.name !== undefined),
     id,
   );
-  const found = keys.filter((key) => idOf(key) === (named?.id ?? id) || idOf(key).endsWith(`-${id}`));
-  if (found.length !== 1) {
+  const matches = keys.filter((key) => idOf(key) === (named?.id ?? id) || idOf(key).endsWith(`-${id}`));
+  if (matches.length !== 1) {
     const known = keys.map((key) => pins.find((pin) => pin.key === key)?.record.name ?? idOf(key)).join(', ');
     throw new EtcdOpsError('STORE_NOT_FOUND', {
       message: {
@@ -216,7 +219,7 @@ function pinToRemove({ pins, damaged }: RetentionRecords, cluster: string, id: s
       remedy: (say) => ({ en: `${say.command('list')} shows the pins.`, zh: `${say.command('list')} 会列出固定点。` }),
     });
   }
-  const key = found[0]!;
+  const key = matches[0]!;
   const record = pins.find((pin) => pin.key === key)?.record;
   return record === undefined ? { id: idOf(key) } : { id: idOf(key), record };
 }

@@ -62,10 +62,7 @@ const REASONS = {
   damaged: 'cannot be read, so it may have data from before the point in time',
 };
 
-/**
- * Reads a repository, and plans the deletion of all data before a cutoff.
- * @throws EtcdOpsError as `planCollection`.
- */
+/** Reads a repository, and plans the deletion of all data before a cutoff. */
 export async function planCutoff(
   cutoff: Cutoff,
   { store, cluster, now, signal }: Pick<CollectionOptions, 'store' | 'cluster' | 'now' | 'signal'>,
@@ -88,6 +85,7 @@ export async function planCutoff(
       ...inventory.timelines.flatMap((timeline) => oldFulls(timeline, cutoff)),
     ].map(({ key }) => key),
   );
+  // A pin stands in the way if it needs old objects, or if it pins a state before the cutoff.
   const pinned = livePins(records, nowMs)
     .map(({ record }) => ({ record, keys: pinnedKeys(inventory, record, cutoff).filter((key) => old.has(key)) }))
     .filter(({ record, keys }) => keys.length > 0 || precedes(record, cutoff));
@@ -95,6 +93,7 @@ export async function planCutoff(
   const plan = keepLockedObjects(decided, await readLocks(store, decided.remove, { nowMs, signal }));
   const { rebuild, trim } = planRewrites(inventory, cutoff, old);
   const losses = lossesOf(withRewritten(inventory, { rebuild, trim }, cutoff), plan.remove);
+  // The new promise drops everything before the cutoff. Gaps after the cutoff stay in it, so that they are still reported.
   const stillLost = lostSpans(inventory).filter(({ timeline, to }) => !precedes({ timeline, revision: to }, cutoff));
   const fulls = inventory.promise?.record?.fulls.filter((full) => !precedes(full, cutoff)) ?? [];
   return {
@@ -110,6 +109,7 @@ export async function planCutoff(
   };
 }
 
+/** Returns whether the first state is before the cutoff, comparing timelines first and then revisions. */
 export function precedes({ timeline, revision }: Cutoff, cutoff: Cutoff): boolean {
   return (timeline - cutoff.timeline || revision - cutoff.revision) < 0;
 }
@@ -123,36 +123,36 @@ export function isNamedBefore(key: string, cutoff: Cutoff): boolean {
   if (parsed?.kind === 'delta' || parsed?.kind === 'summary') {
     return precedes({ timeline: parsed.timeline, revision: parsed.first - 1 }, cutoff);
   }
-  const isOfState =
+  const isAtOneRevision =
     parsed?.kind === 'full' ||
     parsed?.kind === 'manifest' ||
     parsed?.kind === 'host-files' ||
     parsed?.kind === 'leases';
-  return isOfState && precedes(parsed, cutoff);
+  return isAtOneRevision && precedes(parsed, cutoff);
 }
 
 /**
  * Returns the lowest revision that one timeline may keep. Even a timeline that began after the cutoff may contain older revisions, because
  * it was restored from an earlier one.
  */
-function lowestKeptRevision(timelineBackups: TimelineInventory, { timeline, revision }: Cutoff): number {
-  if (timelineBackups.timeline <= timeline) return timelineBackups.timeline === timeline ? revision : Infinity;
-  const start = forkOriginOf(timelineBackups)?.startsAt ?? timelineBackups.record?.startedAtRevision ?? Infinity;
-  return Math.min(revision, start, timelineBackups.fulls[0]?.revision ?? 1);
+function lowestKeptRevision(backups: TimelineInventory, { timeline, revision }: Cutoff): number {
+  // A timeline before the cutoff's keeps nothing.
+  if (backups.timeline <= timeline) return backups.timeline === timeline ? revision : Infinity;
+  const start = forkOriginOf(backups)?.startsAt ?? backups.record?.startedAtRevision ?? Infinity;
+  return Math.min(revision, start, backups.fulls[0]?.revision ?? 1);
 }
 
 /**
  * Returns the full snapshots that contain data from before the cutoff. A snapshot that was taken from etcd includes free pages, which can
  * hold recently deleted values. So it contains older data even if it was compacted at exactly the cutoff revision.
  */
-function oldFulls(timelineBackups: TimelineInventory, cutoff: Cutoff): FullEntry[] {
-  const floor = lowestKeptRevision(timelineBackups, cutoff);
+function oldFulls(backups: TimelineInventory, cutoff: Cutoff): FullEntry[] {
+  const floor = lowestKeptRevision(backups, cutoff);
   const { timeMs = 0, reachedByMs = Infinity } = cutoff;
+  // A snapshot that an earlier run has already rebuilt for this cutoff: it was made after the cutoff's time, and records a time that fits.
   const isRebuilt = (full: FullEntry): boolean =>
     full.manifest.cause === 'compact' && full.createdAtMs >= timeMs && reachedMsOf(full) <= reachedByMs;
-  return timelineBackups.fulls.filter(
-    (full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)),
-  );
+  return backups.fulls.filter((full) => lowestRevision(full) < floor || (!precedes(cutoff, full) && !isRebuilt(full)));
 }
 
 /**
@@ -160,19 +160,21 @@ function oldFulls(timelineBackups: TimelineInventory, cutoff: Cutoff): FullEntry
  * to a replacement full snapshot. The pin keeps its original snapshot only if the replacement would have different etcd users.
  */
 function pinnedKeys(inventory: Inventory, pin: PinRecord, cutoff: Cutoff): string[] {
-  const timelineBackups = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
-  if (timelineBackups === undefined || !canRestore(timelineBackups, pin.revision)) return [];
+  const backups = inventory.timelines.find(({ timeline }) => timeline === pin.timeline);
+  if (backups === undefined || !canRestore(backups, pin.revision)) return [];
+  // The ID of a pin is accepted as the name of a snapshot.
   const { full, deltas } = planRestore(inventory, { kind: 'snapshot', key: pin.id });
   if (!precedes(pin, cutoff)) {
-    const newest = timelineBackups.fulls.findLast(({ revision }) => revision === full.revision)!;
+    const newest = backups.fulls.findLast(({ revision }) => revision === full.revision)!;
     return authDiffers(newest.manifest, full.manifest) ? [full.key] : [];
   }
+  // A pin before the cutoff keeps all that its restore may read: the snapshot, deltas, diverged deltas to compare, and lease objects.
   const last = deltas.at(-1)?.last ?? 0;
   return [
     full,
-    ...timelineBackups.deltas.filter((delta) => delta.last > full.revision && delta.first <= last),
-    ...rivalsAt(findRivals(timelineBackups.deltas), full.revision),
-    ...(timelineBackups.leases ?? []).filter(({ revision }) => revision >= full.revision && revision <= pin.revision),
+    ...backups.deltas.filter((delta) => delta.last > full.revision && delta.first <= last),
+    ...rivalsAt(findRivals(backups.deltas), full.revision),
+    ...(backups.leases ?? []).filter(({ revision }) => revision >= full.revision && revision <= pin.revision),
   ].map(({ key }) => key);
 }
 
@@ -190,6 +192,7 @@ function decide(
     kind: RetentionDecision['kind'],
     { key, bytes }: Pick<ObjectInfo, 'key' | 'bytes'>,
   ): RetentionDecision => {
+    // A damaged object that is not known to be old is kept, and reported as damaged.
     const code = kind === 'damaged' && !old.has(key) ? kind : codeOf(key);
     return { keys: [key], kind, bytes, code, reason: REASONS[code] };
   };
@@ -202,6 +205,7 @@ function decide(
     ...summaries.map((summary) => decisionOf('summary', summary)),
   ];
   const known = new Set(usable.flatMap(({ keys }) => keys));
+  // The inventory omits damaged and incomplete objects. Add those that are old, and full snapshots, which may contain old history.
   const others = listed.filter(({ key }) => !known.has(key) && (old.has(key) || parseObjectKey(key)?.kind === 'full'));
   const all = [...usable, ...others.map((other) => decisionOf('damaged', other))];
   return { keep: all.filter(({ code }) => code !== 'before'), remove: all.filter(({ code }) => code === 'before') };
@@ -209,16 +213,18 @@ function decide(
 
 type Rewrites = Pick<CutoffCollection, 'rebuild' | 'trim'>;
 
+/** Returns the objects that later states need but that contain old data, and so must be rewritten. */
 function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<string>): Rewrites {
   const { timeline, revision } = cutoff;
   const unusable = unusableObjects(inventory);
-  const rebuild = inventory.timelines.flatMap((timelineBackups) =>
-    [...Map.groupBy(timelineBackups.fulls, (full) => full.revision).values()]
-      .map((equal) => equal.findLast(({ key }) => !unusable.has(key)) ?? equal.at(-1)!)
+  // Rebuild each old snapshot at or after the cutoff. Of several at one revision, take the newest that has not failed a verification.
+  const rebuild = inventory.timelines.flatMap((backups) =>
+    [...Map.groupBy(backups.fulls, (full) => full.revision).values()]
+      .map((sameRevision) => sameRevision.findLast(({ key }) => !unusable.has(key)) ?? sameRevision.at(-1)!)
       .filter((source) => old.has(source.key) && !precedes(source, cutoff))
-      .map((source) => ({ source, revision: source.revision, compactAt: lowestKeptRevision(timelineBackups, cutoff) })),
+      .map((source) => ({ source, revision: source.revision, compactAt: lowestKeptRevision(backups, cutoff) })),
   );
-  const cutoffTimeline = inventory.timelines.find((timelineBackups) => timelineBackups.timeline === timeline);
+  const cutoffTimeline = inventory.timelines.find((backups) => backups.timeline === timeline);
   if (cutoffTimeline === undefined) return { rebuild, trim: [] };
   const base = canRestore(cutoffTimeline, revision)
     ? planRestore(inventory, { kind: 'revision', revision, timeline }).full
@@ -228,14 +234,15 @@ function planRewrites(inventory: Inventory, cutoff: Cutoff, old: ReadonlySet<str
   const needsFullAtCutoff =
     base && (cutoff.reachedByMs === undefined ? base.revision < revision : base.revision !== revision);
   if (needsFullAtCutoff) rebuild.unshift({ source: base, revision, compactAt: revision });
+  // Skip a delta that an earlier run has trimmed: a usable delta begins right after the cutoff, and has the same end.
   const endOf = ({ last, lastObservedMs }: DeltaEntry): string => `${last} ${lastObservedMs}`;
-  const trimmed = new Set(
+  const trimmedEnds = new Set(
     cutoffTimeline.deltas.filter(({ key, first }) => first === revision + 1 && !unusable.has(key)).map(endOf),
   );
   return {
     rebuild,
     trim: cutoffTimeline.deltas.filter(
-      (delta) => old.has(delta.key) && delta.last > revision && !trimmed.has(endOf(delta)),
+      (delta) => old.has(delta.key) && delta.last > revision && !trimmedEnds.has(endOf(delta)),
     ),
   };
 }
@@ -257,12 +264,12 @@ function withRewritten(inventory: Inventory, { rebuild, trim }: Rewrites, cutoff
     },
   }));
   const deltas = trim.map((delta) => ({ ...delta, key: '', first: cutoff.revision + 1 }));
-  const timelines = inventory.timelines.map((timelineBackups) => {
-    const isOwn = ({ timeline }: { timeline: number }): boolean => timeline === timelineBackups.timeline;
+  const timelines = inventory.timelines.map((backups) => {
+    const isOwn = ({ timeline }: { timeline: number }): boolean => timeline === backups.timeline;
     return {
-      ...timelineBackups,
-      fulls: [...timelineBackups.fulls, ...fulls.filter(isOwn)].sort((left, right) => left.revision - right.revision),
-      deltas: [...timelineBackups.deltas, ...deltas.filter(isOwn)].sort((left, right) => left.first - right.first),
+      ...backups,
+      fulls: [...backups.fulls, ...fulls.filter(isOwn)].sort((left, right) => left.revision - right.revision),
+      deltas: [...backups.deltas, ...deltas.filter(isOwn)].sort((left, right) => left.first - right.first),
     };
   });
   return { ...inventory, timelines };

@@ -33,6 +33,7 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
   const plan: RetentionPlan = { keep: [], remove: [] };
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
+  // Adds a kept object to `plan.keep` as a side effect.
   const keepOrReturnRemoval = ({ key }: { key: string }): RetentionDecision[] => {
     const { decision, remove } = decided.get(key)!;
     if (remove) return [decision];
@@ -40,20 +41,24 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
     return [];
   };
   const isMergeInput = ({ key }: DeltaEntry): boolean => decided.get(key)!.decision.code === 'superseded';
-  const inputs = deltas.filter(isMergeInput).sort((left, right) => left.last - right.last || right.first - left.first);
+  const mergeInputs = deltas
+    .filter(isMergeInput)
+    .sort((left, right) => left.last - right.last || right.first - left.first);
+  // This is the order in which `removeObjects` must delete: full snapshots, merged deltas oldest first, then other deltas newest first.
   plan.remove = [
     ...fulls.flatMap(keepOrReturnRemoval),
-    ...inputs.flatMap(keepOrReturnRemoval),
+    ...mergeInputs.flatMap(keepOrReturnRemoval),
     ...deltas
       .filter((delta) => !isMergeInput(delta))
       .flatMap(keepOrReturnRemoval)
       .toReversed(),
   ];
+  // Lease objects are decided last, because they depend on which full snapshots and deltas are kept.
   const isKept = ({ key }: { key: string }): boolean => !decided.get(key)!.remove;
   for (const { decision, remove } of inventory.timelines.flatMap((one) => decideLeases(one, { ...options, isKept }))) {
     (remove ? plan.remove : plan.keep).push(decision);
   }
-  decideRest(inventory, options, plan);
+  decideOrphansAndDamaged(inventory, options, plan);
   return keepLockedObjects(plan, options.locked);
 }
 
@@ -73,7 +78,7 @@ function decideObjects(
   const decided = new Map<string, ObjectDecision>();
   // Treat the small deltas that were merged into a larger delta as already deleted, so that a plan after their deletion gives the same
   // result.
-  const replaced = superseded(withMergeInputs, options);
+  const replaced = supersededKeys(withMergeInputs, options);
   for (const { key, bytes } of allDeltas(withMergeInputs.timelines)) {
     if (!replaced.has(key)) continue;
     const reason = 'a larger delta holds the same revisions';
@@ -82,15 +87,15 @@ function decideObjects(
   const inventory = without(withMergeInputs, replaced);
   const kept = keptChains(inventory, policy, options);
   for (const timeline of inventory.timelines) {
-    const own = kept.get(timeline.timeline)!;
+    const keptOfTimeline = kept.get(timeline.timeline)!;
     for (const full of timeline.fulls) {
-      const { code, reason } = own.fulls.get(full.key) ?? {
+      const { code, reason } = keptOfTimeline.fulls.get(full.key) ?? {
         code: 'beyond-policy',
         reason: 'no rule of the policy keeps it',
       };
       decided.set(full.key, { decision: decideFull(full, code, reason), remove: code === 'beyond-policy' });
     }
-    for (const one of decideDeltas(timeline, own, options)) decided.set(one.decision.keys[0]!, one);
+    for (const one of decideDeltas(timeline, keptOfTimeline, options)) decided.set(one.decision.keys[0]!, one);
   }
   return decided;
 }
@@ -99,13 +104,14 @@ function decideObjects(
  * Returns the small deltas that can be deleted because they were merged into a larger delta. The merged delta must be older than the grace
  * period, must not be dated in the future, and must not have failed a verification.
  */
-function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
+function supersededKeys(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
   const unusable = unusableObjects(inventory);
   const mayReplace = ({ key, modifiedAtMs, lastObservedMs }: DeltaEntry): boolean =>
     nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !unusable.has(key);
   return new Set(inventory.timelines.flatMap(({ deltas }) => [...supersededDeltas(deltas, mayReplace)]));
 }
 
+/** The reason for deleting an orphan, by the part that is missing. */
 const ORPHANS = {
   manifest: 'a full without manifest',
   data: 'a manifest without its full',
@@ -113,7 +119,7 @@ const ORPHANS = {
 };
 
 /** Decides whether to delete incomplete full snapshots, host files whose snapshot is gone, and damaged objects. */
-function decideRest(inventory: Inventory, options: RetentionOptions, plan: RetentionPlan): void {
+function decideOrphansAndDamaged(inventory: Inventory, options: RetentionOptions, plan: RetentionPlan): void {
   const stray = (inventory.strayHostFiles ?? []).map((entry) => ({ ...entry, missing: 'full' as const }));
   for (const entry of [...inventory.incomplete, ...stray]) {
     // The age is negative for an object that was written after `nowMs` by the store's clock.
@@ -171,6 +177,7 @@ function allDeltas(timelines: readonly TimelineInventory[]): DeltaEntry[] {
   return timelines.flatMap(({ deltas }) => deltas);
 }
 
+/** Builds the decision for a full snapshot. It covers the manifest, the host files and the data, in the order of their deletion. */
 export function decideFull(full: FullEntry, code: RetentionCode, reason: string): RetentionDecision {
   const files = full.hostFiles ?? [];
   const bytes = files.reduce((sum, one) => sum + one.bytes, full.bytes);

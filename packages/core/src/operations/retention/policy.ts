@@ -62,7 +62,6 @@ export interface PolicySettings {
   timeZone?: string;
 }
 
-/** Returns the name of the policy that the settings select. */
 export function policyNameOf(settings: Omit<PolicySettings, 'maxBackups'>): PolicyName {
   return settings.policy ?? (keepRulesOf(settings).length > 0 ? 'KeepRules' : 'LimitBased');
 }
@@ -93,7 +92,7 @@ function namedRules(name: PolicyName, maxBackups: number): RetentionRule[] {
 
 /** Converts only the `keep...` settings to rules. */
 export function keepRulesOf(settings: Omit<PolicySettings, 'maxBackups'>): RetentionRule[] {
-  const each: [CalendarPeriod, number | undefined][] = [
+  const countsByPeriod: [CalendarPeriod, number | undefined][] = [
     ['hour', settings.keepHourly],
     ['day', settings.keepDaily],
     ['week', settings.keepWeekly],
@@ -102,7 +101,7 @@ export function keepRulesOf(settings: Omit<PolicySettings, 'maxBackups'>): Reten
   ];
   const rules: RetentionRule[] = [];
   if ((settings.keepLast ?? 0) > 0) rules.push({ kind: 'last', count: settings.keepLast! });
-  for (const [period, count = 0] of each) if (count > 0) rules.push({ kind: 'each', period, count });
+  for (const [period, count = 0] of countsByPeriod) if (count > 0) rules.push({ kind: 'each', period, count });
   if ((settings.keepWithinMs ?? 0) > 0) rules.push({ kind: 'within', durationMs: settings.keepWithinMs! });
   return rules;
 }

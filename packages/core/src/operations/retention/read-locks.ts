@@ -3,13 +3,12 @@ import type { ObjectLock, ObjectStore } from '../../storage/common/object-store.
 import type { RetentionDecision } from './retention-decision.ts';
 
 /** Maximum number of concurrent requests to the store. */
-const PARALLEL = 16;
+const REQUESTS_MAX = 16;
 
 /**
  * Finds which of the objects to be deleted are locked, and returns a description of the lock for each key. The result is empty if the store
  * locks nothing, or if the credentials have no permission to check (oss:GetBucketWorm, s3:GetObjectRetention). Without that permission, a
  * lock is noticed only when the deletion fails.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readLocks(
   store: ObjectStore,
@@ -19,24 +18,26 @@ export async function readLocks(
   const locked = new Map<string, string>();
   if (!store.capabilities.objectLock || store.objectLock === undefined) return locked;
   const keys = decisions.flatMap((decision) => decision.keys);
-  let next = 0;
+  let nextIndex = 0;
   const worker = async (): Promise<void> => {
-    while (next < keys.length) {
+    while (nextIndex < keys.length) {
       signal?.throwIfAborted();
-      const key = keys[next++]!;
+      const key = keys[nextIndex++]!;
       const lock = await readLock(store, key);
       if (lock === 'not known') {
-        next = keys.length;
+        // Without the permission, further requests would fail too. This stops all workers.
+        nextIndex = keys.length;
         return;
       }
       const lockText = lock === undefined ? undefined : describeLock(lock, nowMs);
       if (lockText !== undefined) locked.set(key, lockText);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(PARALLEL, keys.length) }, worker));
+  await Promise.all(Array.from({ length: Math.min(REQUESTS_MAX, keys.length) }, worker));
   return locked;
 }
 
+/** Returns undefined if the object has no lock, and 'not known' if there is no permission to read locks. */
 async function readLock(store: ObjectStore, key: string): Promise<ObjectLock | 'not known' | undefined> {
   try {
     return await store.objectLock?.(key);

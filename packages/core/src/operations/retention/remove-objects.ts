@@ -72,6 +72,7 @@ export async function removeObjects(
   return result;
 }
 
+/** Deletes a decision's objects in order. Returns the first refusal, or undefined if all were deleted. */
 async function removeOne(store: ObjectStore, decision: RetentionDecision): Promise<RefusedRemoval | undefined> {
   for (const key of decision.keys) {
     try {
@@ -84,6 +85,7 @@ async function removeOne(store: ObjectStore, decision: RetentionDecision): Promi
   return undefined;
 }
 
+/** Returns whether the part that an orphan was missing exists now. */
 async function hasOtherHalf(store: ObjectStore, key: string): Promise<boolean> {
   const parsed = parseObjectKey(key);
   if (parsed?.kind === 'host-files') return await hasFull(store, parsed);
@@ -97,6 +99,7 @@ async function hasOtherHalf(store: ObjectStore, key: string): Promise<boolean> {
  */
 async function hasFull(store: ObjectStore, facts: HostFilesKeyFacts): Promise<boolean> {
   const { folder, full } = hostFilesFolder(facts);
+  // The objects of the snapshot have names that begin with `<full>.`, so they come first in this listing.
   for await (const { key } of store.list(folder, { after: folder + full })) {
     if (!key.startsWith(`${folder}${full}.`)) return false;
     if (parseObjectKey(key)?.kind === 'full') return true;

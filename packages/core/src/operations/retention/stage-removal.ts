@@ -38,19 +38,16 @@ export interface RemovalStage {
   remove: RetentionDecision[];
 }
 
-/**
- * Groups the deletions of a retention plan by their next step, such as marking, waiting or deleting. An object is deleted in two phases: a
- * mark record first announces it, and the deletion follows after a grace period. A reader, such as a restore, can delay the deletion with a
- * hold record.
- */
+/** Groups the deletions of a retention plan by their next step: marking, waiting for the grace period or a hold, or deleting. */
 export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, options: StageOptions): RemovalStage {
-  const dueMs = dueTimes(records, options);
-  const retryMs = retryTimes(records);
+  const dueByKey = dueTimes(records, options);
+  const retryByKey = retryTimes(records);
   const holds = liveHolds(records, options.nowMs);
   const stage: RemovalStage = { mark: [], waiting: [], held: [], refused: [], remove: [] };
   for (const decision of plan.remove) {
-    const due = options.needsNoMark === true ? 0 : latest(decision.keys.map((key) => dueMs.get(key)));
-    const retry = Math.max(0, ...decision.keys.map((key) => retryMs.get(key) ?? 0));
+    // `due` is undefined if the object is not marked yet, and 0 means at once.
+    const due = options.needsNoMark === true ? 0 : latest(decision.keys.map((key) => dueByKey.get(key)));
+    const retry = Math.max(0, ...decision.keys.map((key) => retryByKey.get(key) ?? 0));
     const hold = holds.find((live) => isHeld(decision, live));
     if (due === undefined) stage.mark.push(decision);
     else if (hold !== undefined) stage.held.push({ decision, hold });
@@ -65,6 +62,7 @@ export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, opt
 export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): HoldRecord[] {
   const isLive = ({ record, modifiedAtMs }: StoredRecord<HoldRecord>): boolean =>
     nowMs < modifiedAtMs + record.ttlMs + CLOCK_SKEW_MS;
+  // `REFUSED_RETRY_MS` only supplies the hour here. The substitute record has no `chain`, so it holds everything.
   const unreadable = damaged
     .filter(({ kind, modifiedAtMs }) => kind === 'hold' && nowMs < modifiedAtMs + REFUSED_RETRY_MS)
     .map(({ modifiedAtMs }): HoldRecord => ({
@@ -86,15 +84,18 @@ export function liveHolds({ holds, damaged }: RetentionRecords, nowMs: number): 
 function dueTimes({ marks }: RetentionRecords, { graceMs }: StageOptions): Map<string, number> {
   const due = new Map<string, number>();
   for (const mark of marks) {
+    // Without a grace period, an object is due at once, whatever the clocks say. If it has several marks, the earliest counts.
     const markedMs = graceMs === 0 ? 0 : Math.max(Date.parse(mark.record.markedAt), mark.modifiedAtMs);
     for (const key of markedKeys(mark)) due.set(key, Math.min(due.get(key) ?? Infinity, markedMs + graceMs));
   }
   return due;
 }
 
+/** Returns the time from which each refused deletion may be tried again. */
 function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   const retry = new Map<string, number>();
   for (const mark of marks) {
+    // The keys in a mark are relative to the cluster's folder.
     const prefix = mark.key.slice(0, mark.key.indexOf('/') + 1);
     for (const { key, at, times } of mark.record.refused ?? []) {
       const waitMs = backoffMs(Math.max(1, times), { firstMs: REFUSED_RETRY_MS, maxMs: REFUSED_RETRY_MS_MAX });
@@ -118,6 +119,7 @@ function latest(times: readonly (number | undefined)[]): number | undefined {
 }
 
 function isHeld({ keys }: RetentionDecision, { chain }: HoldRecord): boolean {
+  // A hold without a chain protects the whole repository.
   if (chain === undefined) return true;
   return keys.some((key) => key === chain.full || isOfChain(parseObjectKey(key), chain));
 }

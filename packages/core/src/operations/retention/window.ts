@@ -25,6 +25,7 @@ export interface WindowNeed {
  */
 const SPANS = 8;
 
+/** A revision with a known time, and the full snapshot or delta that records it. */
 interface Point {
   revision: number;
   timeMs: number;
@@ -45,18 +46,20 @@ export function windowNeeds(
   { startMs, windowMs, keptFulls }: { startMs: number; windowMs: number; keptFulls: ReadonlySet<string> },
 ): Map<number, WindowNeed> {
   const needs = new Map<number, WindowNeed>();
+  // Go from the newest timeline to the oldest. Once one was in use at the window's start, older ones matter only for points inside it.
   let isReplacedBeforeWindow = false;
   for (const timeline of inventory.timelines.toReversed()) {
     const chains = chainsOf.get(timeline.timeline) ?? [];
     if (chains.length === 0) continue;
     const { entry, before } = bordersOf(timeline, chains, startMs);
     if (entry === undefined && isReplacedBeforeWindow) continue;
-    const from = beginOf(entry, before);
+    const from = firstRevisionOf(entry, before);
     if (from < Infinity) {
       const fulls = new Set([before?.full, entry?.full].flatMap((full) => (full === undefined ? [] : [full.key])));
       for (const key of firstOfSpans(timeline.fulls, { from, startMs, spanMs: windowMs / SPANS })) fulls.add(key);
       const restorable = chains.map((chain) => ({ first: Math.max(chain.from, from), last: chain.to }));
       const need: WindowNeed = { from, fulls, restorable, leads: [] };
+      // This extends `need.fulls` and `need.leads`.
       addBases(chains, need, keptFulls);
       needs.set(timeline.timeline, need);
     }
@@ -102,8 +105,9 @@ function bordersOf(
  * Returns the revision at which the point-in-time recovery window begins, or Infinity if the window is empty. Revisions of unknown age
  * count as inside the window.
  */
-function beginOf(entry: Point | undefined, before: Point | undefined): number {
+function firstRevisionOf(entry: Point | undefined, before: Point | undefined): number {
   if (before === undefined) return entry === undefined ? Infinity : 0;
+  // Begin at the last point before the window, or earlier if the first delta inside the window begins earlier.
   return Math.min(before.revision, (entry?.delta?.first ?? Infinity) - 1);
 }
 
@@ -115,23 +119,27 @@ function firstOfSpans(
   fulls: readonly FullEntry[],
   { from, startMs, spanMs }: { from: number; startMs: number; spanMs: number },
 ): string[] {
-  const first = new Map<number, FullEntry>();
+  const firstBySpan = new Map<number, FullEntry>();
   for (const full of fulls) {
     const reachedMs = reachedMsOf(full);
     if (full.revision < from || reachedMs <= startMs) continue;
     const span = Math.floor(reachedMs / spanMs);
-    const known = first.get(span);
-    if (known === undefined || reachedMs < reachedMsOf(known)) first.set(span, full);
+    const known = firstBySpan.get(span);
+    if (known === undefined || reachedMs < reachedMsOf(known)) firstBySpan.set(span, full);
   }
-  return [...first.values()].map(({ key }) => key);
+  return [...firstBySpan.values()].map(({ key }) => key);
 }
 
 /** Adds full snapshots until every restorable revision from `need.from` on has a snapshot from which it can be restored. */
 function addBases(chains: readonly Chain[], need: WindowNeed, keptFulls: ReadonlySet<string>): void {
   const isKept = ({ full }: Chain): boolean => keptFulls.has(full.key) || need.fulls.has(full.key);
-  const endOfCoveredRange = unionOf(chains.filter((chain) => isKept(chain) && chain.full.revision >= need.from));
+  // A kept snapshot from before the window does not count, because its deltas up to the window may be deleted.
+  const endOfCoveredRange = coveredEndFinder(
+    chains.filter((chain) => isKept(chain) && chain.full.revision >= need.from),
+  );
   const byFrom = chains.toSorted((left, right) => left.from - right.from);
   const cursor = { below: 0, from: 0, cut: undefined as Chain | undefined };
+  // Walk through the restorable revisions. Skip each range that is covered, and otherwise keep the best chain and skip what it covers.
   for (let revision = need.from; ;) {
     const next = nextRestorable(byFrom, revision, cursor, chains);
     if (next === undefined) return;
@@ -148,18 +156,18 @@ function addBases(chains: readonly Chain[], need: WindowNeed, keptFulls: Readonl
 }
 
 /** Returns a function that gives the end of the contiguous restorable range around a revision. Call it only with ascending revisions. */
-function unionOf(chains: readonly Chain[]): (revision: number) => number | undefined {
-  const runs: { from: number; to: number }[] = [];
+function coveredEndFinder(chains: readonly Chain[]): (revision: number) => number | undefined {
+  const ranges: { from: number; to: number }[] = [];
   for (const { from, to } of chains.toSorted((left, right) => left.from - right.from)) {
-    const last = runs.at(-1);
-    if (last === undefined || from > last.to + 1) runs.push({ from, to });
+    const last = ranges.at(-1);
+    if (last === undefined || from > last.to + 1) ranges.push({ from, to });
     else last.to = Math.max(last.to, to);
   }
-  let at = 0;
+  let index = 0;
   return (revision) => {
-    while (at < runs.length && runs[at]!.to < revision) at++;
-    const run = runs[at];
-    return run !== undefined && run.from <= revision ? run.to : undefined;
+    while (index < ranges.length && ranges[index]!.to < revision) index++;
+    const range = ranges[index];
+    return range !== undefined && range.from <= revision ? range.to : undefined;
   };
 }
 
@@ -169,20 +177,24 @@ function unionOf(chains: readonly Chain[]): (revision: number) => number | undef
  * removes the newer revisions (`cut`). `cursor` remembers the search position between calls, so the calls must have ascending revisions.
  */
 function nextRestorable(
+  /** The chains sorted by their first restorable revision. `chains` has them in the order of their full snapshots. */
   byFrom: readonly Chain[],
   revision: number,
   cursor: { below: number; from: number; cut: Chain | undefined },
   chains: readonly Chain[],
 ): { revision: number; chain: Chain } | undefined {
   for (let at = revision; ;) {
+    // First choice. `cursor.below` counts the chains whose full snapshot is at or before `at`.
     while (cursor.below < chains.length && chains[cursor.below]!.full.revision <= at) cursor.below++;
     const base = chains[cursor.below - 1];
     if (base !== undefined && base.to >= at) return { revision: at, chain: base };
+    // Second choice. `cursor.from` counts the chains in `byFrom` that begin by `at`, and `cursor.cut` has the newest snapshot of them.
     for (; cursor.from < byFrom.length && byFrom[cursor.from]!.from <= at; cursor.from++) {
       const chain = byFrom[cursor.from]!;
       if (cursor.cut === undefined || chain.full.revision >= cursor.cut.full.revision) cursor.cut = chain;
     }
     if (cursor.cut !== undefined && cursor.cut.to >= at) return { revision: at, chain: cursor.cut };
+    // No chain restores `at`, so continue where the next one begins.
     const next = byFrom[cursor.from];
     if (next === undefined) return undefined;
     at = next.from;

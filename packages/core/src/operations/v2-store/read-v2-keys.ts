@@ -20,7 +20,9 @@ export interface ReadV2Options {
  * member to the list of removed members.
  */
 const WRITES_OF_REMOVAL = 2;
+/** The `ConfChangeType` that removes a member, and the `EntryType` of an ordinary raft entry (raftpb). */
 const REMOVE_NODE = 1;
+const ENTRY_NORMAL = 0;
 
 /**
  * Reads the keys that users wrote through the v2 API, from a data directory of etcd 3.5 or older. It reads the newest raft snapshot, and
@@ -32,8 +34,8 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
   // may specify that directory.
   const isMember = existsSync(join(dataDir, 'snap')) && !existsSync(join(dataDir, 'member'));
   const member = resolve(dataDir, isMember ? '.' : 'member');
-  const log = walDir === undefined ? join(member, 'wal') : resolve(walDir);
-  if (!existsSync(join(member, 'snap')) || !existsSync(log)) {
+  const logDir = walDir === undefined ? join(member, 'wal') : resolve(walDir);
+  if (!existsSync(join(member, 'snap')) || !existsSync(logDir)) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: `${resolve(dataDir)} is not an etcd data directory: member/snap or the write-ahead log is missing`,
@@ -46,11 +48,11 @@ export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Pr
     });
   }
   const snapshot = listSnapFiles(join(member, 'snap')).usable[0];
-  const tree = snapshot === undefined ? new V2Tree() : treeOf(snapshot.path);
-  const { entries } = await readWholeTail(listWalSegments(log), snapshot?.index ?? 0, signal);
-  // etcd's own writes, such as membership changes (type other than 0), advance the v2 index too. `skip` counts them.
+  const tree = snapshot === undefined ? new V2Tree() : readSnapshotTree(snapshot.path);
+  const { entries } = await readWholeTail(listWalSegments(logDir), snapshot?.index ?? 0, signal);
+  // etcd's own writes, such as membership changes, advance the v2 index too. `skip` counts them.
   for (const { type, data } of entries) {
-    if (type !== 0) {
+    if (type !== ENTRY_NORMAL) {
       const kind = confChangeTypeOf(data);
       tree.skip(kind === REMOVE_NODE ? WRITES_OF_REMOVAL : 1);
       continue;
@@ -76,13 +78,13 @@ export async function skimLog(
   let term: number | undefined;
   try {
     const snapshot = listSnapFiles(join(member, 'snap')).usable[0];
-    if (snapshot !== undefined) [tree, term] = [treeOf(snapshot.path), snapshot.term];
+    if (snapshot !== undefined) [tree, term] = [readSnapshotTree(snapshot.path), snapshot.term];
     const from = (snapshot?.index ?? 0) + 1;
     const { hardState } = await scanWal(
       segmentsFrom(listWalSegments(walDir), from),
       signal,
       ({ type, index, data }) => {
-        const request = type === 0 && index >= from ? readV2Request(data) : undefined;
+        const request = type === ENTRY_NORMAL && index >= from ? readV2Request(data) : undefined;
         if (request !== undefined) tree.apply(request);
       },
     );
@@ -94,8 +96,9 @@ export async function skimLog(
   return { term, v2Keys: tree.keys() };
 }
 
-function treeOf(path: string): V2Tree {
+function readSnapshotTree(path: string): V2Tree {
   try {
+    // Field 2 of the file (snappb.Snapshot) is a raftpb.Snapshot, whose field 1 is the v2 store as JSON. The lists name the known fields.
     const body = new ProtoMessage(readFileSync(path), [1, 2]).bytes(2);
     return V2Tree.fromJson(new ProtoMessage(body, [1, 2]).optionalBytes(1) ?? Buffer.alloc(0));
   } catch (error) {
@@ -104,7 +107,7 @@ function treeOf(path: string): V2Tree {
   }
 }
 
-/** The type of a raftpb.ConfChange. */
+/** Returns the type of a raftpb.ConfChange, which is field 2 of its four fields. */
 function confChangeTypeOf(data: Buffer): number {
   return new ProtoMessage(data, [1, 2, 3, 4]).number(2);
 }

@@ -43,10 +43,12 @@ export function mirroredWrites(data: Buffer): number {
   return fieldsOf(data).filter(({ field }) => field === 1300 || field === 1301).length;
 }
 
+/** Decodes an etcdserverpb.Request by its field numbers. Returns undefined if the method is not a write. */
 function requestOf(fields: readonly ProtoField[]): V2Request | undefined {
-  const find = (number: number): bigint | Buffer | undefined => fields.find(({ field }) => field === number)?.value;
-  const text = (number: number): string => {
-    const value = find(number);
+  const find = (fieldNumber: fieldNumber): bigint | Buffer | undefined =>
+    fields.find(({ field }) => field === fieldNumber)?.value;
+  const text = (fieldNumber: fieldNumber): string => {
+    const value = find(fieldNumber);
     return value === undefined || typeof value === 'bigint' ? '' : value.toString('utf8');
   };
   const number = (field: number): bigint => {
@@ -71,6 +73,7 @@ function requestOf(fields: readonly ProtoField[]): V2Request | undefined {
   };
 }
 
+/** Returns no fields if the data is not a protobuf message. */
 function fieldsOf(data: Buffer): ProtoField[] {
   try {
     return readProto(data);

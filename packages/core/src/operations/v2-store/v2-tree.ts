@@ -27,7 +27,7 @@ const POSTED_NAME_DIGITS = 20;
 
 /** The v2 store of etcd 3.4 and 3.5, with the rules of server/etcdserver/api/v2store/store.go. A refused write changes nothing. */
 export class V2Tree {
-  readonly #root: Node = directory(0);
+  readonly #root: Node = newDirectory(0);
   /**
    * The v2 index, which every successful write increments. A key that POST creates gets this index as its name, and clients use the index
    * in conditional writes.
@@ -35,7 +35,7 @@ export class V2Tree {
   #index = 0;
 
   constructor() {
-    for (const name of ['0', '1']) this.#root.children!.set(name, directory(0));
+    for (const name of ['0', '1']) this.#root.children!.set(name, newDirectory(0));
   }
 
   /** Reads the JSON in a raft snapshot. */
@@ -85,14 +85,16 @@ export class V2Tree {
     return found.toSorted((left, right) => (left.key < right.key ? -1 : 1));
   }
 
+  /** A PUT creates, sets or updates a key, depending on its conditions. Each bare `return` here and below is a write that etcd refuses. */
   #put(path: string, request: V2Request): void {
     const { mustExist, previousIndex, previousValue } = request;
     const isCompared = previousIndex > 0 || previousValue !== '';
     if (mustExist === false) return this.#create(path, request, { replace: false });
     if (mustExist === undefined && !isCompared) return this.#set(path, request);
+    // What remains is an update of an existing node. A directory can be neither compared nor given a value.
     const node = this.#find(path);
     if (node === undefined || path === '/') return;
-    if (isCompared && (node.children !== undefined || !isAsExpected(node, request))) return;
+    if (isCompared && (node.children !== undefined || !meetsCondition(node, request))) return;
     if (node.children !== undefined && request.value !== '') return;
     this.#index++;
     if (!request.isRefresh) node.value = request.value;
@@ -100,6 +102,7 @@ export class V2Tree {
     node.expiresMs = expiryOf(request);
   }
 
+  /** Creates or replaces a key. A refresh needs an existing key, and keeps its value. */
   #set(path: string, request: V2Request): void {
     const existing = this.#find(path);
     if (request.isRefresh && existing === undefined) return;
@@ -108,13 +111,18 @@ export class V2Tree {
   }
 
   #create(path: string, request: V2Request, { replace }: { replace: boolean }): void {
+    // The root and its two directories are read-only.
     if (path === '/' || path === '/0' || path === USER_ROOT) return;
-    const parent = this.#walk(posix.dirname(path));
+    const parent = this.#makeDirectories(posix.dirname(path));
     const name = posix.basename(path);
     const existing = parent?.children?.get(name);
+    // Only a key can be replaced, and not a directory.
     if (parent === undefined || (existing !== undefined && (!replace || existing.children !== undefined))) return;
     this.#index++;
-    const node = request.isDirectory ? directory(this.#index) : { ...directory(this.#index), children: undefined };
+    // A key is a node without `children`.
+    const node = request.isDirectory
+      ? newDirectory(this.#index)
+      : { ...newDirectory(this.#index), children: undefined };
     parent.children!.set(name, { ...node, value: request.value, expiresMs: expiryOf(request) });
   }
 
@@ -122,7 +130,8 @@ export class V2Tree {
     const node = this.#find(path);
     if (node === undefined || path === '/' || path === '/0' || path === USER_ROOT) return;
     const isCompared = request.previousIndex > 0 || request.previousValue !== '';
-    if (isCompared && (node.children !== undefined || !isAsExpected(node, request))) return;
+    if (isCompared && (node.children !== undefined || !meetsCondition(node, request))) return;
+    // Deleting a directory needs `recursive`, or `dir` if it is empty.
     if (node.children !== undefined) {
       if (!request.isRecursive && (!request.isDirectory || node.children.size > 0)) return;
     }
@@ -130,6 +139,7 @@ export class V2Tree {
     this.#find(posix.dirname(path))!.children!.delete(posix.basename(path));
   }
 
+  /** Deletes the nodes below `node` that have expired by `timeMs`. */
   #expire(node: Node, timeMs: number): void {
     for (const [name, child] of node.children ?? []) {
       if (child.expiresMs !== undefined && child.expiresMs <= timeMs) {
@@ -148,11 +158,11 @@ export class V2Tree {
   }
 
   /** Returns the directory at a path, and creates missing directories. Returns undefined if a part of the path is a key. */
-  #walk(path: string): Node | undefined {
+  #makeDirectories(path: string): Node | undefined {
     let node = this.#root;
     for (const name of partsOf(path)) {
       if (node.children === undefined) return undefined;
-      const next = node.children.get(name) ?? directory(this.#index + 1);
+      const next = node.children.get(name) ?? newDirectory(this.#index + 1);
       node.children.set(name, next);
       node = next;
     }
@@ -160,7 +170,7 @@ export class V2Tree {
   }
 }
 
-function directory(modifiedIndex: number): Node {
+function newDirectory(modifiedIndex: number): Node {
   return { value: '', children: new Map(), expiresMs: undefined, modifiedIndex };
 }
 
@@ -168,7 +178,7 @@ function partsOf(path: string): string[] {
   return path.split('/').filter((part) => part !== '');
 }
 
-function isAsExpected(node: Node, { previousIndex, previousValue }: V2Request): boolean {
+function meetsCondition(node: Node, { previousIndex, previousValue }: V2Request): boolean {
   return (
     (previousIndex === 0 || previousIndex === node.modifiedIndex) &&
     (previousValue === '' || previousValue === node.value)
@@ -179,6 +189,7 @@ function expiryOf({ expiresMs }: V2Request): number | undefined {
   return expiresMs === undefined || expiresMs < EXPIRES_MS_MIN ? undefined : expiresMs;
 }
 
+/** Converts a node of the snapshot's JSON. A missing expiry time parses as NaN, and so gives undefined. */
 function nodeFrom(json: unknown): Node {
   const { Children: children, Value: value, ExpireTime: expires, ModifiedIndex: index } = asObject(json);
   const expiresMs = Date.parse(String(expires));

@@ -29,30 +29,32 @@ export interface CheckFullOptions {
 /**
  * Reads and verifies a whole full snapshot: its hashes, the structure of its pages, every row, and the values in its manifest. Returns the
  * database file, so that a test restore need not fetch it again.
- * @throws DamagedObjectError naming the snapshot.
  */
 export async function checkFullObject(options: CheckFullOptions): Promise<UnpackedFull & AsyncDisposable> {
   const { store, full, scratchDir, signal } = options;
-  const local = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
+  // A plain local snapshot is verified in place. Any other is first unpacked into a temporary file.
+  const localPath = isStoredPlain(full) ? store.localPath?.(full.key) : undefined;
   await using cleanup = new AsyncDisposableStack();
-  const path = local ?? cleanup.use(await makeScratch(scratchDir)).file('db');
+  const path = localPath ?? cleanup.use(await makeScratch(scratchDir)).file('db');
   const elapsedMs = startWorkTimer();
-  if (local === undefined) {
+  if (localPath === undefined) {
     // The CRCs are verified as well as the SHA-256, because a wrong CRC would make a restore fail.
     await fetchFull({ ...options, path, verify: true, sha256: 'also', skipHashCheck: false });
-  } else await hashLocalFull(local, options);
+  } else await hashLocalFull(localPath, options);
   const fetchMs = elapsedMs();
   await blaming(full.key, async () => await checkDatabase(path, full, signal));
-  const kept = cleanup.move();
+  // The checks have passed, so the caller now owns the temporary file.
+  const scratchFiles = cleanup.move();
   return {
     key: full.key,
     path,
-    isCopy: local === undefined,
+    isCopy: localPath === undefined,
     fetchMs,
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    [Symbol.asyncDispose]: () => scratchFiles.disposeAsync(),
   };
 }
 
+/** Checks the size and SHA-256 of a local snapshot against its manifest, and against the hash that etcd appended. */
 async function hashLocalFull(path: string, { full, signal, onBytes }: CheckFullOptions): Promise<void> {
   const { storedBytes, storedSha256 } = full.manifest;
   await using file = await open(path, 'r').catch((cause: unknown) => {
@@ -89,16 +91,18 @@ async function checkDatabase(path: string, full: FullEntry, signal: AbortSignal 
   }
   const { lastRevisionDigest } = full.manifest;
   const digest = info.lastRevisionDigest;
-  const fits =
+  // The manifest of an encrypted snapshot may have a sealed digest, which `digestFits` can compare with a plain one.
+  const digestMatches =
     lastRevisionDigest === null || digest === null
       ? lastRevisionDigest === digest
       : digestFits(lastRevisionDigest, digest);
-  if (!fits) {
+  if (!digestMatches) {
     throw damaged(full, `its changes at revision ${info.revision} do not match the checksum in its manifest`);
   }
   const yielder = new Yielder({ signal });
   for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
     for (let entry = 0; entry < leaf.count; entry++) {
+      // This throws if the entry's key is not a valid revision.
       rowMain(leaf, entry);
       // The result is not needed. Reading the lease parses all fields of the value, and so detects an invalid KeyValue. The placeholder
       // entry that `--bump-revision` writes has no value to parse.

@@ -22,10 +22,12 @@ export interface RowRange {
   compactRevision: Revision;
 }
 
+/** The offset of the subrevision in a row's key, after the 8 bytes of the revision and a separator. Both numbers are encoded alike. */
+const SUB_OFFSET = 9;
+
 /**
  * Compares the rows in a database file with the same rows in deltas, byte for byte. Both formats store the rows contiguously, so many
  * consecutive rows can be compared in one operation. Nothing else may read from this `BoltFile` during the comparison.
- * @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED
  */
 export class RowComparison {
   rows = 0;
@@ -34,6 +36,7 @@ export class RowComparison {
   difference: RowDifference | undefined;
   readonly #range: RowRange;
   readonly #leaves: Iterator<LeafView>;
+  /** The position in the database file. `#leaf` is undefined after its last row. */
   #leaf: LeafView | undefined;
   #entry = 0;
 
@@ -51,7 +54,8 @@ export class RowComparison {
   compare(block: RowBlock, from: number, to: number): boolean {
     let row = from;
     while (row < to && this.difference === undefined) {
-      row = this.#isCompacted(block, row) ? this.#compareOne(block, row) : this.#compareRun(block, row, to);
+      // The file may be missing compacted rows, so those must be compared one by one.
+      row = this.#isCompacted(block, row) ? this.#compareOne(block, row) : this.#compareMany(block, row, to);
     }
     this.rows += row - from;
     this.rowBytes += block.offsets[row]! - block.offsets[from]!;
@@ -63,7 +67,7 @@ export class RowComparison {
     if (this.difference !== undefined || this.#leaf === undefined) return;
     const revision = rowMain(this.#leaf, this.#entry);
     if (revision > this.#range.upTo) return;
-    this.difference = { revision, rule: `the full has row ${this.#sub()}, and the deltas do not` };
+    this.difference = { revision, rule: `the full has row ${this.#subRevision()}, and the deltas do not` };
   }
 
   #isCompacted(block: RowBlock, row: number): boolean {
@@ -74,7 +78,7 @@ export class RowComparison {
    * Compares, in one operation, as many rows as the current bbolt leaf and the delta's block both have left. Single rows are compared only
    * to locate a difference.
    */
-  #compareRun(block: RowBlock, row: number, to: number): number {
+  #compareMany(block: RowBlock, row: number, to: number): number {
     const leaf = this.#leaf;
     if (leaf === undefined || !leaf.contiguous) return this.#compareOne(block, row);
     const entry = this.#entry;
@@ -88,7 +92,7 @@ export class RowComparison {
     const isEqual =
       leafEnd - leafStart === length &&
       leaf.buffer.compare(data, blockStart, blockStart + length, leafStart, leafEnd) === 0 &&
-      hasSameBorders(leaf, entry, block, row, count);
+      hasSameOffsets(leaf, entry, block, row, count);
     if (!isEqual) return this.#compareOne(block, row);
     this.#advance(count);
     return row + count;
@@ -98,16 +102,17 @@ export class RowComparison {
   #compareOne(block: RowBlock, row: number): number {
     const { data, offsets } = block;
     const start = offsets[row]!;
+    // Negative if the file's row comes first, and positive if the delta's row comes first or the file has ended.
     const keyOrder = this.#leaf === undefined ? 1 : this.#compareKeys(this.#leaf, data, start);
     if (keyOrder === 0) {
       this.#compareValues(this.#leaf!, block, row);
       this.#advance(1);
       return row + 1;
     }
-    const sub = readMain(data, start + 9);
+    const sub = readMain(data, start + SUB_OFFSET);
     if (keyOrder < 0) {
       const revision = rowMain(this.#leaf!, this.#entry);
-      this.difference = { revision, rule: `the full has row ${this.#sub()}, and the deltas do not` };
+      this.difference = { revision, rule: `the full has row ${this.#subRevision()}, and the deltas do not` };
       return row;
     }
     // The database file is missing this row. That is allowed only if a compaction may have removed it.
@@ -128,16 +133,15 @@ export class RowComparison {
   #compareValues(leaf: LeafView, block: RowBlock, row: number): void {
     const entry = this.#entry;
     const isDeletion = leaf.keyLength(entry) > REVISION_KEY_BYTES;
-    const isAlike = isDeletion === block.isTombstone(row);
-    if (isAlike && leaf.value(entry).equals(block.value(row))) return;
+    const isSameKind = isDeletion === block.isTombstone(row);
+    if (isSameKind && leaf.value(entry).equals(block.value(row))) return;
     const unlike = isDeletion ? 'is a deletion, unlike' : 'is no deletion, unlike';
-    const rule = `row ${this.#sub()} of the full ${isAlike ? 'has another value than' : unlike} in the deltas`;
+    const rule = `row ${this.#subRevision()} of the full ${isSameKind ? 'has another value than' : unlike} in the deltas`;
     this.difference = { revision: block.main(row), rule };
   }
 
-  /** Returns the sub-revision of the database entry that is being compared. */
-  #sub(): number {
-    return readMain(this.#leaf!.buffer, this.#leaf!.keyOffset(this.#entry) + 9);
+  #subRevision(): number {
+    return readMain(this.#leaf!.buffer, this.#leaf!.keyOffset(this.#entry) + SUB_OFFSET);
   }
 
   #advance(rows: number): void {
@@ -156,13 +160,14 @@ export class RowComparison {
  * Returns whether the entries in a bbolt leaf and in a delta's block begin and end at the same offsets. Only then do equal bytes mean equal
  * entries.
  */
-function hasSameBorders(leaf: LeafView, entry: number, block: RowBlock, row: number, count: number): boolean {
+function hasSameOffsets(leaf: LeafView, entry: number, block: RowBlock, row: number, count: number): boolean {
   const shift = leaf.keyOffset(entry) - block.offsets[row]!;
   for (let index = 0; index < count; index++) {
     if (leaf.keyOffset(entry + index) - block.offsets[row + index]! !== shift) return false;
     // Equal bytes are not enough. The same byte `t` could be the tombstone marker at the end of the bbolt key in one of the two entries,
     // and the first byte of the value in the other.
-    if (leaf.keyLength(entry + index) > REVISION_KEY_BYTES !== block.isTombstone(row + index)) return false;
+    const isDeletion = leaf.keyLength(entry + index) > REVISION_KEY_BYTES;
+    if (isDeletion !== block.isTombstone(row + index)) return false;
   }
   return true;
 }

@@ -43,24 +43,24 @@ export async function compareHash(
   signal?: AbortSignal,
 ): Promise<ProofComparison> {
   const { revision, compactRevision } = expected;
-  const base: Omit<ProofComparison, 'outcome'> = {
+  const common: Omit<ProofComparison, 'outcome'> = {
     with: expected.with,
     ...(expected.key === undefined ? {} : { key: expected.key }),
     revision,
     compactRevision,
     expected: expected.hash,
   };
-  const store = readStoreRevisions(file);
-  const reason = unusableReason(expected, { compactRevision: store.compactRevision, to: store.revision });
-  if (reason !== undefined) return { ...base, outcome: 'unusable', reason };
+  const revisions = readStoreRevisions(file);
+  const reason = unusableReason(expected, { compactRevision: revisions.compactRevision, to: revisions.revision });
+  if (reason !== undefined) return { ...common, outcome: 'unusable', reason };
   const { hash: found } = await hashKV(file, { revision, compactRevision, signal });
-  if (found === expected.hash) return { ...base, found, outcome: 'equal' };
-  if (!(await isAnythingAlive(file, revision, signal))) {
+  if (found === expected.hash) return { ...common, found, outcome: 'equal' };
+  if (!(await hasLiveKeys(file, revision, signal))) {
     const why = 'no key existed at its revision, so the hash of etcd depends on what its compaction left';
-    return { ...base, found, outcome: 'unusable', reason: why };
+    return { ...common, found, outcome: 'unusable', reason: why };
   }
   const rule = `HashKV is ${found}, and must be ${expected.hash}`;
-  return { ...base, found, outcome: 'different', reason: rule };
+  return { ...common, found, outcome: 'different', reason: rule };
 }
 
 /**
@@ -77,9 +77,10 @@ export async function hashOfFull(
   return { with: 'full', key, revision, compactRevision, hash };
 }
 
-async function isAnythingAlive(file: BoltFile, revision: number, signal: AbortSignal | undefined): Promise<boolean> {
+async function hasLiveKeys(file: BoltFile, revision: number, signal: AbortSignal | undefined): Promise<boolean> {
   const bucket = file.bucket(ROW_BUCKET);
   if (bucket === undefined) throw new EtcdOpsError('MVCC_DAMAGED', { message: `${file.path} has no bucket of rows` });
+  // Simulate a compaction at `revision`. Any row that it would not remove belongs to a live key.
   const range = { compactRevision: revision, revision };
   const { superseded } = await markSupersededRows(bucket, range, new Yielder({ signal }));
   return !superseded.allMarked;

@@ -9,13 +9,15 @@ import type { Finding } from './verify-report.ts';
  * is checked.
  */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
-  const isSelected = (found: { timeline: number }): boolean => timeline === undefined || found.timeline === timeline;
+  const isSelected = (candidate: { timeline: number }): boolean =>
+    timeline === undefined || candidate.timeline === timeline;
   // Find the newest timeline that has a full snapshot. It is normal for an earlier timeline to have no full snapshot left. Garbage
   // collection deletes a timeline's full snapshots before its deltas, and never deletes the record that describes the timeline.
-  const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
-  const recorded = new Set(inventory.promise?.record?.timelines.map((one) => one.timeline));
-  const hasExpired = (found: TimelineInventory): boolean =>
-    found.timeline < newest && (found.deltas.length === 0 || recorded.has(found.timeline));
+  const newestWithFull = inventory.timelines.findLast(({ fulls }) => fulls.length > 0)?.timeline ?? 0;
+  const promisedTimelines = new Set(inventory.promise?.record?.timelines.map((one) => one.timeline));
+  // An old timeline without a full snapshot has expired if it has no deltas either, or if garbage collection has recorded it.
+  const hasExpired = (candidate: TimelineInventory): boolean =>
+    candidate.timeline < newestWithFull && (candidate.deltas.length === 0 || promisedTimelines.has(candidate.timeline));
   return [
     ...inventory.damaged.map(({ key, reason, isUnavailable }): Finding => {
       const remedy =
@@ -55,14 +57,14 @@ export function listingFindings(inventory: Inventory, timeline?: number): Findin
         return { id: 'gap', kind: 'partial', what: `timeline ${gap.timeline}`, why: describeGap(gap), remedy };
       }),
     ...inventory.timelines
-      .filter((found) => isSelected(found) && found.fulls.length === 0 && !hasExpired(found))
-      .map((found): Finding => {
+      .filter((candidate) => isSelected(candidate) && candidate.fulls.length === 0 && !hasExpired(candidate))
+      .map((candidate): Finding => {
         const remedy =
           'If a daemon backs up this cluster, it takes a full snapshot automatically. Otherwise, take a full snapshot yourself.';
         return {
           id: 'no-full',
           kind: 'partial',
-          what: `timeline ${found.timeline}`,
+          what: `timeline ${candidate.timeline}`,
           why: 'it has no full snapshot yet',
           remedy,
         };

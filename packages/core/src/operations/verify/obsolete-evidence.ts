@@ -39,25 +39,28 @@ export function obsoleteEvidence(
   facts: readonly FactsEntry[] = [],
 ): string[] {
   const timelines = new Map(inventory.timelines.map((found) => [found.timeline, found]));
-  const hasFailedEdge = new Set(
+  const failedEdgeTimelines = new Set(
     proofs.filter(({ proof, verdict }) => proof === 'edge' && verdict === 'failed').map(({ timeline }) => timeline),
   );
-  const newest = inventory.timelines.at(-1)?.timeline ?? 0;
+  const newestTimeline = inventory.timelines.at(-1)?.timeline ?? 0;
   const proofCounts = new Map<string, number>();
   const oldProofs = proofs
     .toSorted((left, right) => right.provedAtMs - left.provedAtMs)
     .filter(({ timeline, revision, createdAtMs, proof, verdict }) => {
       const fulls = timelines.get(timeline)?.fulls ?? [];
-      if (fulls.length > 0 && proof === 'edge' && hasFailedEdge.has(timeline)) return false;
+      if (fulls.length > 0 && proof === 'edge' && failedEdgeTimelines.has(timeline)) return false;
+      // The proof's full snapshot has been deleted.
       if (!fulls.some((full) => full.revision === revision && full.createdAtMs === createdAtMs)) return true;
-      const name = `${timeline}/${revision}/${createdAtMs}/${proof}/${verdict === 'open'}`;
-      proofCounts.set(name, (proofCounts.get(name) ?? 0) + 1);
-      return proofCounts.get(name)! > PROOFS_MAX;
+      // The proofs are sorted newest first, so those beyond the limit of their group are the oldest.
+      const group = `${timeline}/${revision}/${createdAtMs}/${proof}/${verdict === 'open'}`;
+      proofCounts.set(group, (proofCounts.get(group) ?? 0) + 1);
+      return proofCounts.get(group)! > PROOFS_MAX;
     });
   const oldWitnesses = [...Map.groupBy(witnesses, ({ timeline }) => timeline)].flatMap(([timeline, entries]) => {
     const fulls = timelines.get(timeline)?.fulls ?? [];
     // The newest timeline may still be waiting for its first full snapshot, so none of its records are obsolete yet.
-    if (fulls.length === 0 && timeline >= newest) return [];
+    if (fulls.length === 0 && timeline >= newestTimeline) return [];
+    // Without full snapshots, this is Infinity, and no witness is kept.
     const lowest = Math.min(...fulls.map(lowestRevision));
     const useful = entries.filter(({ revision }) => revision >= lowest).slice(-WITNESSES_MAX);
     const kept = new Set(useful);
@@ -67,12 +70,14 @@ export function obsoleteEvidence(
   return obsolete.map(({ key }) => key).toSorted();
 }
 
+/** Keeps the summaries of restorable revisions, those ahead of the backups, and those of timelines that have no backups yet. */
 function obsoleteSummaries({ summaries = [], timelines }: Inventory): SummaryEntry[] {
   const newest = timelines.at(-1);
   const kept = new Set(timelines.flatMap((one) => summariesOfRestorable(summaries, one.timeline, rangesOf(one))));
   // Find the last restorable revision. Records of later revisions are kept, because a future full snapshot may make those revisions
   // restorable.
   const lastRestorable = (newest && rangesOf(newest).at(-1)?.to) ?? 0;
+  // The outermost summaries are those that no merged summary contains.
   for (const entry of outermostSummaries(summaries, newest?.timeline ?? 0)) {
     if (entry.last > lastRestorable) kept.add(entry);
   }
@@ -89,10 +94,7 @@ function obsoleteFacts(inventory: Inventory, facts: readonly FactsEntry[]): Fact
   return facts.filter((entry) => !kept.has(entry) && !isAhead(entry));
 }
 
-/**
- * Deletes the auxiliary records that `obsoleteEvidence` selects, except those under an object lock. Returns how many were selected.
- * @throws EtcdOpsError STORE_FAILED, CANCELLED.
- */
+/** Deletes the auxiliary records that `obsoleteEvidence` selects, except those under an object lock. Returns how many were selected. */
 export async function removeObsoleteEvidence(
   store: ObjectStore,
   inventory: Inventory,

@@ -75,15 +75,16 @@ export async function proveChain(options: ProveChainOptions): Promise<ProofRecor
   const beganMs = monotonicMs();
   const plan = planOfChain(options);
   await using scratch = await makeScratch(scratchDir);
+  // This throws if the disk has too little free space.
   scratch.require(extraScratchBytes(plan, options));
-  let proven: ChainOutcome;
+  let chainOutcome: ChainOutcome;
   try {
-    proven = await rebuildAndCompare(plan, scratch.path, options);
+    chainOutcome = await rebuildAndCompare(plan, scratch.path, options);
   } catch (thrown) {
     const error = firstFailure(thrown);
-    proven = await outcomeOfFailure(error, options);
+    chainOutcome = await outcomeOfFailure(error, options);
   }
-  const { report, restoreMs, ...outcome } = proven;
+  const { report, restoreMs, ...outcome } = chainOutcome;
   return {
     version: 1,
     kind: 'proof',
@@ -116,20 +117,20 @@ type ChainOutcome = Pick<
 /** Plans the restore from the given full snapshot, even if another one is nearer to the revision. */
 function planOfChain({ timeline, full, to }: ProveChainOptions): RestorePlan {
   const { cluster } = full.manifest;
-  const alone = { ...timeline, fulls: [full] };
-  const inventory = { cluster, timelines: [alone], foreign: [], incomplete: [], damaged: [] };
+  const withOnlyThisFull = { ...timeline, fulls: [full] };
+  const inventory = { cluster, timelines: [withOnlyThisFull], foreign: [], incomplete: [], damaged: [] };
   return planRestore(inventory, { kind: 'revision', revision: to, timeline: timeline.timeline });
 }
 
 async function rebuildAndCompare(
   plan: RestorePlan,
-  scratch: string,
+  scratchPath: string,
   options: ProveChainOptions,
 ): Promise<ChainOutcome> {
   const { store, full, to, identities, unpacked, signal, onProgress } = options;
   // Hash the later snapshots first, so that their temporary files are already deleted when the test restore needs the disk space.
-  const { usable, unusable } = await expectedHashes(scratch, options);
-  const dataDir = join(scratch, 'restored');
+  const { usable, unusable } = await expectedHashes(scratchPath, options);
+  const dataDir = join(scratchPath, 'restored');
   const elapsedMs = startWorkTimer();
   const report = await restore({
     store,
@@ -143,6 +144,7 @@ async function rebuildAndCompare(
     // Drop the history before this revision, because none of the compared hashes covers it. A day of history may be many times the size of
     // the database.
     keepHistory: { kind: 'needed', from: Math.min(to, ...usable.map(({ compactRevision }) => compactRevision)) },
+    // No etcd is started, so any version will do if the snapshot's is unknown.
     target: targetOfVersion(full.manifest.etcdVersion) ?? '3.5',
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
@@ -160,7 +162,7 @@ async function rebuildAndCompare(
 
 /** Returns the hashes with which the restored database is compared. Snapshots that cannot be compared with it are not read. */
 async function expectedHashes(
-  scratch: string,
+  scratchPath: string,
   options: ProveChainOptions,
 ): Promise<{ usable: ExpectedHash[]; unusable: ProofComparison[] }> {
   const { full, to, fulls = [], witnesses = [] } = options;
@@ -170,38 +172,37 @@ async function expectedHashes(
   for (const witness of witnesses) {
     const reason = unusableReason(witness, chain);
     if (reason === undefined) usable.push(witness);
-    else unusable.push(withoutHash(witness, reason));
+    else unusable.push(unusableComparison(witness, reason));
   }
   for (const other of fulls) {
     const { revision } = other.manifest;
     const compactRevision = comparedCompaction(full, other);
+    // The hash is 0 until the snapshot has been read.
     const comparison = { with: 'full' as const, key: other.key, revision, compactRevision, hash: 0 };
     const reason = isOfCluster(other)
       ? unusableReason(comparison, chain)
       : 'it does not come from a member of the cluster: it was computed from backups, perhaps from these';
-    if (reason !== undefined) unusable.push(withoutHash(comparison, reason));
+    if (reason !== undefined) unusable.push(unusableComparison(comparison, reason));
     else {
       try {
         const known = options.hashesOfFulls?.find(({ key }) => key === other.key);
-        usable.push(known ?? (await hashStoredFull(other, compactRevision, scratch, options)));
+        usable.push(known ?? (await hashStoredFull(other, compactRevision, scratchPath, options)));
       } catch (error) {
+        // A later snapshot that cannot be read says nothing about this chain, so it does not fail the test.
         if (!(error instanceof DamagedObjectError) && !isUnreadableHere(error)) throw error;
-        unusable.push(withoutHash(comparison, describeError(error)));
+        unusable.push(unusableComparison(comparison, describeError(error)));
       }
     }
   }
   return { usable, unusable };
 }
 
-/**
- * Returns the compact revision to use for hashing the full snapshot `later`. Both `later` and `start`, the snapshot being restored, have a
- * compact revision, and the higher one is returned.
- */
+/** Returns the compact revision at which to hash the full snapshot `later`, for comparison with a restore from `start`. */
 export function comparedCompaction(start: FullEntry, later: FullEntry): number {
   return Math.max(start.manifest.compactRevision, later.manifest.compactRevision);
 }
 
-function withoutHash(expected: ExpectedHash, reason: string): ProofComparison {
+function unusableComparison(expected: ExpectedHash, reason: string): ProofComparison {
   const { with: other, key, revision, compactRevision, hash } = expected;
   const named = key === undefined ? {} : { key };
   return { with: other, ...named, revision, compactRevision, expected: hash, outcome: 'unusable', reason };
@@ -210,11 +211,11 @@ function withoutHash(expected: ExpectedHash, reason: string): ProofComparison {
 async function hashStoredFull(
   full: FullEntry,
   compactRevision: number,
-  scratch: string,
+  scratchPath: string,
   options: ProveChainOptions,
 ): Promise<ExpectedHash> {
   const { store, identities, signal, onProgress } = options;
-  const path = join(scratch, 'compared.db');
+  const path = join(scratchPath, 'compared.db');
   const onBytes = (bytes: number): void => onProgress?.('compare', bytes, full.manifest.storedBytes);
   try {
     await fetchFull({ store, full, path, verify: true, skipHashCheck: false, identities, signal, onBytes });
@@ -224,16 +225,17 @@ async function hashStoredFull(
   }
 }
 
+/** Any difference fails the test. Otherwise, the chain is verified up to the highest revision with an equal hash. */
 function judge(
   comparisons: readonly ProofComparison[],
   to: number,
 ): Pick<ProofRecord, 'verdict' | 'problem' | 'provenTo'> {
   const different = comparisons.filter(({ outcome }) => outcome === 'different');
   if (different.length > 0) {
-    const named = different.map(({ with: other, key, revision, reason }) => {
+    const descriptions = different.map(({ with: other, key, revision, reason }) => {
       return `${key ?? `the ${other}`} at revision ${revision}: ${reason ?? 'it differs'}`;
     });
-    return { verdict: 'failed', problem: `What was rebuilt differs from ${named.join('; ')}`.slice(0, 2_000) };
+    return { verdict: 'failed', problem: `What was rebuilt differs from ${descriptions.join('; ')}`.slice(0, 2_000) };
   }
   const equal = comparisons.filter(({ outcome }) => outcome === 'equal');
   if (equal.length > 0) return { verdict: 'ok', provenTo: Math.max(...equal.map(({ revision }) => revision)) };
@@ -243,6 +245,7 @@ function judge(
   };
 }
 
+/** Turns an error into `open` if it says nothing about the backups, and into `failed` if they cannot be restored. Rethrows the rest. */
 async function outcomeOfFailure(
   error: unknown,
   { store, timeline, full, signal }: ProveChainOptions,
@@ -256,6 +259,7 @@ async function outcomeOfFailure(
       problem: `Retention removed a part of it meanwhile: ${describeError(error)}`.slice(0, 2_000),
     };
   }
+  // These two codes mean that the restore has produced a wrong database, although no object was found damaged.
   const isDefect = error instanceof EtcdOpsError && (error.code === 'PROOF_FAILED' || error.code === 'BOLT_DAMAGED');
   if (error instanceof DamagedObjectError || isDefect) {
     const problem = `It cannot be restored: ${describeError(error)}`.slice(0, 2_000);

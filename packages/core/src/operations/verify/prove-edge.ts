@@ -55,9 +55,10 @@ const DELTA_KEYS_MAX = 1_000;
 export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord> {
   const { timeline, full, settledTo, now = Date.now } = options;
   const beganMs = monotonicMs();
-  const restoredAt = lastRestoreRevision(options);
-  const spans = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoredAt);
+  const restoreRevision = lastRestoreRevision(options);
+  const spans = edgeSpans(timeline, full, settledTo).filter(({ to }) => to > restoreRevision);
   const tally: EdgeTally = { deltas: 0, rows: 0, rowBytes: 0, leases: new Map() };
+  // The comparison fills in `tally`.
   const outcome = spans.length === 0 ? NOTHING_TO_COMPARE : await compareSpans(spans, tally, options);
   const leasesDiffering = countDifferingLeases(options.file, tally.leases, full.revision);
   return {
@@ -86,6 +87,7 @@ export async function proveEdge(options: ProveEdgeOptions): Promise<ProofRecord>
  * snapshot, because a restore that bumps the revision does not start a new timeline.
  */
 function lastRestoreRevision({ full, file }: ProveEdgeOptions): number {
+  // `raisedTo` finds a revision bump in the database itself.
   return Math.max(raisedTo(file) ?? 0, ...(full.manifest.origins ?? []).map(({ startsAt }) => startsAt));
 }
 
@@ -95,7 +97,7 @@ interface EdgeTally {
   deltas: number;
   rows: number;
   rowBytes: number;
-  /** The newest record with a TTL for each lease. */
+  /** The newest record for each lease. */
   leases: Map<bigint, LeaseRecord>;
 }
 
@@ -104,6 +106,7 @@ const NOTHING_TO_COMPARE: EdgeOutcome = {
   problem: 'No delta before the full holds anything that is not settled already',
 };
 
+/** Compares the ranges in order, up to the first difference. A delta that cannot be read makes the proof open, not failed. */
 async function compareSpans(
   spans: readonly RevisionSpan[],
   tally: EdgeTally,
@@ -133,9 +136,10 @@ async function compareSpan(
   options: ProveEdgeOptions,
 ): Promise<EdgeOutcome | undefined> {
   const { store, timeline, full, file, spoolDir, identities, signal } = options;
+  // `edgeSpans` returns only ranges that the deltas cover.
   const deltas = chooseDeltas(timeline.deltas, span.from - 1, span.to)!;
   const { compactRevision } = readStoreRevisions(file);
-  const rows = new RowComparison(file, { after: span.from - 1, upTo: span.to, compactRevision });
+  const comparison = new RowComparison(file, { after: span.from - 1, upTo: span.to, compactRevision });
   let comparedTo = span.from - 1;
   let differingDelta: DeltaEntry | undefined;
   const bytesBefore = tally.rowBytes;
@@ -156,10 +160,10 @@ async function compareSpan(
     keepNewestLeases(tally.leases, await reader.leases());
     const range = { ...WITHOUT_CRC, fromRevision: comparedTo + 1, toRevision: span.to, signal };
     for await (const block of withObjectKeyInErrors(entry.key, reader.rowBlocks(range))) {
-      if (!rows.compare(block, block.firstRowAbove(comparedTo), block.firstRowAbove(span.to))) break;
+      if (!comparison.compare(block, block.firstRowAbove(comparedTo), block.firstRowAbove(span.to))) break;
     }
     comparedTo = Math.min(entry.last, span.to);
-    if (rows.difference === undefined) continue;
+    if (comparison.difference === undefined) continue;
     differingDelta = entry;
     break;
   }
@@ -167,11 +171,11 @@ async function compareSpan(
   // not show that the histories have diverged.
   const check = { store, spoolDir, identities, claims: [], signal };
   if (differingDelta !== undefined) await checkDeltaObject({ ...check, entry: differingDelta });
-  rows.finish();
-  tally.rows += rows.rows;
-  tally.rowBytes += rows.rowBytes;
-  if (rows.difference === undefined) return undefined;
-  return await describeDifference(rows.difference, deltas, options);
+  comparison.finish();
+  tally.rows += comparison.rows;
+  tally.rowBytes += comparison.rowBytes;
+  if (comparison.difference === undefined) return undefined;
+  return await describeDifference(comparison.difference, deltas, options);
 }
 
 /**
@@ -195,6 +199,7 @@ function requireSameTimeline(
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
 }
 
+/** Builds the failed outcome. It lists the delta with the differing revision and all later ones, and the digests on both sides. */
 async function describeDifference(
   { revision, rule }: RowDifference,
   deltas: readonly DeltaEntry[],
@@ -218,6 +223,7 @@ async function describeDifference(
   };
 }
 
+/** Returns the digest of one revision's rows in a delta, or null if it has none. The loop runs once. */
 async function digestInDelta(
   entry: DeltaEntry,
   revision: number,

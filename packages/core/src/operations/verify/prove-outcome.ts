@@ -60,23 +60,25 @@ export function planOutcome(
  * Without a boot test, only the size of the database is computed, and nothing is written.
  */
 export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsal | undefined): Promise<ProofOutcome> {
-  const { onProgress: _, scratchDir, ...forecast } = restore;
+  const { onProgress: _, scratchDir, ...forecastOptions } = restore;
+  // The reason why a requested boot test cannot run, if there is one.
   const notRehearsed = rehearse?.obstacle(restore.plan);
   const { database, ...rehearsed }: Awaited<ReturnType<Rehearsal['run']>> =
     rehearse === undefined || notRehearsed !== undefined
-      ? { database: await forecastDatabase({ ...forecast, exact: { scratchDir } }) }
+      ? { database: await forecastDatabase({ ...forecastOptions, exact: { scratchDir } }) }
       : await rehearse.run(restore);
   const { bytes, quotaBytes, quotaSource, overQuota } = database;
-  const isAssumed = quotaSource === 'default';
+  const isDefaultQuota = quotaSource === 'default';
   const problem = `The restored database has ${bytes} bytes, so etcd would refuse writes with the quota of ${quotaBytes} bytes`;
   return {
     revision: restore.plan.revision,
     databaseBytes: bytes,
     ...(quotaBytes === undefined ? {} : { quotaBytes }),
-    ...(isAssumed ? { isQuotaAssumed: true } : {}),
+    ...(isDefaultQuota ? { isQuotaAssumed: true } : {}),
     ...rehearsed,
     ...(notRehearsed === undefined ? {} : { notRehearsed }),
-    ...(overQuota === undefined || isAssumed ? {} : { failure: { step: 'quota', problem } }),
+    // Exceeding an assumed quota is no failure, because the real one may be larger. `databaseFindings` adds a note instead.
+    ...(overQuota === undefined || isDefaultQuota ? {} : { failure: { step: 'quota', problem } }),
   };
 }
 
@@ -87,6 +89,7 @@ export function withOutcome(record: ProofRecord, outcome: ProofOutcome): ProofRe
   return { ...unproven, verdict: 'failed', problem: outcome.failure.problem, outcome };
 }
 
+/** Returns the findings about the restored database, and one more if the boot test had to be skipped. */
 export function outcomeFindings(outcome: ProofOutcome, rehearse: Rehearsal | undefined): Finding[] {
   const { revision, notRehearsed: why } = outcome;
   const findings = databaseFindings(outcome);

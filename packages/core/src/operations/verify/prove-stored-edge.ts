@@ -18,14 +18,15 @@ const EDGES_READ_MAX = 200;
 /**
  * Runs the edge proof of a newly uploaded full snapshot against the deltas before it, and stores the result. Nothing is stored if there was
  * nothing to compare, as for the first snapshot, or for a cluster whose changes are not captured.
- * @throws EtcdOpsError as `proveEdge`.
  */
 export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<ProofRecord> {
   const { store, full, signal } = options;
   const { fullKeys, deltas } = await listTimeline(options);
-  const settled = await settledBefore(options);
-  const fulls = settled > 0 ? [] : await newestOfCluster(fullKeys, options);
-  const record = await proveEdge({ ...options, timeline: { fulls, deltas }, settledTo: settled });
+  const settledRevision = await settledBefore(options);
+  // An earlier full snapshot is needed only to find where the comparison begins, if no earlier proof has settled that.
+  const fulls = settledRevision > 0 ? [] : await newestOfCluster(fullKeys, options);
+  const record = await proveEdge({ ...options, timeline: { fulls, deltas }, settledTo: settledRevision });
+  // An empty range means that nothing was compared.
   if (record.to >= record.from) {
     const { revision, createdAtMs } = full;
     await writeProof(store, record, { revision, createdAtMs }, { signal });
@@ -44,8 +45,8 @@ async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Pr
   const fullKeys: string[] = [];
   const deltas: DeltaEntry[] = [];
   const { cluster } = full.manifest;
-  const aborting = signal === undefined ? {} : { signal };
-  for await (const { key, bytes, modifiedAtMs } of store.list(timelinePrefix(cluster, full.timeline), aborting)) {
+  const listOptions = signal === undefined ? {} : { signal };
+  for await (const { key, bytes, modifiedAtMs } of store.list(timelinePrefix(cluster, full.timeline), listOptions)) {
     const parsed = parseObjectKey(key);
     if (parsed?.kind === 'delta') deltas.push({ ...parsed, key, bytes, modifiedAtMs });
     else if (parsed?.kind === 'manifest' && parsed.revision < full.revision) fullKeys.push(parsed.fullKey);
@@ -74,9 +75,10 @@ async function settledBefore({ store, full, signal }: ProveStoredEdgeOptions): P
   const entries = (await listProofs(store, manifest.cluster, { signal })).filter((entry) => {
     return entry.proof === 'edge' && entry.timeline === timeline && entry.revision <= revision;
   });
-  const settling = entries.filter(({ verdict }) => verdict !== 'open');
-  const hasFailed = settling.some(({ verdict }) => verdict === 'failed');
-  const wanted = hasFailed ? settling.slice(-EDGES_READ_MAX) : settling.slice(-1);
+  const conclusive = entries.filter(({ verdict }) => verdict !== 'open');
+  const hasFailed = conclusive.some(({ verdict }) => verdict === 'failed');
+  // The newest result is enough, unless a proof has failed. `settledTo` then has to weigh the results against each other.
+  const wanted = hasFailed ? conclusive.slice(-EDGES_READ_MAX) : conclusive.slice(-1);
   const records = await Promise.all(wanted.map(async ({ key }) => await readProof(store, key, [], { signal })));
   return settledTo(
     records.filter((record) => record !== undefined),

@@ -14,20 +14,26 @@ export async function wasRemovedMeanwhile(
   options: { store: ObjectStore; cluster: string; timeline: TimelineInventory; signal?: AbortSignal | undefined },
 ): Promise<boolean> {
   if (!(error instanceof DamagedObjectError) || error.code !== 'STORE_NOT_FOUND') return false;
-  const { store, cluster, timeline: listed, signal } = options;
+  const { store, cluster, timeline: earlier, signal } = options;
   const fresh = await readInventory(store, cluster, { signal });
   const isListed = fresh.timelines.some(({ fulls, deltas }) => [...fulls, ...deltas].some(hasKey(error.objectKey)));
+  // An object that is still listed was not deleted.
   if (isListed) return false;
-  const relisted = fresh.timelines.find(({ timeline }) => timeline === listed.timeline);
-  const oldest = relisted?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
+  const relisted = fresh.timelines.find(({ timeline }) => timeline === earlier.timeline);
+  const oldestFullRevision =
+    relisted?.fulls.reduce((least, { revision }) => Math.min(least, revision), Infinity) ?? Infinity;
   // This timeline has no full snapshots left. If a later timeline exists, the backups have simply expired. If it is still the active
   // timeline, the backups are lost.
-  if (relisted === undefined || oldest === Infinity) {
-    return fresh.timelines.some(({ timeline, fulls }) => timeline > listed.timeline && fulls.length > 0);
+  if (relisted === undefined || oldestFullRevision === Infinity) {
+    return fresh.timelines.some(({ timeline, fulls }) => timeline > earlier.timeline && fulls.length > 0);
   }
   const stillRestorable = restorableRanges(withOnlyTimeline(fresh, relisted));
-  return restorableRanges(withOnlyTimeline(fresh, listed)).every(({ from, to }) => {
-    return to < oldest || stillRestorable.some((range) => range.from <= Math.max(from, oldest) && range.to >= to);
+  // Everything that was restorable before must still be restorable, from the oldest remaining full snapshot on.
+  return restorableRanges(withOnlyTimeline(fresh, earlier)).every(({ from, to }) => {
+    return (
+      to < oldestFullRevision ||
+      stillRestorable.some((range) => range.from <= Math.max(from, oldestFullRevision) && range.to >= to)
+    );
   });
 }
 

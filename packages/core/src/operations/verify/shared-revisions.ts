@@ -29,7 +29,7 @@ interface Cuts {
  */
 export class SharedRevisions<Entry extends DeltaRange> {
   readonly #cuts: Map<number, Cuts>;
-  readonly #known = new Map<string, { entry: Entry; digest: string }>();
+  readonly #firstDigests = new Map<string, { entry: Entry; digest: string }>();
 
   constructor(deltas: readonly Entry[]) {
     this.#cuts = new Map(
@@ -50,22 +50,23 @@ export class SharedRevisions<Entry extends DeltaRange> {
 
   /** Records a delta's digest for one revision range. Returns a `Disagreement` if another delta has a different digest for that range. */
   compare(entry: Entry, span: RevisionSpan, digest: string): Disagreement<Entry> | undefined {
-    const position = `${entry.timeline}/${span.from}`;
-    const known = this.#known.get(position);
-    if (known === undefined) this.#known.set(position, { entry, digest });
+    const rangeKey = `${entry.timeline}/${span.from}`;
+    const known = this.#firstDigests.get(rangeKey);
+    if (known === undefined) this.#firstDigests.set(rangeKey, { entry, digest });
     return known === undefined || known.digest === digest ? undefined : { one: known.entry, other: entry, span };
   }
 }
 
 function cutsOf(deltas: readonly DeltaRange[]): Cuts {
-  const changes = new Map<number, number>();
+  // A delta raises the count at its first revision, and lowers it after its last. A running sum then gives the count for each range.
+  const countChanges = new Map<number, number>();
   for (const { first, last } of deltas) {
-    changes.set(first, (changes.get(first) ?? 0) + 1);
-    changes.set(last + 1, (changes.get(last + 1) ?? 0) - 1);
+    countChanges.set(first, (countChanges.get(first) ?? 0) + 1);
+    countChanges.set(last + 1, (countChanges.get(last + 1) ?? 0) - 1);
   }
-  const revisions = [...changes.keys()].sort((left, right) => left - right);
+  const revisions = [...countChanges.keys()].sort((left, right) => left - right);
   const deltaCounts: number[] = [];
-  for (const revision of revisions) deltaCounts.push((deltaCounts.at(-1) ?? 0) + changes.get(revision)!);
+  for (const revision of revisions) deltaCounts.push((deltaCounts.at(-1) ?? 0) + countChanges.get(revision)!);
   return { revisions, deltaCounts };
 }
 

@@ -93,11 +93,8 @@ const DELTA_BYTES_MAX = 4 * 1024 * 1024;
 const SMALL_BYTES_MAX = 64 * 1024;
 
 /**
- * Verifies a repository at the requested depth, with bounded memory. A problem in the repository is returned as a finding and never thrown,
- * so that one damaged object does not hide later problems.
- *
- * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE and STORE_NOT_FOUND about the scope; STORE_FAILED, DISK_FAILED, LIMIT_EXCEEDED,
- * CANCELLED.
+ * Verifies a repository at the requested depth, with bounded memory. A problem in the repository is returned as a finding.
+ * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE or STORE_NOT_FOUND about the scope; DISK_FAILED, LIMIT_EXCEEDED.
  */
 export async function verifyRepository(options: VerifyOptions): Promise<VerifyReport> {
   return await new Verification(options).run();
@@ -133,12 +130,14 @@ class Verification {
     for (const finding of listingFindings({ ...inventory, doubts }, this.#scoped.timeline)) this.#addFinding(finding);
     if (depth !== 'quick') {
       await makeDirectories(scratchDir, 0o700);
-      const bases = new Set(depth === 'prove' ? this.#scoped.targets.map(({ full }) => full.key) : []);
-      await this.#readFulls(this.#scoped.fulls.filter(({ key }) => !bases.has(key)));
+      // The snapshots from which test restores start are read in `#prove`, so that each is unpacked only once.
+      const testedFulls = new Set(depth === 'prove' ? this.#scoped.targets.map(({ full }) => full.key) : []);
+      await this.#readFulls(this.#scoped.fulls.filter(({ key }) => !testedFulls.has(key)));
       await this.#readDeltas();
       await this.#readLeases();
     }
     if (depth === 'prove') await this.#prove();
+    // Record the damage in the repository, unless `onProof` has stored results that show it.
     if (depth !== 'prove' || onProof === undefined) {
       const damaged = this.#findings.flatMap(({ id, what, why }) =>
         id === 'damaged' ? { key: what, reason: why } : [],
@@ -146,7 +145,7 @@ class Verification {
       await recordDamage(store, inventory, damaged, signal);
     }
     const restorable = restorableRanges(without(inventory, this.#damagedKeys));
-    if (this.#damagedKeys.size > 0) this.#addFinding(leftFinding(restorableRanges(inventory), restorable));
+    if (this.#damagedKeys.size > 0) this.#addFinding(remainderFinding(restorableRanges(inventory), restorable));
     return {
       cluster: inventory.cluster,
       depth,
@@ -181,12 +180,14 @@ class Verification {
     await this.#checkObject(full, async () => {
       await using onFailure = new AsyncDisposableStack();
       const unpacked = onFailure.use(await checkFullObject({ store, full, scratchDir, identities, signal, onBytes }));
+      // While the file is unpacked, hash it for each test restore that will be compared with it.
       for (const target of depth === 'prove' ? this.#scoped.targets : []) {
         if (!target.fulls.some(({ key }) => key === full.key)) continue;
         const compactRevision = comparedCompaction(target.full, full);
         const hash = await hashOfFull(unpacked.path, full.key, { compactRevision, signal });
         this.#hashesOfFulls.set(target, [...(this.#hashesOfFulls.get(target) ?? []), hash]);
       }
+      // Nothing has failed, so the caller takes over the file.
       onFailure.move();
       intact = unpacked;
     });
@@ -194,6 +195,7 @@ class Verification {
     return intact;
   }
 
+  /** Verifies all deltas, and reports each pair of overlapping deltas that disagree. */
   async #readDeltas(): Promise<void> {
     const { deltas } = this.#scoped;
     const claims = claimsFor(this.#options.inventory, deltas);
@@ -201,9 +203,9 @@ class Verification {
     const disagreements = new Map<string, Disagreement<DeltaEntry>>();
     const read = async (entry: DeltaEntry, spoolDir: string, memory: DeltaMemory): Promise<void> => {
       const context = { spoolDir, memory, claims: claims.get(entry.key) ?? [] };
-      for (const one of await this.#readDelta(entry, context, shared)) {
-        const pair = `${one.one.key} ${one.other.key}`;
-        if (!disagreements.has(pair)) disagreements.set(pair, one);
+      for (const found of await this.#readDelta(entry, context, shared)) {
+        const pair = `${found.one.key} ${found.other.key}`;
+        if (!disagreements.has(pair)) disagreements.set(pair, found);
       }
       this.#reportProgress('deltas', this.#bytesRead + entry.bytes);
     };
@@ -211,6 +213,7 @@ class Verification {
       bytes > SMALL_BYTES_MAX ? 'large' : 'small',
     );
     await fetchAll(small, (entry) => read(entry, this.#options.scratchDir, new DeltaMemory()));
+    // The workers share this iterator, so each large delta is read once. All of them must end before an error is thrown.
     const queue = large.values();
     const worker = async (): Promise<void> => {
       await this.#withSpool(async (spoolDir) => {
@@ -220,9 +223,10 @@ class Verification {
     };
     const outcomes = await Promise.allSettled(Array.from({ length: DELTAS_PARALLEL }, worker));
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+    // The digests show only the range that differs. Read each pair again to find the exact revision.
     for (const { one, other, span } of disagreements.values()) {
       const found = await findDivergence(this.#options.store, [[one, other]], this.#options);
-      this.#noteDiffering(other, found?.revision ?? span.from, one.key);
+      this.#reportDifference(other, found?.revision ?? span.from, one.key);
     }
   }
 
@@ -232,13 +236,13 @@ class Verification {
       try {
         await readStoredLeases(store, entry, { identities, signal });
       } catch (error) {
-        this.#noteLeases(entry, error);
+        this.#reportLeaseError(entry, error);
       }
       this.#reportProgress('leases', this.#bytesRead + entry.bytes);
     });
   }
 
-  #noteLeases({ key: what }: LeaseEntry, error: unknown): void {
+  #reportLeaseError({ key: what }: LeaseEntry, error: unknown): void {
     if (isUnreadableHere(error)) {
       this.#addFinding(unreadableFinding(what, error));
     } else if (!(error instanceof DamagedObjectError)) {
@@ -267,7 +271,7 @@ class Verification {
     await this.#checkObject(entry, async () => {
       const spans = shared.spansOf(entry);
       const checked = await checkDeltaObject({ store, entry, ...context, identities, shared: spans, signal });
-      for (const { key, revision } of checked.contradicted) this.#noteDiffering(entry, revision, key);
+      for (const { key, revision } of checked.contradicted) this.#reportDifference(entry, revision, key);
       for (const { span, digest } of checked.shared) {
         const disagreement = shared.compare(entry, span, digest);
         if (disagreement !== undefined) found.push(disagreement);
@@ -276,7 +280,7 @@ class Verification {
     return found;
   }
 
-  #noteDiffering({ key: what }: DeltaEntry, revision: number, other: string): void {
+  #reportDifference({ key: what }: DeltaEntry, revision: number, other: string): void {
     const why = `its changes at revision ${revision} differ from those in ${other}`;
     this.#addFinding({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   }
@@ -286,6 +290,7 @@ class Verification {
     await work(scratch.path);
   }
 
+  /** Runs the test restores. For the one with the newest state, it also checks that the restored database is usable. */
   async #prove(): Promise<void> {
     const {
       store,
@@ -322,6 +327,7 @@ class Verification {
         witnesses: [...clusterHashes, ...(await witnesses.of(target, { witnessesMax, signal }))],
       });
       for (const finding of proofFindings(chain)) this.#addFinding(finding);
+      // `restoreMs` is set only if the restore has completed.
       const isRebuilt = chain.verdict !== 'failed' && chain.restoreMs !== undefined;
       const record =
         target === outcomeCheck.target && isRebuilt ? await this.#proveOutcome(chain, outcomeCheck.plan, copy) : chain;
@@ -413,11 +419,11 @@ const GONE_REMEDY =
 function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<string, DigestClaim[]> {
   const timelines = new Map<number, TimelineInventory>(inventory.timelines.map((found) => [found.timeline, found]));
   const claims = new Map<string, DigestClaim[]>();
-  for (const { key, timeline, first, last: outcomeCheck } of deltas) {
+  for (const { key, timeline, first, last } of deltas) {
     const fulls = timelines.get(timeline)?.fulls ?? [];
     const found = fulls.flatMap((full): DigestClaim[] => {
       const { lastRevisionDigest: digest } = full.manifest;
-      return digest === null || full.revision < first || full.revision > outcomeCheck
+      return digest === null || full.revision < first || full.revision > last
         ? []
         : [{ revision: full.revision, digest, key: full.key }];
     });
@@ -426,13 +432,10 @@ function claimsFor(inventory: Inventory, deltas: readonly DeltaEntry[]): Map<str
   return claims;
 }
 
-/**
- * Reports what can still be restored despite damaged objects. `before` has the restorable ranges with those objects, and `left` without
- * them.
- */
-function leftFinding(before: readonly RestorableRange[], left: readonly RestorableRange[]): Finding {
-  const ranges = (found: typeof left): string[] => found.map(({ timeline, from, to }) => `${timeline}/${from}-${to}`);
-  if (ranges(before).join() === ranges(left).join()) {
+/** Reports what can still be restored. `before` has the restorable ranges with the damaged objects, and `left` without them. */
+function remainderFinding(before: readonly RestorableRange[], left: readonly RestorableRange[]): Finding {
+  const describe = (found: typeof left): string[] => found.map(({ timeline, from, to }) => `${timeline}/${from}-${to}`);
+  if (describe(before).join() === describe(left).join()) {
     const why = 'everything can still be restored from other backups';
     return {
       id: 'left',
@@ -458,9 +461,12 @@ function proofFindings(record: ProofRecord): Finding[] {
   const { verdict, full, to, problem, comparisons = [], isUnreadable: lacksKey = false } = record;
   const findings: Finding[] = [];
   const what = `the chain ${full} to ${to}`;
+  // An open proof has `comparisons` only if the restore itself has completed.
   const hasNothingToCompare = verdict === 'open' && record.comparisons !== undefined;
-  const stored = problem === undefined ? verdict : withoutObjectKey(full, problem);
-  const why = hasNothingToCompare ? `it was restored up to revision ${to}, but not yet compared with etcd` : stored;
+  const recordedProblem = problem === undefined ? verdict : withoutObjectKey(full, problem);
+  const why = hasNothingToCompare
+    ? `it was restored up to revision ${to}, but not yet compared with etcd`
+    : recordedProblem;
   if (verdict === 'failed') findings.push({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   else if (verdict === 'open') {
     const remedy = lacksKey

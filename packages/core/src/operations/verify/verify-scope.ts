@@ -42,16 +42,17 @@ export interface Scoped {
  * the restored data with the hash of a later snapshot. That snapshot must have been taken from etcd, and not built from other backups.
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot.
  */
-export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
-  const scope = resolvePin(inventory, named);
+export function scopeOf(inventory: Inventory, requested: VerifyScope): Scoped {
+  // If the scope names a pin, this replaces it with what the pin refers to.
+  const scope = resolvePin(inventory, requested);
   switch (scope.kind) {
     case 'all':
-      return allOf(inventory, scope.timeline);
+      return scopeOfAll(inventory, scope.timeline);
     case 'newest':
-      return newestOf(inventory);
+      return scopeOfNewest(inventory);
     case 'snapshot': {
       const { full, timeline } = planRestore(inventory, { kind: 'snapshot', key: scope.key });
-      return chainOf(timelineOf(inventory, timeline), full);
+      return scopeOfChain(timelineOf(inventory, timeline), full);
     }
     case 'revision': {
       const { revision, timeline } = scope;
@@ -77,7 +78,8 @@ export function scopeOf(inventory: Inventory, named: VerifyScope): Scoped {
  * A test that starts at a snapshot from etcd continues to the next snapshot from etcd. It does not stop at a derived snapshot, which cannot
  * verify the deltas that it was built from. A test that starts at a derived snapshot continues to the next snapshot of either kind.
  */
-function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
+function scopeOfAll(inventory: Inventory, wanted: number | undefined): Scoped {
+  // Fail if a full snapshot in the scope is temporarily unreadable. Without `wanted`, every timeline is in the scope.
   const unavailable = inventory.unavailable?.find(({ timeline }) => timeline === (wanted ?? timeline));
   if (unavailable !== undefined) throw unavailable.error;
   const timelines = inventory.timelines.filter(({ timeline }) => wanted === undefined || timeline === wanted);
@@ -100,30 +102,31 @@ function allOf(inventory: Inventory, wanted: number | undefined): Scoped {
  * the newest full snapshot that was taken from the cluster. That comparison verifies both the snapshot and the deltas before it. If the
  * newest snapshot was built from other backups, the newest snapshot that was taken from the cluster is tested too.
  */
-function newestOf(inventory: Inventory): Scoped {
+function scopeOfNewest(inventory: Inventory): Scoped {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   if (timeline === undefined) throw noBackup(inventory);
   const newest = timeline.fulls.at(-1)!;
   const end = rangesOf(timeline).at(-1)!.to;
   const newestFromCluster = timeline.fulls.findLast(isOfCluster);
-  const all = chains(timeline);
+  const allChains = chains(timeline);
   const bases = new Set([newest.key, newestFromCluster?.key]);
-  const targets = all
+  const targets = allChains
     .filter(({ full }) => bases.has(full.key))
     .map(({ full, to }) => targetOf(timeline, full, to))
     .toReversed();
-  const before = all.findLast(
+  const previous = allChains.findLast(
     ({ full, to }) =>
       newestFromCluster !== undefined && full.revision < newestFromCluster.revision && to >= newestFromCluster.revision,
   );
-  if (before !== undefined) targets.push(targetOf(timeline, before.full, newestFromCluster!.revision));
+  if (previous !== undefined) targets.push(targetOf(timeline, previous.full, newestFromCluster!.revision));
   const fulls = targets.map(({ full }) => full);
   const from = Math.min(...fulls.map(({ revision }) => revision));
   const deltas = withOverlaps(timeline, chooseDeltas(timeline.deltas, from, end) ?? [], { from, to: end });
   return { fulls, deltas, targets, timeline: timeline.timeline };
 }
 
-function chainOf(timeline: TimelineInventory, full: FullEntry): Scoped {
+/** Selects one full snapshot, with all deltas that follow it without a gap. */
+function scopeOfChain(timeline: TimelineInventory, full: FullEntry): Scoped {
   const to = new DeltaCoverage(timeline.deltas).reachFrom(full.revision);
   const deltas = withOverlaps(timeline, chooseDeltas(timeline.deltas, full.revision, to) ?? [], {
     from: full.revision,
@@ -141,12 +144,12 @@ function withOverlaps({ deltas }: TimelineInventory, chosen: DeltaEntry[], span:
 const FULLS_MAX = 2;
 
 function targetOf(timeline: TimelineInventory, full: FullEntry, to: number): ChainTarget {
-  const inside = timeline.fulls.filter(
+  const laterFulls = timeline.fulls.filter(
     (other) => isOfCluster(other) && other.revision > full.revision && other.revision <= to,
   );
   // If there are too many later snapshots, compare only the oldest and the newest of them. The newest snapshot verifies the most, because
   // its hash depends on all the deltas before it.
-  const fulls = inside.length <= FULLS_MAX ? inside : [inside[0]!, inside.at(-1)!];
+  const fulls = laterFulls.length <= FULLS_MAX ? laterFulls : [laterFulls[0]!, laterFulls.at(-1)!];
   return { timeline, full, to, fulls };
 }
 

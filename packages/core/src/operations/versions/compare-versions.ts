@@ -41,6 +41,7 @@ export async function isSameObject(
     await Promise.all(pair.map((version) => readVersion(versions, key, version, { offset, length, signal })));
   const heads = await read(0, HEAD_BYTES);
   if (!heads[0]!.equals(heads[1]!)) {
+    // Different encryptions already differ in their first bytes.
     const areEncrypted = heads.every((head) => head.subarray(0, AGE_MAGIC.length).equals(AGE_MAGIC));
     return (
       areEncrypted && later.createdAtMs - original.createdAtMs <= DUPLICATE_UPLOAD_MS_MAX && key.includes('/delta/')
@@ -70,6 +71,7 @@ export async function firstUnreadableRecord(
   signal: Signal,
 ): Promise<ObjectVersion | undefined> {
   let first: ObjectVersion | undefined;
+  // The oldest version is skipped, because it is the original.
   for (const version of contents.slice(1).slice(-RECORD_VERSIONS_READ_MAX).toReversed()) {
     if ((await readRecord(versions, { key, version, decode: DECODERS[kind]! }, signal)) !== undefined) break;
     first = version;

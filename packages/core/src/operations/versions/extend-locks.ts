@@ -64,13 +64,15 @@ type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
  */
 export async function planLocks(store: ObjectStore, inventory: Inventory, options: LockPlanOptions): Promise<LockPlan> {
   const { nowMs, point, signal } = options;
+  // 1. Find the bucket's default period. If it is needed but not reported, infer it from the lock of a new object.
   const reportedLock = (await store.bucketFacts?.(signal === undefined ? {} : { signal }))?.objectLock;
   if (store.extendLock === undefined || reportedLock?.enabled === false) throw notLockable(store);
-  const isDefaultWanted =
+  const mustInferDefault =
     point?.untilMs === undefined && (reportedLock === undefined || reportedLock.isDefaultUnknown === true);
-  const observed = isDefaultWanted ? await observeDefaultLock(store, inventory, nowMs) : undefined;
+  const observed = mustInferDefault ? await observeDefaultLock(store, inventory, nowMs) : undefined;
   const bucket = observed === undefined ? reportedLock : { enabled: true, ...observed };
-  const isDefaultUnknown = isDefaultWanted && observed === undefined;
+  const isDefaultUnknown = mustInferDefault && observed === undefined;
+  // 2. Determine how long each object must be locked.
   const parts = point === undefined ? chainParts(inventory) : [];
   const locks = await readObjectLocks(store, parts.flatMap(keysOfPart), signal);
   const requiredLocks: RequiredLocks = new Map();
@@ -81,19 +83,22 @@ export async function planLocks(store: ObjectStore, inventory: Inventory, option
     if (defaultMs !== undefined) requireKeptPointLocks(requiredLocks, inventory, { nowMs, defaultMs });
   } else {
     const untilMs = point.untilMs ?? defaultMs;
-    if (untilMs === undefined) throw noTime(store, isDefaultUnknown);
+    if (untilMs === undefined) throw noLockPeriod(store, isDefaultUnknown);
+    // Stores keep the date of a lock in whole seconds.
     const setMs = Math.ceil(untilMs / 1000) * 1000;
     for (const key of keysOfPlan(inventory, point.plan)) requiredLocks.set(key, { neededMs: untilMs, setMs });
   }
   // A repository that was imported or partly copied may have no cluster record.
   const record = clusterRecordKey(inventory.cluster);
   if (requiredLocks.has(record) && (await store.stat(record)) === undefined) requiredLocks.delete(record);
+  // 3. Compare that with the current locks.
   const unread = [...requiredLocks.keys()].filter((key) => !locks.has(key));
   for (const [key, lock] of await readObjectLocks(store, unread, signal)) locks.set(key, lock);
-  const plan = changesOf(requiredLocks, locks, { ...options, store, bucket });
+  const plan = planChanges(requiredLocks, locks, { ...options, store, bucket });
   return isDefaultUnknown ? { ...plan, incomplete: unknownPeriod(store) } : plan;
 }
 
+/** Raises the required lock of these objects to `neededMs`. A longer requirement stays. */
 function requireLock(requiredLocks: RequiredLocks, keys: readonly string[], neededMs: number): void {
   for (const key of keys) {
     if (neededMs <= (requiredLocks.get(key)?.neededMs ?? 0)) continue;
@@ -101,10 +106,12 @@ function requireLock(requiredLocks: RequiredLocks, keys: readonly string[], need
   }
 }
 
+/** Goes from the newest delta back to the full snapshot, so that each object is locked as long as everything that depends on it. */
 function requireChainLocks(requiredLocks: RequiredLocks, inventory: Inventory, part: ChainPart, ends: LockEnds): void {
   const { timeline, full, deltas, to } = part;
   let neededMs = 0;
   for (const delta of deltas.toReversed()) {
+    // `meantUntilMs` is the time until which the delta's own revisions should stay protected.
     neededMs = Math.max(neededMs, meantUntilMs(part, delta, ends));
     requireLock(requiredLocks, [delta.key], neededMs);
   }
@@ -116,6 +123,7 @@ function requireChainLocks(requiredLocks: RequiredLocks, inventory: Inventory, p
   );
 }
 
+/** Requires locks for the newest state and for each pin. A pin needs none beyond its own expiry. */
 function requireKeptPointLocks(
   requiredLocks: RequiredLocks,
   inventory: Inventory,
@@ -152,7 +160,7 @@ function keysOfPlan(inventory: Inventory, plan: Pick<RestorePlan, 'full' | 'delt
   ];
 }
 
-function changesOf(
+function planChanges(
   requiredLocks: RequiredLocks,
   locks: ReadonlyMap<string, ObjectLock | undefined>,
   context: LockPlanOptions & { store: ObjectStore; bucket: BucketFacts['objectLock'] },
@@ -162,6 +170,7 @@ function changesOf(
     context.mode ?? bucket?.defaultMode ?? [...locks.values()].find((lock) => lock?.mode !== undefined)?.mode;
   const changes = [...requiredLocks].flatMap(([key, { neededMs, setMs }]): LockChange[] => {
     const lock = locks.get(key);
+    // 0 means that the object has no active lock.
     const beforeMs = endOf(lock, nowMs);
     if (beforeMs >= neededMs) return [];
     if (lock?.ofBucket === true) throw lockedByBucket(store);
@@ -190,10 +199,7 @@ export interface LockReport {
 /** The number of failures after which the run stops. If a permission is missing, every request fails, and a few are enough to show that. */
 const FAILURES_MAX = 20;
 
-/**
- * Extends the locks of a plan, and reads each of them back. A single failure does not stop the others.
- * @throws EtcdOpsError CANCELLED.
- */
+/** Extends the locks of a plan, and reads each of them back. A single failure does not stop the others. */
 export async function extendLocks(
   store: ObjectStore,
   { changes, incomplete }: LockPlan,
@@ -233,6 +239,7 @@ async function extendOne(
   );
 }
 
+/** Returns a store's error as a value. A cancellation or any other error is thrown. */
 function asFailure(error: unknown): EtcdOpsError {
   if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
   throw error;
@@ -292,7 +299,7 @@ function unknownPeriod({ description }: ObjectStore): EtcdOpsError {
   });
 }
 
-function noTime({ description }: ObjectStore, isUnknown: boolean): EtcdOpsError {
+function noLockPeriod({ description }: ObjectStore, isUnknown: boolean): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: isUnknown
       ? { en: `${description} does not report a default lock period`, zh: `${description} 不显示默认的锁定时长` }

@@ -43,9 +43,8 @@ export interface ForeignChangeOptions {
 }
 
 /**
- * The kinds of objects that etcd-ops deletes only after announcing the deletion in a record called a mark. If such an object is deleted
- * without a mark, something else deleted it. Pins, verification results and other records are always deleted without a mark, so there is no
- * way to find out who deleted them.
+ * The kinds of objects that etcd-ops deletes only after writing a mark. If such an object is deleted without a mark, something else
+ * deleted it. Other records, such as pins, are always deleted without a mark, so there is no way to find out who deleted them.
  */
 const DELETED_BY_MARK: ReadonlySet<ParsedKey['kind']> = new Set([
   'cluster',
@@ -70,7 +69,6 @@ interface History extends KeyHistory {
  * Finds the objects in a versioned bucket that something other than etcd-ops deleted or overwrote. Garbage collection announces its
  * deletions in mark records, so a deleted backup without a mark was deleted by something else. This function lists all versions, and reads
  * content only where something changed.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findForeignChanges(
   store: ObjectStore & { versions: StoreVersions },
@@ -86,22 +84,25 @@ export async function findForeignChanges(
     if (parsed !== undefined && hasContent) histories.set(history.key, { ...history, parsed });
   }
   const all = [...histories.values()];
-  const touched = all.filter((history) => history.versions.length > 1 || !history.versions[0]!.isCurrent);
-  const hasDeletions = touched.some(
+  // An object with only its current version has never been overwritten or deleted.
+  const changed = all.filter((history) => history.versions.length > 1 || !history.versions[0]!.isCurrent);
+  const hasDeletions = changed.some(
     ({ parsed, versions: ofKey }) => DELETED_BY_MARK.has(parsed.kind) && isDeleted(ofKey),
   );
+  // Reading the marks is needed only if a backup has been deleted.
   const ownDeletions = await readOwnDeletions(versions, hasDeletions ? all : [], options);
   const judge = (history: History, ahead: AbortSignal) =>
     judgeHistory(history, { versions, histories, own: ownDeletions, signal: ahead }).catch(unlessExpired);
-  const judged = await fetchAll(touched, judge, { readsAhead: READS_PARALLEL, signal });
+  const judged = await fetchAll(changed, judge, { readsAhead: READS_PARALLEL, signal });
   const found = judged.filter((change) => change !== undefined);
   const changes = found
     .filter(({ atMs = Infinity }) => atMs >= sinceMs)
     .toSorted((left, right) => (left.atMs ?? nowMs) - (right.atMs ?? nowMs) || (left.key < right.key ? -1 : 1));
   const hadBackups = all.some(({ parsed }) => parsed.kind === 'manifest');
   if (changes.length === 0) return { changes, hadBackups };
-  const spoiled = new Map(found.filter(({ kind }) => kind === 'replaced').map(({ key, atMs }) => [key, atMs]));
-  const objects = all.map((history): ObjectHistory => ({ ...history, spoiledAtMs: spoiled.get(history.key) }));
+  // Search the bucket's past for states from which the repository can be recovered.
+  const replacedAtByKey = new Map(found.filter(({ kind }) => kind === 'replaced').map(({ key, atMs }) => [key, atMs]));
+  const objects = all.map((history): ObjectHistory => ({ ...history, spoiledAtMs: replacedAtByKey.get(history.key) }));
   const times = changes.map(({ atMs = nowMs }) => atMs);
   return { changes, hadBackups, ...newestStateBefore(objects, times) };
 }
@@ -119,14 +120,17 @@ interface Evidence {
   signal: AbortSignal | undefined;
 }
 
+/** Returns the foreign change to one object, or undefined if etcd-ops made all its changes. */
 async function judgeHistory(history: History, evidence: Evidence): Promise<ForeignChange | undefined> {
   const { key, parsed, versions } = history;
   if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
+  // A record that etcd-ops rewrites counts as replaced only if it has become unreadable. Any other object counts if its content changed.
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? findCorruptionTime : findOverwriteTime)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
   // If garbage collection deleted the object, do not report it, even if something else changed it earlier.
   if (isDeleted(versions) && evidence.own.has(key, deletions.at(-1))) return undefined;
   if (replacedAtMs !== undefined) {
+    // If the object was first deleted by something else and then written anew, the change began with that deletion.
     const wasGone = versionAt(versions, replacedAtMs - 1) === undefined;
     const deletedAtMs = deletions.findLast((atMs) => atMs <= replacedAtMs);
     const beganMs =
@@ -147,6 +151,7 @@ function deletionTimes(versions: readonly ObjectVersion[]): number[] {
   return versions.flatMap(({ isDeleteMarker, endedAtMs }, at) => {
     const next = versions[at + 1];
     if (isDeleteMarker) return [];
+    // S3 records a deletion as a delete marker. Other providers record when a version ended, which is a deletion if no other began then.
     if (next?.isDeleteMarker === true) return [next.createdAtMs];
     return endedAtMs !== undefined && endedAtMs < (next?.createdAtMs ?? Infinity) ? [endedAtMs] : [];
   });
@@ -160,10 +165,12 @@ async function findOverwriteTime({ key, parsed, versions }: History, evidence: E
     // versions from before the manifest do not count as overwritten.
     const committedMs = evidence.histories.get(manifestKey(key))?.versions[0]!.createdAtMs ?? Infinity;
     const committed = contents.findLast(({ createdAtMs }) => createdAtMs < committedMs);
+    // If a version has the same time as the manifest, their order is unknown, so all versions are compared.
     const isTied = contents.some(({ createdAtMs }) => createdAtMs === committedMs);
     if (committed !== undefined && !isTied) contents = contents.slice(contents.indexOf(committed));
   }
   const [original, ...later] = contents;
+  // Go back from the newest version until one has the original content.
   let sinceMs: number | undefined;
   for (const version of later.toReversed()) {
     if (await isSameObject(evidence.versions, key, [original!, version], evidence.signal)) break;

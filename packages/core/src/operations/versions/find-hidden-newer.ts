@@ -18,7 +18,7 @@ const PAGES_MAX = 4;
 /** The time limit for the listing. If a server keeps failing only this request, the retries must not delay the restore. */
 const LISTING_MS_MAX = 30_000;
 /** A character that sorts after every character that occurs in object keys. */
-const LAST = '~';
+const LAST_CHAR = '~';
 
 interface HistoryPosition {
   timeline: number;
@@ -48,7 +48,6 @@ interface Search extends HiddenNewerOptions {
  * gap, so an ordinary listing cannot show it. Merges and garbage collection delete only older objects, so checking an intact bucket takes
  * one listing of the versions after that state. All versions are read only if a deletion is found, to determine whether etcd-ops deleted
  * the objects itself.
- * @throws EtcdOpsError CANCELLED.
  */
 export async function findHiddenNewer(
   store: ObjectStore,
@@ -60,16 +59,17 @@ export async function findHiddenNewer(
   const { signal } = options;
   const search = { ...options, store, inventory, plan };
   const listingSignal = AbortSignal.any([responseTimeout(LISTING_MS_MAX), ...(signal === undefined ? [] : [signal])]);
-  let deleted: string[];
+  let deletedKeys: string[];
   try {
-    deleted = await listDeleted(store.versions, search, listingSignal);
+    deletedKeys = await listDeleted(store.versions, search, listingSignal);
   } catch (error) {
     if (!isEtcdOpsError(error) || signal?.aborted === true) throw error;
-    return await withoutListing(store, error, listingSignal);
+    return await resultWithoutListing(store, error, listingSignal);
   }
-  if (deleted.length === 0) return { kind: 'none' };
+  if (deletedKeys.length === 0) return { kind: 'none' };
   const view = await readVersionsView(store, { cluster: inventory.cluster, nowMs: Date.now(), signal });
-  const keys = view.kind === 'read' ? view.changes.map(({ key }) => key) : deleted;
+  // If the versions can be read, count only the foreign changes, and not what etcd-ops itself has deleted.
+  const keys = view.kind === 'read' ? view.changes.map(({ key }) => key) : deletedKeys;
   const furthest = keys
     .flatMap((key) => positionBeyond(key, search) ?? [])
     .toSorted(byPosition)
@@ -83,9 +83,15 @@ export async function findHiddenNewer(
  * Returns the result of the check if object versions cannot be listed. That can be normal: access policies that were written for earlier
  * releases do not permit the request, and some servers do not support it.
  */
-async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal: AbortSignal): Promise<HiddenNewer> {
+async function resultWithoutListing(
+  store: ObjectStore,
+  { code }: EtcdOpsError,
+  signal: AbortSignal,
+): Promise<HiddenNewer> {
+  // The listing has timed out.
   if (signal.aborted) return { kind: 'unknown', code: 'STORE_BUSY' };
   const { versioning } = (await store.bucketFacts?.({ signal }).catch(() => undefined)) ?? {};
+  // A server that reports no versioning and refuses the request does not support versions.
   const isUnversioned = versioning === 'off' || (versioning === undefined && code === 'STORE_REFUSED');
   return isUnversioned ? { kind: 'none' } : { kind: 'unknown', code };
 }
@@ -97,23 +103,27 @@ async function withoutListing(store: ObjectStore, { code }: EtcdOpsError, signal
 async function listDeleted(versions: StoreVersions, search: Search, signal: AbortSignal): Promise<string[]> {
   const { inventory, plan, only } = search;
   const folder = timelinePrefix(inventory.cluster, plan.timeline);
+  // The folders of all timelines begin with `t`.
   const prefix = only ? folder : `${clusterPrefix(inventory.cluster)}t`;
-  const above = (kind: string, revision: number): string => `${folder}${kind}/${digits(revision + 1, REVISION_DIGITS)}`;
+  const keyAbove = (kind: string, revision: number): string =>
+    `${folder}${kind}/${digits(revision + 1, REVISION_DIGITS)}`;
+  // The ranges to search: later deltas, later full snapshots, and later timelines.
   const keyRanges = [
-    ...['delta', 'full'].map((kind) => ({ from: above(kind, plan.revision), to: `${folder}${kind}/${LAST}` })),
-    { from: folder + LAST, to: prefix + LAST },
+    ...['delta', 'full'].map((kind) => ({ from: keyAbove(kind, plan.revision), to: `${folder}${kind}/${LAST_CHAR}` })),
+    { from: folder + LAST_CHAR, to: prefix + LAST_CHAR },
   ];
   // Start the listing after the last existing delta, even if the revision to restore is higher. Deltas are sorted by their first revision,
   // and a deleted delta may begin before the newest full snapshot but end after it.
   const { deltas } = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)!;
   const deltasEnd = deltas.reduce((highest, { last }) => Math.max(highest, last), 0);
   const isDeleted = deletionTest(search);
-  let after = above('delta', Math.min(deltasEnd, plan.revision));
+  let after = keyAbove('delta', Math.min(deltasEnd, plan.revision));
   for (let pages = 0; pages < PAGES_MAX; pages++) {
     const { histories, isLast } = await versions.page(prefix, { after, signal });
-    const deleted = histories.filter(isDeleted).map(({ key }) => key);
-    if (deleted.length > 0 || isLast) return deleted;
+    const deletedKeys = histories.filter(isDeleted).map(({ key }) => key);
+    if (deletedKeys.length > 0 || isLast) return deletedKeys;
     const last = histories.at(-1)?.key ?? after;
+    // Continue after the last listed key, or skip to the next range if that begins later.
     const { from } = keyRanges.find(({ to }) => to > last) ?? { from: last };
     after = from > last ? from : last;
   }
@@ -129,6 +139,7 @@ async function listDeleted(versions: StoreVersions, search: Search, signal: Abor
  */
 function deletionTest(search: Search): (history: KeyHistory) => boolean {
   const { store, plan } = search;
+  // `asOfMs` is set if the store shows the bucket as it was at an earlier time.
   const { asOfMs } = store;
   return ({ key, versions }) => {
     const position = positionBeyond(key, search);

@@ -26,6 +26,7 @@ export interface ChainPart {
  */
 export function chainParts({ timelines }: Inventory): ChainPart[] {
   return timelines.flatMap((timeline) =>
+    // There is one chain for each full snapshot, so `at + 1` is the next snapshot. A part includes at least its own snapshot's revision.
     chains(timeline).map(({ full, from, to: end }, at): ChainPart => {
       const to = Math.max(full.revision, Math.min(end, (timeline.fulls[at + 1]?.revision ?? Infinity) - 1));
       return { timeline, full, from, to, deltas: chooseDeltas(timeline.deltas, full.revision, to) ?? [] };
@@ -33,15 +34,11 @@ export function chainParts({ timelines }: Inventory): ChainPart[] {
   );
 }
 
-/** Returns the keys of all objects in a `ChainPart`: the full snapshot, its manifest and the deltas. */
 export function keysOfPart({ full, deltas }: Pick<ChainPart, 'full' | 'deltas'>): string[] {
   return [full.key, manifestKey(full.key), ...deltas.map(({ key }) => key)];
 }
 
-/**
- * Reads the locks of objects; an object without one maps to undefined.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Reads the locks of objects; an object without one maps to undefined. */
 export async function readObjectLocks(
   store: ObjectStore,
   keys: Iterable<string>,
@@ -83,10 +80,7 @@ export type Protection =
 /** The maximum number of locks to read, because each takes a request. With merged deltas, this covers years of backups. */
 const LOCKS_READ_MAX = 3000;
 
-/**
- * Finds until when object locks protect each restorable revision. A legal hold does not count, because it can be removed at any time.
- * @throws EtcdOpsError CANCELLED.
- */
+/** Finds until when object locks protect each restorable revision. A legal hold does not count, because it can be removed at any time. */
 export async function readProtection(
   store: ObjectStore,
   inventory: Inventory,
@@ -97,16 +91,17 @@ export async function readProtection(
   try {
     const { objectLock } = (await store.bucketFacts?.(signal === undefined ? {} : { signal })) ?? {};
     if (objectLock?.enabled === false) return { kind: 'unlocked' };
-    const newest = keysOfPart(parts.at(-1)!).at(-1)!;
+    const newestKey = keysOfPart(parts.at(-1)!).at(-1)!;
     // Credentials without permission to read the bucket's settings may still have permission to read locks.
-    if (objectLock === undefined && (await store.objectLock(newest)) === undefined) {
+    if (objectLock === undefined && (await store.objectLock(newestKey)) === undefined) {
       return { kind: 'unknown', reason: "the credentials have no permission to read the bucket's Object Lock setting" };
     }
-    let count = 0;
-    const read = parts
+    // Take the newest parts up to the limit, and always at least one. Each has a lock for every delta, the snapshot and its manifest.
+    let lockCount = 0;
+    const newestParts = parts
       .toReversed()
-      .filter((part, at) => (count += part.deltas.length + 2) <= LOCKS_READ_MAX || at === 0);
-    const locks = await readObjectLocks(store, read.flatMap(keysOfPart), signal);
+      .filter((part, at) => (lockCount += part.deltas.length + 2) <= LOCKS_READ_MAX || at === 0);
+    const locks = await readObjectLocks(store, newestParts.flatMap(keysOfPart), signal);
     // If the bucket has a default lock period but no object shows a lock, the protection is unknown. Without the permission to read locks,
     // S3 omits them from its responses and reports no error.
     if (objectLock?.defaultDays !== undefined && [...locks.values()].every((lock) => lock === undefined)) {
@@ -117,12 +112,12 @@ export async function readProtection(
       };
     }
     const isLiftable = [...locks.values()].some((lock) => lock?.mode === 'governance' && endOf(lock, nowMs) > 0);
-    const ranges = protectedRanges(read, {
+    const ranges = protectedRanges(newestParts, {
       of: (key) => endOf(locks.get(key), nowMs),
       days: objectLock?.defaultDays,
       nowMs,
     });
-    return { kind: 'read', ranges, isPartial: read.length < parts.length, isLiftable };
+    return { kind: 'read', ranges, isPartial: newestParts.length < parts.length, isLiftable };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     return { kind: 'unknown', reason: error.message };
@@ -156,7 +151,8 @@ export function meantUntilMs({ to }: ChainPart, { key, last, modifiedAtMs }: Del
   return uploadedUntilMs > ends.nowMs ? Math.min(ends.of(key), uploadedUntilMs) : 0;
 }
 
-interface Stretch {
+/** A `ProtectedRange` within one timeline. 0 stands for an absent time. */
+interface LockedSpan {
   from: number;
   to: number;
   untilMs: number;
@@ -171,9 +167,9 @@ function protectedRanges(parts: readonly ChainPart[], ends: LockEnds): Protected
   const byTimeline = [...Map.groupBy(parts, ({ timeline }) => timeline)];
   return byTimeline
     .toSorted(([left], [right]) => left.timeline - right.timeline)
-    .flatMap(([timeline, own]) => {
-      const stretches = own.flatMap((part) => stretchesOf(part, ends));
-      return bestOf(stretches).map(({ from, to, untilMs, couldBeMs }) => ({
+    .flatMap(([timeline, timelineParts]) => {
+      const spans = timelineParts.flatMap((part) => lockedSpansOf(part, ends));
+      return mergeSpans(spans).map(({ from, to, untilMs, couldBeMs }) => ({
         timeline: timeline.timeline,
         from,
         to,
@@ -183,34 +179,36 @@ function protectedRanges(parts: readonly ChainPart[], ends: LockEnds): Protected
     });
 }
 
-function stretchesOf(part: ChainPart, ends: LockEnds): Stretch[] {
+/** Returns one span for the full snapshot and one for each delta. A span is protected only as long as everything before it in the part. */
+function lockedSpansOf(part: ChainPart, ends: LockEnds): LockedSpan[] {
   const { full, from, to, deltas } = part;
   let untilMs = Math.min(ends.of(full.key), ends.of(manifestKey(full.key)));
-  const stretches = [{ from, to: full.revision, untilMs, couldBeMs: untilMs }];
+  const spans = [{ from, to: full.revision, untilMs, couldBeMs: untilMs }];
   for (const delta of deltas) {
     untilMs = Math.min(untilMs, ends.of(delta.key));
-    stretches.push({
-      from: stretches.at(-1)!.to + 1,
+    spans.push({
+      from: spans.at(-1)!.to + 1,
       to: Math.min(delta.last, to),
       untilMs,
       couldBeMs: meantUntilMs(part, delta, ends),
     });
   }
-  return stretches;
+  return spans;
 }
 
 /**
  * Combines overlapping revision ranges. Where ranges overlap, the longest protection applies. Adjacent ranges with the same expiry are
  * joined.
  */
-function bestOf(stretches: readonly Stretch[]): Stretch[] {
-  const starts = [...new Set(stretches.flatMap(({ from, to }) => [from, to + 1]))].toSorted((a, b) => a - b);
-  const joined: Stretch[] = [];
+function mergeSpans(spans: readonly LockedSpan[]): LockedSpan[] {
+  // Cut the revisions at every boundary, and take the best protection for each piece.
+  const starts = [...new Set(spans.flatMap(({ from, to }) => [from, to + 1]))].toSorted((a, b) => a - b);
+  const joined: LockedSpan[] = [];
   for (const [at, from] of starts.slice(0, -1).entries()) {
-    const covering = stretches.filter((stretch) => stretch.from <= from && from <= stretch.to);
+    const covering = spans.filter((span) => span.from <= from && from <= span.to);
     if (covering.length === 0) continue;
-    const untilMs = Math.max(...covering.map((stretch) => stretch.untilMs));
-    const couldBeMs = Math.max(...covering.map((stretch) => stretch.couldBeMs));
+    const untilMs = Math.max(...covering.map((span) => span.untilMs));
+    const couldBeMs = Math.max(...covering.map((span) => span.couldBeMs));
     const [last, to] = [joined.at(-1), starts[at + 1]! - 1];
     if (last?.untilMs !== untilMs || last.to + 1 !== from) joined.push({ from, to, untilMs, couldBeMs });
     else Object.assign(last, { to, couldBeMs: Math.max(last.couldBeMs, couldBeMs) });

@@ -15,7 +15,7 @@ export interface OwnDeletions {
   has(key: string, atMs: number | undefined): boolean;
 }
 
-interface Mark {
+interface MarkPeriod {
   /** This version of the mark explains the deletions from this time on, by the store's clock. */
   fromMs: number;
   untilMs: number;
@@ -34,17 +34,20 @@ export async function readOwnDeletions(
 ): Promise<OwnDeletions> {
   const marks = await readMarks(versions, histories, options);
   const manifests = histories.filter(({ parsed }) => parsed.kind === 'manifest');
-  const isWiped = manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
+  const hasNoFullLeft =
+    manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
   // Garbage collection never deletes the newest full snapshot, so a mark that lists this snapshot was forged. That mark and all later marks
   // are ignored.
-  const forged = isWiped ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
+  const forged = hasNoFullLeft ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
   const forgedFromMs = forged.length === 0 ? Infinity : Math.max(...forged.map(({ fromMs }) => fromMs));
-  const isTrusted = ({ fromMs }: Mark): boolean => fromMs < forgedFromMs;
-  const expiredBeforeMs = isWiped ? -Infinity : marksExpireBeforeMs(options);
+  const isTrusted = ({ fromMs }: MarkPeriod): boolean => fromMs < forgedFromMs;
+  // A deletion that is older than any remaining mark is assumed to be ours, unless all full snapshots are gone.
+  const expiredBeforeMs = hasNoFullLeft ? -Infinity : marksExpireBeforeMs(options);
   return {
     has: (key, atMs) =>
       (atMs ?? Infinity) < expiredBeforeMs ||
       (marks.get(key) ?? []).some(
+        // If the time of the deletion is unknown, any trusted mark for the object explains it.
         (mark) => isTrusted(mark) && (atMs === undefined || (mark.fromMs <= atMs && atMs <= mark.untilMs)),
       ),
   };
@@ -66,13 +69,14 @@ function marksExpireBeforeMs({ bucket, nowMs }: { bucket?: BucketFacts | undefin
  */
 const MARK_LINGERS_MS = 3_600_000;
 
+/** Reads every version of every mark. Returns, by object key, the periods in which a mark listed the object. */
 async function readMarks(
   versions: StoreVersions,
   histories: readonly History[],
   { cluster, signal }: { cluster: string; signal?: AbortSignal | undefined },
-): Promise<Map<string, Mark[]>> {
+): Promise<Map<string, MarkPeriod[]>> {
   const prefix = clusterPrefix(cluster);
-  const marks = new Map<string, Mark[]>();
+  const marks = new Map<string, MarkPeriod[]>();
   const jobs = histories
     .filter(({ parsed }) => parsed.kind === 'mark')
     .flatMap(({ key, versions: markVersions }) =>
@@ -80,12 +84,14 @@ async function readMarks(
         if (version.isDeleteMarker) return;
         const record = await readRecord(versions, { key, version, decode: decodeMark }, signal).catch(
           (error: unknown) => {
+            // A lifecycle rule may have deleted the version since the listing.
             if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
           },
         );
         const endMs = version.endedAtMs ?? markVersions[at + 1]?.createdAtMs ?? Infinity;
         const mark = { fromMs: version.createdAtMs, untilMs: endMs + MARK_LINGERS_MS };
-        for (const named of record?.keys ?? []) marks.set(prefix + named, [...(marks.get(prefix + named) ?? []), mark]);
+        for (const relativeKey of record?.keys ?? [])
+          marks.set(prefix + relativeKey, [...(marks.get(prefix + relativeKey) ?? []), mark]);
       }),
     );
   await fetchAll(jobs, (job) => job(), { readsAhead: READS_PARALLEL, signal });

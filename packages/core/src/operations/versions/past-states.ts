@@ -2,10 +2,7 @@ import { DeltaCoverage } from '../../repository/planning/coverage.ts';
 import { manifestKey, type ParsedKey } from '../../repository/keys/object-key.ts';
 import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 
-/**
- * A past state of a versioned bucket. It has a time, and the newest revision that was restorable at that time according to the object
- * names.
- */
+/** A past state of a versioned bucket, with the newest revision that was restorable then according to the object names. */
 export interface PastState {
   /** The value to pass to `--store-as-of`. */
   asOfMs: number;
@@ -35,14 +32,14 @@ export function newestStateBefore(
   const backups = objects.filter(({ parsed }) => ['full', 'manifest', 'delta'].includes(parsed.kind));
   const uploadTimes = backups.map(({ versions }) => versions[0]!.createdAtMs).toSorted((left, right) => left - right);
   // A later time is worth checking only if a backup was uploaded since the previous candidate time.
-  let next = 0;
-  const promising = changeTimes.filter((timeMs) => {
-    const before = next;
-    while (next < uploadTimes.length && uploadTimes[next]! < timeMs) next++;
-    return next > before;
+  let uploadsSeen = 0;
+  const candidateTimes = changeTimes.filter((timeMs) => {
+    const seenBefore = uploadsSeen;
+    while (uploadsSeen < uploadTimes.length && uploadTimes[uploadsSeen]! < timeMs) uploadsSeen++;
+    return uploadsSeen > seenBefore;
   });
   const whole = stateBefore(backups, changeTimes[0]!);
-  const newest = promising
+  const newest = candidateTimes
     .slice(-MOMENTS_MAX)
     .map((timeMs) => stateBefore(backups, timeMs))
     .reduce((best, state) => (reachesFurther(state, best) ? state : best), whole);
@@ -55,6 +52,7 @@ function reachesFurther({ head }: PastState, { head: other }: PastState): boolea
 }
 
 function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastState {
+  // The last whole millisecond before `timeMs`.
   const asOfMs = Math.ceil(timeMs) - 1;
   const existing = objects.filter(
     ({ versions, spoiledAtMs = Infinity }) => spoiledAtMs > asOfMs && versionAt(versions, asOfMs) !== undefined,

@@ -8,10 +8,7 @@ export type VersionsView =
   | { kind: 'unreadable'; error: EtcdOpsError; versioning: BucketFacts['versioning'] }
   | ({ kind: 'read' } & ForeignChanges);
 
-/**
- * Finds the objects of a repository that were deleted or overwritten from outside etcd-ops, if the bucket is versioned.
- * @throws EtcdOpsError CANCELLED.
- */
+/** Finds the objects of a repository that were deleted or overwritten from outside etcd-ops, if the bucket is versioned. */
 export async function readVersionsView(store: ObjectStore, options: ForeignChangeOptions): Promise<VersionsView> {
   if (!hasVersions(store)) return { kind: 'unversioned' };
   const { signal } = options;

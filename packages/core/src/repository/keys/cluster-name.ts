@@ -19,6 +19,7 @@ export function encodeClusterName(name: string): string {
       },
     });
   }
+  // `=$&` puts an equals sign before each pair of hex digits.
   const encoded = name.replaceAll(NOT_PLAIN, (run) =>
     Buffer.from(run, 'utf8').toString('hex').toUpperCase().replaceAll(/../g, '=$&'),
   );
@@ -34,19 +35,21 @@ export function encodeClusterName(name: string): string {
 }
 
 /** Caches the most recently decoded name, because a listing can repeat the same cluster name 100,000 times. */
-let decoded: { encoded: string; name: string | undefined } = { encoded: '', name: undefined };
+let lastDecoded: { encoded: string; name: string | undefined } = { encoded: '', name: undefined };
 
 /** Returns the name that `encodeClusterName` encodes as exactly `encoded`; undefined when there is none. */
 export function decodeClusterName(encoded: string): string | undefined {
-  if (decoded.encoded !== encoded) decoded = { encoded, name: decode(encoded) };
-  return decoded.name;
+  if (lastDecoded.encoded !== encoded) lastDecoded = { encoded, name: decode(encoded) };
+  return lastDecoded.name;
 }
 
 function decode(encoded: string): string | undefined {
   if (encoded.length > ENCODED_BYTES_MAX || !ENCODED.test(encoded)) return undefined;
+  // Each character of this string stands for one byte.
   const bytes = encoded.replaceAll(/=([0-9A-F]{2})/g, (_, hex: string) =>
     String.fromCharCode(Number.parseInt(hex, 16)),
   );
   const name = Buffer.from(bytes, 'latin1').toString('utf8');
+  // Accept only the canonical form. For example, `=41` is rejected, because `A` is never escaped.
   return encodeClusterName(name) === encoded ? name : undefined;
 }

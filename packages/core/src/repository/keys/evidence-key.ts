@@ -54,6 +54,7 @@ export function witnessKey(facts: WitnessKeyFacts): string {
   return `${witnessPrefix(facts.cluster)}${positionSegment(facts)}-${digits(facts.askedAtMs, TIME_DIGITS)}-${facts.memberId}.json`;
 }
 
+// These two patterns match what `proofKey` and `witnessKey` return.
 const PROOF = new RegExp(
   String.raw`^([^/]+)/proof/t(\d{8})-(\d{20})-(\d{13})-(\d{13})-(${PROOF_KINDS.join('|')})-(${PROOF_VERDICTS.join('|')})\.json$`,
 );
@@ -64,6 +65,7 @@ export function parseEvidenceKey(key: string): ParsedEvidenceKey | undefined {
   const parsed = parseProofKey(key) ?? parseWitnessKey(key);
   if (parsed === undefined || parsed.timeline === 0 || parsed.revision === 0) return undefined;
   if (parsed.revision > Number.MAX_SAFE_INTEGER) return undefined;
+  // Accept only a key that would be written in exactly this form.
   return (parsed.kind === 'proof' ? proofKey(parsed) : witnessKey(parsed)) === key ? parsed : undefined;
 }
 

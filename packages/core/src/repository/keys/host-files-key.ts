@@ -18,6 +18,7 @@ export interface HostFilesKeyFacts {
   changedAtMs?: number | undefined;
 }
 
+/** Matches what `hostFilesKey` returns. A host's name is encoded like a cluster's. */
 const HOST_FILES = /^([^/]+)\/t(\d{8})\/full\/(\d{20})-(\d{13})\.host-([^/.]+)(?:\.v(\d{13}))?\.tar\.gz\.age$/;
 
 /** Returns the folder of a full snapshot, and the prefix of the object names that belong to the snapshot. */

@@ -115,7 +115,8 @@ export function leaseObjectKey(facts: LeaseObjectKeyFacts): string {
   return `${timelinePrefix(cluster, timeline)}lease/${name}.leases${encryptionSuffix(encryption)}`;
 }
 
-const RECORD = /^([^/]+)\/cluster\.json$/;
+// These patterns match what the functions above return. Their groups are the cluster, and then the fields in the order of the name.
+const CLUSTER_RECORD = /^([^/]+)\/cluster\.json$/;
 const TIMELINE = /^([^/]+)\/t(\d{8})\/timeline\.json$/;
 const FULL = /^([^/]+)\/t(\d{8})\/full\/(\d{20})-(\d{13})\.db((?:\.(?:gz|zz|zst))?)((?:\.age)?)$/;
 const DELTA = /^([^/]+)\/t(\d{8})\/delta\/(\d{20})-(\d{20})-(\d{13})\.delta((?:\.age)?)$/;
@@ -140,10 +141,10 @@ function parseManifestKey(key: string): RepositoryKey | undefined {
 }
 
 function parseFullKey(key: string): ({ kind: 'full' } & FullKeyFacts) | undefined {
-  const [, name, timelineDigits, last, createdAtMs, suffix, encrypted] = FULL.exec(key) ?? [];
+  const [, name, timelineDigits, revisionDigits, createdAtMs, suffix, encrypted] = FULL.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? '');
   const codec = codecOfSuffix(suffix ?? '');
-  const [timeline, revision] = [Number(timelineDigits), Number(last)];
+  const [timeline, revision] = [Number(timelineDigits), Number(revisionDigits)];
   if (cluster === undefined || codec === undefined || timeline === 0 || !isRevision(revision)) return undefined;
   return {
     kind: 'full',
@@ -175,9 +176,9 @@ function parseDeltaKey(key: string): ({ kind: 'delta' } & DeltaKeyFacts) | undef
 }
 
 function parseLeaseObjectKey(key: string): ({ kind: 'leases' } & LeaseObjectKeyFacts) | undefined {
-  const [, name, timelineDigits, last, observedMs, tag, encrypted] = LEASES.exec(key) ?? [];
+  const [, name, timelineDigits, revisionDigits, observedMs, tag, encrypted] = LEASES.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? '');
-  const [timeline, revision] = [Number(timelineDigits), Number(last)];
+  const [timeline, revision] = [Number(timelineDigits), Number(revisionDigits)];
   if (cluster === undefined || tag === undefined || timeline === 0 || !isRevision(revision)) return undefined;
   return {
     kind: 'leases',
@@ -194,8 +195,9 @@ function isRevision(revision: number): boolean {
   return revision > 0 && revision <= Number.MAX_SAFE_INTEGER;
 }
 
+/** Parses the key of a cluster record or a timeline record. At most one of the two patterns matches. */
 function parseRecordKey(key: string): RepositoryKey | undefined {
-  const [, name] = RECORD.exec(key) ?? [];
+  const [, name] = CLUSTER_RECORD.exec(key) ?? [];
   const [, timelineName, timeline] = TIMELINE.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? timelineName ?? '');
   if (cluster === undefined || Number(timeline) === 0) return undefined;

@@ -19,6 +19,7 @@ export interface SummaryEntry extends SummaryName {
 
 export type ParsedSummaryKey = { kind: 'summary'; cluster: string } & SummaryName;
 
+/** Matches what `summaryKey` returns. The groups are the cluster, the timeline, `first`, `last`, and the two optional suffixes. */
 const SUMMARY = /^([^/]+)\/t(\d{8})\/deleted\/(\d{20})-(\d{20})(\.empty)?\.summary(\.age)?$/;
 
 /** Returns `<cluster>/t<timeline>/deleted/<first>-<last>[.empty].summary[.age]`. */
@@ -28,7 +29,6 @@ export function summaryKey(cluster: string, { timeline, first, last, isEmpty, is
   return `${folder}/${range}${isEmpty ? '.empty' : ''}.summary${isEncrypted ? '.age' : ''}`;
 }
 
-/** Parses a key made by `summaryKey`. Returns undefined for every other key. */
 export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
   const found = SUMMARY.exec(key);
   if (found === null) return undefined;
@@ -45,9 +45,10 @@ export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
  * revision range. Adjacent summaries may still overlap.
  */
 export function outermostSummaries(all: readonly SummaryEntry[] | undefined, timeline: number): SummaryEntry[] {
-  const own = (all ?? []).filter((entry) => entry.timeline === timeline);
+  const ofTimeline = (all ?? []).filter((entry) => entry.timeline === timeline);
   const outermost: SummaryEntry[] = [];
-  for (const entry of own.toSorted((left, right) => left.first - right.first || right.last - left.last)) {
+  // The longest of those that begin together comes first, so a covered summary always follows the one that covers it.
+  for (const entry of ofTimeline.toSorted((left, right) => left.first - right.first || right.last - left.last)) {
     if (entry.last > (outermost.at(-1)?.last ?? 0)) outermost.push(entry);
   }
   return outermost;
@@ -60,6 +61,7 @@ export function summariesOfRestorable(
   ranges: readonly { from: number; to: number }[],
 ): SummaryEntry[] {
   return outermostSummaries(all, timeline).filter(({ first, last }) =>
+    // The revisions before the summary's deletions are `first - 1` to `last - 1`. One of them must be in a range.
     ranges.some(({ from, to }) => from < last && first - 1 <= to),
   );
 }

@@ -17,6 +17,7 @@ export interface ListingChange {
 
 /** Compares two listings of the same range of one folder. */
 export function compareListings(before: readonly ObjectInfo[], now: readonly ObjectInfo[]): ListingChange {
+  // Start with all current objects, and remove the unchanged ones. A replaced object counts as both gone and added.
   const added = new Map(now.map((object) => [object.key, object]));
   const gone: string[] = [];
   for (const { key, bytes, modifiedAtMs } of before) {
@@ -26,6 +27,7 @@ export function compareListings(before: readonly ObjectInfo[], now: readonly Obj
   }
   const [goneKinds, addedKinds] = [kindsOf(gone), kindsOf([...added.keys()])];
   const hasLoss = BACKUP_KINDS.some((kind) => goneKinds.has(kind));
+  // New deltas are routine if they fit in. Any other new backup is unusual.
   const hasOddAddition = addedKinds.has('delta')
     ? !areDeltasExpected(added, now)
     : BACKUP_KINDS.some((kind) => addedKinds.has(kind));
@@ -50,12 +52,13 @@ function areDeltasExpected(added: ReadonlyMap<string, unknown>, all: readonly Ob
     const name = parseObjectKey(key);
     return name?.kind === 'delta' ? { key, first: name.first, last: name.last } : [];
   });
+  // The listing is sorted by `first`, so the last entry for each `last` has the highest `first`.
   const highestFirstByLast = new Map(deltas.map(({ first, last }) => [last, first]));
-  let end = -1;
+  let coveredTo = -1;
   return deltas.every(({ key, first, last }, index) => {
-    const continues = first === end + 1;
+    const continues = first === coveredTo + 1;
     const merges = (deltas[index - 1]?.first ?? first) === first && highestFirstByLast.get(last)! > first;
-    end = Math.max(end, last);
+    coveredTo = Math.max(coveredTo, last);
     return !added.has(key) || continues || merges;
   });
 }

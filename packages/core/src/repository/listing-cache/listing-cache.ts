@@ -59,6 +59,7 @@ const caches = new WeakMap<ObjectStore, Map<string, { cache: ListingCache; unuse
 
 /** Returns the listing cache that all users of this store share. Call this function each time, and keep no reference to the result. */
 export function listingCacheOf(store: ObjectStore, cluster: string): ListingCache {
+  // Get or create the store's map. Each use restarts the timer that drops an unused cache.
   const ofStore = caches.get(store) ?? caches.set(store, new Map()).get(store)!;
   const entry = ofStore.get(cluster) ?? {
     cache: new ListingCache(store, cluster),
@@ -77,7 +78,6 @@ export function dropListingCache(store: ObjectStore, cluster: string): void {
 /**
  * Returns a cached view of the store that is suitable for finding the newest backup. The newest objects are listed again by this call. The
  * rest of the listing is at most a minute old.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withFreshEnd(store: ObjectStore, cluster: string, signal?: AbortSignal): Promise<ObjectStore> {
   const cache = listingCacheOf(store, cluster);
@@ -92,10 +92,13 @@ export class ListingCache {
   readonly #folders = new Map<string, PackedNames>();
   /** When the last listing of each part began, by the monotonic clock. */
   readonly #listedMs = new Map<Part | 'whole' | 'chain', number>();
+  /** The compressed content of small records, by key. */
   #records = new Map<string, string>();
+  /** A complete listing that began before this time is outdated. */
   #expiredMs = -Infinity;
-  #objects = Infinity;
-  #timeline = 0;
+  /** The number of objects in the last complete listing. It is Infinity, and the timeline is 0, before the first. */
+  #objectCount = Infinity;
+  #newestTimeline = 0;
   #state = Symbol();
 
   constructor(store: ObjectStore, cluster: string) {
@@ -117,17 +120,17 @@ export class ListingCache {
   }
 
   get isWholeDue(): boolean {
-    const listedMs = this.#lastMs('whole');
-    return listedMs <= this.#expiredMs || performance.now() - listedMs > relistMs(this.#objects);
+    const listedMs = this.#listedAtMs('whole');
+    return listedMs <= this.#expiredMs || performance.now() - listedMs > relistMs(this.#objectCount);
   }
 
   get #isSmall(): boolean {
-    return this.#objects <= SMALL_OBJECTS_MAX;
+    return this.#objectCount <= SMALL_OBJECTS_MAX;
   }
 
   /** Returns whether the whole repository has been listed since `timeMs`, which is a value of `performance.now()`. */
   isListedSince(timeMs: number): boolean {
-    return this.#lastMs('whole') >= timeMs;
+    return this.#listedAtMs('whole') >= timeMs;
   }
 
   /** Expires the cache, so that the next call of `view` lists the whole repository and reads the cached records again. */
@@ -140,16 +143,18 @@ export class ListingCache {
   async view(ages: ListingAges, signal?: AbortSignal): Promise<ObjectStore> {
     const askedMs = performance.now();
     using turn = await this.#turns.take(signal);
-    const isOlder = (part: Part | 'whole', ageMs = Infinity): boolean => askedMs - this.#lastMs(part) >= ageMs;
+    const isOlder = (part: Part | 'whole', ageMs = Infinity): boolean => askedMs - this.#listedAtMs(part) >= ageMs;
     const due = PARTS.filter((part) => isOlder(part, ages[part] ?? ages.others));
+    // Also list everything if that is cheap, if no timeline is known to list parts of, or if a mark may have come and gone unseen.
     const needsWhole =
       this.isWholeDue ||
       isOlder('whole', ages.whole) ||
-      (due.length > 0 && (this.isCheap || this.#timeline === 0)) ||
+      (due.length > 0 && (this.isCheap || this.#newestTimeline === 0)) ||
       (due.includes('mark') && isOlder('mark', MARK_LIFE_MS));
     if (!needsWhole && due.length === 0) return this.#asStore();
     await turn.run(async () => {
       if (!needsWhole) await settleAll(due.map((part) => this.#listPart(part, signal)));
+      // Listing the parts may have found a deletion or a new timeline, which makes a complete listing due.
       if (needsWhole || this.isWholeDue) await this.#listWhole(signal);
     });
     return this.#asStore();
@@ -174,7 +179,7 @@ export class ListingCache {
     await turn.run(async () => {
       if (this.#isSmall) return await this.#listWhole(signal);
       const listing = deltasFrom === undefined ? [] : [this.#listChain(deltasFrom, signal)];
-      await settleAll([...listing, ...keys.map((key) => this.#compare(key, signal))]);
+      await settleAll([...listing, ...keys.map((key) => this.#checkObject(key, signal))]);
     });
   }
 
@@ -190,15 +195,16 @@ export class ListingCache {
     const options = { isIgnored: (key: string) => !this.#isCached(folderOf(key)), ...(signal && { signal }) };
     const objects = await collect(this.#store.list(clusterPrefix(this.#cluster), { ...options, readsAll: true }));
     const byFolder = Map.groupBy(objects, ({ key }) => folderOf(key));
-    this.#timeline = 0;
+    this.#newestTimeline = 0;
+    // Update every folder that was or is present, and find the highest timeline in names such as `<cluster>/t00000002/delta/`.
     for (const folder of new Set([...this.#folders.keys(), ...byFolder.keys()])) {
       if (!this.#isCached(folder)) continue;
       const found = byFolder.get(folder);
-      this.#replace(folder, '', found ?? []);
+      this.#storeListing(folder, '', found ?? []);
       if (found === undefined) this.#folders.delete(folder);
-      else this.#timeline = Math.max(this.#timeline, Number(/^[^/]+\/t(\d{8})\//.exec(folder)?.[1] ?? 0));
+      else this.#newestTimeline = Math.max(this.#newestTimeline, Number(/^[^/]+\/t(\d{8})\//.exec(folder)?.[1] ?? 0));
     }
-    this.#objects = objects.length;
+    this.#objectCount = objects.length;
     this.#listedMs.clear();
     this.#listedMs.set('whole', beganMs);
   }
@@ -206,22 +212,23 @@ export class ListingCache {
   async #listPart(part: Part, signal: AbortSignal | undefined): Promise<void> {
     const beganMs = performance.now();
     if (part === 'timeline') {
-      const records = [clusterRecordKey(this.#cluster), timelineRecordKey(this.#cluster, this.#timeline)];
-      await settleAll([this.#lookForTimeline(signal), ...records.map((key) => this.#compare(key, signal))]);
+      const records = [clusterRecordKey(this.#cluster), timelineRecordKey(this.#cluster, this.#newestTimeline)];
+      await settleAll([this.#lookForTimeline(signal), ...records.map((key) => this.#checkObject(key, signal))]);
     } else if (CLUSTER_FOLDERS.some((name) => name === part)) {
       await this.#listFolder(`${clusterPrefix(this.#cluster)}${part}/`, '', signal);
     } else {
-      const folder = `${timelinePrefix(this.#cluster, this.#timeline)}${part}/`;
+      const folder = `${timelinePrefix(this.#cluster, this.#newestTimeline)}${part}/`;
       await this.#listFolder(folder, this.#startOf(folder), signal);
     }
     this.#listedMs.set(part, beganMs);
   }
 
+  /** Lists the deltas from revision `first` on if that is due, and otherwise only the newest deltas. */
   async #listChain(first: number, signal: AbortSignal): Promise<void> {
     const beganMs = performance.now();
-    const folder = `${timelinePrefix(this.#cluster, this.#timeline)}delta/`;
+    const folder = `${timelinePrefix(this.#cluster, this.#newestTimeline)}delta/`;
     const after = this.#startOf(folder, first);
-    const isDue = this.isCheap || beganMs - this.#lastMs('chain') > relistMs(this.#names(folder).countAfter(after));
+    const isDue = this.isCheap || beganMs - this.#listedAtMs('chain') > relistMs(this.#names(folder).countAfter(after));
     if (!isDue) return await this.#listPart('delta', signal);
     await this.#listFolder(folder, after, signal);
     this.#listedMs.set('chain', beganMs).set('delta', beganMs);
@@ -230,27 +237,32 @@ export class ListingCache {
   /** Returns the key after which a partial listing of a folder starts. The listing goes back at least to the revision `first`. */
   #startOf(folder: string, first = Number.MAX_SAFE_INTEGER): string {
     const wanted = folder + String(first).padStart(20, '0');
-    // Consider only names that etcd-ops wrote, because other objects may sort after all revisions.
-    const own = this.#names(folder)
+    // Consider only names that etcd-ops wrote, whose revisions are padded with zeros, because other objects may sort after them.
+    const ownNames = this.#names(folder)
       .last()
       .filter(({ key }) => key.startsWith(`${folder}0000`));
-    const end = own.at(-END_OBJECTS - 1)?.key ?? '';
-    return end < wanted ? end : wanted;
+    const nearEnd = ownNames.at(-END_OBJECTS - 1)?.key ?? '';
+    return nearEnd < wanted ? nearEnd : wanted;
   }
 
   async #listFolder(folder: string, after: string, signal: AbortSignal | undefined): Promise<void> {
     const listing = this.#store.list(folder, { ...(after !== '' && { after }), ...(signal && { signal }) });
     const objects = (await collect(listing)).filter(({ key }) => folderOf(key) === folder);
-    if (this.#replace(folder, after, objects).hasRemovals) this.#expiredMs = performance.now();
+    if (this.#storeListing(folder, after, objects).hasRemovals) this.#expiredMs = performance.now();
   }
 
+  /** Expires the cache if the next timeline has any object. */
   async #lookForTimeline(signal: AbortSignal | undefined): Promise<void> {
-    for await (const _ of this.#store.list(timelinePrefix(this.#cluster, this.#timeline + 1), signal && { signal })) {
+    for await (const _ of this.#store.list(
+      timelinePrefix(this.#cluster, this.#newestTimeline + 1),
+      signal && { signal },
+    )) {
       return this.expire();
     }
   }
 
-  async #compare(key: string, signal: AbortSignal | undefined): Promise<void> {
+  /** Compares one cached object with the store. A different size, or a missing object, expires the cache. */
+  async #checkObject(key: string, signal: AbortSignal | undefined): Promise<void> {
     const folder = folderOf(key);
     const [known, found] = [this.#names(folder).find(key), await this.#store.stat(key)];
     if (found?.bytes !== known?.bytes) {
@@ -262,11 +274,13 @@ export class ListingCache {
     }
   }
 
-  #replace(folder: string, after: string, objects: readonly ObjectInfo[]): { hasRemovals: boolean } {
+  /** Replaces the cached names after `after` in one folder with a fresh listing, and drops whatever depended on the old names. */
+  #storeListing(folder: string, after: string, objects: readonly ObjectInfo[]): { hasRemovals: boolean } {
     const names = this.#names(folder);
     const before = names.after(after);
     const change = compareListings(before, objects);
     if (change.gone.length > 0 || objects.length > before.length) names.replaceAfter(after, objects);
+    // The copy through a buffer keeps the map from holding on to the longer string from which `folder` was sliced.
     this.#folders.set(Buffer.from(folder).toString(), names);
     if (change.isUnusual) this.#state = Symbol();
     if (change.gone.length > 0) {
@@ -302,6 +316,7 @@ export class ListingCache {
   }
 
   async #get(key: string, options: Parameters<ObjectStore['get']>[1] = {}): Promise<Buffer> {
+    // Only whole records are cached, and not ranges of them.
     const isRecord =
       RECORD_KINDS.has(parseObjectKey(key)?.kind ?? '') && (options.offset ?? options.length) === undefined;
     if (!isRecord || this.#store.localPath !== undefined) return await this.#store.get(key, options);
@@ -328,7 +343,8 @@ export class ListingCache {
     return this.#folders.get(folder) ?? new PackedNames();
   }
 
-  #lastMs(part: Part | 'whole' | 'chain'): number {
+  /** A part that has not been listed on its own is as old as the last complete listing. */
+  #listedAtMs(part: Part | 'whole' | 'chain'): number {
     return this.#listedMs.get(part) ?? this.#listedMs.get('whole') ?? -Infinity;
   }
 }

@@ -38,18 +38,23 @@ export function capturedLater(
 ): CapturedLater | undefined {
   const unusable = unusableIn(inventory);
   const newer = inventory.timelines.filter((one) => one.timeline > timeline && hadBegun(one, timeMs));
-  const numbers = new Set([...newer.map((one) => one.timeline), ...unusable.map((one) => one.timeline)]);
-  const candidates = [timeline, ...[...numbers].filter((one) => !only && one > timeline).toSorted((a, b) => b - a)];
+  const timelineNumbers = new Set([...newer.map((one) => one.timeline), ...unusable.map((one) => one.timeline)]);
+  // Check the plan's own timeline first, and then the later ones, newest first.
+  const candidates = [
+    timeline,
+    ...[...timelineNumbers].filter((one) => !only && one > timeline).toSorted((a, b) => b - a),
+  ];
   for (const laterTimeline of candidates) {
     const found = inventory.timelines.find((one) => one.timeline === laterTimeline);
     if (found !== undefined && !hadBegun(found, timeMs)) continue;
-    const above = laterTimeline === timeline ? revision : 0;
-    const deltas = found?.deltas.filter(({ last }) => last > above) ?? [];
-    const lost = unusable.filter((one) => one.timeline === laterTimeline && one.to > above);
-    if (deltas.length === 0 && lost.length === 0) continue;
+    // In a later timeline, every revision counts.
+    const afterRevision = laterTimeline === timeline ? revision : 0;
+    const deltas = found?.deltas.filter(({ last }) => last > afterRevision) ?? [];
+    const unusableLater = unusable.filter((one) => one.timeline === laterTimeline && one.to > afterRevision);
+    if (deltas.length === 0 && unusableLater.length === 0) continue;
     const capturedTo = Math.max(
       deltas.reduce((highest, { last }) => Math.max(highest, last), 0),
-      lost.reduce((highest, { to }) => Math.max(highest, to), 0),
+      unusableLater.reduce((highest, { to }) => Math.max(highest, to), 0),
     );
     return {
       timeline,
@@ -57,7 +62,7 @@ export function capturedLater(
       laterTimeline,
       capturedTo,
       ...(deltas.length === 0 ? {} : { resumesAt: deltas[0]!.first }),
-      unusable: lost.map(({ key, reason }) => ({ key, reason })),
+      unusable: unusableLater.map(({ key, reason }) => ({ key, reason })),
     };
   }
   return undefined;
@@ -68,13 +73,13 @@ export function describeLater(later: CapturedLater): string {
   const { timeline, revision, laterTimeline, capturedTo, resumesAt, unusable } = later;
   const [first] = unusable;
   const others = unusable.length > 1 ? `, and ${unusable.length - 1} more` : '';
-  const named = first === undefined ? '' : `: ${first.key} (${first.reason}${others})`;
+  const unusableText = first === undefined ? '' : `: ${first.key} (${first.reason}${others})`;
   if (laterTimeline !== timeline) {
-    return `timeline ${laterTimeline} has changes up to revision ${capturedTo}, but no usable full snapshot${named}`;
+    return `timeline ${laterTimeline} has changes up to revision ${capturedTo}, but no usable full snapshot${unusableText}`;
   }
-  if (resumesAt === undefined) return `backups up to revision ${capturedTo} exist, but cannot be used${named}`;
+  if (resumesAt === undefined) return `backups up to revision ${capturedTo} exist, but cannot be used${unusableText}`;
   const [gapFirst, gapLast] = [revision + 1, resumesAt - 1];
-  return `${missingRevisionsText(gapFirst, gapLast)}, though later deltas reach revision ${capturedTo}${named}`;
+  return `${missingRevisionsText(gapFirst, gapLast)}, though later deltas reach revision ${capturedTo}${unusableText}`;
 }
 
 /** Warns that a restore of the newest backup will omit later revisions, which were captured but cannot be restored. */
@@ -108,6 +113,7 @@ export function newestNotRestorable(later: CapturedLater): EtcdOpsError {
   });
 }
 
+/** A timeline without a record counts as begun, because its start is unknown. */
 function hadBegun({ record }: TimelineInventory, timeMs: number): boolean {
   return record === undefined || Date.parse(record.startedAt) <= timeMs;
 }
@@ -120,6 +126,7 @@ interface Unusable {
   to: number;
 }
 
+/** Returns the damaged backups, and the manifests whose full snapshot is missing. */
 function unusableIn({ damaged, incomplete }: Inventory): Unusable[] {
   const withoutData = incomplete.filter(({ missing }) => missing === 'data');
   return [...damaged, ...withoutData.map(({ key }) => ({ key, reason: 'its full snapshot is missing' }))].flatMap(

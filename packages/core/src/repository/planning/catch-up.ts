@@ -42,20 +42,24 @@ export function findCatchUp(
 ): CatchUpSearch {
   const later = stamps.filter((stamp) => stamp.timeMs > timeMs && stamp.revision <= (full?.revision ?? Infinity));
   const [first, second] = later;
+  // There is no pause if nothing follows, or if the previous timestamp is recent.
   if (first === undefined || timeMs - previous.timeMs <= PAUSE_MS) return { examinedTo: previous.revision };
+  // A catch-up begins with several revisions at one time. A single revision is just a write in a quiet cluster.
   const isTimestampShared =
     first.revision - previous.revision > 1 || (second?.timeMs ?? Infinity) - first.timeMs < TOGETHER_MS;
   if (!isTimestampShared) return { examinedTo: (second ?? first).revision };
   const pauseMs = first.timeMs - previous.timeMs;
+  // `end` is the last timestamp that belongs to the catch-up, and `last` is the last one that was examined.
   let [end, last] = [first, first];
   for (const stamp of later.slice(1)) {
     const [elapsedMs, stepMs] = [stamp.timeMs - first.timeMs, stamp.timeMs - last.timeMs];
     const isBatch = stamp.revision - last.revision > 1;
     // A slow catch-up goes on for as long as batches keep arriving. Heavy load looks the same, so the length of the pause is the limit.
-    const isSlow = isBatch && stepMs <= CATCH_UP_MS && elapsedMs <= pauseMs;
+    const isSlowCatchUp = isBatch && stepMs <= CATCH_UP_MS && elapsedMs <= pauseMs;
     // The revisions that the watch never delivered are read from the full snapshot, and get its time.
-    const goesOn = last === end && (isSlow || stamp.timeMs === full?.timeMs);
-    if (elapsedMs > CATCH_UP_MS && !goesOn) return { end, examinedTo: stamp.revision };
+    const continues = last === end && (isSlowCatchUp || stamp.timeMs === full?.timeMs);
+    if (elapsedMs > CATCH_UP_MS && !continues) return { end, examinedTo: stamp.revision };
+    // Only revisions that arrived together extend the catch-up.
     if (isBatch || stepMs < TOGETHER_MS) end = stamp;
     last = stamp;
   }

@@ -16,14 +16,14 @@ export const OBJECT_COST_BYTES = 1024 * 1024;
 export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: number): DeltaEntry[] | undefined {
   if (from >= to) return [];
   const useful = latestOfEachRange(deltas.filter(({ first, last }) => last > from && first <= to).toSorted(byLast));
-  // The cheapest sequences of deltas ("paths") found so far. A path that covers more revisions costs more, so the list ascends by both end
-  // revision and cost.
+  // The cheapest sequences of deltas found so far. One that reaches further costs more, so they ascend by both end revision and cost.
   const paths: DeltaPath[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
   for (const delta of useful) {
     // A delta can extend a path if no revision is missing between them. They may overlap.
     const before = firstReaching(paths, delta.first - 1);
     if (before === undefined) continue;
     const path = { end: Math.min(delta.last, to), cost: before.cost + delta.bytes + OBJECT_COST_BYTES, delta, before };
+    // Drop the new path if the last one is at least as good in both respects. Otherwise drop those that the new path beats.
     if (paths.at(-1)!.end >= path.end && paths.at(-1)!.cost <= path.cost) continue;
     while (paths.length > 0 && paths.at(-1)!.end <= path.end && paths.at(-1)!.cost >= path.cost) paths.pop();
     paths.push(path);
@@ -36,6 +36,7 @@ interface DeltaPath {
   /** The last revision that this sequence of deltas reaches without a gap. */
   end: number;
   cost: number;
+  /** The last delta of the path, and the path that it extends. Both are undefined for the empty path at the start. */
   delta: DeltaEntry | undefined;
   before: DeltaPath | undefined;
 }
@@ -51,10 +52,7 @@ function deltasOf(path: DeltaPath): DeltaEntry[] {
   return chosen.toReversed();
 }
 
-/**
- * If several deltas have the same revision range, keeps only the newest of them. The newer delta may have been uploaded to replace an
- * unreadable one, which could otherwise be chosen because it is smaller.
- */
+/** Keeps only the newest of the deltas with the same range. An unreadable one that it replaces could otherwise win by being smaller. */
 function latestOfEachRange(sorted: readonly DeltaEntry[]): DeltaEntry[] {
   return sorted.filter(
     ({ first, last }, index) => sorted[index + 1]?.first !== first || sorted[index + 1]!.last !== last,

@@ -63,6 +63,7 @@ export class DeltaCoverage {
 
   /** Returns the last revision that contiguous deltas reach after `revision`, or `revision` itself if no delta has the next revision. */
   reachFrom(revision: number): number {
+    // The first range that ends after `revision`.
     const run = this.runs[firstIndex(this.runs.length, (index) => this.runs[index]!.to > revision)];
     return run !== undefined && run.from <= revision + 1 ? run.to : revision;
   }
@@ -111,6 +112,7 @@ export function raisesOf(
 ): Raise[] {
   return ranges.slice(1).flatMap(({ from }, index) => {
     const after = ranges[index]!.to;
+    // A range always begins at the lowest revision of some full snapshot.
     const full = timeline.fulls.find((one) => lowestRevision(one) === from)!;
     const origin = raiseBefore(timeline, full, after);
     return origin === undefined ? [] : [{ origin, after, full }];
@@ -126,30 +128,36 @@ export function holesOf(timeline: TimelineInventory, ranges: readonly Restorable
   // For each delta, the highest revision in that delta or any earlier one. The deltas are sorted by their first revision.
   const reach: number[] = [];
   for (const { last } of timeline.deltas) reach.push(Math.max(last, reach.at(-1) ?? 0));
+  // A bump explains a jump only if the restored revision is not beyond the range before it. Otherwise revisions are missing too.
   const raises = raisesOf(timeline, ranges).filter(({ origin, after }) => origin.revision <= after);
   return ranges.flatMap((range, index): Gap[] => {
     const before = ranges[index + 1]?.from;
-    const count = firstIndex(timeline.deltas.length, (at) => timeline.deltas[at]!.first >= (before ?? Infinity));
-    const captured = reach[count - 1] ?? 0;
+    // Find the highest revision in the deltas that begin before the next range.
+    const deltasBefore = firstIndex(timeline.deltas.length, (at) => timeline.deltas[at]!.first >= (before ?? Infinity));
+    const highestCaptured = reach[deltasBefore - 1] ?? 0;
     const isRaised = raises.some(({ after }) => after === range.to);
-    if ((before === undefined || isRaised) && captured <= range.to) return [];
+    // The end of the timeline, or a bump, is a hole only if deltas were captured beyond the range.
+    if ((before === undefined || isRaised) && highestCaptured <= range.to) return [];
     const gap = { timeline: timeline.timeline, after: range.to, before };
-    return [captured > range.to ? { ...gap, capturedTo: Math.min(captured, (before ?? Infinity) - 1) } : gap];
+    return [
+      highestCaptured > range.to ? { ...gap, capturedTo: Math.min(highestCaptured, (before ?? Infinity) - 1) } : gap,
+    ];
   });
 }
 
 /** Adds the earliest and the latest known time to each range; ranges must be ascending and separate. */
 function withTimes(ranges: readonly RestorableRange[], timeline: TimelineInventory): RestorableRange[] {
   const times = ranges.map(() => ({ fromTimeMs: Infinity, toTimeMs: 0 }));
-  const note = (revision: number, reachedMs: number, seenMs = reachedMs): void => {
+  const widenTimes = (revision: number, reachedMs: number, seenMs = reachedMs): void => {
     const index = firstIndex(ranges.length, (at) => ranges[at]!.to >= revision);
-    const found = times[index];
-    if (reachedMs <= 0 || found === undefined || ranges[index]!.from > revision) return;
-    found.fromTimeMs = Math.min(found.fromTimeMs, reachedMs);
-    found.toTimeMs = Math.max(found.toTimeMs, seenMs);
+    const rangeTimes = times[index];
+    // Skip an unknown time (0), and a revision that is in no range.
+    if (reachedMs <= 0 || rangeTimes === undefined || ranges[index]!.from > revision) return;
+    rangeTimes.fromTimeMs = Math.min(rangeTimes.fromTimeMs, reachedMs);
+    rangeTimes.toTimeMs = Math.max(rangeTimes.toTimeMs, seenMs);
   };
-  for (const full of timeline.fulls) note(full.revision, reachedMsOf(full), seenMsOf(full) ?? 0);
-  for (const { last, lastObservedMs } of timeline.deltas) note(last, lastObservedMs);
+  for (const full of timeline.fulls) widenTimes(full.revision, reachedMsOf(full), seenMsOf(full) ?? 0);
+  for (const { last, lastObservedMs } of timeline.deltas) widenTimes(last, lastObservedMs);
   return ranges.map((range, index) => {
     const { fromTimeMs, toTimeMs } = times[index]!;
     return {

@@ -21,7 +21,7 @@ export interface Divergence {
 }
 
 type PlannedChain = Pick<RestorePlan, 'full' | 'deltas' | 'timeline' | 'revision'>;
-type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
+type ReadOptions = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
 
 /** A delta up to this size is fetched with one request. */
 const WHOLE_BYTES_MAX = 1024 * 1024;
@@ -35,7 +35,7 @@ export async function requireOneHistory(
   store: ObjectStore,
   inventory: Pick<Inventory, 'timelines'>,
   plan: PlannedChain,
-  reading: Reading,
+  readOptions: ReadOptions,
 ): Promise<void> {
   const { full, deltas, timeline, revision: to } = plan;
   if (deltas.length === 0) return;
@@ -43,7 +43,8 @@ export async function requireOneHistory(
   // Also compare the deltas at the snapshot's own revision. If they differ there, the deltas after the snapshot could belong to either
   // history.
   const overlaps = findOverlaps(candidates, { from: full.revision, to });
-  const found = (await compareWithFull(store, plan, reading)) ?? (await findDivergence(store, overlaps, reading));
+  const found =
+    (await compareWithFull(store, plan, readOptions)) ?? (await findDivergence(store, overlaps, readOptions));
   if (found === undefined || found.revision > to) return;
   const { keys, revision } = found;
   const newest = Math.max(full.revision, revision - 1);
@@ -61,42 +62,42 @@ export async function requireOneHistory(
   });
 }
 
-/**
- * Compares pairs of overlapping deltas, and returns the lowest revision at which two of them differ.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Compares pairs of overlapping deltas, and returns the lowest revision at which two of them differ. */
 export async function findDivergence(
   store: ObjectStore,
   overlaps: readonly Overlap[],
-  reading: Reading,
+  readOptions: ReadOptions,
 ): Promise<Divergence | undefined> {
   let lowest: Divergence | undefined;
   const compare = async ([one, other]: Overlap, signal: AbortSignal): Promise<Divergence | undefined> => {
     const span = { from: Math.max(one.first, other.first), to: Math.min(one.last, other.last) };
+    // This pair cannot lower the result.
     if (span.from >= (lowest?.revision ?? Infinity)) return undefined;
-    const revision = await readIfPossible(store, one, { ...reading, signal }, (ours) =>
-      readIfPossible(store, other, { ...reading, signal }, (theirs) => firstDifference(ours, theirs, span, signal)),
+    const revision = await readIfPossible(store, one, { ...readOptions, signal }, (ours) =>
+      readIfPossible(store, other, { ...readOptions, signal }, (theirs) => firstDifference(ours, theirs, span, signal)),
     );
     return revision === undefined ? undefined : { keys: [one.key, other.key], revision };
   };
   const bytesOf = (pair: Overlap): number => pair.reduce((sum, { bytes }) => sum + Math.min(bytes, WHOLE_BYTES_MAX), 0);
-  for await (const found of prefetch(overlaps, compare, { bytesOf, signal: reading.signal })) {
+  for await (const found of prefetch(overlaps, compare, { bytesOf, signal: readOptions.signal })) {
     if (found !== undefined && found.revision < (lowest?.revision ?? Infinity)) lowest = found;
   }
   return lowest;
 }
 
+/** If the plan's first delta overlaps the snapshot's last revision, checks that both have the same rows for that revision. */
 async function compareWithFull(
   store: ObjectStore,
   { full: { key, revision, manifest }, deltas: [delta] }: PlannedChain,
-  reading: Reading,
+  readOptions: ReadOptions,
 ): Promise<Divergence | undefined> {
   const { lastRevisionDigest: recorded, compactRevision } = manifest;
+  // If the snapshot was compacted at that revision, some of its rows may be gone, so its digest cannot be compared.
   if (delta === undefined || delta.first > revision || recorded === null || compactRevision >= revision) {
     return undefined;
   }
-  const digest = await readIfPossible(store, delta, reading, (reader) =>
-    digestOfRevisionIn(reader, revision, reading.signal),
+  const digest = await readIfPossible(store, delta, readOptions, (reader) =>
+    digestOfRevisionIn(reader, revision, readOptions.signal),
   );
   return digest === undefined || digestFits(recorded, digest.hex()) ? undefined : { keys: [key, delta.key], revision };
 }
@@ -108,7 +109,7 @@ async function compareWithFull(
 async function readIfPossible<Result>(
   store: ObjectStore,
   delta: DeltaEntry,
-  { identities, signal }: Reading,
+  { identities, signal }: ReadOptions,
   read: (reader: DeltaReader) => Promise<Result>,
 ): Promise<Result | undefined> {
   try {
@@ -119,6 +120,7 @@ async function readIfPossible<Result>(
         isWhole: delta.bytes <= WHOLE_BYTES_MAX,
       });
       const { firstRevision, lastRevision } = reader.facts;
+      // A delta whose content does not match its name is damaged.
       return firstRevision === delta.first && lastRevision === delta.last ? await read(reader) : undefined;
     });
   } catch (error) {

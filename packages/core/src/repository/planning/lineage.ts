@@ -11,8 +11,8 @@ export interface Stretch {
 }
 
 /**
- * The history of a cluster across restores, as a list of revision ranges ("stretches"). For example, restoring revision 500 of timeline 1
- * starts timeline 2. The lineage of timeline 2 then has two stretches: timeline 1 up to revision 500, and timeline 2 above it.
+ * The history of a cluster across restores. For example, restoring revision 500 of timeline 1 starts timeline 2. The lineage of timeline 2
+ * then has two stretches: timeline 1 up to revision 500, and timeline 2 above it.
  */
 export interface Lineage {
   inventory: Inventory;
@@ -25,7 +25,6 @@ export interface Lineage {
  * Returns the history of a timeline across restores, using only the restores that the inventory records. It does not read the store.
  * `openLineage` also finds restores that are not recorded.
  * @param wanted Default: the newest timeline that has any backups.
- * @throws EtcdOpsError NO_BACKUP
  */
 export function lineageOf(inventory: Inventory, wanted?: number): Lineage {
   const timeline = inventory.timelines.findLast(
@@ -35,19 +34,21 @@ export function lineageOf(inventory: Inventory, wanted?: number): Lineage {
   return { inventory, timeline, stretches: stretchesTo(inventory, timeline, Infinity) };
 }
 
+/** Returns the stretches up to revision `to`, following the timeline's origins back recursively. */
 function stretchesTo(inventory: Inventory, timeline: TimelineInventory, to: number): Stretch[] {
   const ownTimelineOnly = [{ timeline, after: 0, to }];
   const origin = forkOriginOf(timeline);
   const source = inventory.timelines.find((one) => one.timeline === origin?.timeline);
   if (origin === undefined || source === undefined) return ownTimelineOnly;
-  const cut = Math.min(origin.revision, endOf(source), to);
-  const inherited = stretchesTo(inventory, source, cut);
+  const inheritedTo = Math.min(origin.revision, endOf(source), to);
+  const inherited = stretchesTo(inventory, source, inheritedTo);
   // Retention may have deleted the backups from which the cluster was restored. In that case, use only the current timeline. Its first full
   // snapshot still contains the restored keys.
-  if (!rangesOf(inherited.at(-1)!.timeline).some((range) => range.from <= cut && cut <= range.to)) {
+  if (!rangesOf(inherited.at(-1)!.timeline).some((range) => range.from <= inheritedTo && inheritedTo <= range.to)) {
     return ownTimelineOnly;
   }
-  return cut < to ? [...inherited, { timeline, after: cut, to }] : inherited;
+  // If the inherited history already reaches `to`, this timeline adds nothing.
+  return inheritedTo < to ? [...inherited, { timeline, after: inheritedTo, to }] : inherited;
 }
 
 /** Returns the newest restorable revision of a timeline, or 0 if there is none. */
@@ -60,6 +61,7 @@ export function stretchesOf(source: TimelineInventory | Lineage): Stretch[] {
   return 'stretches' in source ? source.stretches : [{ timeline: source, after: 0, to: Infinity }];
 }
 
+/** Returns the stretch that contains a revision. There always is one, because the last stretch has no end. */
 export function stretchAt({ stretches }: Pick<Lineage, 'stretches'>, revision: number): Stretch {
   return stretches.find(({ to }) => revision <= to)!;
 }

@@ -62,8 +62,8 @@ function codeOfDamage(
     const parsed = parseObjectKey(key);
     if (parsed?.kind !== 'full' && parsed?.kind !== 'manifest') return [];
     const full = parsed.kind === 'full' ? parsed : parseObjectKey(parsed.fullKey);
-    const isMeant = timeline === undefined || (full?.kind === 'full' && full.timeline === timeline);
-    return isMeant ? [parsed.kind] : [];
+    const isInTimeline = timeline === undefined || (full?.kind === 'full' && full.timeline === timeline);
+    return isInTimeline ? [parsed.kind] : [];
   });
   const newest = kinds.at(-1);
   if (newest === undefined) return undefined;
@@ -82,7 +82,7 @@ export function revisionNotRestorable(
   const ranges = timelines.flatMap(rangesOf);
   const gap = timelines
     .flatMap((timeline) => holesOf(timeline, rangesOf(timeline)))
-    .find((found) => isInside(found, revision));
+    .find((found) => isInGap(found, revision));
   const below = nearest(
     ranges.filter((range) => range.to < revision),
     (range) => revision - range.to,
@@ -95,12 +95,14 @@ export function revisionNotRestorable(
     below === undefined ? undefined : `${below.to}${inTimeline(below.timeline, timelines)} before it`,
     above === undefined ? undefined : `${above.from}${inTimeline(above.timeline, timelines)} after it`,
   ].filter((text) => text !== undefined);
+  // A timeline that was not searched may have the revision.
   const otherTimeline = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
-  const raise = timelines
+  // The revision may be among those that a revision bump skipped.
+  const bump = timelines
     .flatMap((timeline) => raisesOf(timeline))
     .find(({ origin, after }) => revision > Math.max(after, origin.revision) && revision < origin.startsAt);
-  const skipped = raise && ` It never existed: a restore bumped the revision to ${raise.origin.startsAt}.`;
-  const why = skipped ?? (gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`);
+  const neverExisted = bump && ` It never existed: a restore bumped the revision to ${bump.origin.startsAt}.`;
+  const why = neverExisted ?? (gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`);
   const message = `Revision ${revision} cannot be restored.${why} Nearest restorable revisions: ${neighbours.join(', ')}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message,
@@ -131,6 +133,7 @@ function adviseTimeline(
   return all.length > 1 ? ` Use ${say.option('timeline')} to select another timeline.` : '';
 }
 
+/** `time` is the requested time. `beginsAt` is set if it is before the first backup. */
 export function timeNotRestorable(
   message: string,
   timelines: readonly TimelineInventory[],
@@ -174,7 +177,7 @@ export function describeRanges(ranges: readonly RestorableRange[]): string {
   return `${more}${named.join(', ')}`;
 }
 
-function isInside(gap: Gap, revision: number): boolean {
+function isInGap(gap: Gap, revision: number): boolean {
   return revision > gap.after && revision < (gap.before ?? Infinity);
 }
 
@@ -188,6 +191,7 @@ function nearest(
   );
 }
 
+/** Names the timeline only if there are several. */
 function inTimeline(timeline: number, all: readonly TimelineInventory[]): string {
   return all.length > 1 ? ` (timeline ${timeline})` : '';
 }

@@ -50,11 +50,12 @@ export function supersededDeltas(
   const { merged, others } = splitMerged(deltas);
   const rivals = new Set(pairsOf(others).flat());
   const superseded = new Set<string>();
-  let larger: DeltaEntry[] = [];
+  // The merged deltas seen so far that may replace others. The sort puts each before the deltas that it contains.
+  let replacing: DeltaEntry[] = [];
   for (const delta of deltas.toSorted((left, right) => left.first - right.first || right.last - left.last)) {
-    larger = larger.filter(({ last }) => last >= delta.first);
-    if (!rivals.has(delta) && larger.some((one) => contains(one, delta))) superseded.add(delta.key);
-    else if (merged.has(delta) && mayReplace(delta)) larger.push(delta);
+    replacing = replacing.filter(({ last }) => last >= delta.first);
+    if (!rivals.has(delta) && replacing.some((one) => contains(one, delta))) superseded.add(delta.key);
+    else if (merged.has(delta) && mayReplace(delta)) replacing.push(delta);
   }
   return superseded;
 }
@@ -72,6 +73,7 @@ export function contains(larger: DeltaEntry, { first, last, lastObservedMs }: De
 export function lastInputs(sorted: readonly DeltaEntry[]): Map<DeltaEntry, DeltaEntry> {
   const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
   return new Map(
+    // Within a group, the deltas are sorted by their first revision, so the smallest is last.
     [...byEnd.values()].flatMap((group) => group.slice(0, -1).map((delta) => [delta, group.at(-1)!] as const)),
   );
 }

@@ -73,9 +73,9 @@ export interface PlanOptions {
  * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE (which name the alternatives),
  * STORE_NOT_FOUND for an unknown snapshot.
  */
-export function planRestore(inventory: Inventory, named: RestoreTarget, options: PlanOptions = {}): RestorePlan {
+export function planRestore(inventory: Inventory, requested: RestoreTarget, options: PlanOptions = {}): RestorePlan {
   const usable = without(inventory, options.exclude ?? new Set());
-  const target = resolvePin(usable, named);
+  const target = resolvePin(usable, requested);
   requireAvailable(inventory, target);
   const isFixed = target.kind === 'snapshot';
   const plan = avoidDoubtedObjects(usable, planOf(usable, target, { inventory, ...options }), { isFixed });
@@ -89,18 +89,21 @@ export function planRestore(inventory: Inventory, named: RestoreTarget, options:
  */
 function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
-  const hit = [plan.full, ...plan.deltas].filter(({ key }) => marked.has(key));
-  if (hit.length === 0) return plan;
+  const affected = [plan.full, ...plan.deltas].filter(({ key }) => marked.has(key));
+  if (affected.length === 0) return plan;
   const avoided = new Set([...marked, ...unusableObjects(inventory).keys()]);
   const timeline = without(inventory, avoided).timelines.find((found) => found.timeline === plan.timeline);
   const { revision } = plan;
-  const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);
-  if (timeline === undefined || !isPossible || isFixed) {
-    const warning = new Warning('markedForRemoval', { count: hit.length, key: hit[0]!.key });
+  const isStillRestorable = rangesOf(timeline ?? EMPTY_TIMELINE).some(
+    ({ from, to }) => from <= revision && revision <= to,
+  );
+  if (timeline === undefined || !isStillRestorable || isFixed) {
+    const warning = new Warning('markedForRemoval', { count: affected.length, key: affected[0]!.key });
     return { ...plan, warnings: [...plan.warnings, warning] };
   }
-  const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
-  return planAt(inventory, [timeline], timeline, revision, others);
+  // Drop the warning about cutting the full snapshot, because `planAt` repeats it if it still applies.
+  const keptWarnings = plan.warnings.filter(({ id }) => id !== 'fullCut');
+  return planAt(inventory, [timeline], timeline, revision, keptWarnings);
 }
 
 /**
@@ -110,18 +113,21 @@ function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }
 function avoidDoubtedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const doubts = inventory.doubts ?? [];
   const used = new Set([plan.full.key, ...plan.deltas.map(({ key }) => key)]);
-  const hit = doubts.filter(({ key }) => used.has(key));
-  if (hit.length === 0) return plan;
+  const affected = doubts.filter(({ key }) => used.has(key));
+  if (affected.length === 0) return plan;
   const trusted = without(inventory, new Set(doubts.map(({ key }) => key)));
   const timeline = trusted.timelines.find((found) => found.timeline === plan.timeline);
   const { revision } = plan;
-  const isPossible = rangesOf(timeline ?? EMPTY_TIMELINE).some(({ from, to }) => from <= revision && revision <= to);
-  if (timeline !== undefined && isPossible && !isFixed) {
-    const avoidedWarnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNotUsed', facts));
-    const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
-    return planAt(trusted, [timeline], timeline, revision, [...others, ...avoidedWarnings]);
+  const isStillRestorable = rangesOf(timeline ?? EMPTY_TIMELINE).some(
+    ({ from, to }) => from <= revision && revision <= to,
+  );
+  if (timeline !== undefined && isStillRestorable && !isFixed) {
+    const avoidedWarnings = doubtsByReason(affected).map((facts) => new Warning('doubtedNotUsed', facts));
+    // As above, `planAt` repeats the `fullCut` warning if it still applies.
+    const keptWarnings = plan.warnings.filter(({ id }) => id !== 'fullCut');
+    return planAt(trusted, [timeline], timeline, revision, [...keptWarnings, ...avoidedWarnings]);
   }
-  const warnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNeeded', facts));
+  const warnings = doubtsByReason(affected).map((facts) => new Warning('doubtedNeeded', facts));
   return { ...plan, warnings: [...plan.warnings, ...warnings] };
 }
 
@@ -146,6 +152,7 @@ function planOf(
     }
     case 'revision': {
       const { revision } = target;
+      // A timeline does not have the revisions from before its origin. They are restored from the timeline that it descends from.
       const isInherited = target.timeline !== undefined && !canRestore(timelines[0]!, revision);
       const source = isInherited ? stretchAt(lineageOf(usable, target.timeline), revision).timeline : undefined;
       return planRevision(usable, source === undefined ? timelines : [source], revision);
@@ -183,6 +190,7 @@ export function timelinesFor(inventory: Inventory, timeline: number | undefined)
   return found.toReversed();
 }
 
+/** Several timelines may have the same revision number. The newest one is used, with a warning. */
 function planRevision(inventory: Inventory, timelines: readonly TimelineInventory[], revision: number): RestorePlan {
   const restorableIn = timelines.filter((timeline) => canRestore(timeline, revision));
   if (restorableIn.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
@@ -195,6 +203,7 @@ function planRevision(inventory: Inventory, timelines: readonly TimelineInventor
   return planAt(inventory, timelines, restorableIn[0]!, revision, others.length === 0 ? [] : [warning]);
 }
 
+/** Plans the restore of one revision of `timeline`. `timelines` is only for the error message. */
 function planAt(
   inventory: Inventory,
   timelines: readonly TimelineInventory[],
@@ -202,11 +211,11 @@ function planAt(
   revision: number,
   warnings: readonly Warning[],
 ): RestorePlan {
-  const all = chains(timeline);
+  const allChains = chains(timeline);
   // Prefer a snapshot at or below the revision, because the deltas after it record which leases were granted or ended. A later snapshot
   // does not show which leases existed at the revision. Snapshots are sorted by revision and then by time, so the last match is the nearest
   // and newest.
-  const reachingChains = all.filter(({ full, to }) => full.revision <= revision && revision <= to);
+  const reachingChains = allChains.filter(({ full, to }) => full.revision <= revision && revision <= to);
   const base = reachingChains.findLast(({ full }) => !missesAuthChange(full, reachingChains));
   if (base !== undefined) {
     const deltas = chooseDeltas(timeline.deltas, base.full.revision, revision);
@@ -214,7 +223,8 @@ function planAt(
     if (deltas === undefined) throw revisionNotRestorable(timelines, revision);
     return buildPlan(inventory, timeline, base.full, deltas, revision, warnings);
   }
-  const cut = all.find(({ full, from }) => from <= revision && revision < full.revision);
+  // Otherwise use the first later snapshot whose history still includes the revision.
+  const cut = allChains.find(({ full, from }) => from <= revision && revision < full.revision);
   if (cut === undefined) throw revisionNotRestorable(timelines, revision);
   return buildPlan(inventory, timeline, cut.full, [], revision, [
     ...warnings,
@@ -295,6 +305,7 @@ export function timeFromListing(
 ): number | undefined {
   const lastDelta = deltas.at(-1);
   const endMs = lastDelta === undefined ? reachedMsOf(full) : lastDelta.lastObservedMs;
+  // The time in a name is that of the object's last revision, and 0 if it is unknown.
   const isExact = revision === (lastDelta?.last ?? full.revision) && endMs > 0;
   return isExact ? endMs : earliestTimeReached(timeline, revision);
 }

@@ -22,16 +22,19 @@ export function gaps(inventory: Inventory, nowMs = Date.now()): Gap[] {
     .filter(({ record }) => isLivePin(record, nowMs))
     .map(({ record: { timeline, revision } }) => ({ timeline, from: revision, to: revision }));
   const holes = inventory.timelines.flatMap((timeline) => holesOf(timeline, rangesOf(timeline)));
-  const known = new Map(holes.map((hole) => [JSON.stringify(spanOf(hole)), hole]));
+  // A lost range that is exactly a hole is reported as that hole, which also says how far changes were captured.
+  const holesBySpan = new Map(holes.map((hole) => [JSON.stringify(spanOf(hole)), hole]));
   return lostSpans(inventory, pinned).map(
-    (span) => known.get(JSON.stringify(span)) ?? { timeline: span.timeline, after: span.from - 1, before: span.to + 1 },
+    (span) =>
+      holesBySpan.get(JSON.stringify(span)) ?? { timeline: span.timeline, after: span.from - 1, before: span.to + 1 },
   );
 }
 
 /** Returns the gaps as revision ranges. Pinned revisions are not included automatically; the caller must pass them in `further`. */
 export function lostSpans(inventory: Inventory, further: readonly Span[] = []): Span[] {
   const { timelines = [], spans = [] } = inventory.promise?.record ?? {};
-  const captured = inventory.timelines.flatMap((found) => {
+  // Revisions that are missing after the promise's `through`. If the promise does not know a timeline, all its holes count.
+  const lostUnlisted = inventory.timelines.flatMap((found) => {
     const ranges = rangesOf(found);
     const holes = holesOf(found, ranges).map(spanOf);
     const { timeline } = found;
@@ -41,8 +44,9 @@ export function lostSpans(inventory: Inventory, further: readonly Span[] = []): 
     return subtract([beforeFirstRange, ...holes], [{ timeline, from: 1, to: through }]);
   });
   const restorableOrUnknown = [...restorableRanges(inventory), ...unknownSpans(inventory)];
-  const recorded = subtract(spans, restorableOrUnknown).filter((span) => !isSkipped(span, inventory));
-  return subtract([...recorded, ...captured, ...further], restorableOrUnknown);
+  // Revisions that the promise lists, but that cannot be restored.
+  const lostListed = subtract(spans, restorableOrUnknown).filter((span) => !isSkipped(span, inventory));
+  return subtract([...lostListed, ...lostUnlisted, ...further], restorableOrUnknown);
 }
 
 /**
@@ -69,18 +73,20 @@ export function promiseOf(
   const previouslyRecorded = inventory.promise?.record?.timelines ?? [];
   const timelines = inventory.timelines.flatMap(({ timeline, fulls: timelineFulls, deltas }) => {
     if (timeline > (newest?.timeline ?? 0) || timelineFulls.length + deltas.length === 0) return [];
-    const known = Math.max(
+    // `through` never decreases. For a timeline that has ended, it also covers the deltas.
+    const throughMin = Math.max(
       timelineFulls.at(-1)?.revision ?? 0,
       previouslyRecorded.find((one) => one.timeline === timeline)?.through ?? 0,
     );
-    const ended = timeline === newest?.timeline ? [] : deltas;
-    return { timeline, through: ended.reduce((end, { last }) => Math.max(end, last), known) };
+    const closedDeltas = timeline === newest?.timeline ? [] : deltas;
+    return { timeline, through: closedDeltas.reduce((end, { last }) => Math.max(end, last), throughMin) };
   });
   const unlisted = timelines.map(({ timeline, through }) => ({ timeline, from: through + 1, to: Infinity }));
   const spans = subtract(promised, unlisted).slice(-ENTRIES_MAX);
   return { version: 1, kind: 'promise', timelines, spans, fulls: fulls.slice(-ENTRIES_MAX) };
 }
 
+/** Converts a gap to a span. A gap without a known end extends to its last captured revision. */
 function spanOf({ timeline, after, before, capturedTo = after }: Gap): Span {
   return { timeline, from: after + 1, to: before === undefined ? capturedTo : before - 1 };
 }

@@ -49,6 +49,7 @@ export async function resolveTime(
 ): Promise<ResolvedTime> {
   const timelines = timelinesFor(without(inventory, options.exclude ?? new Set()), options.timeline);
   const seen = new Map<number, readonly ObservedTime[]>();
+  // `readTimes` adds the deltas that cannot be decrypted.
   const locked: string[] = [];
   for (const timeline of timelinesAt(timelines, timeMs)) {
     seen.set(timeline.timeline, await readTimes(store, timeline, timeMs, { ...options, locked }));
@@ -122,8 +123,10 @@ async function withPreciseTime(
   { identities, signal }: ResolveTimeOptions,
 ): Promise<RestorePlan> {
   const { revision } = plan;
+  // At the end of an object, the time from its name or manifest is already exact.
   if (revision === (plan.deltas.at(-1)?.last ?? plan.full.revision)) return plan;
   const deltas = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas ?? [];
+  // A plan without deltas cuts a later snapshot, but a delta that the restore does not use may still have the time.
   const delta = plan.deltas.at(-1) ?? deltas.find(({ first, last }) => first <= revision && revision <= last);
   if (delta === undefined) return plan;
   const times = await loadTimes(store, delta, { identities, signal, locked: [] });
@@ -142,6 +145,7 @@ const UNREADABLE_DELTA_CODES: readonly ErrorCode[] = [
 /** Limits the requests for one time. The rest of a longer catch-up is judged by the names of its deltas. */
 const CATCH_UP_DELTAS_MAX = 32;
 
+/** Reads the timestamps of the delta that spans `timeMs`, and of the deltas of a catch-up that follows it. */
 async function readTimes(
   store: ObjectStore,
   timeline: TimelineInventory,
@@ -166,6 +170,7 @@ async function readTimes(
   return times;
 }
 
+/** Returns a delta's timestamps, or none if it is unreadable. A delta whose decryption key is missing is added to `locked`. */
 async function loadTimes(
   store: ObjectStore,
   delta: DeltaEntry,

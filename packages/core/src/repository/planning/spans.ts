@@ -26,13 +26,13 @@ export function subtract(spans: readonly Span[], others: readonly Span[]): Span[
   return unite(spans).flatMap(({ timeline, from, to }) => {
     const cuts = byTimeline.get(timeline) ?? [];
     const rest: Span[] = [];
-    let at = from;
+    let restFrom = from;
     for (let index = firstEndingFrom(cuts, from); index < cuts.length && cuts[index]!.from <= to; index++) {
       const cut = cuts[index]!;
-      if (cut.from > at) rest.push({ timeline, from: at, to: cut.from - 1 });
-      at = cut.to + 1;
+      if (cut.from > restFrom) rest.push({ timeline, from: restFrom, to: cut.from - 1 });
+      restFrom = cut.to + 1;
     }
-    return at <= to ? [...rest, { timeline, from: at, to }] : rest;
+    return restFrom <= to ? [...rest, { timeline, from: restFrom, to }] : rest;
   });
 }
 

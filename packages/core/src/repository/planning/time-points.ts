@@ -54,13 +54,15 @@ export function resolveTimeByPoints(
   timeMs: number,
   seen: SeenTimes = new Map(),
 ): ResolvedTime {
-  let newer: number | undefined;
+  // The newest timeline that was tried without a result.
+  let skipped: number | undefined;
   for (const timeline of timelinesAt(timelines, timeMs)) {
     const points = timePoints(timeline, seen.get(timeline.timeline) ?? []);
     const resolved = resolveInTimeline(timeline, timelines, points, timeMs);
-    if (resolved !== undefined) return newer === undefined ? resolved : { ...resolved, fellBackFrom: newer };
-    newer ??= timeline.timeline;
+    if (resolved !== undefined) return skipped === undefined ? resolved : { ...resolved, fellBackFrom: skipped };
+    skipped ??= timeline.timeline;
   }
+  // No timeline has a revision for that time. If the backups begin later, say so.
   const points = timelines.flatMap((timeline) => timePoints(timeline, seen.get(timeline.timeline) ?? []));
   const earliest = points.reduce((first, point) => Math.min(first, point.timeMs), Infinity);
   const time = iso(timeMs);
@@ -78,12 +80,13 @@ export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: num
 
 /** Returns the delta that spans `timeMs`. Reading the timestamps inside it may resolve the time more precisely than its name does. */
 export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): DeltaEntry | undefined {
+  // Search between the last point at or before the time, and the first point after it.
   const points = timePoints(timeline, []);
-  const next = points.findIndex((point) => point.timeMs > timeMs);
-  const known = next === -1 ? points.at(-1) : points[next - 1];
-  const reached = known?.revision ?? 0;
-  const bound = next === -1 ? Infinity : points[next]!.revision;
-  return nextDelta(timeline, reached, bound);
+  const nextIndex = points.findIndex((point) => point.timeMs > timeMs);
+  const known = nextIndex === -1 ? points.at(-1) : points[nextIndex - 1];
+  const after = known?.revision ?? 0;
+  const upTo = nextIndex === -1 ? Infinity : points[nextIndex]!.revision;
+  return nextDelta(timeline, after, upTo);
 }
 
 /**
@@ -98,13 +101,15 @@ export function deltaOfCatchUp(
   const points = timePoints(timeline, seen);
   const previous = points.findLast((point) => point.timeMs <= timeMs);
   const readTo = seen.at(-1)?.revision;
+  // Without timestamps from the delta at that time, a catch-up cannot be recognised.
   if (previous === undefined || readTo === undefined) return undefined;
   const { examinedTo } = catchUpAfter(timeline, points, previous, timeMs);
   return examinedTo > readTo ? nextDelta(timeline, readTo, examinedTo) : undefined;
 }
 
-function nextDelta({ deltas }: TimelineInventory, reached: number, bound: number): DeltaEntry | undefined {
-  const overlapping = deltas.filter(({ first, last }) => last > reached && first <= bound);
+/** Returns the first delta that has revisions in (after, upTo]. */
+function nextDelta({ deltas }: TimelineInventory, after: number, upTo: number): DeltaEntry | undefined {
+  const overlapping = deltas.filter(({ first, last }) => last > after && first <= upTo);
   // Choose the delta with the lowest revisions, because it directly follows the last revision whose time is known.
   return overlapping.reduce<DeltaEntry | undefined>(
     (best, delta) => (best === undefined || delta.last < best.last ? delta : best),
@@ -137,6 +142,7 @@ export function describeResolved(resolved: ResolvedTime): Warning[] {
   return warnings;
 }
 
+/** Returns undefined if no restorable revision of this timeline is known to have existed by `timeMs`. Throws for a time in a gap. */
 function resolveInTimeline(
   timeline: TimelineInventory,
   all: readonly TimelineInventory[],
@@ -153,11 +159,13 @@ function resolveInTimeline(
   if (gap !== undefined) throw insideGap(gap, found, timeMs, all);
   const resolved = { timeline: timeline.timeline, revision: found.revision, observedMs: found.timeMs };
   if (next === undefined) return resolved;
-  const isTimed = next.kind === 'seen';
-  const end = catchUpAfter(timeline, points, found, timeMs).end ?? (isTimed ? undefined : next);
-  if (end === undefined) return resolved;
-  const uncertainTo = { revision: end.revision, timeMs: end.timeMs };
-  return { ...resolved, uncertainTo: isTimed ? { ...uncertainTo, isCatchUp: true } : uncertainTo };
+  // If `next` is a timestamp from inside a delta, the result is exact unless a catch-up follows. Otherwise, the revisions up to `next` have
+  // no times of their own, and any of them may have existed at `timeMs`.
+  const hasExactNext = next.kind === 'seen';
+  const uncertainEnd = catchUpAfter(timeline, points, found, timeMs).end ?? (hasExactNext ? undefined : next);
+  if (uncertainEnd === undefined) return resolved;
+  const uncertainTo = { revision: uncertainEnd.revision, timeMs: uncertainEnd.timeMs };
+  return { ...resolved, uncertainTo: hasExactNext ? { ...uncertainTo, isCatchUp: true } : uncertainTo };
 }
 
 /** Looks for a catch-up after `timeMs`. Only a full snapshot from a working cluster shows which revision etcd had at its time. */
@@ -221,5 +229,6 @@ function timePoints(timeline: TimelineInventory, seen: readonly ObservedTime[]):
 }
 
 function iso(timeMs: number): string {
+  // 8.64e15 is the limit of `Date`, beyond which `toISOString` throws.
   return Number.isFinite(timeMs) && Math.abs(timeMs) <= 8.64e15 ? new Date(timeMs).toISOString() : String(timeMs);
 }

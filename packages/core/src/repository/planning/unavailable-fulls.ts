@@ -31,17 +31,22 @@ export function requireAvailable(inventory: Inventory, target: Wanted): void {
   if (needed !== undefined) throw needed.error;
 }
 
+/** Returns whether a restore of the target would have to use this unreadable snapshot. */
 function isNeeded(inventory: Inventory, restorable: readonly Span[], full: UnavailableFull, target: Wanted): boolean {
+  // A snapshot is named by its whole key, or by the end of it.
   if (target.key !== undefined) return `/${full.key}`.endsWith(`/${target.key}`);
   if (target.kind === 'latest' || (target.timeline ?? full.timeline) !== full.timeline) return false;
+  // A target with a time has no revision, so the snapshot's own is tested. Readable backups must be unable to restore it.
   const { revision = full.revision, timeMs } = target;
   const hasRevision = ({ from, to }: Span): boolean => from <= revision && revision <= to;
   if (!subtract([spanOf(inventory, full)], restorable).some(hasRevision)) return false;
   if (timeMs === undefined) {
+    // Without a requested timeline, a newer timeline that has the revision would be chosen.
     const newer = restorable.filter(({ timeline }) => timeline > full.timeline);
     return target.timeline !== undefined || !newer.some(hasRevision);
   }
-  const isReached = ({ createdAtMs }: { createdAtMs: number }): boolean =>
+  // For a time, the snapshot is needed if it was taken by then, and no readable snapshot was taken between it and that time.
+  const isFromFullToTime = ({ createdAtMs }: { createdAtMs: number }): boolean =>
     full.createdAtMs <= createdAtMs && createdAtMs <= timeMs;
-  return isReached(full) && !inventory.timelines.some(({ fulls }) => fulls.some(isReached));
+  return isFromFullToTime(full) && !inventory.timelines.some(({ fulls }) => fulls.some(isFromFullToTime));
 }

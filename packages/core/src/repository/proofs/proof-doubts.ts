@@ -26,15 +26,15 @@ export function doubtsOf(edges: readonly ProofRecord[], deltas: readonly DeltaRa
     const areDeltasConfirmed = others.some(
       ({ verdict, from, to }) => verdict === 'ok' && from <= difference.revision && difference.revision <= to,
     );
-    const what = `at revision ${difference.revision}, ${difference.rule}`;
+    const differenceText = `at revision ${difference.revision}, ${difference.rule}`;
     // If one snapshot matches the deltas and another does not, both the deltas and the mismatching snapshot stay suspect.
-    if (!fullsAgree || areDeltasConfirmed) doubts.set(full, `it differs from the deltas before it: ${what}`);
+    if (!fullsAgree || areDeltasConfirmed) doubts.set(full, `it differs from the deltas before it: ${differenceText}`);
     if (areDeltasConfirmed && !fullsAgree) continue;
-    const concerned = deltas.filter(({ timeline, first, last }) => {
+    const affectedDeltas = deltas.filter(({ timeline, first, last }) => {
       return timeline === failed.timeline && first <= failed.to && last >= difference.revision;
     });
-    for (const key of [...(failed.deltaKeys ?? []), ...concerned.map((delta) => delta.key)]) {
-      if (!doubts.has(key)) doubts.set(key, `it differs from the full snapshot ${full}: ${what}`);
+    for (const key of [...(failed.deltaKeys ?? []), ...affectedDeltas.map((delta) => delta.key)]) {
+      if (!doubts.has(key)) doubts.set(key, `it differs from the full snapshot ${full}: ${differenceText}`);
     }
   }
   return [...doubts].map(([key, reason]) => ({ key, reason }));
@@ -88,6 +88,7 @@ type DeltaRange = Pick<DeltaEntry, 'key' | 'timeline' | 'first' | 'last'>;
 export function settledTo(edges: readonly ProofRecord[], timeline: number): number {
   const newest = newestOfEach(edges).filter((edge) => edge.timeline === timeline);
   return newest.reduce((settled, edge) => {
+    // A failed proof counts only once a second snapshot has confirmed it. Until then, the next snapshot must compare the range again.
     const confirmed = newest.some((other) => other.full !== edge.full && agrees(other, edge));
     const counts = edge.verdict === 'ok' || (edge.verdict === 'failed' && confirmed);
     return counts ? Math.max(settled, edge.to) : settled;

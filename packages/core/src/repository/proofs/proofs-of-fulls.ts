@@ -20,8 +20,10 @@ export function proofsOfFulls(listed: readonly ListedProof[] = []): (full: FullE
  * inconclusive test does not cancel an earlier result.
  */
 export function verdictOfFull(proofs: readonly ListedProof[]): ListedProof['verdict'] | 'none' {
+  // The newest edge proof can fail a snapshot, but cannot confirm it.
   if (proofs.find(({ proof }) => proof === 'edge')?.verdict === 'failed') return 'failed';
   const restores = proofs.filter(({ proof }) => proof === 'chain');
+  // The newest conclusive test restore decides. If there is none, the verdict is `open`, or `none` without any test.
   return (restores.find(({ verdict }) => verdict !== 'open') ?? restores[0])?.verdict ?? 'none';
 }
 

@@ -32,8 +32,11 @@ export async function findProvenChains(
   }: { readOne: (key: string) => Promise<ProofRecord | undefined>; isOfClusterFull: IsClusterFull },
 ): Promise<ProvenChain[]> {
   const found = await fetchAll(fulls, async (full): Promise<ProvenChain[]> => {
-    const decided = entries.filter((one) => one.proof === 'chain' && isSameFull(one, full) && one.verdict !== 'open');
-    for (const { key, verdict } of decided.slice(0, PROOFS_READ_MAX)) {
+    const conclusive = entries.filter(
+      (one) => one.proof === 'chain' && isSameFull(one, full) && one.verdict !== 'open',
+    );
+    for (const { key, verdict } of conclusive.slice(0, PROOFS_READ_MAX)) {
+      // A failure hides all older results. A record that is unreadable or unconfirmed falls back to the next older one.
       if (verdict === 'failed') break;
       const record = await readOne(key);
       const provenTo = record === undefined ? undefined : await findProvenEnd(record, isOfClusterFull);
@@ -69,9 +72,9 @@ async function findProvenEnd(
   if (verdict !== 'ok') return undefined;
   if (provenTo !== undefined) return provenTo;
   let highest: number | undefined;
-  for (const { with: other, key, revision, outcome } of comparisons) {
+  for (const { with: hashSource, key, revision, outcome } of comparisons) {
     if (outcome !== 'equal' || revision <= (highest ?? 0)) continue;
-    if (other !== 'full' || (key !== undefined && (await isOfClusterFull(key)))) highest = revision;
+    if (hashSource !== 'full' || (key !== undefined && (await isOfClusterFull(key)))) highest = revision;
   }
   return highest;
 }

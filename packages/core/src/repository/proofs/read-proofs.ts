@@ -57,7 +57,7 @@ export interface Proofs {
   damaged: DamagedRecord[];
 }
 
-type Reading = { signal?: AbortSignal | undefined };
+type Cancellable = { signal?: AbortSignal | undefined };
 
 /** The maximum number of test restore records to read. The records are small, but a remote store may be slow. */
 const CHAINS_READ_MAX = 16;
@@ -72,7 +72,11 @@ const OPEN_EDGES_READ_MAX = 5;
  * Lists all verification results, without reading the records. They are sorted by the timeline and then by the revision of their snapshot,
  * oldest first.
  */
-export async function listProofs(store: ObjectStore, cluster: string, options: Reading = {}): Promise<ProofEntry[]> {
+export async function listProofs(
+  store: ObjectStore,
+  cluster: string,
+  options: Cancellable = {},
+): Promise<ProofEntry[]> {
   const entries: ProofEntry[] = [];
   for await (const { key } of store.list(proofPrefix(cluster), withSignal(options))) {
     const parsed = parseObjectKey(key);
@@ -88,45 +92,48 @@ export async function listProofs(store: ObjectStore, cluster: string, options: R
 export async function readProofs(
   store: ObjectStore,
   cluster: string,
-  options: Reading & { readsAll?: boolean; readsOpenEdges?: boolean } = {},
+  options: Cancellable & { readsAll?: boolean; readsOpenEdges?: boolean } = {},
 ): Promise<Proofs> {
   const entries = (await listProofs(store, cluster, options)).toSorted(byTimeOfProof);
   const damaged: DamagedRecord[] = [];
-  const known = new Map<string, Promise<ProofRecord | undefined>>();
+  // `readOne` reads each record at most once. `read` reads several, skips the unreadable ones, and lets `adjust` change a verdict.
+  const requested = new Map<string, Promise<ProofRecord | undefined>>();
   const readOne = async (key: string): Promise<ProofRecord | undefined> => {
-    const found = known.get(key) ?? readProof(store, key, damaged, options);
-    known.set(key, found);
+    const found = requested.get(key) ?? readProof(store, key, damaged, options);
+    requested.set(key, found);
     return await found;
   };
-  const read = async (wanted: readonly ProofEntry[], judge = (one: ProofRecord) => Promise.resolve(one)) => {
+  const read = async (wanted: readonly ProofEntry[], adjust = (one: ProofRecord) => Promise.resolve(one)) => {
     const found = await fetchAll(wanted, async ({ key }): Promise<StoredProof[]> => {
       const record = await readOne(key);
-      return record === undefined ? [] : [{ key, record: await judge(record) }];
+      return record === undefined ? [] : [{ key, record: await adjust(record) }];
     });
     return found.flat();
   };
-  const isOfClusterFull = fullsOfCluster(store, options);
-  const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
-  const all = await read(wanted, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
-  const outcomes = all.filter(({ record }) => record.outcome !== undefined);
+  // The newest test restore of each full snapshot.
+  const isOfClusterFull = clusterFullTest(store, options);
+  const newestTests = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
+  const tests = await read(newestTests, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
+  const outcomes = tests.filter(({ record }) => record.outcome !== undefined);
   // An `outcome` describes whether the whole cluster can be recovered, not one backup. A failed outcome is therefore ignored once a newer
   // outcome exists.
-  const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
+  const chains = tests.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
   const recovery = newestRecovery(outcomes);
   const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
-  const provenChains = await findProvenChains(entries, wanted, { readOne, isOfClusterFull });
+  const provenChains = await findProvenChains(entries, newestTests, { readOne, isOfClusterFull });
   const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
+  // The list of all results. Its verdicts come from the records that were read above or that the options ask for, or else from the names.
   const openEdges = entries
     .filter(({ proof, verdict }) => options.readsOpenEdges === true && proof === 'edge' && verdict === 'open')
     .slice(0, OPEN_EDGES_READ_MAX);
-  const judged = await read(
-    entries.filter((entry) => options.readsAll === true || known.has(entry.key) || openEdges.includes(entry)),
+  const loaded = await read(
+    entries.filter((entry) => options.readsAll === true || requested.has(entry.key) || openEdges.includes(entry)),
     async (record) => (record.proof === 'chain' ? await downgradeIfUnconfirmed(record, isOfClusterFull) : record),
   );
-  const records = new Map(judged.map(({ key, record }) => [key, record]));
+  const records = new Map(loaded.map(({ key, record }) => [key, record]));
   const listed = entries.map((entry): ListedProof => {
     const record = records.get(entry.key);
-    return { ...entry, record, verdict: record?.verdict ?? (known.has(entry.key) ? 'unreadable' : entry.verdict) };
+    return { ...entry, record, verdict: record?.verdict ?? (requested.has(entry.key) ? 'unreadable' : entry.verdict) };
   });
   return {
     ...(listed.length > 0 && { listed }),
@@ -140,6 +147,7 @@ export async function readProofs(
   };
 }
 
+/** Returns the newest measured recovery time, unless a newer test has failed. */
 function newestRecovery(outcomes: readonly StoredProof[]): Proofs['recovery'] {
   for (const { record } of outcomes) {
     const { recovery, failure } = record.outcome ?? {};
@@ -153,7 +161,7 @@ function newestRecovery(outcomes: readonly StoredProof[]): Proofs['recovery'] {
  * Returns a function that checks whether a snapshot was taken directly from the cluster. That function reads each manifest at most once,
  * and returns false for a missing or damaged snapshot.
  */
-function fullsOfCluster(store: ObjectStore, options: Reading): (key: string) => Promise<boolean> {
+function clusterFullTest(store: ObjectStore, options: Cancellable): (key: string) => Promise<boolean> {
   const known = new Map<string, Promise<boolean>>();
   return async (key) => {
     const found =
@@ -163,14 +171,11 @@ function fullsOfCluster(store: ObjectStore, options: Reading): (key: string) => 
   };
 }
 
-/**
- * Reads the manifest of a full snapshot, given the snapshot's key. Returns undefined if the manifest is missing or damaged.
- * @throws EtcdOpsError STORE_FAILED, CANCELLED.
- */
+/** Reads the manifest of a full snapshot, given the snapshot's key. Returns undefined if the manifest is missing or damaged. */
 export async function readManifest(
   store: ObjectStore,
   key: string,
-  options: Reading = {},
+  options: Cancellable = {},
 ): Promise<{ manifest: FullManifest } | undefined> {
   try {
     const bytes = await store.get(manifestKey(key), { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) });
@@ -189,7 +194,7 @@ export async function readManifest(
 export async function readDoubts(
   store: ObjectStore,
   keys: readonly string[],
-  options: Reading & { damaged: DamagedRecord[]; deltas: readonly DeltaEntry[]; fulls?: readonly ObjectInfo[] },
+  options: Cancellable & { damaged: DamagedRecord[]; deltas: readonly DeltaEntry[]; fulls?: readonly ObjectInfo[] },
 ): Promise<Doubt[]> {
   const entries = keys.flatMap((key): ProofEntry[] => {
     const parsed = parseObjectKey(key);
@@ -219,6 +224,7 @@ export async function readDoubts(
 function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const edges = entries.filter(({ proof }) => proof === 'edge');
   const failed = edges.filter(isFailedEdge).toSorted(byTimeOfProof).slice(0, EDGES_READ_MAX);
+  // The number of revisions to the nearest failed proof in the same timeline, or Infinity if there is none.
   const distance = ({ timeline, revision }: ProofEntry): number =>
     Math.min(
       ...failed.map((one) =>
@@ -239,7 +245,7 @@ export async function writeProof(
   store: ObjectStore,
   record: ProofRecord,
   full: { revision: number; createdAtMs: number },
-  options: Reading = {},
+  options: Cancellable = {},
 ): Promise<string> {
   const { cluster, timeline, proof, verdict } = record;
   const provedAtMs = Date.parse(record.provedAt);
@@ -253,7 +259,7 @@ export async function readProof(
   store: ObjectStore,
   key: string,
   damaged: DamagedRecord[],
-  options: Reading = {},
+  options: Cancellable = {},
 ): Promise<ProofRecord | undefined> {
   return await readRecord(store, key, { decode: decodeProofRecord, damaged, ...options });
 }
@@ -262,8 +268,9 @@ export async function readProof(
 export async function listWitnesses(
   store: ObjectStore,
   cluster: string,
-  { from, ...options }: Reading & { from?: { timeline: number; revision: number } } = {},
+  { from, ...options }: Cancellable & { from?: { timeline: number; revision: number } } = {},
 ): Promise<WitnessEntry[]> {
+  // The lowest possible key for that revision.
   const start = from && { after: witnessKey({ cluster, ...from, askedAtMs: 0, memberId: '0' }) };
   const entries: WitnessEntry[] = [];
   for await (const { key } of store.list(witnessPrefix(cluster), { ...start, ...withSignal(options) })) {
@@ -277,12 +284,16 @@ export async function readWitness(
   store: ObjectStore,
   key: string,
   damaged: DamagedRecord[],
-  options: Reading = {},
+  options: Cancellable = {},
 ): Promise<WitnessRecord | undefined> {
   return await readRecord(store, key, { decode: decodeWitness, damaged, ...options });
 }
 
-export async function writeWitness(store: ObjectStore, record: WitnessRecord, options: Reading = {}): Promise<string> {
+export async function writeWitness(
+  store: ObjectStore,
+  record: WitnessRecord,
+  options: Cancellable = {},
+): Promise<string> {
   const { cluster, timeline, revision, memberId } = record;
   const key = witnessKey({ cluster, timeline, revision, memberId, askedAtMs: Date.parse(record.askedAt) });
   await store.put(key, encodeWitness(record), { ifAbsent: true, ...withSignal(options) });
@@ -292,13 +303,14 @@ export async function writeWitness(store: ObjectStore, record: WitnessRecord, op
 async function readRecord<T extends { cluster: string; timeline: number }>(
   store: ObjectStore,
   key: string,
-  options: Reading & { decode: (bytes: Buffer) => T; damaged: DamagedRecord[] },
+  options: Cancellable & { decode: (bytes: Buffer) => T; damaged: DamagedRecord[] },
 ): Promise<T | undefined> {
   const { decode, damaged } = options;
   try {
     const record = decode(await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, ...withSignal(options) }));
-    const named = parseObjectKey(key);
-    if (named !== undefined && 'timeline' in named && named.timeline === record.timeline) {
+    const parsedKey = parseObjectKey(key);
+    if (parsedKey !== undefined && 'timeline' in parsedKey && parsedKey.timeline === record.timeline) {
+      // If the repository's folder was renamed, this puts the current cluster name into the record.
       return inPresentFolder(key, record);
     }
     damaged.push({ key, reason: 'its content does not match its name' });
@@ -330,6 +342,6 @@ function byTimeOfProof(left: ProofEntry, right: ProofEntry): number {
   return right.provedAtMs - left.provedAtMs || right.timeline - left.timeline || right.revision - left.revision;
 }
 
-function withSignal({ signal }: Reading): { signal?: AbortSignal } {
+function withSignal({ signal }: Cancellable): { signal?: AbortSignal } {
   return signal === undefined ? {} : { signal };
 }

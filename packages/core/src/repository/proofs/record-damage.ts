@@ -75,10 +75,11 @@ function brokenChains(
   const ofFulls = fulls
     .filter(({ key }) => newDamage.has(key))
     .map((full) => ({ full, to: full.revision, damaged: full }));
-  const byBase = Map.groupBy(deltas.filter(isUnusable), ({ last }) =>
+  // Group the unusable deltas by the nearest intact full snapshot before them. They are sorted, so `first` is the lowest of a group.
+  const deltasByFull = Map.groupBy(deltas.filter(isUnusable), ({ last }) =>
     fulls.findLast((full) => full.revision < last && !isUnusable(full)),
   );
-  const ofDeltas = [...byBase].flatMap(([full, [first]]) =>
+  const ofDeltas = [...deltasByFull].flatMap(([full, [first]]) =>
     full !== undefined && newDamage.has(first!.key) ? { full, to: first!.last, damaged: first! } : [],
   );
   return [...ofFulls, ...ofDeltas];

@@ -21,24 +21,25 @@ export type ClockReading = { wallMs: number; monotonicMs: number };
 export class SkewMeter {
   /** The period of clock skew to save in the writer record. */
   period: WriterRecord['skew'];
-  readonly #read: () => ClockReading;
-  #measured: ClockReading | undefined;
-  #storedMs: number | undefined;
+  readonly #readClocks: () => ClockReading;
+  #lastMeasured: ClockReading | undefined;
+  #lastStoredMs: number | undefined;
 
   constructor(read: () => ClockReading) {
-    this.#read = read;
+    this.#readClocks = read;
   }
 
+  /** A measurement is due at first, during a skew, after the clock has jumped, and otherwise every `PERIOD_MS`. */
   get isDue(): boolean {
-    const now = this.#read();
-    const last = this.#measured;
+    const now = this.#readClocks();
+    const last = this.#lastMeasured;
     if (last === undefined || this.period?.isOver === false) return true;
-    return hasStepped(last, now) || now.monotonicMs - last.monotonicMs >= PERIOD_MS;
+    return hasClockJumped(last, now) || now.monotonicMs - last.monotonicMs >= PERIOD_MS;
   }
 
   /** The clock difference that this process has measured. It is undefined if the host's clock has been adjusted since. */
   get aheadSeconds(): number | undefined {
-    const isCurrent = this.#measured !== undefined && !hasStepped(this.#measured, this.#read());
+    const isCurrent = this.#lastMeasured !== undefined && !hasClockJumped(this.#lastMeasured, this.#readClocks());
     return isCurrent && this.period?.isOver === false ? this.period.aheadSeconds : undefined;
   }
 
@@ -49,10 +50,11 @@ export class SkewMeter {
    * @returns whether a period of clock skew has begun or ended.
    */
   note(began: ClockReading, storedMs: number): boolean {
-    const ended = this.#read();
+    const ended = this.#readClocks();
     // Ignore the measurement if the host's clock jumped, or if the timestamp is unchanged. A cache in front of the store may return the
     // timestamp of the previous write.
-    if (hasStepped(began, ended) || storedMs === this.#storedMs) return false;
+    if (hasClockJumped(began, ended) || storedMs === this.#lastStoredMs) return false;
+    // The host's clock is ahead of the store's by between `leastMs` and `mostMs`. Negative values mean that it is behind.
     const leastMs = began.wallMs - storedMs - ROUNDING_MS;
     const mostMs = ended.wallMs - storedMs + ROUNDING_MS;
     const differs = leastMs >= CLOCK_SKEW_LIMIT_MS || mostMs <= -CLOCK_SKEW_LIMIT_MS;
@@ -61,17 +63,18 @@ export class SkewMeter {
     const ongoing = this.period?.isOver === false ? this.period : undefined;
     const to = new Date(storedMs).toISOString();
     if (differs) {
+      // Report the end of the interval that is nearer to zero. The skew may have begun right after the previous measurement.
       const certainMs = leastMs > 0 ? leastMs + ROUNDING_MS : mostMs - ROUNDING_MS;
-      const from = ongoing?.from ?? new Date(this.#storedMs ?? storedMs).toISOString();
+      const from = ongoing?.from ?? new Date(this.#lastStoredMs ?? storedMs).toISOString();
       this.period = { aheadSeconds: Math.round(certainMs / 1_000), from, to, isOver: false };
     } else if (ongoing !== undefined) this.period = { ...ongoing, to, isOver: true };
-    this.#measured = ended;
-    this.#storedMs = storedMs;
+    this.#lastMeasured = ended;
+    this.#lastStoredMs = storedMs;
     return differs !== (ongoing !== undefined);
   }
 }
 
-function hasStepped(earlier: ClockReading, later: ClockReading): boolean {
+function hasClockJumped(earlier: ClockReading, later: ClockReading): boolean {
   return Math.abs(later.wallMs - earlier.wallMs - (later.monotonicMs - earlier.monotonicMs)) > STEP_MS;
 }
 
@@ -85,6 +88,7 @@ export function skewAt(writers: readonly Pick<WriterEntry, 'record'>[], timeMs: 
     const { aheadSeconds, from, to, isOver } = record.skew;
     const marginMs = Math.abs(aheadSeconds) * 1_000;
     const fromMs = isOver ? Date.parse(from) - marginMs : -Infinity;
+    // An ongoing skew lasts for as long as the record is valid.
     const toMs = Date.parse(to) + marginMs + (isOver ? 0 : record.ttlMs);
     if (fromMs <= timeMs && timeMs <= toMs) return { host: record.host, aheadSeconds };
   }

@@ -26,21 +26,19 @@ export interface WriterEntry extends ListedWriter {
   fence?: FenceRecord;
 }
 
-type Reading = { signal?: AbortSignal | undefined };
-type OwnWriter = { cluster: string; writer: string } & Reading;
+type Cancellable = { signal?: AbortSignal | undefined };
+type OwnWriter = { cluster: string; writer: string } & Cancellable;
 
-/**
- * Lists the writer records of a cluster with one request.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Lists the writer records of a cluster with one request. */
 export async function listWriters(
   store: ObjectStore,
   cluster: string,
-  { signal }: Reading = {},
+  { signal }: Cancellable = {},
 ): Promise<ListedWriter[]> {
   const found: ListedWriter[] = [];
   for await (const info of store.list(writerPrefix(cluster), signal === undefined ? {} : { signal })) {
     const parsed = parseWriterKey(info.key);
+    // Standbys keep their records in the same folder, but are not writers.
     if (parsed?.writer.startsWith(STANDBY_ID_PREFIX) === false) found.push({ ...info, writer: parsed.writer });
   }
   return found;
@@ -54,7 +52,7 @@ export async function readWriters(
   store: ObjectStore,
   cluster: string,
   listed: readonly ListedWriter[],
-  { signal }: Reading = {},
+  { signal }: Cancellable = {},
 ): Promise<WriterEntry[]> {
   const read = listed.map(async (info): Promise<WriterEntry[]> => {
     try {
@@ -112,7 +110,9 @@ export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number):
 
 /** Returns whether a daemon's process has certainly exited. Only a process on this machine and in this PID namespace can be checked. */
 function isKnownDead(process: WriterRecord['process']): boolean {
+  // `place` identifies the machine and the PID namespace, and is empty if that is unknown.
   if (process === undefined || process.place === '' || process.place !== pidNamespaceId()) return false;
+  // The start time differs if the PID has been reused, and is undefined if the process is gone.
   return processStart(process.pid) !== process.start;
 }
 
@@ -130,7 +130,6 @@ export function isAtSameAddress({ record }: WriterEntry, own: Pick<WriterRecord,
 /**
  * Changes the state in this process's writer record from `writes` to `ended`. The watcher service normally does this, but a one-off
  * backup runs no watcher.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<void> {
   await changeWriter(store, own, (record) => (record.state === 'writes' ? { ...record, state: 'ended' } : undefined));
@@ -139,7 +138,6 @@ export async function endWriter(store: ObjectStore, own: OwnWriter): Promise<voi
 /**
  * Updates a writer record to show that the cluster's backups, which were only suspended, have now been removed from the
  * configuration permanently.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise<void> {
   await changeWriter(store, own, ({ isSuspended, ...record }) =>
@@ -147,12 +145,14 @@ export async function endSuspension(store: ObjectStore, own: OwnWriter): Promise
   );
 }
 
+/** Rewrites a writer record. Nothing is written if it is missing, or if `change` returns undefined. */
 async function changeWriter(
   store: ObjectStore,
   { cluster, writer, signal }: OwnWriter,
   change: (record: WriterRecord) => WriterRecord | undefined,
 ): Promise<void> {
   const key = writerKey({ cluster, writer });
+  // Pass a made-up listing entry, so that the record is read without listing the store.
   const [entry] = await readWriters(store, cluster, [{ key, writer, bytes: 0, modifiedAtMs: 0 }], { signal });
   const changed = entry && change(entry.record);
   if (changed !== undefined) await store.put(key, encodeWriter(changed), signal === undefined ? {} : { signal });
@@ -172,7 +172,6 @@ export function lastWriter(entries: readonly WriterEntry[]): WriterEntry | undef
 /**
  * Returns the other daemons that prevent this daemon (`own`) from writing. These are the running daemons in `live`, plus the last active
  * daemon if this daemon is fenced.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function withFencingWriter(
   store: ObjectStore,
@@ -185,10 +184,9 @@ export async function withFencingWriter(
 }
 
 /**
- * Looks for other active daemons, if the caller's own daemon or fleet (`writer`) has no valid writer record in the repository. It is
- * used by services that only occasionally upload or delete objects, and that rely on the watcher service to renew the lease. To compute
- * a record's age, the current time is taken from this host's clock or the store's newest timestamp, whichever is later. If `returning` is
- * set, daemons that may just be restarting are included.
+ * Looks for other active daemons, if the caller's own daemon or fleet (`writer`) has no valid writer record. It is used by services that
+ * only occasionally upload or delete objects, and that rely on the watcher to renew the lease. If `returning` is set, daemons that may
+ * just be restarting are included.
  */
 export async function otherWriters(
   store: ObjectStore,
@@ -198,11 +196,12 @@ export async function otherWriters(
     nowMs: number;
     listed?: readonly ListedWriter[] | undefined;
     returning?: boolean;
-  } & Reading,
+  } & Cancellable,
 ): Promise<WriterEntry[]> {
   const { cluster, writer, nowMs, returning = false, signal } = options;
   const listed = options.listed ?? (await listWriters(store, cluster, { signal }));
   if (listed.every((one) => one.writer === writer)) return [];
+  // Estimate the store's time from this host's clock or the store's newest timestamp, whichever is later.
   const storeNowMs = Math.max(nowMs, ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
   const entries = await readWriters(store, cluster, listed, { signal });
   const live = entries.filter(
@@ -210,6 +209,7 @@ export async function otherWriters(
       (entry.record.state === 'writes' && isLiveWriter(entry, storeNowMs)) ||
       (returning && mayReturn(entry, storeNowMs)),
   );
+  // The caller's own daemon is the writer, so no other stands in its way.
   if (live.some((one) => one.writer === writer && one.record.state === 'writes')) return [];
   const isOther = (one: WriterEntry): boolean => one.writer !== writer;
   return await withFencingWriter(store, options, { all: entries.filter(isOther), live: live.filter(isOther) });
@@ -219,10 +219,7 @@ export async function otherWriters(
 const RECORDS_KEPT = 16;
 const RECORD_AGE_MS_MAX = 7 * 86_400_000;
 
-/**
- * Deletes the records of daemons that stopped long ago, except for the newest few.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Deletes the records of daemons that stopped long ago, except for the newest few. */
 export async function removeOldWriters(
   store: ObjectStore,
   listed: readonly ListedWriter[],

@@ -33,8 +33,9 @@ export async function copyKeptRows(
   const kept = new KeptRows(compaction);
   const { full, revision } = plan;
   const progress = new PhaseProgress({ signal, settle: target.settle });
-  await blaming(full.key, () => copyOfFull(chain.leaves, kept, { edge: target.edge, upTo: revision, progress }));
+  await blaming(full.key, () => copyFromFull(chain.leaves, kept, { edge: target.edge, upTo: revision, progress }));
   const appended: AppendedDeltas = {
+    // The deltas must continue from here. Revisions up to the compact revision are not checked again.
     lastRevision: Math.max(compaction.revision, Math.min(full.revision, revision)),
     rows: 0,
     rowBytes: 0,
@@ -42,7 +43,7 @@ export async function copyKeptRows(
   };
   const yielder = new Yielder({ signal });
   for await (const rows of chain.deltas.blocks((first, end, last) => kept.hasAny(first, end, last))) {
-    copyOfBlock(rows, kept, target.edge, appended);
+    copyFromBlock(rows, kept, target.edge, appended);
     await target.settle();
     await yielder.tick(rows.block.bytes.length);
   }
@@ -53,14 +54,14 @@ export async function copyKeptRows(
 /** Decides which rows survive the compaction. They must be passed in revision order. */
 class KeptRows {
   readonly compaction: Compaction;
-  #next = 0;
+  #nextSurvivor = 0;
 
   constructor(compaction: Compaction) {
     this.compaction = compaction;
   }
 
   get isExhausted(): boolean {
-    return this.#next === this.compaction.survivors.length;
+    return this.#nextSurvivor === this.compaction.survivors.length;
   }
 
   /**
@@ -70,6 +71,7 @@ class KeptRows {
   hasAny(first: number, end: number, lastRevision: Revision): boolean {
     const { survivors, revision } = this.compaction;
     if (lastRevision >= revision) return true;
+    // Binary search for the first survivor at or after `first`.
     let low = 0;
     for (let high = survivors.length; low < high;) {
       const middle = (low + high) >>> 1;
@@ -79,49 +81,52 @@ class KeptRows {
     return low < survivors.length && survivors[low]! < end;
   }
 
+  /** Returns whether the row survives, and advances past it in `survivors`. `main` is the row's revision. */
   takes(position: number, main: Revision, isTombstone: boolean): boolean {
     const { survivors, revision, keepsTombstones } = this.compaction;
     if (main > revision) return true;
     if (isTombstone) return keepsTombstones && main === revision;
-    if (this.isExhausted || survivors[this.#next] !== position) return false;
-    this.#next++;
+    if (this.isExhausted || survivors[this.#nextSurvivor] !== position) return false;
+    this.#nextSurvivor++;
     return true;
   }
 }
 
-async function copyOfFull(
+/** Copies the kept rows up to revision `upTo`. Consecutive kept rows, from `keptFrom` on, are appended in one call. */
+async function copyFromFull(
   leaves: FullLeaves,
   kept: KeptRows,
   { edge, upTo, progress }: { edge: RightEdge; upTo: Revision; progress: PhaseProgress },
 ): Promise<void> {
   for (const { leaf, firstPosition } of leaves.secondPass(kept.compaction.survivors, kept.compaction.revision)) {
     requireRowsInOrder(leaf);
-    let runStart = 0;
+    let keptFrom = 0;
     for (let entry = 0; entry < leaf.count; entry++) {
       const main = rowMain(leaf, entry);
-      if (main > upTo) return edge.appendEntries(leaf, runStart, entry);
+      if (main > upTo) return edge.appendEntries(leaf, keptFrom, entry);
       if (kept.takes(firstPosition + entry, main, isTombstoneRow(leaf, entry))) continue;
-      edge.appendEntries(leaf, runStart, entry);
-      runStart = entry + 1;
+      edge.appendEntries(leaf, keptFrom, entry);
+      keptFrom = entry + 1;
     }
-    edge.appendEntries(leaf, runStart, leaf.count);
+    edge.appendEntries(leaf, keptFrom, leaf.count);
     if (progress.due(leaf.byteLength)) await progress.turn();
   }
 }
 
-function copyOfBlock(rows: ChainBlock, kept: KeptRows, edge: RightEdge, appended: AppendedDeltas): void {
+function copyFromBlock(rows: ChainBlock, kept: KeptRows, edge: RightEdge, appended: AppendedDeltas): void {
   const { block, from, to, first, objectKey } = rows;
   const copy = (start: number, end: number): void => {
     countRows(block, start, end, appended);
     edge.appendRows(block, start, end);
   };
+  // Only the rows before `compactedEnd` can be dropped. The rows from there on are after the compact revision, and are all kept.
   const compactedEnd = Math.max(from, Math.min(to, block.firstRowAbove(kept.compaction.revision)));
   appended.lastRevision = requireContiguous(block, compactedEnd, to, appended.lastRevision, objectKey);
-  let runStart = from;
+  let keptFrom = from;
   for (let row = from; row < compactedEnd; row++) {
     if (kept.takes(first + row, block.main(row), block.isTombstone(row))) continue;
-    copy(runStart, row);
-    runStart = row + 1;
+    copy(keptFrom, row);
+    keptFrom = row + 1;
   }
-  copy(runStart, to);
+  copy(keptFrom, to);
 }

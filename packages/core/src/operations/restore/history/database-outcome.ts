@@ -24,6 +24,7 @@ export function describeDatabase(
   const isOver = (size: number): boolean => size + FIRST_WRITE_BYTES >= (quotaBytes ?? Infinity);
   const isWithoutHistory = compaction?.revision === plan.revision;
   const liveEntryBytes = compaction?.liveEntryBytes;
+  // Without history, the whole file is live keys. Otherwise, their size is known only if a compaction has measured it.
   const liveBytes = isWithoutHistory ? bytes : liveEntryBytes && Math.min(bytes, fileBytesExpected(liveEntryBytes));
   return {
     bytes,
@@ -33,6 +34,7 @@ export function describeDatabase(
     keptBy: compaction?.keptBy ?? 'all',
     dropped: compaction?.dropped ?? { rows: 0, bytes: 0 },
     ...(liveBytes === undefined ? {} : { liveBytes }),
+    // If the live keys alone exceed the quota, dropping history cannot help. If their size is unknown, the history is blamed.
     ...(isOver(bytes) ? { overQuota: isOver(liveBytes ?? 0) ? 'live-keys' : 'history' } : {}),
   };
 }

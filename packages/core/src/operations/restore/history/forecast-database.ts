@@ -38,19 +38,23 @@ export async function forecastDatabase(given: ForecastOptions): Promise<Database
     ? describeDatabase(await appendedBytesOf(history, options), undefined, history.limits, options)
     : await (options.exact === undefined ? estimate : scan)(history, options);
   const { store, plan } = options;
-  const isInPlace = isStoredPlain(plan.full) && store.localPath?.(plan.full.key) !== undefined;
-  const unpacked = history.isAppended || isInPlace ? {} : { unpackedBytes: plan.full.manifest.plainBytes };
+  const isReadInPlace = isStoredPlain(plan.full) && store.localPath?.(plan.full.key) !== undefined;
+  // Only a restore that compacts needs an unpacked copy of the full snapshot besides the new database.
+  const unpacked = history.isAppended || isReadInPlace ? {} : { unpackedBytes: plan.full.manifest.plainBytes };
   return { ...outcome, ...unpacked, warnings: outcomeWarnings(outcome) };
 }
 
 async function estimate(history: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
   const { quotaBytes, quotaSource, lowest, lowestBy, clusterBytes, usableQuotaBytes } = history.limits;
   const { plainBytes } = options.plan.full.manifest;
-  const likely = clusterBytes === 0 ? plainBytes : clusterBytes;
-  const bytes = Math.floor(Math.min(await appendedBytesOf(history, options), likely, usableQuotaBytes));
+  // 0 means that the size of the cluster's database is unknown.
+  const likelyBytes = clusterBytes === 0 ? plainBytes : clusterBytes;
+  const bytes = Math.floor(Math.min(await appendedBytesOf(history, options), likelyBytes, usableQuotaBytes));
+  // Without a known compaction after the full snapshot, it is the size limit that ends the history.
   return { bytes, quotaBytes, quotaSource, compactRevision: lowest, keptBy: lowestBy === 'all' ? 'size' : lowestBy };
 }
 
+/** Runs the first pass of a restore, which chooses the compaction without writing the database. */
 async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): Promise<DatabaseOutcome> {
   const { verify = true, skipHashCheck = false } = options;
   await using scratch = await makeScratch(options.exact?.scratchDir);
@@ -58,6 +62,7 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
   await using chain = await openChain({ ...options, settings, sizes, spoolDir: scratch.path }).catch(
     (thrown: unknown) => {
       const cause = firstFailure(thrown);
+      // Only a file system error, which has a `syscall`, is translated.
       if (isEtcdOpsError(cause) || !(cause instanceof Error && 'syscall' in cause)) throw cause;
       throw new EtcdOpsError('DISK_FAILED', {
         message: `The full snapshot cannot be unpacked in ${scratch.path}`,

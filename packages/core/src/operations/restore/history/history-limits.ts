@@ -12,6 +12,7 @@ import { DEFAULT_QUOTA_BYTES, type KeepHistory, type KeptBy, type Quota } from '
  * few deltas to the full snapshot.
  */
 const GROWTH_MAX = 1.25;
+/** Added to the tolerated size, and the least size to which history is reduced. A small database so keeps its history. */
 const SLACK_BYTES = 4_000_000;
 /**
  * The uncertainty of a recorded database size. The size is sampled after about every MiB of changes. If the database was defragmented just
@@ -111,6 +112,7 @@ export function usableQuota({ quotaBytes = Infinity }: Quota): number {
  */
 export async function readHistoryLimits(options: HistoryOptions): Promise<HistoryLimits> {
   const { store, plan, inventory, signal, onlyPrefix } = options;
+  // A restore of only some prefixes keeps no history.
   const keepHistory: KeepHistory =
     onlyPrefix === undefined ? (options.keepHistory ?? { kind: 'cluster' }) : { kind: 'none' };
   const facts =
@@ -123,6 +125,7 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
   const lowest = Math.min(await requestedRevision(keepHistory, options), plan.revision);
   // Compacting at revision 1 drops nothing, because that is the revision of an empty etcd.
   const dropsNothing = onlyPrefix === undefined && lowest <= Math.max(compactRevision, 1);
+  // 0 rules out appending, so that the requested compaction takes place. `needed` accepts more history if the file stays small.
   const appendedBytesMax = keepHistory.kind === 'needed' ? toleratedBytes(plainBytes) : 0;
   return {
     ...quota,
@@ -130,6 +133,7 @@ export async function readHistoryLimits(options: HistoryOptions): Promise<Histor
     lowest,
     lowestBy: 'request',
     highest: lowest,
+    // The caller has chosen the history, so no size limit shortens it.
     clusterBytes: Infinity,
     toleratedBytes: Infinity,
     usableQuotaBytes: Infinity,
@@ -145,8 +149,9 @@ function limitsOfCluster(options: HistoryOptions, facts: ClusterFacts, quota: Qu
     return { ...quota, ...sizes, lowest: plan.revision, lowestBy: 'request', highest: plan.revision };
   }
   const lowest = Math.max(compactRevision, facts.compactRevision ?? -1);
-  const isLastKnown = plan.deltas.length === 0;
-  const highest = Math.max(lowest, facts.compactRevisionMax ?? (isLastKnown ? lowest : Infinity));
+  // Without deltas, the manifest has the cluster's last compaction. Otherwise, a later one may have gone unrecorded.
+  const unrecordedMax = plan.deltas.length === 0 ? lowest : Infinity;
+  const highest = Math.max(lowest, facts.compactRevisionMax ?? unrecordedMax);
   return { ...quota, ...sizes, lowest, lowestBy: lowest > compactRevision ? 'cluster' : 'all', highest };
 }
 
@@ -158,6 +163,7 @@ function sizesOfCluster({ plan, isLayered }: HistoryOptions, { dbSizeBytes }: Cl
   const bytes = dbSizeBytes ?? (plan.cutFull && isLayered !== true ? 0 : plan.full.manifest.plainBytes);
   const usableQuotaBytes = usableQuota(quota);
   const isGuessed = dbSizeBytes === undefined && quota.quotaSource === 'default';
+  // See `SMALL_FILE_BYTES`: only the snapshot's own size is known to fit into the quota.
   if (isGuessed && bytes < SMALL_FILE_BYTES) {
     return {
       isGuessed,
@@ -189,6 +195,7 @@ function quotaOf({ quotaBackendBytes: given }: HistoryOptions, facts: ClusterFac
   return { quotaBytes: DEFAULT_QUOTA_BYTES, quotaSource: 'default' };
 }
 
+/** Returns the compact revision that `keep` asks for. -1 keeps all history. */
 async function requestedRevision(
   keep: Exclude<KeepHistory, { kind: 'cluster' }>,
   options: HistoryOptions,

@@ -40,6 +40,7 @@ export class DeltaSizes {
   async exactly(): Promise<number> {
     return await this.#sum(async (link) => {
       const { entry, after, to } = link;
+      // The restore takes the revisions in (after, to] from this delta.
       if (entry.first > after && entry.last <= to) return await this.#bytesOfWholeDelta(link);
       const reader = await DeltaReader.open(await this.#source(entry));
       // Read the smaller part: the restored revisions, or the others, whose size is then subtracted.
@@ -65,11 +66,13 @@ export class DeltaSizes {
     const length = Math.min(source.bytes, DELTA_TAIL_BYTES);
     const tail = await source.read(source.bytes - length, length);
     const { rowBytes, rowCount, rowsBlocks } = readDeltaFooter(tail, source.bytes);
+    // Remove the overhead of the delta format, for each block and each row, and add bbolt's element header for each row.
     const bytes = rowBytes - rowsBlocks * ROW_BLOCK_COUNT_BYTES + rowCount * (ELEMENT_BYTES - ROW_ENTRY_BYTES);
     this.#wholeBytes.set(link, bytes);
     return bytes;
   }
 
+  /** Reads the revisions in (after, to], and returns the size of their rows in leaf pages. */
   async #bytesOfRevisions(reader: DeltaReader, after: Revision, to: Revision): Promise<number> {
     let bytes = 0;
     if (after >= to) return bytes;
@@ -92,6 +95,7 @@ export class DeltaSizes {
   }
 }
 
+/** Falls back to the stored size if the delta is damaged or its decryption key is missing. Other errors are rethrown. */
 function sizeOfUnreadable({ key, bytes }: DeltaEntry, error: unknown): number {
   if (asDamageOf(key, error) instanceof DamagedObjectError || isEtcdOpsError(error, 'IDENTITY_MISSING')) return bytes;
   throw error;

@@ -39,7 +39,6 @@ export interface OpenedChain extends Chain, AsyncDisposable {
  * Opens the full snapshot and the deltas of a restore plan for reading. A local snapshot without compression or encryption is read in
  * place. Any other snapshot is unpacked into `spoolDir`, because bbolt needs random access. That copy is synced to disk only if I/O
  * throttling is on.
- * @throws as `fetchFull`.
  */
 export async function openChain(options: OpenChainOptions): Promise<OpenedChain> {
   const { store, plan, identities, signal, settings, sizes, spoolDir } = options;
@@ -47,6 +46,7 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
   const { verify, sha256, skipHashCheck, fetchersMax } = settings;
   const path = join(spoolDir, 'full.db');
   const checks = { verify, sha256, skipHashCheck };
+  // `isLayered` lets `fetchFull` leave a plain local snapshot where it is, and return it as `lower`.
   const destination = { path, isDurable: false, isLayered: true, unpacked: options.unpacked };
   const fetched = await fetchFull({
     store,
@@ -57,14 +57,14 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     ...destination,
     onBytes: options.onFullBytes,
   });
-  // `lower` is set if the full snapshot is read directly from the store's directory. `lower.runs` verifies the CRC of each block when the
-  // block is first read. A large full snapshot is verified on another thread instead, so it is read without `runs`.
+  // `lower` is set if the full snapshot is read in place. `lower.runs` verifies the CRC of each run when it is first read.
   const { lower } = fetched;
   const deltaBytes = await sizes.exactly();
   await using opened = new AsyncDisposableStack();
   const openFull = async (pages: LowerFile | undefined): Promise<BoltFile> =>
     opened.use(await blaming(full.key, async () => BoltFile.open(path, { lower: pages, cacheBytes: CACHE_BYTES })));
   const file = await openFull(lower);
+  // A large snapshot (`isCopiedByRuns`) is verified on another thread instead, so its leaves are read without `runs`.
   const check = createFullCheck(full, checks);
   const backgroundCheck =
     lower?.runs !== undefined && isCopiedByRuns(check, full.manifest.storedBytes)
@@ -86,7 +86,8 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     { ...fetching, sha256: sha256 ? 'all' : 'small' },
     options.onDeltaBytes,
   );
-  const kept = opened.move();
+  // Everything is open. From here on, the caller closes it.
+  const resources = opened.move();
   return {
     full: file,
     leaves,
@@ -95,10 +96,11 @@ export async function openChain(options: OpenChainOptions): Promise<OpenedChain>
     fetched,
     checkRead: async () => await backgroundCheck?.finish(),
     checkUnread: () => checkUnreadRuns(backgroundCheck === undefined ? lower : undefined, signal),
-    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };
 }
 
+/** Verifies each run. `reader.check` returns false for a run that has been verified before. */
 async function checkUnreadRuns(lower: LowerFile | undefined, signal: AbortSignal | undefined): Promise<void> {
   if (lower?.runs === undefined) return;
   const yielder = new Yielder({ signal });

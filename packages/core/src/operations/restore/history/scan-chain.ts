@@ -66,15 +66,16 @@ async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: Hi
   const yielder = new Yielder({ signal });
   const { chooser, found } = await blaming(plan.full.key, () => chooseInFull(chain, limits, options, yielder));
   if (found !== undefined) return found;
-  let reached = plan.full.revision;
+  let scannedTo = plan.full.revision;
   for await (const rows of chain.deltas.blocks()) {
-    reached = requireContiguous(rows.block, rows.from, rows.to, reached, rows.objectKey);
+    scannedTo = requireContiguous(rows.block, rows.from, rows.to, scannedTo, rows.objectKey);
     const inDelta = scanBlock(rows, chooser);
     if (inDelta !== undefined) return inDelta;
-    chain.deltas.leases?.leaseIndex.compactedAt(reached);
+    // The compact revision will be `scannedTo` or later, so the index may forget leases that ended earlier.
+    chain.deltas.leases?.leaseIndex.compactedAt(scannedTo);
     await yielder.tick(rows.block.bytes.length);
   }
-  if (reached < plan.revision) throw endsEarly(reached, plan.revision);
+  if (scannedTo < plan.revision) throw endsEarly(scannedTo, plan.revision);
   return chooser.finish();
 }
 
@@ -94,21 +95,25 @@ async function chooseInFull(
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
     const surveyed = survey.endSurvey();
+    // The survey suffices if the compact revision is the lowest allowed one, or lies in the deltas. Otherwise, scan again.
     if (surveyed.kind === 'at-lowest') return { chooser: survey, found: surveyed.compaction };
     if (surveyed.kind === 'in-deltas') return { chooser: survey, found: undefined };
     sizes = surveyed.sizes;
   } else {
+    // The chooser must know in advance the size of all rows after `limits.lowest`, including those in the full snapshot.
     sizes.unreadBytes += await bytesOfRows(leaves.file, span, yielder);
   }
   const chooser = new CompactionChooser(limits, sizes, rules);
   return { chooser, found: await scanFull(leaves, chooser, span, yielder) };
 }
 
+/** The revisions in (after, to]. */
 interface Span {
   after: Revision;
   to: Revision;
 }
 
+/** Passes the snapshot's rows to the chooser. Returns the compaction as soon as it is chosen, or undefined if the rows end first. */
 async function scanFull(
   leaves: FullLeaves,
   chooser: CompactionChooser,
@@ -121,10 +126,11 @@ async function scanFull(
       if (main > to) return undefined;
       const found = chooser.beginRevision(main);
       if (found !== undefined) return found;
-      const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
+      const valueStart = leaf.keyOffset(entry) + leaf.keyLength(entry);
       const bytes = bytesOfEntry(leaf, entry);
+      // A tombstone gets no position, because it never counts among the survivors.
       const position = isTombstoneRow(leaf, entry) ? undefined : firstPosition + entry;
-      chooser.addRow(leaf.buffer, start, start + leaf.valueLength(entry), bytes, position);
+      chooser.addRow(leaf.buffer, valueStart, valueStart + leaf.valueLength(entry), bytes, position);
       if (main > after) chooser.countAsRead(bytes);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
@@ -132,6 +138,7 @@ async function scanFull(
   return undefined;
 }
 
+/** Does the same as `scanFull`, for one block of a delta. */
 function scanBlock(rows: ChainBlock, chooser: CompactionChooser): Compaction | undefined {
   const { block, from, to, first } = rows;
   const { data, offsets } = block;
@@ -139,9 +146,9 @@ function scanBlock(rows: ChainBlock, chooser: CompactionChooser): Compaction | u
     const found = chooser.beginRevision(block.main(row));
     if (found !== undefined) return found;
     const isTombstone = block.isTombstone(row);
-    const start = offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
+    const valueStart = offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
     const bytes = offsets[row + 1]! - offsets[row]! + ELEMENT_BYTES;
-    chooser.addRow(data, start, offsets[row + 1]!, bytes, isTombstone ? undefined : first + row);
+    chooser.addRow(data, valueStart, offsets[row + 1]!, bytes, isTombstone ? undefined : first + row);
     chooser.countAsRead(bytes);
   }
   return undefined;
