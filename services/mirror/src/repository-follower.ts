@@ -55,16 +55,14 @@ export class RepositoryFollower {
     this.#need = options.need;
   }
 
-  /**
-   * Advances the target to the newest state in the repository that the configured delay allows. It never moves the target to an older
-   * state.
-   */
+  /** Advances the target to the newest backed-up state that the delay allows, but never backwards. Returns whether it moved. */
   async catchUp(): Promise<boolean> {
     const { repository, signal, logger, metrics, clock, delayMs } = this.#options;
     let point: SourcePoint;
     try {
-      point = await repository.find(this.#goal(), { signal, allowOlder: true });
+      point = await repository.find(this.#wantedState(), { signal, allowOlder: true });
     } catch (error) {
+      // The backups do not have the wanted state yet, so the caller has to try again later.
       if (
         !isEtcdOpsError(error) ||
         !['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'].includes(error.code)
@@ -89,7 +87,8 @@ export class RepositoryFollower {
     return true;
   }
 
-  #goal(): RestoreTarget {
+  /** Returns the state to move to: that of a requested promotion, or else the newest state that the delay allows. */
+  #wantedState(): RestoreTarget {
     const { delayMs, clock } = this.#options;
     const { requests } = this.#target;
     const requestedState = promotionState(requests);
@@ -117,6 +116,7 @@ export class RepositoryFollower {
     const changes = canReplay ? changesAfter(checkpoint.revision) : undefined;
     if (changes !== undefined) {
       const bytes = changes.deltas.reduce((sum, delta) => sum + delta.bytes, 0);
+      // Large deltas are still replayed if changes have to be skipped, because a copy would include those changes.
       if (bytes <= REPLAY_BYTES_MAX || this.#hasSkips(checkpoint!)) return await this.#replay(changes);
       return await this.#copy(point, 'deltas-too-large');
     }
@@ -137,12 +137,13 @@ export class RepositoryFollower {
     if (checkpoint === undefined || checkpoint.copying === true || this.#need.isDue) return;
     const { revision: from, source } = checkpoint;
     if (point.plan.timeline <= source.timeline || !this.#hasSkips(checkpoint)) return;
-    const ends = skipsOn(source.timeline, requests).map((skip) =>
+    // The last revision of each skip. A skip without an end lasts as long as the timeline.
+    const skipEnds = skipsOn(source.timeline, requests).map((skip) =>
       'revision' in skip ? skip.revision : (skip.upTo?.revision ?? Infinity),
     );
     const oldTimelinePoint = {
       ...point,
-      plan: { ...point.plan, timeline: source.timeline, revision: Math.max(...ends) },
+      plan: { ...point.plan, timeline: source.timeline, revision: Math.max(...skipEnds) },
     };
     const { repository } = this.#options;
     const to = repository.deltasEnd(from, oldTimelinePoint);
@@ -169,6 +170,7 @@ export class RepositoryFollower {
     if (checkpoint === undefined || this.#need.isDue || (requests.skips ?? []).length === 0) return undefined;
     const { copying, skippedUpTo, source, revision } = checkpoint;
     const base = copying === true ? skippedUpTo : { timeline: source.timeline, revision };
+    // The subtractions compare by timeline, and then by revision. A copy of a state that is not after the base is a rollback.
     if (base === undefined || (plan.timeline - base.timeline || plan.revision - base.revision) <= 0) return undefined;
     return await this.#findIfKept(base);
   }
@@ -190,13 +192,17 @@ export class RepositoryFollower {
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, requests } = this.#target;
     if (checkpoint === undefined) return undefined;
-    const ahead = skipsOn(timeline, requests).flatMap((skip) => {
+    const pendingRevisions = skipsOn(timeline, requests).flatMap((skip) => {
       if (!('revision' in skip) || skip.revision > revision) return [];
+      // Revisions of different timelines cannot be compared. On a timeline that the mirror has not entered, all of its own skips are
+      // pending.
       const isAhead =
         checkpoint.source.timeline === timeline ? liesAhead(skip, checkpoint) : skip.timeline === timeline;
       return isAhead ? skip.revision : [];
     });
-    return ahead.length === 0 ? undefined : await this.#findIfKept({ timeline, revision: Math.min(...ahead) - 1 });
+    return pendingRevisions.length === 0
+      ? undefined
+      : await this.#findIfKept({ timeline, revision: Math.min(...pendingRevisions) - 1 });
   }
 
   async #replay({ deltas, from, to }: Changes): Promise<void> {
@@ -217,8 +223,8 @@ export class RepositoryFollower {
   }
 
   /**
-   * Resyncs the whole range with the source's state at the checkpoint, as soon as the repository has that revision. If retention has
-   * removed that revision, a later state is used.
+   * Resyncs the whole range with the source's state at the checkpoint, or with a later state if retention has removed that revision.
+   * Returns `wait` if the repository has neither yet.
    */
   async compareAgain({ revision, source: { timeline } }: Checkpoint): Promise<'again' | 'wait'> {
     const { repository, signal } = this.#options;
@@ -231,10 +237,7 @@ export class RepositoryFollower {
     }
   }
 
-  /**
-   * Returns whether the user asked to skip any changes after the checkpoint. Skipping requires replaying deltas, because a copy would
-   * include those changes.
-   */
+  /** Returns whether the user asked to skip any changes after the checkpoint. */
   #hasSkips(checkpoint: Checkpoint): boolean {
     return skipsOn(checkpoint.source.timeline, this.#target.requests).some((skip) => liesAhead(skip, checkpoint));
   }

@@ -9,8 +9,8 @@ import {
   recordOf,
 } from '@etcd-ops/etcd-client/mirror-records';
 
-/** A mirror's id has this many digits. */
-const ID_DIGITS = 16;
+const MIRROR_ID_DIGITS = 16;
+/** The size of one transaction. etcd accepts 128 operations by default. */
 const DELETIONS_MAX = 100;
 
 /**
@@ -31,15 +31,19 @@ export function keysForMirror(
     toPrefix: '',
     leases: leases === undefined ? 'none' : 'keep',
     revision,
+    // This is not a time, but the revision that separates this mirror's records from those that came with the backup.
     restoredAt: revision + 1,
     givesSigns: true,
     writer: 'restore',
-    id: createHash('sha256').update(`${clusterId} ${timeline} ${revision} ${name}`).digest('hex').slice(0, ID_DIGITS),
+    id: createHash('sha256')
+      .update(`${clusterId} ${timeline} ${revision} ${name}`)
+      .digest('hex')
+      .slice(0, MIRROR_ID_DIGITS),
   });
-  const records = Array.from(leases ?? [], ([source, ttlSeconds]) =>
-    recordOf(name, { source, id: source, ttlSeconds }),
+  const leaseRecords = Array.from(leases ?? [], ([leaseId, ttlSeconds]) =>
+    recordOf(name, { source: leaseId, id: leaseId, ttlSeconds }),
   );
-  return [{ key: checkpointKey(name), value: checkpoint }, ...records];
+  return [{ key: checkpointKey(name), value: checkpoint }, ...leaseRecords];
 }
 
 /**
@@ -47,18 +51,18 @@ export function keysForMirror(
  * may contain another mirror's records, if the source was once a mirror target itself. Those records are deleted first.
  */
 export async function loadTarget(target: MirrorTarget, keys: EtcdKeys): Promise<number> {
-  const head = await target.load();
+  const targetRevision = await target.load();
   const restoredAt = target.checkpoint?.restoredAt;
-  if (restoredAt === undefined) return head;
+  if (restoredAt === undefined) return targetRevision;
   await forgetSourceRecords(keys, restoredAt);
   return await target.load();
 }
 
-async function forgetSourceRecords(keys: EtcdKeys, restoredAt: number): Promise<void> {
+async function forgetSourceRecords(keys: EtcdKeys, firstOwnRevision: number): Promise<void> {
   for await (const page of keys.scan(Buffer.from(MIRRORS_PREFIX), { keysOnly: true })) {
-    const old = page.filter(({ modRevision }) => modRevision < restoredAt);
-    for (let start = 0; start < old.length; start += DELETIONS_MAX) {
-      const deletions = old
+    const inherited = page.filter(({ modRevision }) => modRevision < firstOwnRevision);
+    for (let start = 0; start < inherited.length; start += DELETIONS_MAX) {
+      const deletions = inherited
         .slice(start, start + DELETIONS_MAX)
         .map(({ key }) => ({ key, value: undefined, lease: 0n }));
       await keys.write([], deletions);

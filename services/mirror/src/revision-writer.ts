@@ -41,7 +41,7 @@ export class RevisionWriter {
   readonly #queue: (SourceRevision & { arrivedMs: number | undefined })[] = [];
   #bytes = 0;
   #limits: TransactionLimits = LIMITS_DEFAULT;
-  #writtenMs = 0;
+  #lastWriteAtMs = 0;
   #arrived = Promise.withResolvers<void>();
 
   constructor(options: RevisionWriterOptions) {
@@ -63,8 +63,8 @@ export class RevisionWriter {
    */
   add(revisions: readonly SourceRevision[], arrivedMs?: number): void {
     if (revisions.length === 0) return;
-    for (const given of revisions) {
-      const revision = { ...withLastChanges(withoutSkipped(given, this.#options)), arrivedMs };
+    for (const original of revisions) {
+      const revision = { ...withLastChanges(withoutSkipped(original, this.#options)), arrivedMs };
       // Of consecutive revisions that change no mirrored key, only the newest needs to stay in the queue.
       if (revision.changes.length === 0 && this.#queue.at(-1)?.changes.length === 0) this.#queue.pop();
       this.#queue.push(revision);
@@ -105,7 +105,8 @@ export class RevisionWriter {
       this.#drop(this.#queue.length);
       return 'idle';
     }
-    if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#writtenMs < EMPTY_STEP_MS) return 'idle';
+    // Only the checkpoint would change, which is not worth a transaction for each revision.
+    if (plan.changes.length === 0 && !isLast && monotonicMs(clock) - this.#lastWriteAtMs < EMPTY_STEP_MS) return 'idle';
     // If a lease has expired, etcd has deleted its keys, so request a resync by setting `mustCompare` in the checkpoint. Do that before
     // writing. The stored record of the lease is the only other sign that keys are missing, and the next use of the lease overwrites that
     // record.
@@ -113,8 +114,10 @@ export class RevisionWriter {
       return (await target.advance([], { ...checkpoint, mustCompare: true })) === 'changed' ? 'changed' : 'done';
     }
     onPlanned?.(plan);
+    // `taken` counts the queued revisions that the plan completes. It is 0 if the plan writes only a part of the first one.
     const { arrivedMs } = this.#queue[Math.max(0, plan.taken - 1)]!;
     const writes = await leases.writesOf(plan.changes, (lease) => ttlOf(lease, arrivedMs));
+    // These two fields describe the old position, so they are not carried over. A value of 0 is stored as an absent field.
     const { part: _, observedMs: __, ...rest } = checkpoint;
     const outcome = await target.advance(writes, {
       ...rest,
@@ -123,10 +126,11 @@ export class RevisionWriter {
       ...(plan.observedMs === 0 ? {} : { observedMs: plan.observedMs }),
     });
     if (outcome === 'changed') return 'changed';
+    // After `no-lease` and `too-large`, the revisions stay in the queue, and the next step tries them again.
     if (outcome === 'no-lease') await leases.checkLost();
     else if (outcome === 'too-large') this.#lowerLimits(plan, writes);
     else {
-      this.#writtenMs = monotonicMs(clock);
+      this.#lastWriteAtMs = monotonicMs(clock);
       this.#drop(plan.taken);
       onWritten?.(plan);
     }

@@ -32,44 +32,47 @@ const REVISION_KEY_BYTES = 17;
 export class RevisionReader {
   readonly #mapping: KeyMapping;
   readonly #target: Pick<MirrorTarget, 'isOwnCheckpoint'> | undefined;
-  #open: SourceRevision | undefined;
+  #unfinished: SourceRevision | undefined;
 
   /** @param target If given, rows that contain its own checkpoint are rejected, because the source is then the target itself. */
   constructor(mapping: KeyMapping, target?: Pick<MirrorTarget, 'isOwnCheckpoint'>) {
     this.#mapping = mapping;
+    // The check is needed only if a mirror onto its own source would copy its own writes again.
     this.#target = mapping.overlapsItself ? target : undefined;
   }
 
   /**
-   * Adds a block of rows, and returns the revisions that are complete. The newest revision is held back, because it may continue in the
-   * next block. The reader copies any bytes that it keeps.
+   * Adds the rows from `first` up to, but not including, `end`, and returns the revisions that are complete. The newest revision is held
+   * back, because it may continue in the next block. The reader copies any bytes that it keeps.
    * @throws EtcdOpsError MIRROR_ONTO_SOURCE when the source is the target itself.
    */
   add(block: RowBlock, first: number, end: number, observedMs: number): SourceRevision[] {
     const complete: SourceRevision[] = [];
     for (let row = first; row < end; row++) {
       const revision = block.main(row);
-      let open = this.#open;
-      if (open?.revision !== revision) {
-        if (open !== undefined) complete.push(open);
-        this.#open = open = { revision, changes: [], observedMs };
+      let current = this.#unfinished;
+      if (current?.revision !== revision) {
+        if (current !== undefined) complete.push(current);
+        this.#unfinished = current = { revision, changes: [], observedMs };
       }
       const change = this.#changeOf(block, row);
-      if (change !== undefined) open.changes.push(change);
+      if (change !== undefined) current.changes.push(change);
     }
     return complete;
   }
 
   /** Returns the last revision. Call it only when that revision is known to be complete. */
   end(): SourceRevision[] {
-    const last = this.#open;
-    this.#open = undefined;
+    const last = this.#unfinished;
+    this.#unfinished = undefined;
     return last === undefined ? [] : [last];
   }
 
+  /** Decodes one row. Returns undefined if its key is not mirrored. */
   #changeOf(block: RowBlock, row: number): SourceChange | undefined {
     const isDeletion = block.isTombstone(row);
     const start = block.offsets[row]!;
+    // A row is a revision key followed by an encoded KeyValue. The revision key of a tombstone has one more byte.
     const pair = scanKeyValue(
       block.data.subarray(start + REVISION_KEY_BYTES + (isDeletion ? 1 : 0), block.offsets[row + 1]),
     );

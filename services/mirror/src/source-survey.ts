@@ -8,7 +8,8 @@ import type { Logger } from '@etcd-ops/service-kit';
  * Kubernetes 1.25 on. aescbc and secretbox ignore the authenticated data.
  */
 const BOUND_TO_KEY = /^k8s:enc:(aesgcm|kms:v[12]):/;
-const OF_KUBERNETES = /^(?:k8s|\{"(?:apiVersion|kind)"|\xd9\xd9\xf7)/;
+/** Matches the start of a Kubernetes object: protobuf or encrypted (`k8s`), JSON, or CBOR. */
+const KUBERNETES_VALUE = /^(?:k8s|\{"(?:apiVersion|kind)"|\xd9\xd9\xf7)/;
 const HEAD_BYTES = 16;
 /** Before the initial copy, the source's keys are checked. That check stops after this many keys if it has found no Kubernetes object. */
 const OTHER_KEYS_MAX = 1_000;
@@ -17,16 +18,13 @@ const OTHER_KEYS_MAX = 1_000;
 export class SourceSurvey {
   readonly #mapping: KeyMapping;
   readonly #logger: Logger;
-  /**
-   * Whether values are still being checked for a kind of encryption that ties them to their etcd key (`BOUND_TO_KEY`). The check ends after
-   * the first warning.
-   */
-  #searchesForBound: boolean;
+  /** Whether values are checked against `BOUND_TO_KEY`. The check applies only to renamed keys, and ends after the first warning. */
+  #checksEncryption: boolean;
 
   constructor(mapping: KeyMapping, logger: Logger) {
     this.#mapping = mapping;
     this.#logger = logger;
-    this.#searchesForBound = !mapping.prefix.equals(mapping.toPrefix);
+    this.#checksEncryption = !mapping.prefix.equals(mapping.toPrefix);
   }
 
   /**
@@ -35,14 +33,15 @@ export class SourceSurvey {
    */
   async beforeFirstCopy(state: Pick<ReadableState, 'range'>): Promise<void> {
     const { prefix } = this.#mapping;
-    let count = 0;
+    let keysSeen = 0;
     let isKubernetes = false;
     for await (const { key, value } of state.range(prefixRange(prefix))) {
-      isKubernetes ||= OF_KUBERNETES.test(head(value));
+      isKubernetes ||= KUBERNETES_VALUE.test(headText(value));
       this.see(this.#mapping.toTarget(key), value);
-      if (!this.#searchesForBound || (++count >= OTHER_KEYS_MAX && !isKubernetes)) return;
+      if (!this.#checksEncryption || (++keysSeen >= OTHER_KEYS_MAX && !isKubernetes)) return;
     }
-    if (count > 0 || prefix.length === 0) return;
+    // Only a prefix that matches no key is reported. The likely cause is a wildcard, for which `refusePattern` throws.
+    if (keysSeen > 0 || prefix.length === 0) return;
     refusePattern(keyText(prefix), '--prefix');
     this.#logger.warn('mirror-prefix-empty', { prefix: keyText(prefix) });
   }
@@ -50,14 +49,14 @@ export class SourceSurvey {
   /** Checks one value before it is written to the target, because encryption may be turned on after the first copy. */
   see(key: Buffer | undefined, value: Uint8Array | undefined): void {
     // 0x6b is the `k` of `k8s:enc:`. Testing it first avoids converting most values to text.
-    if (!this.#searchesForBound || key === undefined || value?.[0] !== 0x6b) return;
-    const provider = BOUND_TO_KEY.exec(head(value))?.[1];
+    if (!this.#checksEncryption || key === undefined || value?.[0] !== 0x6b) return;
+    const provider = BOUND_TO_KEY.exec(headText(value))?.[1];
     if (provider === undefined) return;
-    this.#searchesForBound = false;
+    this.#checksEncryption = false;
     this.#logger.warn('mirror-values-bound', { key: keyText(this.#mapping.toSource(key)), provider });
   }
 }
 
-function head(value: Uint8Array): string {
+function headText(value: Uint8Array): string {
   return Buffer.from(value.subarray(0, HEAD_BYTES)).toString('latin1');
 }

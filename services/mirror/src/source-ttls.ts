@@ -27,6 +27,7 @@ export interface SourceTtlsOptions {
 /** Adds the TTLs from a watcher's lease records to `ttls`, in the form that `SourceTtls.learn` takes. */
 export function noteTtls(ttls: Map<bigint, number>, records: readonly LeaseRecord[]): void {
   for (const { id, grantedTtlSeconds, source } of records) {
+    // A record of a lease that is `gone` has the TTL 0, which must not replace a known TTL.
     if (grantedTtlSeconds > 0 || (source === 'gone' && !ttls.has(id))) ttls.set(id, grantedTtlSeconds);
   }
 }
@@ -72,6 +73,7 @@ export class SourceTtls {
     const timeoutMs = live === undefined ? TTL_WAIT_MS - Math.max(0, monotonicMs(clock) - arrivedMs) : 0;
     await pollUntil(() => this.#ttls.has(lease), { everyMs: TTL_POLL_MS, timeoutMs, signal, clock });
     const ttlSeconds = this.#ttls.get(lease) ?? (await live?.leaseTtlSeconds(lease));
+    // A TTL of 0 means that the lease ended before its TTL was read, so the default applies without a warning.
     if (ttlSeconds !== undefined) return ttlSeconds || leaseUnknownTtlSeconds;
     logger.warn('mirror-ttl-unknown', { lease: lease.toString(16) });
     return leaseUnknownTtlSeconds;

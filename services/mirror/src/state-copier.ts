@@ -69,14 +69,13 @@ export class StateCopier {
    * target has a mix of old and new keys. Returns the number of keys written.
    * @param base The state of the source at the checkpoint. If it is given, the copy leaves out the changes that were skipped up to that
    * state.
-   * @throws RequestsChanged
    */
   async copy(state: SourceState, base?: SourceState): Promise<number> {
     const { cluster, mapping, keys, target, leases, leaseMode, signal, beforeBegin, onBegun } = this.#options;
     const { clusterId, timeline, revision, observedMs } = state;
     this.#refuseOtherCluster(state);
     const isAtOtherState = this.#isAtOtherState(state);
-    const next: NewCheckpoint = {
+    const newCheckpoint: NewCheckpoint = {
       source: { cluster, clusterId, timeline },
       prefix: keyText(mapping.prefix),
       toPrefix: keyText(mapping.toPrefix),
@@ -84,28 +83,35 @@ export class StateCopier {
       revision,
       ...(observedMs === undefined ? {} : { observedMs }),
     };
-    const { repair } = target.requests;
+    const { repair: requestedRepair } = target.requests;
     const previous = target.checkpoint;
     const skipped = base && (await this.#skippedUpTo(base));
     await using readable = await state.open(signal);
     const canProbeSource = await this.#canProbeSource(state, readable);
+    // The target must not be its own source. If the source cannot be probed for the new checkpoint below, it is checked now by other means.
     if (!canProbeSource && mapping.overlapsItself) await refuseSource(state, readable, this.#options);
     await beforeBegin(readable);
     const baseField = base && { skippedUpTo: { timeline: base.timeline, revision: base.revision } };
-    if ((await target.advance([], { ...next, ...baseField, copying: true })) !== 'done') throw new RequestsChanged();
+    // Mark the target as being copied. `advance` without writes stores only the checkpoint.
+    if ((await target.advance([], { ...newCheckpoint, ...baseField, copying: true })) !== 'done')
+      throw new RequestsChanged();
     onBegun();
     if (canProbeSource) await this.#refuseSelfMirror(readable, previous);
     else if (isAtOtherState) await this.#renewTtls(readable);
     await leases.forgetExpired();
     const isSameLease = (sourceLease: bigint, targetLease: bigint): boolean => leases.isSame(sourceLease, targetLease);
     const differences = comparePages({ moment: readable, keys, mapping, isSameLease, signal });
+    // The pace slows the copy down while other clients write to the target.
     const pace = new CopyPace(target.checkpointRevision - leases.grants, systemClock);
     const written = await writeDifferences(skipped?.without(differences) ?? differences, {
       limits: this.#limits,
       pace,
       write: async (batch) => await this.#write(batch, readable, pace),
     });
-    const finished: NewCheckpoint = { ...next, ...(repair === undefined ? {} : { repaired: repair }) };
+    const finished: NewCheckpoint = {
+      ...newCheckpoint,
+      ...(requestedRepair === undefined ? {} : { repaired: requestedRepair }),
+    };
     // If leases expired during the copy, etcd has deleted their keys at the target, so another resync is needed.
     const finalCheckpoint: NewCheckpoint = leases.hasLost ? { ...finished, mustCompare: true } : finished;
     if ((await target.advance([], finalCheckpoint)) !== 'done') throw new RequestsChanged();
@@ -189,6 +195,7 @@ export class StateCopier {
     throw selfMirrorError(mapping);
   }
 
+  /** Writes one batch. If etcd refuses the batch because a lease is missing or the request is too large, it is retried in halves. */
   async #write(batch: readonly Difference[], state: ReadableState, pace: CopyPace): Promise<void> {
     const { leases, target, leaseUnknownTtlSeconds, signal } = this.#options;
     const ttlOf = async (lease: bigint): Promise<number> =>
@@ -205,7 +212,8 @@ export class StateCopier {
     if (outcome === 'changed') throw new RequestsChanged();
     if (outcome === 'no-lease') await leases.checkLost();
     else if (batch.length === 1) throw tooLarge(writes[0]!);
-    // Lower the limits for the next copy. The remaining batches of this copy keep their size, and are split if they fail.
+    // The batch was too large. Lower the limits for the next copy. The other batches of this copy keep their size, and are split if they
+    // fail.
     else this.#limits = { changes: Math.ceil(batch.length / 2), bytes: Math.ceil(this.#limits.bytes / 2) };
     const half = Math.ceil(batch.length / 2);
     await this.#write(batch.slice(0, half), state, pace);

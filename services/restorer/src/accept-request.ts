@@ -37,6 +37,7 @@ export async function acceptSnapshot(
     task = { ...base, kind, cause: 'request', ...(urgent && { urgent }) };
   } else {
     const { lastSequence } = await streamFacts(bus, spec.name);
+    // A delta task names the stream's sequence number up to which it uploads, and an empty stream has none.
     if (lastSequence < 1) {
       throw new EtcdOpsError('NOTHING_TO_DO', {
         message: { en: `No changes of ${spec.name} have been captured yet`, zh: `尚未捕获 ${spec.name} 的任何变更` },
@@ -84,7 +85,7 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
   return { version: 1 as const, id, cluster: spec.name, createdAt };
 }
 
-/** Records the job before it queues the task on `bus`, so that a client can always look up the job id that it receives, on `ops`. */
+/** Queues a task on `bus`. It first records the job on `ops`, so that a client can always look up the job id that it receives. */
 export async function queue(
   task: TaskInput,
   { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },
@@ -101,6 +102,7 @@ export async function queue(
   const outcome = await retry(attempt, { ...ELECTION_RETRY, signal });
   // Ids are unique, so a duplicate means that an earlier attempt queued this task, and that its acknowledgement was lost.
   if (outcome === 'accepted' || outcome === 'duplicate') return 'accepted';
+  // The task was not queued, so its job must not remain.
   await jobRecords.delete(jobKey(id)).catch(() => false);
   return outcome;
 }

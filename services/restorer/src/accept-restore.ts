@@ -29,19 +29,19 @@ import { findSharedTargets } from './shared-targets.ts';
  */
 const WAIT_MS_MAX = 270_000;
 /** Extra time in the reply timeout. It is used to queue the task, or to read the job's state once more before replying. */
-const SPARE_MS = 20_000;
+const REPLY_MARGIN_MS = 20_000;
 const FIRST_FULL_MS_MAX = 120_000;
 const NOT_AWAITED =
   'The restore did not finish before this reply had to be sent. To get the result, send the job id to the NATS subject etcdops.job. Repeating the request without the job id starts another restore.';
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
 /** Time limit for a reply to a request without `wait`. It is below the five-second default timeout of `nats req`. */
-const VERDICT_MS_MAX = 4_000;
+const QUICK_REPLY_MS_MAX = 4_000;
 
 /** Returns the reply timeout for a request that has to wait, or undefined for the service's default. */
 export function restoreTimeoutMs(request: RestoreRequest): number | undefined {
-  if (request.wait === true) return WAIT_MS_MAX + SPARE_MS;
-  return needsRecordedMembers(request) ? MEMBERS_MS_MAX + SPARE_MS : undefined;
+  if (request.wait === true) return WAIT_MS_MAX + REPLY_MARGIN_MS;
+  return needsRecordedMembers(request) ? MEMBERS_MS_MAX + REPLY_MARGIN_MS : undefined;
 }
 
 /**
@@ -62,23 +62,28 @@ export async function acceptRestore(
   const { context, memory } = host;
   const { clock, logger } = context;
   const beganMs = monotonicMs(clock);
-  const follow = (id: string, waitMs: number): Promise<JobState> =>
+  // The wait counts from the arrival of the request, because the reply's timeout does too.
+  const waitForJob = (id: string, waitMs: number): Promise<JobState> =>
     awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs: beganMs + waitMs, signal });
-  const answer = async (accepted: Accepted, state: JobState, warnings: string[]): Promise<RestoreAnswer> => {
+  const replyWith = async (accepted: Accepted, state: JobState, warnings: string[]): Promise<RestoreAnswer> => {
     const { job, warning } = await warnOfRunningCluster(state, request.cluster, context);
-    const reply = answerOf(accepted, job, warnings);
+    const reply = buildReply(accepted, job, warnings);
     return warning === undefined ? reply : { ...reply, warnings: [warning, ...(reply.warnings ?? [])] };
   };
-  const answerRepetition = async (): Promise<RestoreAnswer | undefined> => {
+  const replyIfRepeated = async (): Promise<RestoreAnswer | undefined> => {
     const firstJob = await findFirstJob(request, context, signal);
     if (firstJob === undefined) return undefined;
     const job = await (request.wait === true
-      ? follow(firstJob.id, WAIT_MS_MAX)
+      ? waitForJob(firstJob.id, WAIT_MS_MAX)
       : readJob(firstJob.id, context, memory, signal));
-    return await answer({ ...firstJob, to: firstJob.request.target }, job, request.wait === true ? [NOT_AWAITED] : []);
+    return await replyWith(
+      { ...firstJob, to: firstJob.request.target },
+      job,
+      request.wait === true ? [NOT_AWAITED] : [],
+    );
   };
   const record = new RestoreRecord(request, context);
-  const repeated = await answerRepetition().catch(async (error: unknown) => {
+  const repeated = await replyIfRepeated().catch(async (error: unknown) => {
     if (isEtcdOpsError(error, 'USAGE')) await recordRefusal(request, error.message, context);
     throw error;
   });
@@ -91,7 +96,7 @@ export async function acceptRestore(
     checked = await preflightAfterFirstFull(request, host, record, signal);
     // Check again for a repeated request, because another instance of this service may have received the same request meanwhile. If both
     // instances still queue a task, NATS drops the second task as a duplicate.
-    const concurrentAnswer = await answerRepetition();
+    const concurrentAnswer = await replyIfRepeated();
     if (concurrentAnswer !== undefined) return concurrentAnswer;
     await record.queue(checked.task, signal);
   } catch (error) {
@@ -103,17 +108,19 @@ export async function acceptRestore(
   const { id, cluster, to, dataDirs, refusal } = task;
   logger.info('restore-requested', { cluster, taskId: id, to, dataDirs });
   const accepted = { ...task, time: request.time };
-  if (refusal !== undefined) return answerOf(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
-  if (request.wait === true) return await answer(accepted, await follow(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
+  if (refusal !== undefined) return buildReply(accepted, { state: 'failed', host: hostname(), failure: refusal }, []);
+  if (request.wait === true)
+    return await replyWith(accepted, await waitForJob(id, WAIT_MS_MAX), [...warnings, NOT_AWAITED]);
   const sharedTargetWarnings = await findSharedTargets(task, context);
-  const job = mayFail === true ? await follow(id, stretched(VERDICT_MS_MAX)) : ({ state: 'waiting' } as const);
-  return await answer(accepted, job, [...sharedTargetWarnings, ...warnings]);
+  // A task that would fail on this host fails quickly, so a short wait lets the first reply report that.
+  const job = mayFail === true ? await waitForJob(id, stretched(QUICK_REPLY_MS_MAX)) : ({ state: 'waiting' } as const);
+  return await replyWith(accepted, job, [...sharedTargetWarnings, ...warnings]);
 }
 
 type Accepted = Pick<RestoreTask, 'id' | 'to' | 'startBefore'> & { time?: string | undefined };
 
 /** @param warnings The warnings from planning, which are shown only while the job has no result. */
-function answerOf(
+function buildReply(
   { id, to, startBefore, time }: Accepted,
   { state, host, summary = {}, failure }: JobState,
   warnings: string[],
@@ -127,6 +134,7 @@ function answerOf(
     ...(host && { host }),
     follow: requestCommand('job', { id }),
   };
+  // `missing` is the warning that the newest changes were not in the backups.
   const { missing } = readSummary('restore', summary);
   if (state === 'done') return { ...answer, ...(missing !== undefined && { warnings: [missing] }), summary };
   if (failure === undefined || isPending({ state })) return { ...answer, warnings };
@@ -142,6 +150,7 @@ async function preflightAfterFirstFull(
 ): ReturnType<typeof preflightRestore> {
   const { bus, clock } = host.context;
   const untilMs = monotonicMs(clock) + (request.wait === true ? FIRST_FULL_MS_MAX : 0);
+  // Once a full snapshot task has ended, plan one last time. The job's record is renewed meanwhile, so that it does not expire.
   for (let hasFullEnded = false; ;) {
     const checked = await preflightRestore(request, host, signal, record.id);
     if (checked.task.refusal?.code !== 'NO_BACKUP' || hasFullEnded || monotonicMs(clock) >= untilMs) return checked;
@@ -172,6 +181,7 @@ export async function awaitEnd(
       job = await read();
       if (!isPending(job)) break;
     } catch (error) {
+      // After a failed read, keep the last known state and poll again.
       if (!signal.aborted && !isEtcdOpsError(error)) throw error;
     }
   }
@@ -191,5 +201,6 @@ function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> 
   }
   const error = errorOfFailure(failure);
   const texts = error.textsOn(REQUEST_SURFACE);
+  // The codes differ if this version does not know the failure's code, and then it has no advice for it.
   return { code, message: texts.message, ...(error.code === code && { remedy: texts.remedy }) };
 }

@@ -100,6 +100,7 @@ function taskEndpoints(context: ServiceContext, settings: ApiSettings, parts: Ap
       request: snapshotRequestSchema,
       answer: snapshotAnswerSchema,
       handler: async (request, { signal }) =>
+        // `isAccepted` is true only for a request with an id that is already queued or finished.
         (await isAccepted(request, context, signal))
           ? { id: request.id!, outcome: 'duplicate' as const }
           : await acceptSnapshot(request, context, signal),
@@ -123,10 +124,11 @@ function readEndpoints(
   { memory, identitiesAtHand, readFleet }: ApiParts,
 ): ApiEndpoint[] {
   const { bus, ops, clusters, openStore } = context;
-  let listing: ReturnType<typeof listOldRestores> | undefined;
+  // Concurrent requests share one listing. After the timeout, the reply goes without it.
+  let runningListing: ReturnType<typeof listOldRestores> | undefined;
   const readOldRestores = () => {
-    listing ??= listOldRestores(settings, Date.now()).finally(() => (listing = undefined));
-    return withTimeout(listing, stretched(OLD_RESTORES_TIMEOUT_MS));
+    runningListing ??= listOldRestores(settings, Date.now()).finally(() => (runningListing = undefined));
+    return withTimeout(runningListing, stretched(OLD_RESTORES_TIMEOUT_MS));
   };
   return [
     apiEndpoint({
@@ -166,14 +168,19 @@ function readEndpoints(
       handler: async (request, { isPlain }) => {
         const { cluster, after, short } = request;
         const specs = cluster === undefined ? clusters.all() : [specOf(context, cluster)];
-        const judge = () => readShortStatus(specs, request, context, readFleet);
-        if (short === true) return await judge();
-        const [judged, status, old] = await Promise.all([
-          isPlain || after !== undefined ? undefined : judge(),
+        const readVerdict = () => readShortStatus(specs, request, context, readFleet);
+        if (short === true) return await readVerdict();
+        // The verdict is only for the first page, and not for plain replies. Old restores are only for the first page of the whole fleet.
+        const [shortStatus, status, oldRestores] = await Promise.all([
+          isPlain || after !== undefined ? undefined : readVerdict(),
           answerStatus({ bus, ops }, specs, request),
           (cluster ?? after) === undefined ? readOldRestores() : undefined,
         ]);
-        return { ...(judged && { verdict: judged.verdict, hint: judged.hint }), ...status, ...old };
+        return {
+          ...(shortStatus && { verdict: shortStatus.verdict, hint: shortStatus.hint }),
+          ...status,
+          ...oldRestores,
+        };
       },
     }),
   ];

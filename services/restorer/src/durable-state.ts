@@ -17,6 +17,7 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
   const recorded = { timeline, revision, at };
   if (full === undefined) return recorded;
   // A later full snapshot at the same revision shows that the cluster was unchanged until the time of that snapshot.
+  // The first difference that is not zero decides.
   const fullIsNewerBy = full.timeline - timeline || full.revision - revision || Date.parse(full.at) - Date.parse(at);
   return fullIsNewerBy > 0 ? full : recorded;
 }
@@ -27,6 +28,7 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
  */
 function capturedAt({ deltaKey = '', updatedAt }: Position): string {
   const delta = parseObjectKey(deltaKey);
+  // The key's time is 0 if it is unknown. A time after the upload can come only from a wrong clock.
   const observedMs = delta?.kind === 'delta' ? delta.lastObservedMs : 0;
   return observedMs > 0 && observedMs < Date.parse(updatedAt) ? new Date(observedMs).toISOString() : updatedAt;
 }

@@ -8,7 +8,7 @@ import {
 } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 
-interface Failed {
+interface Backoff {
   failures: number;
   untilMs: number;
 }
@@ -24,7 +24,11 @@ const FORGOTTEN_AFTER_MS = 2 * PAUSE_MS_MAX;
  */
 export class FailedMerges {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #failed = { keys: new Map<string, Map<string, Failed>>(), windows: new Map<string, Map<string, Failed>>() };
+  /** The backoffs by cluster, and then by the object key of a delta (`keys`) or by the name of a window (`windows`). */
+  readonly #backoffs = {
+    keys: new Map<string, Map<string, Backoff>>(),
+    windows: new Map<string, Map<string, Backoff>>(),
+  };
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
@@ -35,28 +39,32 @@ export class FailedMerges {
    * applies only to that delta. Otherwise it applies to all deltas in the merge's time window.
    */
   note(job: MergeJob, error: unknown): void {
-    const isOfInput = error instanceof DamagedObjectError && job.inputs.some(({ key }) => key === error.objectKey);
-    const kind = isOfInput ? 'keys' : 'windows';
-    const name = isOfInput ? error.objectKey : windowName(job);
-    const known = this.#failed[kind].get(job.cluster) ?? new Map<string, Failed>();
-    this.#failed[kind].set(job.cluster, known);
+    const isDamagedInput = error instanceof DamagedObjectError && job.inputs.some(({ key }) => key === error.objectKey);
+    const kind = isDamagedInput ? 'keys' : 'windows';
+    const name = isDamagedInput ? error.objectKey : windowName(job);
+    const clusterBackoffs = this.#backoffs[kind].get(job.cluster) ?? new Map<string, Backoff>();
+    this.#backoffs[kind].set(job.cluster, clusterBackoffs);
     const nowMs = monotonicMs(this.#clock);
-    for (const [old, { untilMs }] of known) if (untilMs + FORGOTTEN_AFTER_MS < nowMs) known.delete(old);
-    const failures = (known.get(name)?.failures ?? 0) + 1;
-    known.set(name, { failures, untilMs: nowMs + backoffMs(failures, { firstMs: PAUSE_MS, maxMs: PAUSE_MS_MAX }) });
+    for (const [oldName, { untilMs }] of clusterBackoffs)
+      if (untilMs + FORGOTTEN_AFTER_MS < nowMs) clusterBackoffs.delete(oldName);
+    const failures = (clusterBackoffs.get(name)?.failures ?? 0) + 1;
+    clusterBackoffs.set(name, {
+      failures,
+      untilMs: nowMs + backoffMs(failures, { firstMs: PAUSE_MS, maxMs: PAUSE_MS_MAX }),
+    });
   }
 
   /** Clears the backoff of a time window that has been merged successfully. */
   forget(job: MergeJob): void {
-    this.#failed.windows.get(job.cluster)?.delete(windowName(job));
-    for (const { key } of job.inputs) this.#failed.keys.get(job.cluster)?.delete(key);
+    this.#backoffs.windows.get(job.cluster)?.delete(windowName(job));
+    for (const { key } of job.inputs) this.#backoffs.keys.get(job.cluster)?.delete(key);
   }
 
   /** Returns the time windows and deltas that are currently in backoff. */
   of(cluster: string): MergeDoubts {
     const nowMs = monotonicMs(this.#clock);
-    const namesOf = (found: Map<string, Map<string, Failed>>): Set<string> =>
-      new Set([...(found.get(cluster) ?? [])].filter(([, { untilMs }]) => untilMs > nowMs).map(([name]) => name));
-    return { keys: namesOf(this.#failed.keys), windows: namesOf(this.#failed.windows) };
+    const activeNames = (byCluster: Map<string, Map<string, Backoff>>): Set<string> =>
+      new Set([...(byCluster.get(cluster) ?? [])].filter(([, { untilMs }]) => untilMs > nowMs).map(([name]) => name));
+    return { keys: activeNames(this.#backoffs.keys), windows: activeNames(this.#backoffs.windows) };
   }
 }

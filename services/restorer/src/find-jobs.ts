@@ -24,6 +24,7 @@ export async function findJob(
 ): Promise<JobAnswer> {
   if (id !== undefined) {
     const job = await readJob(id, context, memory, signal);
+    // The cluster and the kind are optional, and must match only if they are given.
     if (job.cluster === (cluster ?? job.cluster) && job.kind === (kind ?? job.kind)) return job;
     throw usage({
       en: 'The job with this id belongs to another cluster, or is of another kind, than the request specifies',
@@ -40,10 +41,11 @@ export async function findJob(
     .filter((job) => job.kind === (kind ?? job.kind))
     // Of the refused requests, keep only the newest few. Otherwise many refusals could hide a restore that is still running.
     .filter(({ refusal }, index) => refusal === undefined || index < REFUSALS_MAX);
-  const found = await Promise.all(recorded.slice(0, JOBS_MAX).map((job) => readJob(job.id, context, memory, signal)));
-  const chosen = found.find((job) => job.kind === found[0]!.kind && isPending(job)) ?? found[0];
+  const answers = await Promise.all(recorded.slice(0, JOBS_MAX).map((job) => readJob(job.id, context, memory, signal)));
+  // Restores come first in the list, so the first job's kind is `restore` if there is any.
+  const chosen = answers.find((job) => job.kind === answers[0]!.kind && isPending(job)) ?? answers[0];
   if (chosen === undefined) throw noJob(specOf(context, cluster).name, kind);
-  const others = found.filter((job) => job !== chosen).map(outlineOf);
+  const others = answers.filter((job) => job !== chosen).map(outlineOf);
   return { ...chosen, ...(others.length > 0 && { others }) };
 }
 
@@ -57,11 +59,13 @@ export async function describeEarlierRestore(
   context: ServiceContext,
 ): Promise<string | undefined> {
   const recorded = await jobsOf(cluster, context);
+  // The list is sorted newest first, so the jobs after the request's own job are the earlier ones.
   const earlierJobs = recorded
     .slice(recorded.findIndex(({ id }) => id === ownId) + 1)
     .filter(({ refusal }) => refusal === undefined);
   for (const { id, kind, acceptedAt } of earlierJobs.slice(0, JOBS_MAX)) {
     if (kind !== 'restore' || context.clock.now() - Date.parse(acceptedAt) > EARLIER_RESTORE_AGE_MS_MAX) break;
+    // No progress messages are needed to tell whether the job has failed.
     const job = await readJob(id, context, { of: () => undefined });
     if (job.state !== 'done' && !isPending(job)) continue;
     const state = job.state === 'done' ? 'has finished' : 'has not finished yet';

@@ -34,37 +34,43 @@ export interface FoundRestore {
  */
 export async function* findRestores(roots: readonly string[]): AsyncGenerator<FoundRestore> {
   const directories = new Set(roots);
+  // The loop also visits the directories that it adds to the set.
   for (const directory of directories) {
     const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
     const hasReceipt = entries.some(({ name }) => name === RECEIPT_NAME);
     // A restore that cannot be read completely is skipped.
-    const found = hasReceipt ? await inspect(directory).catch(() => undefined) : undefined;
+    const found = hasReceipt ? await readRestore(directory).catch(() => undefined) : undefined;
+    // A root itself is never listed, so that it cannot be deleted.
     if (found !== undefined && !roots.includes(found.path)) yield found;
     for (const entry of entries) {
+      // A name that ends in `.part` is the staging directory of an unfinished restore.
       const isSearched = entry.isDirectory() && !entry.name.endsWith('.part') && directories.size < DIRECTORIES_MAX;
       if (isSearched) directories.add(join(directory, entry.name));
     }
   }
 }
 
-async function inspect(folder: string): Promise<FoundRestore | undefined> {
+async function readRestore(folder: string): Promise<FoundRestore | undefined> {
   const { dataDirs, expiresAt, startFiles } = resultSchema.parse((await readReceiptIn(folder))?.result);
   // The receipt is in the folder `member` of a data directory, or next to a snapshot file.
-  const isFile = basename(folder) !== 'member';
-  const [path, ownNames] = isFile ? [folder, [SNAPSHOT_NAME, RECEIPT_NAME]] : [dirname(folder), ['member']];
-  const names = isFile ? ownNames : await readdir(folder, { recursive: true });
+  const isSnapshotFile = basename(folder) !== 'member';
+  const [path, ownNames] = isSnapshotFile ? [folder, [SNAPSHOT_NAME, RECEIPT_NAME]] : [dirname(folder), ['member']];
+  const names = isSnapshotFile ? ownNames : await readdir(folder, { recursive: true });
   // Skip a directory that an etcd is using. A running etcd preallocates its next WAL file under a name that ends in `.tmp`.
   if (names.some((name) => name.endsWith('.tmp'))) return undefined;
   const files = await Promise.all(names.map((name) => lstat(join(folder, name))));
   // A restore writes its receipt last, so a newer database or WAL file means that etcd has been started on the data.
   const receipt = await lstat(join(folder, RECEIPT_NAME));
   const isUsed = files.some(({ mtimeMs }) => mtimeMs > receipt.mtimeMs);
-  const paths = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
+  const originalPaths = await Promise.all(dataDirs.map((one) => realpath(one).catch(() => undefined)));
   // If a user has moved or copied a restore, or put its WAL on another disk, the user intends to use it, so it must not expire.
-  const mayExpire = !isUsed && paths.includes(await realpath(path)) && (isFile || names.includes('wal'));
+  const mayExpire =
+    !isUsed && originalPaths.includes(await realpath(path)) && (isSnapshotFile || names.includes('wal'));
   const parts = (await containsOnly(path, ownNames)) ? [path] : ownNames.map((name) => join(path, name));
-  const start = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
-  if (start !== undefined && (await containsOnly(start.directory, start.files))) parts.push(start.directory);
+  // The generated settings for starting etcd are in a sibling folder, `start/<name>`.
+  const startFolder = startFiles.find(({ directory }) => directory === join(dirname(path), 'start', basename(path)));
+  if (startFolder !== undefined && (await containsOnly(startFolder.directory, startFolder.files)))
+    parts.push(startFolder.directory);
   return {
     path,
     parts,

@@ -74,30 +74,36 @@ export async function runMergeTask({
   // those deltas in vain.
   const hasKeys = rest.identities !== undefined && rest.recipients !== undefined;
   /** The number of merges that are skipped because their deltas cannot be decrypted. */
-  let locked = 0;
+  let lockedMerges = 0;
   let inventory!: Inventory;
   const cache = listingCacheOf(store, spec.name);
   const nowMs = clock.now();
-  const plan = async (ages: ListingAges): Promise<MergeJob[]> => {
+  // Each call also updates `inventory` and `lockedMerges`.
+  const planJobs = async (ages: ListingAges): Promise<MergeJob[]> => {
     inventory = await readInventory(await cache.view(ages, signal), spec.name, { signal });
     const all = planMerges(inventory, { windowsMs, settleMs, bytesMax }, nowMs, rest.failed.of(spec.name));
     const mergeable = all.filter(({ inputs }) => hasKeys || inputs.every(({ encryption }) => encryption === undefined));
-    locked = all.length - mergeable.length;
+    lockedMerges = all.length - mergeable.length;
     return mergeable;
   };
   // The argument gives the maximum age of each part of the cached listing, so 0 lists the deltas again.
-  const due = await plan({ delta: 0, timeline: TIMELINE_AGE_MS, others: Infinity });
-  if (due.length === 0) {
-    return TaskOutcome.of('merge', { windows: 0, merged: 0, ...(locked === 0 ? {} : { locked }) }, { changed: false });
+  const dueJobs = await planJobs({ delta: 0, timeline: TIMELINE_AGE_MS, others: Infinity });
+  if (dueJobs.length === 0) {
+    return TaskOutcome.of(
+      'merge',
+      { windows: 0, merged: 0, ...(lockedMerges === 0 ? {} : { locked: lockedMerges }) },
+      { changed: false },
+    );
   }
   // Take a hold, which prevents retention from deleting the deltas during the merge. A hold protects only objects that are listed after it
   // was taken.
   await using _hold = await holdObjects(store, { cluster: spec.name, purpose: 'merge' });
-  for (const [timeline, [oldest]] of Map.groupBy(due, (job) => job.timeline)) {
+  for (const [timeline, [oldest]] of Map.groupBy(dueJobs, (job) => job.timeline)) {
     // The new listing also shows the deltas that another restorer has merged.
     await cache.listFrom({ timeline, first: oldest!.inputs[0]!.first }, signal);
   }
-  const jobs = await plan({ others: Infinity });
+  // Plan again from that listing. `Infinity` accepts the rest of the cache as it is.
+  const jobs = await planJobs({ others: Infinity });
   const bytesTotal = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
   const merged: MergedDelta[] = [];
   let skipped = 0;
@@ -115,12 +121,13 @@ export async function runMergeTask({
     inputs: created.reduce((sum, { inputs }) => sum + inputs, 0),
     bytes: created.reduce((sum, { bytes }) => sum + bytes, 0),
     ...(skipped === 0 ? {} : { skipped }),
-    ...(locked === 0 ? {} : { locked }),
+    ...(lockedMerges === 0 ? {} : { locked: lockedMerges }),
     deltas: created.slice(-KEYS_MAX).map(({ key }) => key),
   };
   return TaskOutcome.of('merge', summary, { changed: created.length > 0 || skipped > 0 });
 }
 
+/** Merges one window. Returns undefined if that fails for a reason that affects only this window. */
 async function mergeOne(
   job: MergeJob,
   store: ObjectStore,
@@ -152,6 +159,7 @@ async function mergeOne(
     // Other windows can still be merged. This window keeps its small deltas, and remains restorable.
     if (!WINDOW_ERROR_CODES.some((code) => isEtcdOpsError(error, code))) throw error;
     failed.note(job, error);
+    // A missing delta is not recorded as damaged.
     if (error instanceof DamagedObjectError && error.code !== 'STORE_NOT_FOUND') {
       await recordDamage(store, inventory, [{ key: error.objectKey, reason: error.rule }], context.signal);
     }

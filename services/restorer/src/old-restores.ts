@@ -15,7 +15,7 @@ import { DEFAULT_FOLDER } from './sweep-restores.ts';
  * would otherwise consume the later commands.
  */
 const NO_INPUT = '</dev/null';
-const OLD_MS = 24 * 3_600_000;
+const OLD_AFTER_MS = 24 * 3_600_000;
 const LISTED_MAX = 100;
 const EXPIRY_PAUSE_MS = 60_000;
 
@@ -27,12 +27,13 @@ export async function listOldRestores(
   const restoreShell = restorerShell(settings);
   const old: FoundRestore[] = [];
   for await (const found of findRestores(settings.restoreRoots)) {
-    if (nowMs - found.restoredAt.getTime() > OLD_MS) old.push(found);
+    if (nowMs - found.restoredAt.getTime() > OLD_AFTER_MS) old.push(found);
   }
   if (old.length === 0) return {};
   const largest = old
     .toSorted((left, right) => right.bytes - left.bytes)
     .slice(0, LISTED_MAX)
+    // No command to delete a restore is suggested once etcd has been started on it.
     .map(({ path, bytes, parts, isUsed }) =>
       isUsed
         ? { path, bytes }
@@ -63,7 +64,7 @@ export async function removeExpired(
   for await (const found of findRestores(roots)) {
     if (found.expiresAt === undefined || found.expiresAt > now) continue;
     try {
-      await remove(found, roots);
+      await removeRestore(found, roots);
       logger.info('expired-restore-removed', { path: found.path });
     } catch (error) {
       logger.warn('expired-restore-left', { path: found.path, error });
@@ -71,18 +72,20 @@ export async function removeExpired(
   }
 }
 
-async function remove({ path, parts }: FoundRestore, roots: readonly string[]): Promise<void> {
+async function removeRestore({ path, parts }: FoundRestore, roots: readonly string[]): Promise<void> {
   for (const part of parts) {
     if (!(await lstat(part)).isDirectory()) {
       await unlink(part);
       continue;
     }
+    // Empty the directory through a path that a symbolic link cannot redirect.
     await withPinnedTargets([{ member: '', dataDir: part }], roots, async ([pinned]) => {
       for (const name of await readdir(pinned!.dataDir)) await rm(join(pinned!.dataDir, name), { recursive: true });
     });
     await rmdir(part);
   }
   const parent = dirname(path);
+  // Remove a parent that the restorer created by default, too. `rmdir` fails if it still has other content.
   if (!DEFAULT_FOLDER.test(parent) || roots.includes(parent)) return;
   for (const folder of [join(parent, 'start'), parent]) await rmdir(folder).catch(() => undefined);
 }

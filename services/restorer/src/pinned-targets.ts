@@ -9,7 +9,7 @@ import { assertBelowRoots, refused, type PathBelowRoot } from './restore-roots.t
  * that directory's name is later given to something else.
  */
 const PROC_FD_DIR = '/proc/self/fd';
-const DIRECTORY = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
+const OPEN_DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
 export interface Target {
   member: string;
@@ -37,11 +37,11 @@ export async function withPinnedTargets<Result>(
   work: (pinned: Target[]) => Promise<Result>,
 ): Promise<Result> {
   await using stack = new AsyncDisposableStack();
-  const names = new Map<string, string>();
+  const realPathByPinned = new Map<string, string>();
   const pin = async (path: string): Promise<string> => {
     const target = await assertBelowRoots(path, roots);
     const pinned = await openBelowRoot(target, stack);
-    if (pinned !== target.path) names.set(pinned, target.path);
+    if (pinned !== target.path) realPathByPinned.set(pinned, target.path);
     return pinned;
   };
   const pinned: Target[] = [];
@@ -52,17 +52,18 @@ export async function withPinnedTargets<Result>(
   try {
     return await work(pinned);
   } catch (error) {
-    throw withRealNames(error, names);
+    throw withRealNames(error, realPathByPinned);
   }
 }
 
-async function canPin(): Promise<boolean> {
+async function hasProcFd(): Promise<boolean> {
   return stat(PROC_FD_DIR).then(
     () => true,
     () => false,
   );
 }
 
+/** Creates and opens each directory from the root down to `path`, and returns a path that refers to the last one opened. */
 async function openBelowRoot({ root, path }: PathBelowRoot, stack: AsyncDisposableStack): Promise<string> {
   if (inUse.has(path)) {
     throw new EtcdOpsError('TARGET_OCCUPIED', {
@@ -76,30 +77,30 @@ async function openBelowRoot({ root, path }: PathBelowRoot, stack: AsyncDisposab
   stack.defer(() => void inUse.delete(path));
   // Without /proc, the directories are accessed by their path names. That gives no protection against a symbolic link that is created after
   // the check.
-  const isPinned = await canPin();
+  const isPinned = await hasProcFd();
   const enter = async (accessPath: string, shownPath: string): Promise<string> => {
-    const { fd } = await keepOpen(open(accessPath, DIRECTORY), shownPath, stack);
+    const { fd } = await keepOpen(open(accessPath, OPEN_DIRECTORY_FLAGS), shownPath, stack);
     return isPinned ? join(PROC_FD_DIR, String(fd)) : accessPath;
   };
   let current = await enter(root, root);
   for (const name of relative(root, path).split(sep)) {
     const next = join(current, name);
-    const made = await createIfMissing(next, path);
-    // Removes directories that were created and stayed empty.
-    if (made) stack.defer(() => rmdir(next).catch(() => undefined));
+    const wasCreated = await createIfMissing(next, path);
+    // A directory that was created here is removed again if it stays empty.
+    if (wasCreated) stack.defer(() => rmdir(next).catch(() => undefined));
     current = await enter(next, path);
   }
   return current;
 }
 
-async function createIfMissing(path: string, target: string): Promise<boolean> {
+async function createIfMissing(path: string, shownPath: string): Promise<boolean> {
   try {
     await mkdir(path, { mode: 0o700 });
     return true;
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return false;
     throw new EtcdOpsError('DISK_FAILED', {
-      message: `Cannot create ${target}: ${codeOf(error) ?? 'failed'}`,
+      message: `Cannot create ${shownPath}: ${codeOf(error) ?? 'failed'}`,
       cause: error,
     });
   }
@@ -125,6 +126,7 @@ async function keepOpen(opening: Promise<FileHandle>, path: string, stack: Async
 function withRealNames(error: unknown, names: ReadonlyMap<string, string>): unknown {
   if (!isEtcdOpsError(error)) return error;
   const withRealPaths = (text: string): string => {
+    // The lookahead keeps `/proc/self/fd/1` from matching in `/proc/self/fd/17`.
     for (const [pinned, real] of names) text = text.replaceAll(new RegExp(`${pinned}(?!\\d)`, 'g'), () => real);
     return text;
   };

@@ -41,6 +41,7 @@ export async function checkedTask(
   // directory below one of its roots.
   const root = roots[0] ?? (pool === restorePool ? undefined : '/restored');
   const task = taskOfRequest(request, id, context.clock.now(), { recorded, root });
+  // Check the paths only for the default pool, and not if they rest on the placeholder root. Other pools have their own roots.
   if (pool === 'any' && (task.defaultRoot === undefined || pool === restorePool)) {
     await assertTargetsAllowed(task, roots).catch(async (error: unknown) => {
       // Check the path as the user gave it first. The task's paths have member names appended, which would make the error less clear.
@@ -48,6 +49,7 @@ export async function checkedTask(
       throw error;
     });
   }
+  // Throw if no running restorer serves the other pool.
   if (pool !== restorePool) await assertServed(context.ops, pool);
   return task;
 }
@@ -77,6 +79,7 @@ export async function answerPlan(request: RestoreRequest, host: RequestHost, sig
   // Inspect the target directories only if they are on this host, below a directory that is configured for restores. If the task is for
   // another pool of workers, its directories are on another host.
   const isHere = task?.pool === 'any' && host.settings.restorePool === 'any';
+  // If the members come from the backups, the directories are known only after planning, and the task is built again then.
   if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
   await using planned = await planRequestedMoment(request, host, { signal, flushMs: READ_FLUSH_MS });
   if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);

@@ -21,13 +21,13 @@ export const MEMBERS_MS_MAX = 60_000;
  * Limits how many restores are estimated at the same time. Each estimate may cache 32 MiB of deltas, and after the loss of a site, all
  * clusters are restored at once.
  */
-const FORECASTS = new Semaphore(2);
+const FORECAST_SLOTS = new Semaphore(2);
 
 /**
  * Errors that result from the request and the backups, and so occur on every host. Other errors may be due to this host's disks, keys or
  * credentials.
  */
-const ON_EVERY_HOST: readonly ErrorCode[] = [
+const ERRORS_ON_EVERY_HOST: readonly ErrorCode[] = [
   'USAGE',
   'MEMBER_ALONE',
   'LOSS_OPEN',
@@ -75,6 +75,7 @@ export async function preflightRestore(
     await assertTargetsAllowed(task, settings.restoreRoots);
     await refuseTakenTargets(task);
   };
+  // `plan` updates `task`, `hasMembers` and `warnings` as it goes, so that the results so far survive a timeout or an error.
   const plan = async (): Promise<void> => {
     if (hasMembers) await checkTargets();
     // If the request names a revision or a deletion, that change may still be only in NATS, so planning must wait for its upload. If the
@@ -91,12 +92,13 @@ export async function preflightRestore(
     warnings = [...forFirstReply([...planned.plan.warnings, ...taskWarnings]), ...watchNotes];
     // Skip the warnings about Kubernetes objects. They may require reading the whole full snapshot, and the restore's result includes them
     // anyway.
-    const { objects: _, ...quick } = planned;
+    const { objects: _, ...withoutObjects } = planned;
     const members = isHere ? task.dataDirs : [];
-    const forecast = await FORECASTS.run(() => forecastRestore(quick, { members, signal }), signal);
+    const forecast = await FORECAST_SLOTS.run(() => forecastRestore(withoutObjects, { members, signal }), signal);
     warnings = [...forFirstReply([...forecast.plan.warnings, ...taskWarnings]), ...watchNotes];
   };
-  const expire = async (): Promise<never> => {
+  // The longer limit applies only for as long as the members are still unknown.
+  const failAtDeadline = async (): Promise<never> => {
     let waitedMs = 0;
     for (;;) {
       await context.clock.sleep(stretched(PLAN_MS_MAX), signal);
@@ -109,17 +111,20 @@ export async function preflightRestore(
   };
 
   try {
-    await Promise.race([plan(), expire()]);
+    await Promise.race([plan(), failAtDeadline()]);
     return { task, warnings };
   } catch (error) {
     stop.throwIfAborted();
+    // The error may be specific to this host, so the task is queued with a warning.
     if (isHere && hasMembers && isEtcdOpsError(error) && (HOST_ERRORS.includes(error.code) || mayWorkOnPeer(error))) {
       return { task, warnings: [`The restore will fail if it runs on ${hostname()}. ${error.message}`], mayFail: true };
     }
-    if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {
+    // The worker would certainly hit the same error, so the task is queued as refused.
+    if (isEtcdOpsError(error) && !error.retriable && (isHere || ERRORS_ON_EVERY_HOST.includes(error.code))) {
       const refused = { ...task, refusal: failureOf(error) };
       return { task: { ...refused, version: versionOfRestore(refused) }, warnings };
     }
+    // Planning did not finish. Without the members, there is no task that could be queued anyway.
     if (!hasMembers) throw error;
     return {
       task,

@@ -23,18 +23,24 @@ export interface DestinationsStatus {
 }
 
 /** Reads from NATS the lag and the failures of the copies to a cluster's secondary stores, for `etcdops.status`. */
-export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stored): Promise<DestinationsStatus> {
+export async function readDestinations(
+  bus: Bus,
+  spec: ClusterSpec,
+  lastUploads: LastUploads,
+): Promise<DestinationsStatus> {
   const found = await Promise.all(
     (spec.destinations ?? []).map(async ({ name, store }) => {
+      // A copy's attempts are found by cluster and destination, so the id and the pool are not needed.
       const address = { kind: 'copy', cluster: spec.name, destination: name, id: '', pool: '' } as const;
       const [last, attempt] = await Promise.all([
         readable(lastDone(bus).get(lastDoneKey('copy', spec.name, name))),
         readable(attempts(bus).get(attemptKey(address))),
       ]);
-      const of = `copy ${name}`;
-      const attempted = attempt === undefined ? [] : standingAttempt(of, attempt.value);
-      const standing = attempted.length > 0 ? attempted : failuresOfCopy(of, last?.value);
-      const behindMs = copyLagMs(last?.value, stored);
+      const taskName = `copy ${name}`;
+      const attempted = attempt === undefined ? [] : standingAttempt(taskName, attempt.value);
+      // A copy that is being retried is more recent than the last finished one.
+      const standing = attempted.length > 0 ? attempted : failuresOfCopy(taskName, last?.value);
+      const behindMs = copyLagMs(last?.value, lastUploads);
       const destination = {
         name,
         store: describeStoreSpec(store),
@@ -51,15 +57,15 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
 }
 
 /** The last tasks that uploaded objects to the cluster's primary store. */
-type Stored = readonly (LastDone | undefined)[];
+type LastUploads = readonly (LastDone | undefined)[];
 
 /**
  * Returns how much newer the last backup is than the last copy to the secondary store. A copy task includes everything that was uploaded
  * before the task's `tick`.
  */
-function copyLagMs(copy: LastDone | undefined, stored: Stored): number | undefined {
+function copyLagMs(copy: LastDone | undefined, lastUploads: LastUploads): number | undefined {
   if (copy?.tick === undefined) return undefined;
-  const newestMs = Math.max(0, ...stored.map((done) => (done?.ok === true ? Date.parse(done.finishedAt) : 0)));
+  const newestMs = Math.max(0, ...lastUploads.map((done) => (done?.ok === true ? Date.parse(done.finishedAt) : 0)));
   return Math.max(0, newestMs - Date.parse(copy.tick));
 }
 

@@ -51,8 +51,9 @@ export async function readJob(
   const job = (await jobs(context.ops).get(jobKey(id)))?.value;
   const kind = TASK_KINDS.find((one) => one === job?.kind);
   if (job === undefined || kind === undefined) throw unknownIdError(id);
-  const answer = await readTask(job, kind, context, memory, signal);
+  const answer = await readTaskState(job, kind, context, memory, signal);
   if (answer.state !== 'unknown') return answer;
+  // There is no task. The request was refused, or the restore is still being planned, or its planning was interrupted.
   const { refusal, queueBefore, acceptedAt } = job;
   if (refusal !== undefined) return { ...answer, state: 'failed', failure: refusal };
   if (queueBefore === undefined) return answer;
@@ -64,7 +65,7 @@ export async function readJob(
 }
 
 /** Returns the state of a job's task, which is `unknown` if there is no task. */
-async function readTask(
+async function readTaskState(
   job: Job,
   kind: TaskKind,
   context: Pick<ServiceContext, 'bus' | 'ops' | 'clock'>,
@@ -75,10 +76,10 @@ async function readTask(
   const { id, cluster, acceptedAt, zone } = job;
   const base = { id, kind, cluster, acceptedAt, ...(zone && { zone }) };
   const progress = memory.of(id);
-  const reported = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
+  const progressFields = progress === undefined ? {} : { progress, ...(progress.host && { host: progress.host }) };
 
-  const ended = await readEnd(bus, job, kind, signal);
-  if (ended !== undefined) return { ...base, ...reported, ...ended };
+  const ended = await readFinalState(bus, job, kind, signal);
+  if (ended !== undefined) return { ...base, ...progressFields, ...ended };
 
   const address = { id, kind, cluster, pool: job.pool };
   const [queued, attempt, cancellation] = await Promise.all([
@@ -86,18 +87,23 @@ async function readTask(
     attempts(bus).get(attemptKey(address)),
     cancellations(bus).get(cancellationKey(address)),
   ]);
-  const pending = { ...base, ...reported, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
+  const pending = {
+    ...base,
+    ...progressFields,
+    ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }),
+  };
   if (queued?.id !== id) {
     // Read the result again, because the task may have finished after the first read.
-    const justEnded = await readEnd(bus, job, kind, signal);
+    const justEnded = await readFinalState(bus, job, kind, signal);
     return justEnded === undefined
       ? { ...pending, state: 'unknown', attempts: 0 }
-      : { ...base, ...reported, ...justEnded };
+      : { ...base, ...progressFields, ...justEnded };
   }
   const recorded =
     attempt?.value.taskId === id ? recordedState(attempt.value, progress, context.clock.now()) : undefined;
   if (recorded !== undefined) return { ...pending, ...recorded };
   if (progress !== undefined) return { ...pending, state: 'running', attempts: 0 };
+  // A restore that no worker has started before its deadline has failed.
   const expired = await checkExpiry(bus, job, context.clock.now());
   if (expired !== undefined) return { ...base, state: 'failed', failure: expired, attempts: 0 };
   return { ...pending, state: 'waiting', attempts: 0, waitingFor: waitingForWorker(acceptedAt) };
@@ -114,6 +120,7 @@ function recordedState(
   // record therefore shows that the task has started.
   const hasStarted = progress !== undefined && Date.parse(progress.at) > Date.parse(updatedAt);
   if (waitingFor === undefined || hasStarted) return count > 0 ? state : undefined;
+  // A worker renews the reason for waiting regularly. If it has stopped doing so, the reason no longer applies.
   const isStale = nowMs - Date.parse(updatedAt) > 2 * WAIT_RECORD_MS;
   return { ...state, waitingFor: isStale ? waitingForWorker(updatedAt) : waitingFor };
 }
@@ -135,12 +142,12 @@ export async function isAccepted(
   if (job === undefined) return false;
   const kind = TASK_KINDS.find((one) => one === job.kind);
   if (kind === undefined) throw unknownIdError(job.id);
-  return (await readTask(job, kind, context, { of: () => undefined }, signal)).state !== 'unknown';
+  return (await readTaskState(job, kind, context, { of: () => undefined }, signal)).state !== 'unknown';
 }
 
 type Ended = Pick<JobAnswer, 'state' | 'host' | 'attempts' | 'finishedAt' | 'summary' | 'failure'>;
 
-async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {
+async function readFinalState(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {
   const { id, cluster, acceptedAt } = job;
   const wanted = { kind, cluster, id, since: acceptedAt, ...(signal === undefined ? {} : { signal }) };
   const entry = await findResult(bus, wanted);

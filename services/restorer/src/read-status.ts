@@ -37,13 +37,13 @@ import { readInstances, unableMachinesOf } from './unable-machines.ts';
 import { failuresOfReplicas } from './verify-replicas.ts';
 
 type ClusterStatus = StatusAnswer['clusters'][number];
-type Done = readonly (readonly [string, LastDone | undefined])[];
+type LastDoneByKind = readonly (readonly [string, LastDone | undefined])[];
 
 /**
  * The task kinds whose failed attempts the status shows. A cluster has at most one queued task of each of these kinds. The record of a
  * task's attempts can therefore be found without the task's id.
  */
-const COUNTED_KINDS: readonly TaskKind[] = ['full', 'delta', 'gc', 'merge', 'defrag'];
+const KINDS_WITH_ATTEMPTS: readonly TaskKind[] = ['full', 'delta', 'gc', 'merge', 'defrag'];
 const UNSCHEDULED_FAILURE_MS = 3_600_000;
 
 /** The connections to two NATS accounts. `bus` has the state of the services. `ops` has clients' requests and the records of restores. */
@@ -59,20 +59,25 @@ export async function answerStatus(
   { limit, after }: Omit<StatusRequest, 'cluster'>,
 ): Promise<StatusAnswer> {
   const isFirstPage = after === undefined;
-  const rest = all.filter(({ name }) => name > (after ?? ''));
+  const remaining = all.filter(({ name }) => name > (after ?? ''));
   const specs =
-    limit === undefined ? rest : rest.toSorted((left, right) => (left.name < right.name ? -1 : 1)).slice(0, limit);
-  const [services, read] = await Promise.all([
+    limit === undefined
+      ? remaining
+      : remaining.toSorted((left, right) => (left.name < right.name ? -1 : 1)).slice(0, limit);
+  const [services, clusterStatuses] = await Promise.all([
     isFirstPage ? readable(runningServices(buses.bus)) : undefined,
     readStatus(buses, specs),
   ]);
+  // If the services cannot be listed, each cluster's status names its store.
   const statuses =
-    isFirstPage && services === undefined ? read.map((one, index) => ({ ...one, store: specs[index]!.store })) : read;
+    isFirstPage && services === undefined
+      ? clusterStatuses.map((one, index) => ({ ...one, store: specs[index]!.store }))
+      : clusterStatuses;
   const clusters = limit === undefined ? statuses : firstPage(statuses);
   return {
     ...(services && { services }),
     clusters,
-    ...(clusters.length < rest.length && { next: clusters.at(-1)!.cluster }),
+    ...(clusters.length < remaining.length && { next: clusters.at(-1)!.cluster }),
   };
 }
 
@@ -80,21 +85,22 @@ export async function answerStatus(
 async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promise<ClusterStatus[]> {
   const statuses: ClusterStatus[] = [];
   const [only, ...more] = clusters;
+  // For a single cluster, read only its own mirror reports.
   const prefix = only === undefined || more.length > 0 ? 'mirror.' : mirrorsPrefix(only.name);
-  const [reports = [], running] = await Promise.all([
+  const [mirrorEntries = [], instances] = await Promise.all([
     readable(mirrorReports(buses.bus).all(prefix)),
     readInstances(buses.bus),
   ]);
   const readHandover = handoverReader(buses.bus);
   for (const spec of clusters) {
-    const mirrors = knownMirrors(reports, spec.name, Date.now());
-    const status = await readOne(buses, spec);
+    const mirrors = knownMirrors(mirrorEntries, spec.name, Date.now());
+    const status = await readClusterStatus(buses, spec);
     const startedAt = status.owner === undefined ? await readHandover(spec) : undefined;
     statuses.push({
       ...status,
       ...(startedAt && { startedAt }),
       ...(mirrors.length === 0 ? {} : { mirrors }),
-      ...unableMachinesOf(spec.name, running),
+      ...unableMachinesOf(spec.name, instances),
     });
   }
   return statuses;
@@ -104,7 +110,7 @@ async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promi
  * Reads one cluster's status. `owner` is the watcher service instance that captures the cluster's changes, and `position` is the last
  * uploaded revision.
  */
-async function readOne({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
+async function readClusterStatus({ bus, ops }: Buses, spec: ClusterSpec): Promise<ClusterStatus> {
   const cluster = spec.name;
   const [owner, position, events, last, attempted, watch] = await Promise.all([
     readable(owners(bus).get(clusterKey(cluster))),
@@ -182,11 +188,17 @@ export function standing(
   };
   const isRemovedDestination = (of: string): boolean =>
     of.startsWith('copy.') && !destinations.some(({ name }) => of === `copy.${name}`);
-  const expiryMs = Math.max(Date.now() - UNSCHEDULED_FAILURE_MS, owner === undefined ? 0 : Date.parse(owner.since));
-  return failures
-    .filter(({ of, at, facts }) => (isOff[of] !== true && !facts?.['unmanaged']) || Date.parse(at) > expiryMs)
-    .filter(({ of }) => !isRemovedDestination(of))
-    .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
+  const expiredUpToMs = Math.max(
+    Date.now() - UNSCHEDULED_FAILURE_MS,
+    owner === undefined ? 0 : Date.parse(owner.since),
+  );
+  return (
+    failures
+      // The fact `unmanaged` marks a failure that happened while the cluster was being removed.
+      .filter(({ of, at, facts }) => (isOff[of] !== true && !facts?.['unmanaged']) || Date.parse(at) > expiredUpToMs)
+      .filter(({ of }) => !isRemovedDestination(of))
+      .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at))
+  );
 }
 
 /** Returns the last failure of capturing changes from etcd, unless capture is running again. */
@@ -198,7 +210,7 @@ export function captureFailure(owner: Owner | undefined): StandingFailure[] {
 /** Returns the failures of tasks that are being retried. The record of a failure is deleted when its task succeeds. */
 async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[]> {
   const found = await Promise.all(
-    COUNTED_KINDS.map(async (kind) => {
+    KINDS_WITH_ATTEMPTS.map(async (kind) => {
       const key = attemptKey({ kind, cluster, id: '' });
       const attempt = await readable(attempts(bus).get(key));
       return attempt === undefined ? [] : standingAttempt(kind, attempt.value);
@@ -208,7 +220,7 @@ async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[
 }
 
 /** Returns the failures of finished tasks: permanent failures, skipped objects, failed replicas and refused deletions. */
-export function endedFailures(last: Done): StandingFailure[] {
+export function endedFailures(last: LastDoneByKind): StandingFailure[] {
   return last.flatMap(([kind, done]) => {
     if (done === undefined) return [];
     if (kind.startsWith('copy.')) return failuresOfCopy(kind, done);

@@ -11,6 +11,7 @@ import type { TaskPlan } from './restore-plan.ts';
  * different etcd, and ssh would parse a leading dash as an option.
  */
 const UNUSABLE_HOST = /^(?:localhost|127\.0\.0\.1|0\.0\.0\.0|::1?|-.*|)$/;
+/** Matches a shell prefix such as `docker compose -p x exec -T restorer`, and captures the part before `exec`. */
 const COMPOSE_SHELL = /^(.*\bcompose\b.*) exec .*\brestorer$/;
 
 /** The settings that a command needs to read the same backups as this service, when it runs on the same machine. */
@@ -40,25 +41,28 @@ export function recoverStep(
   access: RestorerAccess,
 ): RecoverStep | undefined {
   const hosts = members.map(({ spec }) => hostOfUrl(spec.peerUrls[0] ?? ''));
-  const isWhole = new Set(hosts).size === initialCluster.length && !(hasOtherMembers && members.length === 1);
+  // Each member of the cluster needs a host of its own. A single member that differs from the recorded members does not count.
+  const isWholeCluster = new Set(hosts).size === initialCluster.length && !(hasOtherMembers && members.length === 1);
   const isUnusable = (host: string): boolean =>
     UNUSABLE_HOST.test(host) || access.hostsWithoutSsh?.includes(host) === true;
-  if (!isWhole || task.snapshotFile === true || hosts.some(isUnusable)) return undefined;
+  if (!isWholeCluster || task.snapshotFile === true || hosts.some(isUnusable)) return undefined;
   const words = [
-    ...stateWords(task, restored),
+    ...stateFlags(task, restored),
     ...['--ssh', hosts.join(',')],
     ...(hasOtherMembers ? ['--initial-cluster', task.initialCluster] : []),
-    ...backupWords(task, access),
-    ...(restored.full.manifest.authEnabled === false ? [] : loginWords(access.spec)),
+    ...storeFlags(task, access),
+    ...(restored.full.manifest.authEnabled === false ? [] : loginFlags(access.spec)),
   ];
   const { shell = '' } = access;
-  const compose = COMPOSE_SHELL.exec(shell)?.[1];
+  const composeCommand = COMPOSE_SHELL.exec(shell)?.[1];
   // Under Compose, run the command in the service `cli`, because a restorer's container has no SSH keys. `cli` has the same volumes and
   // environment variables as the restorer.
   const ownPrefix = shell === '' ? commandPrefix() : `${shell} etcd-ops`;
-  const prefix = compose === undefined ? ownPrefix : `${compose} run --rm -T cli`;
+  const prefix = composeCommand === undefined ? ownPrefix : `${composeCommand} run --rm -T cli`;
   const where =
-    compose === undefined ? "with the restorer's environment variables" : 'in the directory of the Compose project';
+    composeCommand === undefined
+      ? "with the restorer's environment variables"
+      : 'in the directory of the Compose project';
   const advice = [
     `Next: run the command in the field "steps" of this reply. Run it on ${hostname()}, ${where}.`,
     `The command does not ask for confirmation. It restarts etcd over SSH with the data of revision ${restored.revision}, and discards all later writes.`,
@@ -72,15 +76,15 @@ export function recoverStep(
   return { line, advice: advice.join(' ') };
 }
 
-function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {
+function stateFlags(task: RestoreTask, { revision, timeline, full, deltas }: RestorePlan): string[] {
   // `recover cluster` always applies these three options, so they are omitted.
   const { safeBump: _, markCompacted: __, clearAlarms: ___, ...changes } = pickChanges(task);
   // Name the exact full snapshot if no deltas were applied, because two full snapshots of the same revision may have different users and
   // leases.
-  const isFull = task.to.kind === 'snapshot' && deltas.length === 0;
+  const isExactSnapshot = task.to.kind === 'snapshot' && deltas.length === 0;
   return restoreFlagWords({
     cluster: task.cluster,
-    ...(isFull ? { snapshot: full.key } : { revision, timeline }),
+    ...(isExactSnapshot ? { snapshot: full.key } : { revision, timeline }),
     ...changes,
     skipHashCheck: task.skipHashCheck,
     // Read-only users may see the reply, so the command must not contain password hashes. It reads them from the restored data instead.
@@ -92,7 +96,7 @@ function stateWords(task: RestoreTask, { revision, timeline, full, deltas }: Res
  * Returns the flags that select the store. The command needs these flags because the user may not have permission to look up the store in
  * NATS. In a fleet that spans two machines, no user on the second machine has that permission.
  */
-function backupWords({ destination }: RestoreTask, { spec, identityFiles }: RestorerAccess): string[] {
+function storeFlags({ destination }: RestoreTask, { spec, identityFiles }: RestorerAccess): string[] {
   const identityFile = [...identityFiles, spec.identityFile ?? []].flat();
   return restoreFlagWords({ ...flagsOfStore(storeOf(spec, destination)), identityFile });
 }
@@ -101,7 +105,7 @@ function backupWords({ destination }: RestoreTask, { spec, identityFiles }: Rest
  * Returns the flags for authenticating to etcd. The recovery ends by comparing the members, which needs etcd's role `root`, just as taking
  * a full snapshot does. If no etcd user is configured, the user named in the client certificate has that role.
  */
-function loginWords({ auth, maintenanceAuth: user = auth, tls }: ClusterSpec): string[] {
+function loginFlags({ auth, maintenanceAuth: user = auth, tls }: ClusterSpec): string[] {
   return restoreFlagWords(
     user === undefined
       ? { cacert: tls?.caFile, cert: tls?.certFile, key: tls?.keyFile }

@@ -11,7 +11,7 @@ import { refused } from './restore-roots.ts';
 /** The default values of etcd's own flags. */
 const DEFAULT_CLUSTER = 'default=http://localhost:2380';
 const DEFAULT_TOKEN = 'etcd-cluster';
-const ID_CHARACTERS = 8;
+const SHORT_ID_LENGTH = 8;
 
 /** The defaults for a request with `allMembers`. */
 export interface MemberDefaults {
@@ -27,10 +27,7 @@ export function needsRecordedMembers({ allMembers, initialCluster }: RestoreRequ
   return allMembers === true && initialCluster === undefined;
 }
 
-/**
- * Determines the members of a request and their data directories, so that every attempt of its task writes to the same directories.
- * @throws EtcdOpsError USAGE, TARGET_REFUSED
- */
+/** Determines the members of a request and their data directories, so that every attempt of its task writes to the same directories. */
 export function membersOfRequest(request: RestoreRequest, id: string, { recorded, root }: MemberDefaults): Members {
   refuseConflicts(request);
   const token = request.token ?? request.initialClusterToken;
@@ -40,8 +37,8 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
   }
   // If the client chose the id, hash it. Only the first characters of the id are used below, and different ids can begin with the same
   // characters, as UUIDv7 ids do.
-  const unique = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
-  const shortId = unique.slice(0, ID_CHARACTERS);
+  const uniformId = request.id === undefined ? id : createHash('sha256').update(id).digest('hex');
+  const shortId = uniformId.slice(0, SHORT_ID_LENGTH);
   const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
   if (dataDir === undefined) {
     throw usage({
@@ -60,6 +57,7 @@ export function membersOfRequest(request: RestoreRequest, id: string, { recorded
     // Use a new token by default, because etcd derives the cluster id from the token and the members. With the old cluster id, an old
     // member that is still running would join the restored cluster.
     token: token ?? `restored-${shortId}`,
+    // By default, the start files go into a folder `start` next to the members' directories.
     startFiles: request.startFiles ?? expandMemberPath(dataDir, 'start', true),
   };
 }
@@ -75,10 +73,12 @@ function membersFromBackups(
     });
   }
   const memberOptions = recordedMemberOptions(recorded);
+  // The request's own `clientUrls` take precedence over the recorded ones.
   return request.clientUrls === undefined ? memberOptions : { initialCluster: memberOptions.initialCluster };
 }
 
-const CONFLICTS: readonly [keyof RestoreRequest, (keyof RestoreRequest)[]][] = [
+/** Each field, and the fields that cannot be combined with it. */
+const CONFLICTING_FIELDS: readonly [keyof RestoreRequest, (keyof RestoreRequest)[]][] = [
   ['dataDirs', ['dataDir', 'walDir', 'name', 'allMembers', 'initialAdvertisePeerUrls']],
   ['snapshotFile', ['walDir', 'allMembers', 'startFiles']],
   ['initialClusterToken', ['token']],
@@ -86,7 +86,7 @@ const CONFLICTS: readonly [keyof RestoreRequest, (keyof RestoreRequest)[]][] = [
 
 function refuseConflicts(request: RestoreRequest): void {
   const isGiven = (name: keyof RestoreRequest): boolean => (request[name] ?? false) !== false;
-  for (const [one, others] of CONFLICTS) {
+  for (const [one, others] of CONFLICTING_FIELDS) {
     const other = others.find(isGiven);
     if (!isGiven(one) || other === undefined) continue;
     throw usage({ en: `Specify ${other} or ${one}, not both`, zh: `${other} 与 ${one} 只能指定一个` });
@@ -104,11 +104,11 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
   const { dataDir, walDir, dataDirs, name, allMembers, initialAdvertisePeerUrls: peerUrls } = request;
   const names = parseInitialCluster(request.initialCluster).map((member) => member.name);
   if (dataDirs !== undefined) {
-    const foreign = dataDirs.find(({ member }) => !names.includes(member));
-    if (foreign === undefined) return dataDirs;
+    const unknownEntry = dataDirs.find(({ member }) => !names.includes(member));
+    if (unknownEntry === undefined) return dataDirs;
     throw usage({
-      en: `dataDirs contains the member ${foreign.member}, but initialCluster has only ${names.join(', ')}`,
-      zh: `dataDirs 中有 ${foreign.member}，而 initialCluster 的成员是 ${names.join('、')}`,
+      en: `dataDirs contains the member ${unknownEntry.member}, but initialCluster has only ${names.join(', ')}`,
+      zh: `dataDirs 中有 ${unknownEntry.member}，而 initialCluster 的成员是 ${names.join('、')}`,
     });
   }
   if (dataDir === undefined) throw noDirectory();
@@ -122,8 +122,9 @@ function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Membe
     // Keep the path exactly as written if the request uses only the fields of etcd-ops 0.5 and earlier.
     if (walDir === undefined && peerUrls === undefined) return [{ member: names[0]!, dataDir }];
   }
-  const relative = [dataDir, walDir ?? dataDir].find((path) => !isAbsolute(path));
-  if (relative !== undefined) throw refused(relative, 'it is not an absolute path');
+  const relativePath = [dataDir, walDir ?? dataDir].find((path) => !isAbsolute(path));
+  if (relativePath !== undefined) throw refused(relativePath, 'it is not an absolute path');
+  // Only the directories of this plan are used, so the token does not matter.
   const { members } = planMemberDirectories({
     ...request,
     name: name ?? names[0]!,

@@ -50,14 +50,14 @@ export interface TaskPlan {
 }
 
 /** Formats the options that a warning suggests as JSON fields, such as `"allMembers":true`, and not as flags. */
-const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
+const formatAsFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
 
 /**
  * Returns the note about clients whose watches are outdated after the restore. The note is a separate field, as in the JSON output of
  * `etcd-ops restore`.
  */
 export function describeWatches(planned: PlannedRestore): { staleWatches?: string } {
-  const warning = staleWatchesWarning(planned, asFields);
+  const warning = staleWatchesWarning(planned, formatAsFields);
   return warning === undefined ? {} : { staleWatches: warning.text };
 }
 
@@ -90,23 +90,30 @@ export async function planTask(
   planned: PlannedRestore,
   { isHere, isPreview = false }: { isHere: boolean; isPreview?: boolean },
 ): Promise<TaskPlan> {
-  const members = membersOf(task);
-  const isFile = task.snapshotFile === true;
+  const members = toMemberPlan(task);
+  const isSnapshotFile = task.snapshotFile === true;
   await checkRestore(planned, members, {
-    directories: isHere && !isFile,
+    directories: isHere && !isSnapshotFile,
     identity: isHere && !isPreview,
     bump: !isPreview,
   });
   if (isHere) await refuseTakenTargets(task);
-  const chosen = { name: task.dataDirs[0]!.member, allMembers: task.dataDirs.length > 1, startFiles: task.startFiles };
+  const chosenMembers = {
+    name: task.dataDirs[0]!.member,
+    allMembers: task.dataDirs.length > 1,
+    startFiles: task.startFiles,
+  };
   // A snapshot file needs no member check, because its members are set when the file itself is restored.
-  const memberWarnings = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
-  const termWarnings = isFile ? [TERM_FALLS] : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
+  const memberWarnings = isSnapshotFile ? [] : otherMembersWarnings(planned, members, chosenMembers, formatAsFields);
+  // A snapshot file cannot carry a raised Raft term, so it always gets that warning.
+  const termWarnings = isSnapshotFile
+    ? [TERM_FALLS]
+    : planTerm(planned, { ...members, dataDirs: members.members }).warnings;
   const { starts = [], notes = [] } =
     task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task, REQUEST_SURFACE);
   return {
     members,
-    warnings: [...sameRevisionWarnings(planned, members, asFields), ...memberWarnings, ...termWarnings],
+    warnings: [...sameRevisionWarnings(planned, members, formatAsFields), ...memberWarnings, ...termWarnings],
     hasOtherMembers: memberWarnings.length > 0,
     startTexts: starts.map((start) => renderStartFiles(start, task.etcdImage)),
     startNotes: notes.map(({ en }) => en),
@@ -126,7 +133,7 @@ export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
     return;
   }
   for (const member of task.dataDirs) await refuseOccupiedMember(member);
-  if (task.startFiles !== undefined) refuseTakenStartFiles(task.startFiles, membersOf(task));
+  if (task.startFiles !== undefined) refuseTakenStartFiles(task.startFiles, toMemberPlan(task));
 }
 
 /**
@@ -134,10 +141,14 @@ export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
  * @throws EtcdOpsError TARGET_REFUSED for a target outside the restore roots; USAGE if the start files would be inside a data directory.
  */
 export async function assertTargetsAllowed(task: RestoreTask, roots: readonly string[]): Promise<void> {
-  const data = task.dataDirs.flatMap(({ dataDir, walDir }) => (walDir === undefined ? [dataDir] : [dataDir, walDir]));
-  const starts = startDirectoriesOf(task);
-  for (const path of [...data, ...starts]) await assertBelowRoots(path, roots);
-  const enclosingDataDir = data.find((path) => starts.some((start) => `${start}/`.startsWith(normalize(`${path}/`))));
+  const dataPaths = task.dataDirs.flatMap(({ dataDir, walDir }) =>
+    walDir === undefined ? [dataDir] : [dataDir, walDir],
+  );
+  const startPaths = startDirectoriesOf(task);
+  for (const path of [...dataPaths, ...startPaths]) await assertBelowRoots(path, roots);
+  const enclosingDataDir = dataPaths.find((path) =>
+    startPaths.some((start) => `${start}/`.startsWith(normalize(`${path}/`))),
+  );
   if (enclosingDataDir === undefined) return;
   throw usage({
     en: `The start files, which hold the settings for starting etcd, would be inside the restored directory ${enclosingDataDir}. Specify a different directory in startFiles`,
@@ -150,7 +161,7 @@ export function startDirectoriesOf({ startFiles, dataDirs }: RestoreTask): strin
   return startFiles === undefined ? [] : dataDirs.map(({ member }) => join(startFiles, fileName(member)));
 }
 
-function membersOf({ dataDirs, token, ...task }: RestoreTask): MemberPlan {
+function toMemberPlan({ dataDirs, token, ...task }: RestoreTask): MemberPlan {
   const initialCluster = parseInitialCluster(task.initialCluster);
   const members = dataDirs.map((target) => {
     const spec = initialCluster.find(({ name }) => name === target.member);

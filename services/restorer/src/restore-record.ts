@@ -32,7 +32,8 @@ const PLAN_MS_MAX = MEMBERS_MS_MAX + 20_000;
 export class RestoreRecord {
   readonly #context: ServiceContext;
   readonly #job: Job;
-  #revision: number | undefined;
+  /** The KV revision of the job's record, or undefined until this object has written it or taken it over. */
+  #recordRevision: number | undefined;
   #queueBeforeMs = 0;
 
   constructor(
@@ -61,7 +62,7 @@ export class RestoreRecord {
   async begin(request: RestoreRequest, zone: string | undefined, signal: AbortSignal): Promise<void> {
     if (request.id !== undefined) {
       const earlier = await jobs(this.#context.ops).get(jobKey(this.id));
-      if (!(await isAccepted(request, this.#context, signal))) this.#revision = earlier?.revision;
+      if (!(await isAccepted(request, this.#context, signal))) this.#recordRevision = earlier?.revision;
       this.#job.request = { target: targetOfRequest(request), digest: digestOfRequest(request) };
     }
     if (zone !== undefined) this.#job.zone = zone;
@@ -76,7 +77,7 @@ export class RestoreRecord {
     await retry(() => this.#write({ queueBefore }), { ...ELECTION_RETRY, signal });
   }
 
-  /** Each restore has its own NATS subject. If that subject already has a task, the task therefore comes from the same request. */
+  /** Queues the task. Each restore has its own NATS subject, so a task that is already there comes from the same request. */
   async queue(task: RestoreTask, signal: AbortSignal): Promise<void> {
     const { ops, clock, logger } = this.#context;
     const dispatch = async (): Promise<unknown> => {
@@ -101,8 +102,10 @@ export class RestoreRecord {
 
   async #write(state: Pick<Job, 'queueBefore' | 'refusal'>): Promise<void> {
     const [records, key, job] = [jobs(this.#context.ops), jobKey(this.id), { ...this.#job, ...state }];
-    const written = this.#revision === undefined ? records.create(key, job) : records.update(key, job, this.#revision);
-    this.#revision = (await written) ?? this.#revision;
+    const written =
+      this.#recordRevision === undefined ? records.create(key, job) : records.update(key, job, this.#recordRevision);
+    // A write that loses the race returns no revision, and leaves the other instance's record in place.
+    this.#recordRevision = (await written) ?? this.#recordRevision;
   }
 }
 
@@ -118,9 +121,9 @@ export async function recordRefusal(
 ): Promise<void> {
   const cluster = fields?.['cluster'];
   if (typeof cluster !== 'string' || context.clusters.get(cluster) === undefined) return;
-  const ownId = restoreRequestSchema.shape.id.safeParse(fields?.['id']).data;
-  const isFree = ownId !== undefined && (await jobs(context.ops).get(jobKey(ownId))) === undefined;
-  await new RestoreRecord({ cluster, ...(isFree && { id: ownId }) }, context).refuse(
+  const requestedId = restoreRequestSchema.shape.id.safeParse(fields?.['id']).data;
+  const isIdFree = requestedId !== undefined && (await jobs(context.ops).get(jobKey(requestedId))) === undefined;
+  await new RestoreRecord({ cluster, ...(isIdFree && { id: requestedId }) }, context).refuse(
     usage({ en: message, zh: message }),
   );
 }

@@ -15,10 +15,11 @@ import { membersOfRequest, type MemberDefaults } from './request-members.ts';
 /** How long a queued restore waits for a worker to start it. */
 const START_WITHIN_MS = 15 * 60_000;
 
+// These three options are left out, because `membersOfRequest` determines them.
 const { dataDirs: _, initialCluster: __, token: ___, ...taskOptionsShape } = restoreOptionsShape;
 type TaskOptions = Pick<RestoreTask, keyof typeof taskOptionsShape>;
 /** The options that are copied unchanged from a request to its task. */
-const OPTIONS = Object.keys(taskOptionsShape) as (keyof TaskOptions)[];
+const COPIED_OPTIONS = Object.keys(taskOptionsShape) as (keyof TaskOptions)[];
 
 type Moment = Pick<
   RestoreRequest,
@@ -38,8 +39,9 @@ type Moment = Pick<
  * @throws EtcdOpsError USAGE if the request specifies more than one point in time.
  */
 export function targetOfRequest(request: Moment): RestoreTarget {
-  const { revision, timeline } = revisionOf(request);
+  const { revision, timeline } = resolveRevisionField(request);
   const { time, snapshot, beforeDelete, beforeDeleteNamespace: namespace, prefix, allowOlder } = request;
+  // `beforeDelete` with `prefix: true` is another way to write `beforeDeletePrefix`.
   const deletedPrefix = request.beforeDeletePrefix ?? (prefix === true ? beforeDelete : undefined);
   const key = prefix === true ? undefined : beforeDelete;
   if (request.beforeDeletePrefix !== undefined && beforeDelete !== undefined) {
@@ -83,7 +85,8 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   return { kind: 'snapshot', key: snapshot };
 }
 
-function revisionOf({ revision, timeline }: Moment): Record<'revision' | 'timeline', number | undefined> {
+/** The field `revision` is a number, or an object that also names a timeline. That timeline must agree with the field `timeline`. */
+function resolveRevisionField({ revision, timeline }: Moment): Record<'revision' | 'timeline', number | undefined> {
   if (typeof revision !== 'object') return { revision, timeline };
   if (timeline === undefined || timeline === revision.timeline) return revision;
   throw usage({
@@ -115,7 +118,7 @@ export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequ
   return snapshot === undefined ? { kind: 'newest' } : { kind: 'snapshot', key: snapshot };
 }
 
-/** @throws EtcdOpsError USAGE if the request has mutually exclusive options. */
+/** Builds the task of a restore request. Throws USAGE if the request has mutually exclusive options. */
 export function taskOfRequest(
   request: RestoreRequest,
   id: string,
@@ -141,14 +144,12 @@ export function taskOfRequest(
   return { version: versionOfRestore(task), ...task };
 }
 
-/**
- * Returns the point in time and the options of a request, without its directories.
- * @throws EtcdOpsError USAGE if the request has mutually exclusive options.
- */
+/** Returns the point in time and the options of a request, without its directories. Throws USAGE if options exclude each other. */
 export function settleRequest(request: RestoreRequest): { to: RestoreTarget; options: TaskOptions } {
   const to = targetOfRequest(request);
+  // `settleChanges` checks that the options can be combined, and determines this value.
   const { leaseUnknownTtlSeconds } = settleChanges(request);
   const options: TaskOptions = {};
-  for (const name of OPTIONS) if (request[name] !== undefined) Object.assign(options, { [name]: request[name] });
+  for (const name of COPIED_OPTIONS) if (request[name] !== undefined) Object.assign(options, { [name]: request[name] });
   return { to, options: { ...options, ...(leaseUnknownTtlSeconds === undefined ? {} : { leaseUnknownTtlSeconds }) } };
 }

@@ -28,13 +28,13 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
     };
     throw refused(target, 'the restorer service has no restore roots (directories that it may write to)', remedy);
   }
-  const real = await realPathOf(normalize(target));
+  const realTarget = await realPathOf(normalize(target));
   let isRoot = false;
   for (const root of roots) {
     const realRoot = await realpath(root).catch(() => undefined);
-    isRoot ||= real === realRoot;
-    if (realRoot !== undefined && real.startsWith(realRoot.endsWith(sep) ? realRoot : realRoot + sep)) {
-      return { root: realRoot, path: real };
+    isRoot ||= realTarget === realRoot;
+    if (realRoot !== undefined && realTarget.startsWith(realRoot.endsWith(sep) ? realRoot : realRoot + sep)) {
+      return { root: realRoot, path: realTarget };
     }
   }
   if (isRoot) {
@@ -61,11 +61,12 @@ export async function assertBelowRoots(target: string, roots: readonly string[])
  */
 export function withOwnRoot(task: RestoreTask, roots: readonly string[]): RestoreTask {
   const { defaultRoot, dataDirs, startFiles } = task;
-  const [own] = roots;
-  if (defaultRoot === undefined || own === undefined || roots.includes(defaultRoot)) return task;
+  const [ownRoot] = roots;
+  if (defaultRoot === undefined || ownRoot === undefined || roots.includes(defaultRoot)) return task;
+  // The default layout is `<root>/<generated folder>/<member>`. A path that the user chose outside that folder stays as it is.
   const folder = dirname(dataDirs[0]!.dataDir);
   const move = (path: string): string =>
-    dirname(path) === folder ? join(own, basename(folder), basename(path)) : path;
+    dirname(path) === folder ? join(ownRoot, basename(folder), basename(path)) : path;
   return {
     ...task,
     dataDirs: dataDirs.map((one) => ({ ...one, dataDir: move(one.dataDir) })),

@@ -78,6 +78,7 @@ export async function findUnreportedRestore(
   return await withPinnedTargets(task.dataDirs, roots, async (dataDirs) => {
     const file = snapshotFileOf(task, dataDirs);
     const targets = file === undefined ? dataDirs : [{ member: dataDirs[0]!.member, dataDir: file }];
+    // `finishKilledRestore` and `finishKilledSnapshot` return the result from the receipt, if the restore got far enough to be completed.
     if (await isBeingRestored(targets, task.id)) return 'working';
     const summary =
       file === undefined ? await finishKilledRestore(dataDirs, task.id) : await finishKilledSnapshot(file, task.id);
@@ -137,6 +138,7 @@ function snapshotFileOf(task: RestoreTask, [first]: readonly Target[]): string |
   return task.snapshotFile === true && first !== undefined ? join(first.dataDir, SNAPSHOT_NAME) : undefined;
 }
 
+/** Plans the restore, and writes the data directories or the snapshot file. `dataDirs` are the task's directories, opened through /proc. */
 async function restoreInto(
   dataDirs: Target[],
   task: RestoreTask,
@@ -153,14 +155,15 @@ async function restoreInto(
     files: Object.keys(startTexts[index]!),
   }));
   const { beforeDelete, changes, freshness, plan } = planned;
-  const missing = warningsAtStage(plan.warnings, 'restored').find(({ id }) => id === 'changesNotStored');
+  const backlogWarning = warningsAtStage(plan.warnings, 'restored').find(({ id }) => id === 'changesNotStored');
   let expiresAt: string | undefined;
-  const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): ReceiptResult => {
+  // The summary is built for the receipt and again for the result, and both must have the same expiry time.
+  const buildSummary = (report: Omit<RestoreAroundReport, 'phaseMs'>): ReceiptResult => {
     if (expiryMs > 0) expiresAt ??= new Date(Date.now() + expiryMs).toISOString();
     const step = access && recoverStep(task, taskPlan, report.plan, access);
     const leases = writtenLeases(report.leases, changes.leases);
     const summary = defineSummary('restore', {
-      ...(missing && { missing: missing.text }),
+      ...(backlogWarning && { missing: backlogWarning.text }),
       requestId: task.requestId,
       timeline: report.timeline,
       revision: report.revision,
@@ -182,7 +185,7 @@ async function restoreInto(
     });
     return { ...summary, startTexts: startFiles.length > 0 ? startTexts : undefined };
   };
-  const members = {
+  const clusterOptions = {
     initialCluster: taskPlan.members.initialCluster,
     token: task.token,
     sha256: task.verify === 'sha256',
@@ -194,8 +197,8 @@ async function restoreInto(
   };
   const file = snapshotFileOf(task, dataDirs);
   if (file === undefined) {
-    const receipt = { id: task.id, resultOf: summaryOf };
-    return summaryOf(await applyClusterRestore(planned, { ...members, dataDirs, receipt }, context));
+    const receipt = { id: task.id, resultOf: buildSummary };
+    return buildSummary(await applyClusterRestore(planned, { ...clusterOptions, dataDirs, receipt }, context));
   }
   const { member } = dataDirs[0]!;
   // Report the path that the user requested, and not the internal path below /proc/self/fd.
@@ -204,9 +207,9 @@ async function restoreInto(
     id: task.id,
     signal,
     restore: async (dataDir) =>
-      await applyClusterRestore(planned, { ...members, dataDirs: [{ member, dataDir }] }, context),
+      await applyClusterRestore(planned, { ...clusterOptions, dataDirs: [{ member, dataDir }] }, context),
     resultOf: (report, written) => ({
-      ...summaryOf(report),
+      ...buildSummary(report),
       ...defineSummary('restore', { file: { path, ...written } }),
     }),
   });

@@ -14,6 +14,7 @@ export function clusterLiveness(capture: CaptureFacts | undefined, nowMs: number
   if (watching) return currentEtcd(capture, nowMs)?.verdict?.quorum === 'no' ? 'unknown' : 'running';
   if (etcd?.silentSince === undefined || failure === undefined) return 'unknown';
   // The message has the error of each endpoint (packages/etcd-client/src/ask-members.ts).
+  // The connection must have been refused for every member.
   const errors = failure.message.split('; ');
   const isRefused = errors.length >= etcd.members.length && errors.every((error) => error.includes('ECONNREFUSED'));
   return isRefused ? 'down' : 'unknown';
@@ -31,7 +32,9 @@ export async function warnOfRunningCluster<Job extends Pick<JobAnswer, 'state' |
   { bus, clock }: Pick<ServiceContext, 'bus' | 'clock'>,
 ): Promise<{ job: Job; warning?: string }> {
   const { revision, next, warnings, warningFacts = [], steps, startFiles } = readSummary('restore', job.summary);
+  // Only a restore with a recovery command or start files is meant to replace a cluster.
   if (job.state !== 'done' || (steps ?? startFiles) === undefined) return { job };
+  // A summary from another version may not have these fields.
   if (revision === undefined || next === undefined || warnings === undefined) return { job };
   const owner = await readable(owners(bus).get(clusterKey(cluster)));
   const liveness = clusterLiveness(owner?.value.capture, clock.now());

@@ -67,7 +67,7 @@ const CHECK_MS_MAX = 30 * 60_000;
  * @throws EtcdOpsError BINARY_MISSING if an etcd binary or a check command is configured, but no etcd can be run. If the check were
  * silently skipped, it would appear to have passed.
  */
-function scheduledRehearsal({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
+function createBootTest({ proofEtcd, proofCommand }: RestorerSettings): Rehearsal | undefined {
   const etcds = proofEtcd === 'none' ? [] : findEtcds(proofEtcd);
   const check = proofCommand === undefined ? undefined : { command: proofCommand, timeoutMs: CHECK_MS_MAX };
   if (etcds.length > 0) return rehearseRecovery({ etcds, isOpen: false, check });
@@ -91,6 +91,7 @@ const READ_CACHE_AGE_MS = 24 * 3_600_000;
  */
 export function createRestorerService(context: ServiceContext, settings: RestorerSettings): Service {
   const check = (spec: ClusterSpec): Promise<boolean> => checkIdentities(spec, context, settings);
+  // `withPeers` leaves work to another machine if this one is missing a certificate or a key.
   const needs = { service: 'restorer', stores: 'first', encrypts: true, check } as const;
   return withPeers(context, needs, (own) => createRestorer(own, settings));
 }
@@ -115,7 +116,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
       const identitiesAtHand = createIdentityLoader(context, settings);
       const host: ReplyHost = { context, settings, identitiesAtHand, endpoints: new Map() };
       const { restoreRoots } = settings;
-      const { endpoints: ofConsole, readFleet } = createConsoleApi({
+      const { endpoints: consoleEndpoints, readFleet } = createConsoleApi({
         context,
         restoreRoots,
         identitiesAtHand,
@@ -138,7 +139,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
           : await serve(host, {
               name: 'etcdops-reads',
               description: 'Reads keys and values from the backups, one page at a time',
-              endpoints: readsApi(reads, context, settings),
+              endpoints: readEndpoints(reads, context, settings),
             });
       await using _deleted =
         reads === undefined
@@ -152,7 +153,10 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
       await using _console = await serve(host, {
         name: 'etcdops-console',
         description: 'Information about the managed clusters for the console',
-        endpoints: [...ofConsole, ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views))],
+        endpoints: [
+          ...consoleEndpoints,
+          ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
+        ],
       });
       await using _live = await serveLive(reads, host, settings);
       using _refusals = explainSwitchedOff(context, settings);
@@ -164,6 +168,7 @@ function createRestorer(context: ServiceContext, settings: RestorerSettings): Se
   };
 }
 
+/** Serves endpoints as one NATS service, and registers them in `host` for the dry runs of suggested corrections. */
 function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'>) {
   const { ops, logger } = host.context;
   for (const endpoint of api.endpoints) host.endpoints.set(endpoint.name, endpoint);
@@ -176,8 +181,8 @@ function serve(host: ReplyHost, api: Omit<ServeApiOptions, 'version' | 'onError'
     });
   // Keep serving the endpoints that write to etcd even while this instance is missing a file. This may be the only instance that has the
   // etcd credentials.
-  const writes = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
-  return writes ? start() : serveWhileAble(host.context, start);
+  const writesToEtcd = api.endpoints.some(({ name }) => name === 'undelete' || name === 'live');
+  return writesToEtcd ? start() : serveWhileAble(host.context, start);
 }
 
 /** Serves the console's requests to running clusters, if there are credentials. It is a separate NATS service, as explained in `run`. */
@@ -199,11 +204,12 @@ async function serveLive(
   return opened.move();
 }
 
-function readsApi(
+function readEndpoints(
   reads: ReadSessions,
   { ops, logger, secrets }: ServiceContext,
   { undeleteAuthDir: credentials }: RestorerSettings,
 ): ApiEndpoint[] {
+  // Undelete and rollback need etcd credentials, from the credentials directory or from the operator's Secrets.
   const writing =
     credentials === undefined && !secrets.isEnabled
       ? []
@@ -276,6 +282,7 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
         return await runRestoreTask(withOwnRoot(task, settings.restoreRoots), options);
       } catch (error) {
         const { signal } = taskContext;
+        // If the store has object versions, they may explain the error, for example by showing that backups were deleted.
         throw store === undefined ? error : await explainByVersions(error, { store, cluster: task.cluster, signal });
       }
     },
@@ -299,12 +306,12 @@ function createVerifyLoop(
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
       const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
-      const rehearse = task.depth === 'prove' ? scheduledRehearsal(settings) : undefined;
+      const rehearse = task.depth === 'prove' ? createBootTest(settings) : undefined;
       return await inScratch(work, async (scratch) => {
         const options = { ...work, ...scratch, rehearse };
         const { summary } = await runVerifyTask(task, options);
-        const ofReplicas = await verifyReplicas(task, options, (spec) => context.openStore(spec));
-        return TaskOutcome.of('verify', { ...summary, ...ofReplicas });
+        const replicaResults = await verifyReplicas(task, options, (spec) => context.openStore(spec));
+        return TaskOutcome.of('verify', { ...summary, ...replicaResults });
       });
     },
   });
@@ -338,10 +345,7 @@ function createMergeLoop(
   });
 }
 
-/**
- * Opens the store and a temporary directory for a verification or a merge. Files that a killed process left behind are deleted by the next
- * task.
- */
+/** Opens the store and loads the keys for a verification or a merge. */
 async function prepareTask<Context>(
   context: ServiceContext,
   settings: RestorerSettings,
@@ -361,7 +365,7 @@ function scratchRootOf({ spoolDir }: ServiceContext, { scratchDir }: RestorerSet
 
 type TaskControl = Pick<TaskContext, 'signal' | 'progress'>;
 
-/** Runs a task in its own temporary directory, and aborts the task if disk space runs out. */
+/** Runs a task in its own temporary directory, and aborts it if disk space runs out. It also deletes what a killed process left behind. */
 async function inScratch<Outcome>(
   { scratchRoot, context }: { scratchRoot: string; context: TaskControl },
   run: (scratch: { scratchDir: string; context: TaskControl }) => Promise<Outcome>,

@@ -11,6 +11,7 @@ export function standingAttempt(
   kind: string,
   { failure, failingSince: since, attempts, waitingFor, updatedAt }: Attempt,
 ): StandingFailure[] {
+  // A task that only waits has no failed attempt. Its record is left over if no worker has renewed it for a long time.
   const isLeftOver =
     attempts === 0 && waitingFor !== undefined && Date.now() - Date.parse(updatedAt) > WAIT_RECORD_AGE_MS_MAX;
   // A reboot or a SIGKILL interrupts one attempt, and this record is written as the next one begins. Only a second crash is a failure.

@@ -2,7 +2,7 @@ import { isPoolServed, type Bus, type Failure, type RestoreTask } from '@etcd-op
 import { EtcdOpsError, pollUntil } from '@etcd-ops/core';
 
 /** A task that started in time, and then failed or lost its worker, may be retried for this long after its deadline. */
-const LATER_ATTEMPT_MS = 86_400_000;
+const RETRY_GRACE_MS = 86_400_000;
 const POLLS_MAX = 6;
 const POLL_PAUSE_MS = 500;
 
@@ -16,7 +16,8 @@ export function assertStillExpected(
   { servingSinceMs, attempt }: { servingSinceMs: number; attempt: number },
 ): void {
   if (startBefore === undefined) return;
-  if (servingSinceMs <= Date.parse(startBefore) + (attempt > 1 ? LATER_ATTEMPT_MS : 0)) return;
+  const graceMs = attempt > 1 ? RETRY_GRACE_MS : 0;
+  if (servingSinceMs <= Date.parse(startBefore) + graceMs) return;
   throw new EtcdOpsError('REQUEST_EXPIRED', { message: expiredMessage(pool, startBefore) });
 }
 
@@ -31,7 +32,7 @@ export async function checkExpiry(
   return { code: 'REQUEST_EXPIRED', message: expiredMessage(pool, startBefore) };
 }
 
-/** @throws EtcdOpsError BUS_UNREACHABLE when no restorer takes tasks from this pool. */
+/** Throws BUS_UNREACHABLE if no restorer takes tasks from this pool. */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
   // Repeat the check, because a single check misses a worker that is between two JetStream pull requests.
   const isServed = () => isPoolServed(bus, { kind: 'restore', pool });

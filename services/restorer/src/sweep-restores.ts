@@ -34,17 +34,18 @@ export function sweepPartialRestores(
 ): Disposable {
   const stop = new AbortController();
   const { signal } = stop;
-  let queued: string[] = [];
+  let queuedIds: string[] = [];
   let isSweepDue = true;
   const sweep = async (): Promise<void> => {
     // If NATS is unreachable, it is unknown which jobs have ended, so nothing is deleted.
     const tasks = await readQueuedRestores(context.ops, restorePool, QUEUED_MAX).catch(() => undefined);
-    const queuedNow = tasks?.map(({ id }) => id) ?? queued;
-    isSweepDue ||= tasks === undefined || queued.some((id) => !queuedNow.includes(id));
-    queued = queuedNow;
+    const queuedNow = tasks?.map(({ id }) => id) ?? queuedIds;
+    // A sweep is due if a task has left the queue, or might have left it unnoticed. It stays due until it has succeeded.
+    isSweepDue ||= tasks === undefined || queuedIds.some((id) => !queuedNow.includes(id));
+    queuedIds = queuedNow;
     if (isSweepDue && tasks !== undefined) isSweepDue = !(await sweepOnce(context, roots, signal));
   };
-  const everyMs = (): number => (queued.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
+  const everyMs = (): number => (queuedIds.length > 0 ? BUSY_PAUSE_MS : IDLE_PAUSE_MS);
   // The loop rejects only when it is stopped.
   if (roots.length > 0) repeatEvery(sweep, { everyMs, atOnce: true, signal }).catch(() => undefined);
   return { [Symbol.dispose]: () => stop.abort() };
@@ -58,10 +59,11 @@ export async function sweepOnce(
 ): Promise<boolean> {
   let isComplete = true;
   for (const killed of await findKilledRestores(roots, signal)) {
+    // `request` is the id of the job, and `work` is its staging directory.
     const facts = { taskId: killed.request, path: killed.work };
     try {
       if (!(await hasEnded(killed.request, context, signal))) continue;
-      await remove(killed, roots);
+      await removePartialRestore(killed, roots);
       context.logger.info('partial-restore-removed', facts);
     } catch (error) {
       signal.throwIfAborted();
@@ -82,7 +84,7 @@ async function hasEnded(id: string, context: ServiceContext, signal: AbortSignal
   }
 }
 
-async function remove({ work, request }: KilledRestore, roots: readonly string[]): Promise<void> {
+async function removePartialRestore({ work, request }: KilledRestore, roots: readonly string[]): Promise<void> {
   const dataDir = dirname(work);
   await withPinnedTargets([{ member: '', dataDir }], roots, ([pinned]) =>
     removeKilledRestore({ work: join(pinned!.dataDir, basename(work)), request }),

@@ -25,10 +25,11 @@ export async function verifyReplicas(
     context: { signal },
   } = options;
   const replicas: Results = {};
-  for (const copy of spec.destinations?.filter(({ replica }) => replica) ?? []) {
-    const { name: destination, store } = copy;
+  for (const replicaSpec of spec.destinations?.filter(({ replica }) => replica) ?? []) {
+    const { name: destination, store } = replicaSpec;
     const outcome = await orError(async () => {
       const target = await openStore(store);
+      // `received` is unset if no complete copy has reached the replica yet, so there is nothing to test.
       const { received } = await requireOwnReplica({ source, target, cluster: spec.name, destination, signal });
       const logger = options.logger.child({ destination });
       // Pass no metrics, because the metrics describe only the primary store.
@@ -38,12 +39,13 @@ export async function verifyReplicas(
     if (outcome instanceof EtcdOpsError && signal.aborted) throw outcome;
     replicas[destination] = resultOf(
       destination,
-      outcome instanceof EtcdOpsError ? withOffsiteFlags(outcome, copy) : outcome?.summary,
+      outcome instanceof EtcdOpsError ? withOffsiteFlags(outcome, replicaSpec) : outcome?.summary,
     );
   }
   return Object.keys(replicas).length === 0 ? {} : { replicas };
 }
 
+/** Converts the verification of one replica into its result. `outcome` is undefined if there was nothing to test. */
 function resultOf(destination: string, outcome: EtcdOpsError | TaskSummary<'verify'> | undefined): Results[string] {
   if (outcome === undefined) return { verdict: 'unknown' };
   if (outcome instanceof EtcdOpsError) {
@@ -52,10 +54,11 @@ function resultOf(destination: string, outcome: EtcdOpsError | TaskSummary<'veri
     const isReportedByCopyTask = ['STORE_UNREACHABLE', 'STORE_CREDENTIALS', 'STORE_EXISTS'].includes(outcome.code);
     return { verdict: 'unknown', failure: isReportedByCopyTask ? undefined : failureOf(outcome) };
   }
-  const { verdict, findings: [first] = [], isUnreadable } = outcome;
-  if (first === undefined || (verdict === 'partial' && isUnreadable === true)) return { verdict };
+  const { verdict, findings: [firstFinding] = [], isUnreadable } = outcome;
+  // Backups that could not be decrypted are no failure of the replica.
+  if (firstFinding === undefined || (verdict === 'partial' && isUnreadable === true)) return { verdict };
   const error = new EtcdOpsError(verdict === 'damaged' ? 'OBJECT_DAMAGED' : 'PROOF_FAILED', {
-    message: { en: `${first.what}: ${first.why}`, zh: `${first.what} 未通过验证` },
+    message: { en: `${firstFinding.what}: ${firstFinding.why}`, zh: `${firstFinding.what} 未通过验证` },
     remedy: (say) => ({
       en: `For details, run ${say.command('verify', '--destination', destination)}. If you delete a damaged object from the off-site copy, the object is copied again from the primary store.`,
       zh: `请查看 ${say.command('verify', '--destination', destination)}。在副本中删除损坏的对象后，它会被重新复制。`,

@@ -35,7 +35,7 @@ export interface VerifyTaskOptions {
 /** Maximum number of findings in an entry of the task history. The log contains all findings. */
 const FINDINGS_MAX = 20;
 /** A test restore that could not run for lack of a decryption key is recorded at most once in this interval. */
-const KEYLESS_RECORD_MS = 12 * 3_600_000;
+const KEYLESS_RECORD_PERIOD_MS = 12 * 3_600_000;
 
 /**
  * Verifies a repository, and uploads the proof of each test restore to it. Damage is logged as an error but does not fail the task, because
@@ -45,6 +45,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
   const { spec, store, scratchDir, identities, logger, metrics, clock, context } = options;
   const { signal, progress } = context;
   const cluster = spec.name;
+  // The hold keeps retention from deleting the objects under test. A quick verification takes none.
   await using held =
     task.depth === 'quick' ? undefined : await holdScope(store, { cluster, scope: task.scope, signal });
   const inventory = held?.inventory ?? (await readInventory(store, cluster, { signal }));
@@ -75,6 +76,7 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
         await writeProof(store, record, full, { signal });
       }
       metrics?.noteProof(record);
+      // An attempt without the decryption key has tested nothing, so it is not logged as a test restore.
       if (record.isUnreadable === true) return;
       logger[record.verdict === 'failed' ? 'error' : 'info']('chain-proved', {
         cluster,
@@ -103,9 +105,9 @@ export async function runVerifyTask(task: VerifyTask, options: VerifyTaskOptions
 async function shouldStoreProof(proof: ProofRecord, store: ObjectStore, signal: AbortSignal): Promise<boolean> {
   if (proof.isUnreadable !== true) return true;
   const { chains } = await readProofs(store, proof.cluster, { signal });
-  const recentMs = Date.parse(proof.provedAt) - KEYLESS_RECORD_MS;
+  const recentSinceMs = Date.parse(proof.provedAt) - KEYLESS_RECORD_PERIOD_MS;
   return !chains.some(({ record: { full, isUnreadable, provedAt } }) =>
-    isUnreadable === true ? Date.parse(provedAt) > recentMs : full === proof.full,
+    isUnreadable === true ? Date.parse(provedAt) > recentSinceMs : full === proof.full,
   );
 }
 
@@ -129,7 +131,7 @@ function summaryOf(report: VerifyReport) {
 function summaryOfProof(record: ProofRecord) {
   const { full, to, provenTo, verdict, restoreMs, problem, outcome, comparisons = [] } = record;
   const equal = comparisons.filter((comparison) => comparison.outcome === 'equal').length;
-  const reached = provenTo === undefined ? {} : { provenTo };
-  const cause = { ...(problem === undefined ? {} : { problem }), ...(record.damaged && { isDamaged: true }) };
-  return { full, to, ...reached, verdict, equal, restoreMs, outcome, ...cause };
+  const provenToField = provenTo === undefined ? {} : { provenTo };
+  const causeFields = { ...(problem === undefined ? {} : { problem }), ...(record.damaged && { isDamaged: true }) };
+  return { full, to, ...provenToField, verdict, equal, restoreMs, outcome, ...causeFields };
 }

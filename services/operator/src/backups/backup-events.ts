@@ -19,16 +19,17 @@ export function backupEvents(
   { status, problems = [] }: { status: BackupStatus; problems: readonly BackupProblem[] | undefined },
 ): ResourceEvent[] {
   const previousMessage = conditionIn(before, 'Healthy')?.message ?? '';
-  const warnings = problems.filter(
+  const newProblems = problems.filter(
     ({ key, message }) => !(knownProblems?.some((one) => one.key === key) ?? previousMessage.includes(message)),
   );
-  const changes = (status.conditions ?? []).filter((current) => {
+  const changedConditions = (status.conditions ?? []).filter((current) => {
     const previous = conditionIn(before, current.type);
     const isWatched = current.type === 'Ready' || (current.type === 'Proven' && current.status !== 'Unknown');
     const isChanged = previous?.status !== current.status || previous.reason !== current.reason;
-    return isWatched && isChanged && !warnings.some(({ reason }) => reason === current.reason);
+    // A changed condition gets no Event of its own if a warning already has the same reason.
+    return isWatched && isChanged && !newProblems.some(({ reason }) => reason === current.reason);
   });
-  return [...changes, ...warnings]
+  return [...changedConditions, ...newProblems]
     .filter(({ reason }) => !STARTUP_REASONS.includes(reason))
     .map(({ reason, message }) => ({ reason, message, isWarning: !NORMAL_REASONS.includes(reason) }));
 }

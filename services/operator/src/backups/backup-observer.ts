@@ -47,6 +47,7 @@ const CONFIRM_MS_EACH = 1_000;
 interface Observed {
   /** The latest status report of the cluster, from the restorer service. */
   line: ClusterReport;
+  /** The time up to which the cluster's changes are restorable. It never goes back. */
   storedUntilMs?: number | undefined;
   /**
    * The most recent listing of the backup store. `mark` is its cache key, which changes with the spec, with each new full snapshot, and
@@ -65,20 +66,27 @@ interface Observed {
 export class BackupObserver {
   readonly #operator: Operator;
   readonly #registrar: BackupRegistrar;
-  readonly #lists: WorkQueue;
+  readonly #listingQueue: WorkQueue;
   /** The latest observations, by cluster name. */
   #observed = new Map<string, Observed>();
-  #answeredAtMs: number;
-  #problem: string | undefined;
+  #lastAnswerAtMs: number;
+  /** Why the restorer service cannot be reached. It is set only after `SILENCE_MS_MAX`. */
+  #fleetProblem: string | undefined;
   #hasPolled = false;
 
   constructor(operator: Operator, registrar: BackupRegistrar) {
     this.#operator = operator;
     this.#registrar = registrar;
     const { context, signal } = operator;
-    this.#answeredAtMs = monotonicMs(context.clock);
+    this.#lastAnswerAtMs = monotonicMs(context.clock);
     const work = (cluster: string) => this.#list(cluster);
-    this.#lists = new WorkQueue({ of: 'repository', concurrencyMax: LISTS_MAX, logger: context.logger, signal, work });
+    this.#listingQueue = new WorkQueue({
+      of: 'repository',
+      concurrencyMax: LISTS_MAX,
+      logger: context.logger,
+      signal,
+      work,
+    });
   }
 
   /** Returns undefined until the EtcdBackup's current spec is in effect and the restorer service has loaded it. */
@@ -93,6 +101,7 @@ export class BackupObserver {
     return this.#observed.get(clusterOfBackup(metadata))?.line.capture?.etcd?.members ?? [];
   }
 
+  /** Returns whether the cluster is not captured because another daemon or fleet writes to its repository. */
   isRefusedWriter(cluster: string): boolean {
     const { watching, failure } = this.#observed.get(cluster)?.line.capture ?? {};
     return watching === false && failure?.code === 'REPOSITORY_IN_USE';
@@ -102,12 +111,13 @@ export class BackupObserver {
     const { backups, context, signal } = this.#operator;
     const observe = async (): Promise<void> => {
       if (backups.list().length > 0) await this.#poll();
-      else this.#answeredAtMs = monotonicMs(context.clock);
+      // Without EtcdBackups nothing is polled, and that time must not count as an outage.
+      else this.#lastAnswerAtMs = monotonicMs(context.clock);
       for (const backup of backups.list()) this.#offerStatus(backup);
     };
     const everyMs = (): number => Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_PER_BACKUP);
     await repeatEvery(observe, { everyMs, atOnce: true, signal, clock: context.clock });
-    await this.#lists.ended();
+    await this.#listingQueue.ended();
   }
 
   async #poll(): Promise<void> {
@@ -118,39 +128,42 @@ export class BackupObserver {
       do {
         const page = await callApi(ops, 'fleet', { after }, { answer: fleetAnswerSchema });
         for (const report of page.clusters) {
-          const one = this.#observed.get(report.cluster) ?? { line: report };
-          one.line = report;
-          one.storedUntilMs = Math.max(one.storedUntilMs ?? 0, restorableMs(report) ?? 0) || undefined;
-          observed.set(report.cluster, one);
+          const entry = this.#observed.get(report.cluster) ?? { line: report };
+          entry.line = report;
+          entry.storedUntilMs = Math.max(entry.storedUntilMs ?? 0, restorableMs(report) ?? 0) || undefined;
+          observed.set(report.cluster, entry);
         }
         after = page.next;
       } while (after !== undefined);
     } catch (error) {
-      if (this.#problem !== undefined || monotonicMs(clock) - this.#answeredAtMs < stretched(SILENCE_MS_MAX)) return;
+      // An outage is reported once, and only when it has lasted too long. Until then, the old observations stay in use.
+      if (this.#fleetProblem !== undefined || monotonicMs(clock) - this.#lastAnswerAtMs < stretched(SILENCE_MS_MAX))
+        return;
       logger.warn('operator-fleet-silent', { error });
-      [this.#problem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
+      [this.#fleetProblem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
       return;
     }
-    [this.#problem, this.#hasPolled, this.#observed] = [undefined, true, observed];
-    this.#answeredAtMs = monotonicMs(clock);
+    [this.#fleetProblem, this.#hasPolled, this.#observed] = [undefined, true, observed];
+    this.#lastAnswerAtMs = monotonicMs(clock);
   }
 
   #offerStatus(backup: EtcdBackup): void {
     const { statuses, backups, events, settings, context } = this.#operator;
-    const status = this.#statusOf(backup)?.status;
+    const status = this.#statusToWrite(backup)?.status;
     if (status === undefined) return;
     const isUrgent = waitableSummary(status) !== waitableSummary(backup.status);
     const ageMs = context.clock.now() - Date.parse(backup.status?.observedAt ?? '');
     if (!isUrgent && ageMs < settings.operatorStatusPeriodMs) return;
     const { metadata } = backup;
     const name = { namespace: metadata.namespace, name: metadata.name };
+    // The write is queued. `statusNow` computes the status again when its turn comes, and leaves these two values for `onWritten`.
     let before: BackupStatus | undefined;
     let problems: BackupProblem[] | undefined;
     statuses.offer(BACKUPS, backup, {
       urgency: isUrgent ? 'condition' : 'figures',
       statusNow: () => {
         const current = backups.get(name);
-        const next = current?.metadata.uid === metadata.uid ? this.#statusOf(current) : undefined;
+        const next = current?.metadata.uid === metadata.uid ? this.#statusToWrite(current) : undefined;
         before = current?.status;
         problems = next && judgeBackup(current!, next.facts, context.clock.now()).problems;
         return next?.status;
@@ -171,14 +184,15 @@ export class BackupObserver {
   }
 
   /**
-   * Returns the status to write. Returns undefined if the same status was written recently, or if too little is known to replace the
-   * current status.
+   * Returns the status to write, or undefined if the same status was written recently or too little is known. As a side effect, it requests
+   * a listing of the store and the first test restore when they are due.
    */
-  #statusOf(backup: EtcdBackup): { status: BackupStatus; facts: BackupFacts } | undefined {
+  #statusToWrite(backup: EtcdBackup): { status: BackupStatus; facts: BackupFacts } | undefined {
     const accepted = this.#registrar.acceptanceOf(backup);
     if (accepted === undefined || (accepted.status === 'True' && !this.#hasPolled)) return undefined;
     const cluster = clusterOfBackup(backup.metadata);
     const nowMs = this.#operator.context.clock.now();
+    // In these two states, a report under the cluster's name is about another cluster, or is outdated.
     const observed = ['NameTaken', 'Suspended'].includes(accepted.reason) ? undefined : this.#observed.get(cluster);
     const { line: report, storedUntilMs, listed } = observed ?? {};
     const mark = `${accepted.changedAtMs} ${report?.last['full']?.at} ${report?.durable?.timeline}`;
@@ -192,7 +206,7 @@ export class BackupObserver {
       accepted,
       line: report,
       storedUntilMs,
-      fleetProblem: this.#problem,
+      fleetProblem: this.#fleetProblem,
       repair: findRepair(
         this.#operator.tasks.list(backup.metadata.namespace),
         backup,
@@ -221,9 +235,10 @@ export class BackupObserver {
   #askToList(cluster: string, observed: Observed, mark: string): void {
     if (observed.listing !== undefined) return;
     observed.listing = mark;
-    this.#lists.add(cluster);
+    this.#listingQueue.add(cluster);
   }
 
+  /** Lists the cluster's repository. After a failure, `listing` stays set, because the queue retries the work. */
   async #list(cluster: string): Promise<undefined> {
     const { ops, clock } = this.#operator.context;
     const observed = this.#observed.get(cluster);
@@ -258,8 +273,7 @@ export class BackupObserver {
 
 /** Summarises the parts of a status that `kubectl wait` can wait for. */
 function waitableSummary(status: BackupStatus | undefined): string {
-  // Include the condition Healthy only when it is False. A change of this summary causes an urgent status write, and Healthy changes from
-  // Unknown to True after every start.
+  // Healthy counts only when it is False. It changes from Unknown to True after every start, which must not cause an urgent write.
   const conditions = (status?.conditions ?? [])
     .filter((one) => one.type !== 'Healthy' || one.status === 'False')
     .map((one) => `${one.type} ${one.status} ${one.reason}`);

@@ -56,8 +56,8 @@ export class BackupRegistrar {
 
   /** Returns undefined until this generation of the resource has been reconciled. */
   acceptanceOf({ metadata }: EtcdBackup): Acceptance | undefined {
-    const found = this.#acceptances.get(keyOf(metadata));
-    return found?.uid === metadata.uid && found.generation === metadata.generation ? found : undefined;
+    const acceptance = this.#acceptances.get(keyOf(metadata));
+    return acceptance?.uid === metadata.uid && acceptance.generation === metadata.generation ? acceptance : undefined;
   }
 
   async run(): Promise<void> {
@@ -96,6 +96,7 @@ export class BackupRegistrar {
     unsubscribe();
   }
 
+  /** Registers or unregisters the cluster of one EtcdBackup. Returns the delay until the next reconciliation, if one is needed. */
   async #reconcile(key: string): Promise<number | undefined> {
     const { backups, context } = this.#operator;
     const backup = backups.get(splitResourceKey(key));
@@ -117,8 +118,8 @@ export class BackupRegistrar {
       }
       const spec = await this.#resolveSpec(backup);
       const store = storeIdentity(spec.store);
-      checkStore(backup, store);
-      const isChanged = await this.#register(await this.#withPreset(spec, backup));
+      checkStoreLocation(backup, store);
+      const isChanged = await this.#register(await this.#withDefaultRetention(spec, backup));
       this.#recordAcceptance(
         backup,
         { status: 'True', reason: 'Registered', message: 'The etcd-ops services are using this spec.', store },
@@ -133,10 +134,12 @@ export class BackupRegistrar {
         }
         throw error;
       }
+      // A ConditionError means that the user has to fix the resource or one of its Secrets.
       const isKept = await this.#keepOrUnregister(backup, error);
       const message = isKept ? `${error.message} The last accepted spec stays in effect.` : error.message;
       const { sinceMs } = this.#recordAcceptance(backup, { status: 'False', reason: error.reason, message });
       const waitedMs = monotonicMs(context.clock) - sinceMs;
+      // The longer a Secret has been missing, the less often it is looked up.
       return error.reason === 'SecretMissing'
         ? Math.min(resyncMs, Math.max(SECRET_WAIT_MS_MIN, waitedMs / 2))
         : resyncMs;
@@ -157,7 +160,6 @@ export class BackupRegistrar {
     return store !== undefined && allows(store, backup.metadata.namespace) ? store : undefined;
   }
 
-  /** @throws ConditionError */
   async #resolveSpec(backup: EtcdBackup): Promise<ClusterSpec> {
     const { api, settings } = this.#operator;
     const { namespace } = backup.metadata;
@@ -177,10 +179,10 @@ export class BackupRegistrar {
       keysBySecret.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
       return keysBySecret.get(name);
     };
-    return await resolveCluster({ backup, store, settings: this.#rules, keysOf });
+    return await resolveCluster({ backup, store, settings: this.#endpointRules, keysOf });
   }
 
-  async #withPreset(spec: ClusterSpec, { spec: { retention = {} } }: EtcdBackup): Promise<ClusterSpec> {
+  async #withDefaultRetention(spec: ClusterSpec, { spec: { retention = {} } }: EtcdBackup): Promise<ClusterSpec> {
     const { context, settings, signal } = this.#operator;
     if (settings.operatorPreset !== 'recommended' || Object.keys(retention).length > 0) return spec;
     return await withRecommendedRetention(spec, {
@@ -190,14 +192,14 @@ export class BackupRegistrar {
     });
   }
 
-  get #rules() {
+  get #endpointRules() {
     const { api, settings } = this.#operator;
     const hasNamespace = async (name: string): Promise<boolean> =>
       (await api.get(`/api/v1/namespaces/${encodeURIComponent(name)}`)) !== undefined;
     return { ...settings, hasNamespace };
   }
 
-  /** Registers the spec in NATS, and returns whether it had to be written. @throws ConditionError */
+  /** Registers the spec in NATS, and returns whether it had to be written. */
   async #register(spec: ClusterSpec): Promise<boolean> {
     const { bus } = this.#operator.context;
     const { name, eventBytesMax: bytesMax } = spec;
@@ -219,6 +221,7 @@ export class BackupRegistrar {
         const revision = await withEventStream(bus, name, { bytesMax }, () =>
           stored === undefined ? specs.create(key, spec) : specs.update(key, spec, stored.revision),
         );
+        // The write is conditional, and returns no revision if the stored spec has changed since it was read.
         if (revision === undefined) throw changedMeanwhile(name);
         await this.#grants.set(name, spec);
       } finally {
@@ -239,12 +242,13 @@ export class BackupRegistrar {
     const { namespace } = backup.metadata;
     const name = clusterOfBackup(backup.metadata);
     const registered = (await clusterSpecs(context.bus).get(clusterKey(name)))?.value;
+    // After `StoreChanged`, the EtcdBackup may refer to another EtcdStore, so the registered one is searched among all stores.
     const store = (reason === 'StoreChanged' ? stores.list() : [this.#allowedStore(backup)]).find(
       (one) => one !== undefined && one.metadata.uid === registered?.labels?.[STORE_LABEL],
     );
     if (registered !== undefined && store !== undefined && allows(store, namespace)) {
       try {
-        await checkEndpoints(registered.endpoints, namespace, this.#rules);
+        await checkEndpoints(registered.endpoints, namespace, this.#endpointRules);
         return true;
       } catch (error) {
         if (!(error instanceof ConditionError)) throw error;
@@ -272,9 +276,11 @@ export class BackupRegistrar {
 /**
  * Refuses a change of the backup store's location unless an annotation confirms it. Confirmation is required because tasks and retention
  * will not find the backups at the previous location.
- * @throws ConditionError
  */
-function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, location: string): void {
+function checkStoreLocation(
+  { metadata: { namespace, name, annotations }, status }: EtcdBackup,
+  location: string,
+): void {
   const { store: recordedLocation = location } = status ?? {};
   if (recordedLocation === location || annotations?.[NEW_STORE]?.trim() === location) return;
   const confirmCommand = annotateCommand({ namespace, name }, NEW_STORE, location);

@@ -12,19 +12,19 @@ import { judgeBackup, type BackupFacts } from './judge-backup.ts';
 export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: number): BackupStatus {
   const { generation } = backup.metadata;
   const { accepted, line } = facts;
-  const { proven, last } = line ?? {};
+  const { proven: testRestore, last: lastTasks } = line ?? {};
   const { ready, healthy } = judgeBackup(backup, facts, nowMs);
-  const findings = { Accepted: accepted, Ready: ready, Proven: proofOf(line), Healthy: healthy };
+  const findings = { Accepted: accepted, Ready: ready, Proven: provenCondition(line), Healthy: healthy };
   const status: BackupStatus = {
     observedGeneration: generation,
     cluster: clusterOfBackup(backup.metadata),
-    store: storeOf(backup, facts),
+    store: recordedStore(backup, facts),
     restorable: restorableOf(facts),
-    provenRevision: proven?.verdict === 'failed' ? undefined : proven?.revision,
-    provenAt: proven && timeOf(proven.at),
+    provenRevision: testRestore?.verdict === 'failed' ? undefined : testRestore?.revision,
+    provenAt: testRestore && timeOf(testRestore.at),
     ...lagOf(facts, nowMs),
-    recoveryTime: proven?.recoveryMs === undefined ? undefined : durationOf(proven.recoveryMs),
-    lastFullAt: last?.['full']?.ok === true ? timeOf(last['full'].at) : undefined,
+    recoveryTime: testRestore?.recoveryMs === undefined ? undefined : formatDuration(testRestore.recoveryMs),
+    lastFullAt: lastTasks?.['full']?.ok === true ? timeOf(lastTasks['full'].at) : undefined,
     conditions: buildConditions(findings, { before: backup.status?.conditions, generation, nowMs }),
   };
   // The JSON round trip drops undefined fields, so that the status compares equal to the stored one.
@@ -35,11 +35,11 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
  * Returns the location for `status.store`. Changing a recorded location must be confirmed with an annotation. The location is therefore
  * recorded only once it contains a backup, so that a typo can be corrected freely until then.
  */
-function storeOf({ status }: EtcdBackup, { accepted, listed }: BackupFacts): string | undefined {
+function recordedStore({ status }: EtcdBackup, { accepted, listed }: BackupFacts): string | undefined {
   return (listed?.isCurrent === true && listed.range !== undefined ? accepted.store : undefined) ?? status?.store;
 }
 
-function proofOf(line: ClusterReport | undefined): Finding {
+function provenCondition(line: ClusterReport | undefined): Finding {
   const { verdict, problem = '', revision } = line?.proven ?? {};
   if (verdict === 'failed') return { status: 'False', reason: 'ProofFailed', message: problem };
   if (revision !== undefined) {
@@ -83,19 +83,21 @@ function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable']
 function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<BackupStatus, 'lag' | 'lagRevisions'> {
   if (line === undefined || storedUntilMs === undefined) return {};
   const { capture, durable } = line;
+  // Without a current capture, etcd's revision is unknown, and the lag is counted up to the present time.
   const isCaptureCurrent =
     capture?.watching === true && !judgeHealth({ report: line }, { nowMs }).some(({ id }) => id === 'no-answer');
-  const head =
+  const etcdRevision =
     isCaptureCurrent && capture.timeline === durable?.timeline ? (capture.headRevision ?? capture.revision) : undefined;
   const lagMs = Math.max(0, (isCaptureCurrent ? Date.parse(capture.at) : nowMs) - storedUntilMs);
   return {
-    lag: durationOf(Math.ceil(lagMs / 1000) * 1000),
-    lagRevisions: head === undefined || durable === undefined ? undefined : Math.max(0, head - durable.revision),
+    lag: formatDuration(Math.ceil(lagMs / 1000) * 1000),
+    lagRevisions:
+      etcdRevision === undefined || durable === undefined ? undefined : Math.max(0, etcdRevision - durable.revision),
   };
 }
 
 /** Formats a duration as coarsely as kubectl shows ages, because each change of the text causes a status update. */
-function durationOf(ms: number): string {
+function formatDuration(ms: number): string {
   if (ms > 0 && ms < 1_000) return `${Math.ceil(ms)}ms`;
   if (ms < 10_000) return `${Math.round(ms / 100) / 10}s`;
   if (ms < 120_000) return `${Math.round(ms / 1_000)}s`;

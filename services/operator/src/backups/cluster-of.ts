@@ -34,10 +34,7 @@ export interface Declaration {
   keysOf: (secretName: string) => Promise<readonly string[] | undefined>;
 }
 
-/**
- * Converts an EtcdBackup and its EtcdStore into a cluster spec. The spec refers to Secrets, and contains none of their values.
- * @throws ConditionError
- */
+/** Converts an EtcdBackup and its EtcdStore into a cluster spec. The spec refers to Secrets, and contains none of their values. */
 export async function resolveCluster(declaration: Declaration): Promise<ClusterSpec> {
   const { backup, store, settings } = declaration;
   const { etcd, schedule, deltaPeriod, compression, timezone, retention, maintenance, proof, encryption } = backup.spec;
@@ -46,7 +43,7 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     user && { username: user.username, passwordFile: await fileOf(user.password) };
   const recipients = [...new Set([...(store.spec.encryption?.recipients ?? []), ...(encryption?.recipients ?? [])])];
   const { defrag, compaction } = maintenance ?? {};
-  const written = {
+  const draft = {
     version: 1,
     name: clusterOfBackup(backup.metadata),
     endpoints: await resolveEndpoints(backup, settings),
@@ -54,12 +51,12 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     auth: await userOf(etcd.auth),
     maintenanceAuth: await userOf(etcd.maintenanceAuth),
     store: storeSpecOf(store, settings.operatorNamespace),
-    snapshots: { schedule, codec: compression, deltaPeriodMs: msOf(deltaPeriod) },
+    snapshots: { schedule, codec: compression, deltaPeriodMs: parseMs(deltaPeriod) },
     encryption: recipients.length === 0 ? undefined : { recipients },
     identityFile: encryption?.identity && (await fileOf(encryption.identity)),
     retention: retentionOf(retention),
     defrag: defrag && { ...defrag, enabled: true },
-    compaction: compaction && { keepMs: msOf(compaction.keep), keepRevisions: compaction.keepRevisions },
+    compaction: compaction && { keepMs: parseMs(compaction.keep), keepRevisions: compaction.keepRevisions },
     proof,
     timezone,
     eventBytesMax: settings.operatorEventBytesMax,
@@ -68,15 +65,16 @@ export async function resolveCluster(declaration: Declaration): Promise<ClusterS
     managedBy: 'operator',
   };
   // The JSON round trip drops undefined fields, which the schema treats differently from absent fields.
-  const { data: spec, error } = clusterSpecSchema.safeParse(JSON.parse(JSON.stringify(written)));
+  const { data: spec, error } = clusterSpecSchema.safeParse(JSON.parse(JSON.stringify(draft)));
   const problems =
     spec === undefined
       ? error.issues
       : scheduleProblems(spec).map(({ path, message }) => ({ path, message: message.en }));
-  if (spec === undefined || problems.length > 0) throw invalid(problems);
+  if (spec === undefined || problems.length > 0) throw invalidSpecError(problems);
+  // The recipients are read only to validate them.
   if (spec.encryption !== undefined) {
     await readRecipients(spec.encryption).catch((cause: unknown) => {
-      throw invalid([{ path: ['encryption', 'recipients'], message: describeError(cause) }]);
+      throw invalidSpecError([{ path: ['encryption', 'recipients'], message: describeError(cause) }]);
     });
   }
   return spec;
@@ -89,7 +87,7 @@ export function takeOverOf({ metadata }: EtcdBackup): string | undefined {
 function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {
   const { pointInTimeWindow, keepWithin, ...counts } = retention;
   if (Object.keys(retention).length === 0) return { pointInTimeWindowMs: WEEK_MS, deltaRetention: 'with-base' };
-  return { ...counts, pointInTimeWindowMs: msOf(pointInTimeWindow), keepWithinMs: msOf(keepWithin) };
+  return { ...counts, pointInTimeWindowMs: parseMs(pointInTimeWindow), keepWithinMs: parseMs(keepWithin) };
 }
 
 /** The inputs for finding the Secrets of a resource. A restore task without an EtcdBackup names its Secrets in its own spec. */
@@ -97,13 +95,14 @@ interface DeclaredSecrets extends Pick<Declaration, 'keysOf'> {
   backup: { metadata: EtcdBackup['metadata']; spec: { etcd: Pick<EtcdBackup['spec']['etcd'], 'tls'> } };
 }
 
+/** Returns the paths of the TLS files. A file that the spec does not name explicitly is taken from the Secret `tls.secretName`. */
 export async function resolveTls(declaration: DeclaredSecrets): Promise<object | undefined> {
   const { tls } = declaration.backup.spec.etcd;
   if (tls === undefined) return undefined;
   const { secretName } = tls;
   const keys = secretName === undefined ? [] : await readSecretKeys(secretName, declaration);
-  const defaultReference = (key: string, isThere = keys.includes(key)) =>
-    isThere && secretName !== undefined ? { secretName, key } : undefined;
+  const defaultReference = (key: string, isExpected = keys.includes(key)) =>
+    isExpected && secretName !== undefined ? { secretName, key } : undefined;
   // If the Secret has only one of `tls.crt` and `tls.key`, the other entry is reported as missing.
   const hasPair = keys.includes('tls.crt') || keys.includes('tls.key');
   if (secretName !== undefined && !hasPair && !keys.includes('ca.crt')) {
@@ -124,6 +123,7 @@ export async function resolveTls(declaration: DeclaredSecrets): Promise<object |
   };
 }
 
+/** Checks that the Secret has the key, and returns the path by which the services refer to its value. */
 export async function secretFile(
   { secretName: name, key }: SecretValue,
   declaration: DeclaredSecrets,
@@ -142,11 +142,11 @@ async function readSecretKeys(secretName: string, { keysOf }: DeclaredSecrets): 
   return keys;
 }
 
-function msOf(duration: string | undefined): number | undefined {
+function parseMs(duration: string | undefined): number | undefined {
   return duration === undefined ? undefined : Math.round(parseDuration(duration));
 }
 
-function invalid(problems: readonly { path: readonly PropertyKey[]; message: string }[]): ConditionError {
+function invalidSpecError(problems: readonly { path: readonly PropertyKey[]; message: string }[]): ConditionError {
   const lines = problems.map(({ path, message }) => {
     const field = path.filter((part) => typeof part === 'string').join('.');
     const unit = field.endsWith('Ms') ? ' (in milliseconds)' : '';

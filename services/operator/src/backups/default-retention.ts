@@ -3,7 +3,7 @@ import { isDamagedRecord, readClusterRecord, repositoryHead, storeLocationKey, t
 import { isSameRetention, parseRecordedSpec } from '@etcd-ops/service-kit';
 import { RECOMMENDED } from '@etcd-ops/texts/parse';
 
-interface Known {
+interface RetentionLookup {
   /** The cluster spec that is currently registered in NATS. */
   registered: ClusterSpec | undefined;
   openStore: () => Promise<ObjectStore>;
@@ -11,25 +11,25 @@ interface Known {
 }
 
 /**
- * Applies the retention policy of `preset=recommended` to a spec that has no policy. This happens only if the repository is new or already
- * uses the recommended policy. The repository must be checked, because even a new EtcdBackup may point to a repository with existing
- * backups.
- * @throws EtcdOpsError STORE_..., CANCELLED.
+ * Applies the retention policy of `preset=recommended` to a spec that has no policy, but only if the repository is new or already uses that
+ * policy. The repository must be checked, because even a new EtcdBackup may point to existing backups.
  */
-export async function withRecommendedRetention(spec: ClusterSpec, known: Known): Promise<ClusterSpec> {
+export async function withRecommendedRetention(spec: ClusterSpec, lookup: RetentionLookup): Promise<ClusterSpec> {
   const retention = clusterSpecSchema.shape.retention.parse({
     pointInTimeWindowMs: RECOMMENDED.pointInTimeWindowDays * 86_400_000,
     maxBackups: RECOMMENDED.maxBackups,
   });
-  const before = await readRetention(spec, known);
-  const applies = before === 'none' || (before !== 'unknown' && isSameRetention(before, retention));
+  const existing = await readExistingRetention(spec, lookup);
+  const applies = existing === 'none' || (existing !== 'unknown' && isSameRetention(existing, retention));
   return applies ? { ...spec, retention } : spec;
 }
 
-async function readRetention(
+/** Returns the policy in effect: `none` for a new repository, and `unknown` if there are backups, but no readable policy. */
+async function readExistingRetention(
   { name, store: location }: ClusterSpec,
-  { registered, openStore, signal }: Known,
+  { registered, openStore, signal }: RetentionLookup,
 ): Promise<ClusterSpec['retention'] | 'none' | 'unknown'> {
+  // The registered spec saves a read of the store, if it names the same location.
   if (registered !== undefined && storeLocationKey(registered.store) === storeLocationKey(location)) {
     return registered.retention;
   }

@@ -8,9 +8,9 @@ export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace
   hasNamespace: (name: string) => Promise<boolean>;
 }
 
-/** Matches `<service>.<namespace>.svc`, optionally with a pod name before it and the cluster domain after it. */
-const IN_CLUSTER = /\.([^.]+)(?=\.(?:svc|pod)(?:\.|$))/g;
-const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
+/** Captures the namespace in `<service>.<namespace>.svc`, which may have a pod name before it and the cluster domain after it. */
+const NAMESPACE_IN_HOST = /\.([^.]+)(?=\.(?:svc|pod)(?:\.|$))/g;
+const SERVICE_SUFFIX = /\.svc(?:\.cluster\.local\.?)?$/;
 /**
  * The maximum number of DNS labels in a short host name that may refer to a Service. A pod's DNS search domains complete such names. The
  * longest form is `<port>.<protocol>.<service>.<namespace>` ("Kubernetes DNS-Based Service Discovery", 1.1.0).
@@ -20,7 +20,6 @@ const COMPLETED_LABELS_MAX = 4;
 /**
  * Resolves and checks the etcd endpoints of an EtcdBackup. The check is needed because the etcd-ops services run in a different namespace
  * than the EtcdBackup. They can therefore connect to hosts that the author of the EtcdBackup is not allowed to access.
- * @throws ConditionError
  */
 export async function resolveEndpoints(
   { metadata: { namespace }, spec: { etcd } }: EtcdBackup,
@@ -30,19 +29,19 @@ export async function resolveEndpoints(
   const scheme = tls === undefined ? 'http' : 'https';
   if (service !== undefined) return [`${scheme}://${service.name}.${namespace}.svc:${service.port}`];
   const urls = endpoints.map(withoutIpv4Brackets).map((endpoint) => {
-    const written = endpoint.includes('://') ? endpoint : `${scheme}://${endpoint}`;
-    const url = URL.parse(written);
+    const withScheme = endpoint.includes('://') ? endpoint : `${scheme}://${endpoint}`;
+    const url = URL.parse(withScheme);
     if (url === null) throw new ConditionError('InvalidSpec', `etcd.endpoints: ${endpoint} is not host:port`);
     if (tls !== undefined && url.protocol === 'http:') {
       throw new ConditionError('InvalidSpec', `etcd.endpoints: ${endpoint} would not use the certificates of etcd.tls`);
     }
-    return written;
+    return withScheme;
   });
   await checkEndpoints(urls, namespace, rules);
   return urls;
 }
 
-/** Rejects URLs that an EtcdBackup in this namespace is not allowed to use. @throws ConditionError */
+/** Throws a ConditionError for a URL that an EtcdBackup in this namespace is not allowed to use. */
 export async function checkEndpoints(urls: readonly string[], namespace: string, rules: EndpointRules): Promise<void> {
   if (namespace === rules.operatorNamespace) return;
   for (const url of urls) await checkHost(new URL(url).hostname, namespace, rules);
@@ -54,23 +53,25 @@ export async function checkEndpoints(urls: readonly string[], namespace: string,
  */
 async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
   const refuse = (why: string) => new ConditionError('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
-  const namespaces = [...host.matchAll(IN_CLUSTER)].map(([, name]) => name);
+  const namespaces = [...host.matchAll(NAMESPACE_IN_HOST)].map(([, name]) => name);
   if (namespaces.some((name) => name !== namespace)) {
     throw refuse('is in another namespace. An EtcdBackup may not back up an etcd in another namespace.');
   }
-  const isService = namespaces.length > 0 && SERVICE.test(host);
+  const isService = namespaces.length > 0 && SERVICE_SUFFIX.test(host);
+  // An IPv6 address comes in square brackets.
   const isAddress = isIP(host.replaceAll(/[[\]]/g, '')) !== 0 || host === 'localhost';
   const labels = host.split('.');
-  const last = labels.at(-1)!;
+  const lastLabel = labels.at(-1)!;
   const remedy = `Write <service>.${namespace}.svc, or end an external host name with a dot.`;
   if (!isAddress && labels.length <= 2) {
     throw refuse(
       `is a short name. The etcd-ops pods would resolve it in their own namespace, and not in the namespace of this EtcdBackup. ${remedy}`,
     );
   }
-  const mayBeCompleted = !isAddress && !isService && last !== '' && labels.length <= COMPLETED_LABELS_MAX;
-  if (mayBeCompleted && last !== namespace && (await rules.hasNamespace(last))) {
-    throw refuse(`would be looked up in the namespace ${last}. ${remedy}`);
+  // The last label is empty if the host ends with a dot.
+  const mayBeCompleted = !isAddress && !isService && lastLabel !== '' && labels.length <= COMPLETED_LABELS_MAX;
+  if (mayBeCompleted && lastLabel !== namespace && (await rules.hasNamespace(lastLabel))) {
+    throw refuse(`would be looked up in the namespace ${lastLabel}. ${remedy}`);
   }
   if (!rules.operatorOutsideEndpoints && !isService) {
     throw refuse(

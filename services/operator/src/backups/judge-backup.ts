@@ -32,7 +32,7 @@ export interface BackupFacts {
 }
 
 /** The status of the condition Ready for each state of a cluster. Ready stays True as long as the backups are current. */
-const READY: Record<ClusterState, Finding['status']> = {
+const READY_BY_STATE: Record<ClusterState, Finding['status']> = {
   'no-quorum': 'False',
   corrupt: 'False',
   'refuses-writes': 'False',
@@ -66,16 +66,17 @@ interface Judgement {
 }
 
 /**
- * Derives an EtcdBackup's warnings and two conditions. Ready means that the backups are current, and Healthy means that there is no problem
- * at all. The input is what `etcd-ops status` shows: a list of problems, and `invariants`. Each invariant is true, false or unknown. This
- * function does no I/O.
+ * Derives an EtcdBackup's warnings and two conditions from what `etcd-ops status` shows: problems and invariants. Ready means that the
+ * backups are current, and Healthy means that there is no problem at all. This function does no I/O.
  */
 export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
   const { line: report, listed, repair, operatorNamespace } = facts;
-  const unjudged = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
-  const obstacle = obstacleOf(facts);
+  const withUnknownHealth = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
+  const obstacle = findObstacle(facts);
   if (obstacle !== undefined || report === undefined) {
-    return unjudged(obstacle ?? starting('The etcd-ops services have not reported the state of this EtcdBackup yet.'));
+    return withUnknownHealth(
+      obstacle ?? startingFinding('The etcd-ops services have not reported the state of this EtcdBackup yet.'),
+    );
   }
   const context = { backup, members: report.capture?.etcd?.members ?? [], operatorNamespace };
   const { invariants, problems: allProblems } = judgeCluster({ report }, { nowMs });
@@ -87,33 +88,38 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
     listed?.range === undefined &&
     report.failures.length === 0 &&
     (state === 'fine' || state === 'first-backup' || (state === 'not-captured' && report.durable === undefined));
-  const verdict = verdictOf(state, allProblems, invariants);
-  const unconfirmed = verdict.status === 'True' ? missingEvidence(report, facts) : undefined;
+  const readiness = judgeReadiness(state, allProblems, invariants);
+  // If set, this finding replaces a Ready that would be True.
+  const unconfirmed = readiness.status === 'True' ? missingEvidence(report, facts) : undefined;
   const unexplained = allProblems.filter((problem) => repair === undefined || !explains(repair, problem));
-  const isRunning = repair !== undefined && repair.endedMs === undefined;
-  const isCatchingUp = (verdict.status !== 'True' || unconfirmed !== undefined) && !unexplained.some(isCritical);
-  if (repair?.reason === 'Restoring' && (isRunning || isCatchingUp)) {
-    return unjudged({ status: 'False', reason: repair.reason, message: repair.message });
+  const isRepairRunning = repair !== undefined && repair.endedMs === undefined;
+  const isCatchingUp = (readiness.status !== 'True' || unconfirmed !== undefined) && !unexplained.some(isCritical);
+  // A restore stops all members, so it is all that is reported until the backups have caught up or another problem is critical.
+  if (repair?.reason === 'Restoring' && (isRepairRunning || isCatchingUp)) {
+    return withUnknownHealth({ status: 'False', reason: repair.reason, message: repair.message });
   }
   if (isNew) {
     const message = describeForKubectl({ id: 'first-backup', facts: {} }, context);
-    return unjudged({ status: 'False', reason: 'FirstBackup', message });
+    return withUnknownHealth({ status: 'False', reason: 'FirstBackup', message });
   }
-  const isReplacing = repair?.reason === 'ReplacingMember' && (isRunning || unexplained.length < allProblems.length);
+  // A replacement stops only one member. It is shown first, in place of the problems that it causes.
+  const isReplacing =
+    repair?.reason === 'ReplacingMember' && (isRepairRunning || unexplained.length < allProblems.length);
   const problems = (isReplacing ? unexplained : allProblems).map((problem) => ({
-    key: keyOf(problem),
+    key: problemKey(problem),
     reason: reasonOf(problem.id),
     message: describeForKubectl(problem, context),
   }));
   const shown = isReplacing ? [repair, ...problems] : problems;
   const messages = shown.map(({ message }) => message);
   const ready = unconfirmed ?? {
-    status: verdict.status,
+    status: readiness.status,
+    // The replacement is the reason of Ready only if no other problem affects the cluster's state.
     reason:
-      isReplacing && verdict.status === 'True' && unexplained.every(({ id }) => kindOf(id).state === undefined)
+      isReplacing && readiness.status === 'True' && unexplained.every(({ id }) => kindOf(id).state === undefined)
         ? repair.reason
-        : verdict.reason,
-    message: [...(verdict.status === 'True' ? ['Backups are current.'] : []), ...messages].join('\n'),
+        : readiness.reason,
+    message: [...(readiness.status === 'True' ? ['Backups are current.'] : []), ...messages].join('\n'),
   };
   if (shown[0] !== undefined) {
     return { ready, healthy: { status: 'False', reason: shown[0].reason, message: messages.join('\n') }, problems };
@@ -122,7 +128,7 @@ export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: numbe
 }
 
 /** Returns why the backup cannot be assessed: its spec is not accepted, it is suspended, or the services do not answer. */
-function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts): Finding | undefined {
+function findObstacle({ accepted, fleetProblem, operatorNamespace }: BackupFacts): Finding | undefined {
   if (accepted.status !== 'True') {
     return accepted;
   }
@@ -142,14 +148,14 @@ function obstacleOf({ accepted, fleetProblem, operatorNamespace }: BackupFacts):
  *
  * A problem `obscures` a check if it prevents the check from being evaluated.
  */
-function verdictOf(
+function judgeReadiness(
   state: ClusterState,
   problems: readonly HealthProblem[],
   invariants: Invariants,
 ): Omit<Finding, 'message'> {
   const stateReason = state === 'fine' ? 'Current' : reasonOf(state);
   // If etcd's changes are no longer being captured, the backups are not current, even if the state of the members is unknown.
-  const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY[state];
+  const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY_BY_STATE[state];
   if (status !== 'True') {
     return { status, reason: stateReason };
   }
@@ -159,6 +165,7 @@ function verdictOf(
   }
   const broken = (['chain', 'history'] as const).find((id) => invariants[id] === 'no');
   if (broken !== undefined) {
+    // Take the reason from the problem that breaks or explains the invariant, if there is one.
     const { id = 'invariant-broken' } =
       problems.find((one) => (ruleOf(one).breaks ?? ruleOf(one).explains) === broken) ?? {};
     return { status: 'False', reason: id === 'no-backup' ? 'NothingRestorable' : reasonOf(id) };
@@ -176,9 +183,10 @@ function missingEvidence(
   { capture, schedules, durable, repository }: ClusterReport,
   { accepted, listed }: BackupFacts,
 ): Finding | undefined {
-  const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
-  if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
-    return starting(
+  const isReportedSinceChange = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
+  // A delta period of 0 turns the capture off, so there is no watch to wait for.
+  if (schedules.deltaPeriodMs > 0 && !(isReportedSinceChange && capture.watching)) {
+    return startingFinding(
       capture?.waitsFor ?? 'The etcd-ops services have not yet started to back up changes with the current spec.',
     );
   }
@@ -186,7 +194,7 @@ function missingEvidence(
     return { status: 'Unknown', reason: 'StoreUnreadable', message: listed.problem };
   }
   if (listed === undefined || (listed.range === undefined && !listed.isCurrent)) {
-    return starting('The operator is listing the backups in the store.');
+    return startingFinding('The operator is listing the backups in the store.');
   }
   if (listed.range === undefined) {
     return {
@@ -199,7 +207,7 @@ function missingEvidence(
   // store.
   const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
   return isUnread
-    ? starting(
+    ? startingFinding(
         'The revision history of etcd has changed, for example through a restore. The new history is being compared with the backups.',
       )
     : undefined;
@@ -222,7 +230,7 @@ function isCritical({ id }: HealthProblem): boolean {
   return kindOf(id).severity === 'critical';
 }
 
-function starting(message: string): Finding {
+function startingFinding(message: string): Finding {
   return { status: 'Unknown', reason: 'Starting', message };
 }
 
@@ -232,11 +240,10 @@ function reasonOf(id: string): string {
 }
 
 /**
- * Returns a key that identifies a problem. The key changes whenever a new alert would be sent for the problem. Each kind of problem has a
- * rule that names two of the problem's fields. The field named by `per` distinguishes two problems of the same kind. The field named by
- * `extent`, such as `members`, shows how far the problem has spread.
+ * Returns a key that identifies a problem, and changes whenever a new alert would be sent for it. The problem's rule names two fields:
+ * `per` distinguishes problems of the same kind, and `extent`, such as `members`, shows how far the problem has spread.
  */
-function keyOf(problem: HealthProblem): string {
+function problemKey(problem: HealthProblem): string {
   const { per = '', extent = '' } = ruleOf(problem);
   const task = problem.id === 'task-fails' ? problem.facts.failure.of : undefined;
   const values: Record<string, unknown> = { since: problem.since, task, ...problem.facts };

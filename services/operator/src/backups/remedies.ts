@@ -17,6 +17,7 @@ export interface RemedyContext {
 
 type Problem<Id> = Extract<HealthProblem, { id: Id }>;
 
+/** Matches a pod name such as `etcd-1`, and captures the name of its StatefulSet. */
 const STATEFUL_SET_POD = /^([a-z0-9][-a-z0-9]*)-\d+$/;
 
 /** Returns the sentence that `etcd-ops status` shows for a problem, followed by advice that the user can follow with kubectl alone. */
@@ -27,7 +28,8 @@ export function describeForKubectl(problem: HealthProblem, context: RemedyContex
     members.length > 0 &&
     members.every((member) => podOf(member) === undefined);
   const { message, command } = describeProblem(problem, { language: 'en' });
-  // Kubernetes cannot start or replace an etcd member that runs outside the Kubernetes cluster.
+  // Kubernetes cannot start or replace a member that runs outside of it, so keep the CLI's advice. The exception is `etcd-ops recover
+  // space`, which can be done through the EtcdBackup.
   if (isOnHosts && problem.id in ETCD_PROBLEMS && command[2] !== 'space') {
     return problemInOneLine(problem, { language: 'en', cluster: backup.status?.cluster });
   }
@@ -42,9 +44,9 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
   const { backup, members, operatorNamespace } = context;
   const { metadata } = backup;
   const kubectl = (words: string): string => `\`kubectl -n ${metadata.namespace} ${words}\``;
-  const edit = kubectl(`edit etcdbackup ${metadata.name}`);
-  const pods = `Check the pods: ${kubectl('get pods -o wide')}.`;
-  const snapshot = taskCommand(metadata, { snapshot: {} });
+  const editCommand = kubectl(`edit etcdbackup ${metadata.name}`);
+  const checkPods = `Check the pods: ${kubectl('get pods -o wide')}.`;
+  const snapshotCommand = taskCommand(metadata, { snapshot: {} });
   const failure = 'failure' in problem.facts ? problem.facts.failure : undefined;
   if (failure?.code === 'REPOSITORY_IN_USE') return remedyOfRival(failure, backup);
   switch (problem.id) {
@@ -57,16 +59,16 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
       return `The remaining deletions will be listed after you have undone the deletions that are listed now, or confirmed that they were intended. Check whether a task is waiting for approval: ${kubectl('get etcdtasks')}.`;
     case 'key-wrong':
     case 'nothing-proven':
-      return `Set the private key that decrypts the backups in encryption.identity: ${edit}.`;
+      return `Set the private key that decrypts the backups in encryption.identity: ${editCommand}.`;
     case 'other-cluster':
     case 'majority-elsewhere':
-      return `If this was not intended, correct the spec of the EtcdBackup: ${edit}.`;
+      return `If this was not intended, correct the spec of the EtcdBackup: ${editCommand}.`;
     case 'settings-weakened': {
       const { heldUntil } = problem.facts;
       const confirmation =
         heldUntil &&
         ` If the change was intended, confirm it: ${annotateCommand(metadata, CONFIRM_RETENTION, heldUntil)}.`;
-      return `If this was not intended, correct the spec of the EtcdBackup: ${edit}.${confirmation ?? ''}`;
+      return `If this was not intended, correct the spec of the EtcdBackup: ${editCommand}.${confirmation ?? ''}`;
     }
     case 'certificate-expires':
       return `Renew the certificate in its Secret: ${kubectl('get secrets')}.`;
@@ -79,35 +81,39 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
     case 'damaged':
     case 'newest-not-restorable':
     case 'proof-failed':
-      return `Take a full snapshot while etcd runs: ${snapshot}.`;
+      return `Take a full snapshot while etcd runs: ${snapshotCommand}.`;
     default:
   }
   const advises = (...beginnings: string[]): boolean => beginnings.some((words) => command.join(' ').startsWith(words));
   if (advises('recover member', 'members promote')) {
+    // The third word of these commands is the member's name.
     const podName = podOf(members.find(({ name }) => name === command[2]) ?? { name: command[2] ?? '' }) ?? 'POD';
     return `Check the member's pod: ${kubectl(`describe pod ${podName}`)}. If the member cannot rejoin with its data, replace it: ${taskCommand(metadata, { replaceMember: { podName } })}.`;
   }
   if (advises('recover quorum')) {
-    return `${pods} If most members have lost their volumes, restore all members: ${restoreCommand(context)}.`;
+    return `${checkPods} If most members have lost their volumes, restore all members: ${restoreCommand(context)}.`;
   }
   if (advises('recover space')) {
-    return `To free space in etcd, set maintenance.compaction, and set maintenance.defrag.schedule to a time in the near future. Defragmentation also clears the NOSPACE alarm. To edit the spec: ${edit}.`;
+    return `To free space in etcd, set maintenance.compaction, and set maintenance.defrag.schedule to a time in the near future. Defragmentation also clears the NOSPACE alarm. To edit the spec: ${editCommand}.`;
   }
   if (advises('members')) {
-    return pods;
+    return checkPods;
   }
   if (advises('snapshot')) {
-    return `If the problem persists, take a full snapshot: ${snapshot}.`;
+    return `If the problem persists, take a full snapshot: ${snapshotCommand}.`;
   }
   if (advises('verify')) {
     return `Run a test restore: ${taskCommand(metadata, { prove: {} })}.`;
   }
-  const say = resourceSurface();
+  // No command has its own advice, so give the advice for the cause of the failure.
+  const surface = resourceSurface();
   const causeAdvice =
-    failure === undefined ? '' : withoutCommands(renderOn(describeCause(failureOn(say, failure)).remedy, say).en);
+    failure === undefined
+      ? ''
+      : withoutCommands(renderOn(describeCause(failureOn(surface, failure)).remedy, surface).en);
   const { store = { name: 'default', namespace: operatorNamespace } } = backup.spec;
   const kubectlAdvice = failure?.code.startsWith('ETCD_')
-    ? `${pods} To correct the address or the credentials of etcd: ${edit}.`
+    ? `${checkPods} To correct the address or the credentials of etcd: ${editCommand}.`
     : failure?.code.startsWith('STORE_')
       ? `Check the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
       : `Read the logs of the etcd-ops services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
@@ -119,17 +125,17 @@ function remedyOf(problem: HealthProblem, command: readonly string[], context: R
  * other daemon or fleet is still running.
  */
 function remedyOfRival({ facts = {} }: Failure, { metadata }: EtcdBackup): string {
-  const rehearsal =
+  const drillAdvice =
     'If you only want to practise a restore (a recovery drill), you do not need this EtcdBackup: set the repository in restore.source of the EtcdTask instead. To back up a second etcd, give its EtcdBackup a different metadata.name or spec.store.';
   if (facts['fence'] === undefined) {
     const wait = `kubectl -n ${metadata.namespace} wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=5m`;
-    return `If the other etcd-ops installation has already stopped, this EtcdBackup starts automatically. To wait for it: \`${wait}\`. ${rehearsal}`;
+    return `If the other etcd-ops installation has already stopped, this EtcdBackup starts automatically. To wait for it: \`${wait}\`. ${drillAdvice}`;
   }
   const takeOverCommand = annotateCommand(metadata, TAKE_OVER, String(facts['fence']));
   const takeOverAdvice = `delete the EtcdBackup of the other etcd. This EtcdBackup then takes over within minutes. If you stopped the backups of the other etcd without deleting an EtcdBackup, confirm the takeover: ${takeOverCommand}.`;
   return facts['side'] === 'displaced'
     ? `The repository originally held the backups of this etcd, but another etcd is now backed up to it. If the other etcd is only a copy of this etcd, ${takeOverAdvice}`
-    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced (blocked from writing backups), even while the backups of the other etcd are paused. ${rehearsal} To replace the other etcd, ${takeOverAdvice}`;
+    : `The two etcd clusters have diverged histories, so this EtcdBackup stays fenced (blocked from writing backups), even while the backups of the other etcd are paused. ${drillAdvice} To replace the other etcd, ${takeOverAdvice}`;
 }
 
 function remedyOfLoss(
@@ -141,15 +147,16 @@ function remedyOfLoss(
 }
 
 function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly string[], context: RemedyContext): string {
-  const valueOf = (flag: string): string | undefined =>
+  // Build the task from the flags of the `undelete` or `rollback` command that `status` recommends.
+  const flagValue = (flag: string): string | undefined =>
     command.includes(flag) ? command[command.indexOf(flag) + 1] : undefined;
-  const listOf = (flag: string): string[] | undefined => valueOf(flag)?.split(',');
+  const flagList = (flag: string): string[] | undefined => flagValue(flag)?.split(',');
   const { timeline, revision, name, volumes = [] } = facts;
-  const deletion = valueOf('--deletion');
+  const deletion = flagValue('--deletion');
   const objects = {
-    namespaces: listOf('--namespace'),
-    kinds: listOf('--kind'),
-    registryPrefix: valueOf('--registry-prefix'),
+    namespaces: flagList('--namespace'),
+    kinds: flagList('--kind'),
+    registryPrefix: flagValue('--registry-prefix'),
   };
   const undoSpec: Omit<TaskSpec, 'backupName'> =
     command[0] === 'rollback'

@@ -18,6 +18,7 @@ const CONCURRENCY_MAX = 2;
  */
 export async function runRepositoryUpdates(operator: Operator): Promise<void> {
   const { backups, context, signal } = operator;
+  // A deleted EtcdBackup has left the cache, so its last version is kept here. `work` runs after a new confirmation or a deletion.
   const lastSeen = new Map<string, EtcdBackup>();
   const work = async (key: string): Promise<undefined> => {
     const backup = backups.get(splitResourceKey(key));
@@ -55,13 +56,13 @@ function confirmationOf(backup: EtcdBackup | undefined): string | undefined {
  */
 async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise<undefined> {
   const { context, signal } = operator;
-  const untilMs = Date.parse(confirmationOf(backup) ?? '');
-  const store = untilMs > context.clock.now() ? await openStoreOf(backup, operator) : undefined;
+  const takesEffectAtMs = Date.parse(confirmationOf(backup) ?? '');
+  const store = takesEffectAtMs > context.clock.now() ? await openStoreOf(backup, operator) : undefined;
   if (store === undefined) return;
   const cluster = clusterOfBackup(backup.metadata);
   const record = await readClusterRecord(store, cluster, { signal });
-  const standing = record === undefined ? [] : standingRetentions(record, context.clock.now());
-  const confirmed = standing.filter(({ until }) => Date.parse(until) === untilMs);
+  const pending = record === undefined ? [] : standingRetentions(record, context.clock.now());
+  const confirmed = pending.filter(({ until }) => Date.parse(until) === takesEffectAtMs);
   if (confirmed.length === 0) return;
   await endPendingRetentions(store, cluster, confirmed);
   // Make the restorer service read the repository again. Otherwise it would keep reporting the change as pending until its next scheduled
@@ -69,6 +70,7 @@ async function confirmRetention(backup: EtcdBackup, operator: Operator): Promise
   await askFleetPage(context.ops, { after: undefined, confirm: cluster });
 }
 
+/** Opens the store of an EtcdBackup. Returns undefined if the EtcdStore is missing or does not allow the namespace. */
 async function openStoreOf(backup: EtcdBackup, { stores, settings, context }: Operator) {
   const store = stores.get(storeNameOf(backup, settings.operatorNamespace));
   if (store === undefined || !allows(store, backup.metadata.namespace)) return undefined;

@@ -4,7 +4,7 @@ import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdTask } from '../resources/etcd-task.ts';
 
 /** How long the services may keep reporting a problem after a task has fixed it. */
-const REPORT_MS = 60_000;
+const REPORT_LAG_MS = 60_000;
 
 /** An EtcdTask that has stopped members on purpose, to restore the cluster or to replace one of them. */
 export interface Repair {
@@ -45,6 +45,7 @@ export function findRepair(
 ): Repair | undefined {
   const repairs = tasks.flatMap(({ metadata: { name }, spec, status = {} }): Repair[] => {
     const { phase, step = 'Probe', plan, finishedAt = '' } = status;
+    // A restore into another cluster names the source's EtcdBackup, so its target is recognised by the planned members.
     const targetsThisEtcd =
       plan?.target === 'OtherCluster'
         ? spec.backupName !== metadata.name &&
@@ -52,16 +53,16 @@ export function findRepair(
             plan.members?.some((one) => one.name === member.name && one.peerUrls.includes(member.peerUrl ?? '')),
           )
         : spec.backupName === metadata.name;
-    const justEnded = phase === 'Succeeded' && nowMs - Date.parse(finishedAt) < REPORT_MS;
+    const justEnded = phase === 'Succeeded' && nowMs - Date.parse(finishedAt) < REPORT_LAG_MS;
     // The steps Probe and Save run before any member is stopped.
     if (!targetsThisEtcd || step === 'Probe' || step === 'Save' || !(phase === 'Running' || justEnded)) {
       return [];
     }
     const { podName } = spec.replaceMember ?? {};
-    const work = podName === undefined ? 'is restoring this etcd' : `is replacing ${podName}`;
+    const activity = podName === undefined ? 'is restoring this etcd' : `is replacing ${podName}`;
     const state = justEnded
       ? 'has succeeded, and the etcd-ops services have yet to report the new state of etcd'
-      : work;
+      : activity;
     const message = `The task ${name} ${state}: \`kubectl -n ${metadata.namespace} get etcdtask ${name} -o wide\`.`;
     return [
       {
@@ -72,5 +73,6 @@ export function findRepair(
       },
     ];
   });
+  // A running task takes precedence over one that has just ended.
   return repairs.find(({ endedMs }) => endedMs === undefined) ?? repairs[0];
 }

@@ -32,6 +32,7 @@ interface Grant {
    * written again.
    */
   accounts?: string | undefined;
+  /** Resolves when the last queued update has ended. Each update replaces the promise, so its identity shows whether one was queued. */
   writing: Promise<void>;
 }
 
@@ -60,53 +61,55 @@ export class SecretGrants {
   /** Sets the Secrets that `consumer` needs, and resolves when the Roles are updated. Without a spec, it needs no Secrets. */
   async set(consumer: string, spec: ClusterSpec | undefined): Promise<void> {
     await this.#firstRefresh.promise;
-    await Promise.all(this.#recordNeeds(consumer, spec).map((roleKey) => this.#write(roleKey)));
+    await Promise.all(this.#recordNeeds(consumer, spec).map((roleKey) => this.#syncRole(roleKey)));
   }
 
   async run(): Promise<void> {
     const { signal, context } = this.#operator;
     const warn = (error: unknown): void => context.logger.warn('operator-grants-failed', { error });
-    const compare = async (): Promise<void> => {
+    const correctRoles = async (): Promise<void> => {
       await this.#refreshFromApiServer().catch(warn);
       this.#firstRefresh.resolve();
       // An error in one namespace must not prevent the Roles in other namespaces from being corrected.
-      for (const roleKey of [...this.#grants.keys()]) if (!signal.aborted) await this.#write(roleKey).catch(warn);
+      for (const roleKey of [...this.#grants.keys()]) if (!signal.aborted) await this.#syncRole(roleKey).catch(warn);
     };
-    await repeatEvery(compare, { everyMs: COMPARE_MS, atOnce: true, signal, clock: context.clock });
+    await repeatEvery(correctRoles, { everyMs: COMPARE_MS, atOnce: true, signal, clock: context.clock });
+    // Do not leave `set` waiting if the operator stops before the first refresh.
     this.#firstRefresh.resolve();
   }
 
   /** Returns the keys of the Roles that may have to be updated, which are those for the consumer's previous and current Secrets. */
   #recordNeeds(consumer: string, spec: ClusterSpec | undefined): string[] {
-    const before = this.#rolesByConsumer.get(consumer) ?? [];
-    for (const roleKey of before) this.#grantAt(roleKey).needs.delete(consumer);
+    const previousRoleKeys = this.#rolesByConsumer.get(consumer) ?? [];
+    for (const roleKey of previousRoleKeys) this.#getOrCreateGrant(roleKey).needs.delete(consumer);
     const used = spec && secretsOf(spec);
     const needed = USES.flatMap((use) =>
       (used?.[use] ?? []).map(({ namespace, name }) => ({ roleKey: `${namespace}/${use}`, name })),
     );
     const byRole = Map.groupBy(needed, ({ roleKey }) => roleKey);
     for (const [roleKey, secrets] of byRole) {
-      this.#grantAt(roleKey).needs.set(
+      this.#getOrCreateGrant(roleKey).needs.set(
         consumer,
         secrets.map(({ name }) => name),
       );
     }
     if (byRole.size === 0) this.#rolesByConsumer.delete(consumer);
     else this.#rolesByConsumer.set(consumer, [...byRole.keys()]);
-    return [...new Set([...before, ...byRole.keys()])];
+    return [...new Set([...previousRoleKeys, ...byRole.keys()])];
   }
 
-  #grantAt(roleKey: string): Grant {
+  #getOrCreateGrant(roleKey: string): Grant {
     const grant = this.#grants.get(roleKey) ?? { needs: new Map(), writing: Promise.resolve() };
     this.#grants.set(roleKey, grant);
     return grant;
   }
 
+  /** Reads the existing Roles and RoleBindings into `#grants`, so that the next update corrects any that were edited or deleted. */
   async #refreshFromApiServer(): Promise<void> {
     const { api, settings } = this.#operator;
     const owner = await api.get<Resource<unknown, unknown>>(OWNER_PATH).catch(unlessForbidden);
     this.#owner = owner && ownerReference(owner);
-    const list = async (plural: string) => {
+    const listByRoleKey = async (plural: string) => {
       const lists = servedNamespaces(settings).map((namespace) =>
         api
           .list<RoleOrBinding>(`${collectionPath(`${RBAC}/v1`, plural, namespace)}?labelSelector=${USE_LABEL}`)
@@ -117,21 +120,18 @@ export class SecretGrants {
       return new Map(own.map((one) => [`${one.metadata.namespace}/${one.metadata.labels[USE_LABEL]}`, one]));
     };
     const writesBeforeListing = new Map([...this.#grants].map(([roleKey, { writing }]) => [roleKey, writing]));
-    const [roles, bindings] = [await list('roles'), await list('rolebindings')];
+    const [roles, bindings] = [await listByRoleKey('roles'), await listByRoleKey('rolebindings')];
     for (const roleKey of new Set([...writesBeforeListing.keys(), ...roles.keys(), ...bindings.keys()])) {
       // Skip a Role that was written while the Roles were being listed, because the list has an outdated version of it.
       if (this.#grants.get(roleKey)?.writing !== writesBeforeListing.get(roleKey)) continue;
-      const [grant, role, binding] = [this.#grantAt(roleKey), roles.get(roleKey), bindings.get(roleKey)];
+      const [grant, role, binding] = [this.#getOrCreateGrant(roleKey), roles.get(roleKey), bindings.get(roleKey)];
       grant.secrets = role && (this.#isOwned(role) ? (role.rules?.[0]?.resourceNames ?? []).join() : '');
       grant.accounts =
         binding && (this.#isOwned(binding) ? (binding.subjects ?? []).map(({ name }) => name).join() : '');
     }
   }
 
-  /**
-   * Returns whether a Role or RoleBinding has the expected owner reference. Earlier versions of etcd-ops set no owner reference, so their
-   * objects are written again.
-   */
+  /** Returns whether a Role or RoleBinding has the owner reference. Earlier versions set none, so their objects are written again. */
   #isOwned({ metadata: { ownerReferences = [] } }: RoleOrBinding): boolean {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
@@ -140,8 +140,8 @@ export class SecretGrants {
    * Updates the Role and RoleBinding for one namespace and one purpose, such as connecting to etcd. The updates run one at a time, and each
    * update writes the newest list of Secrets.
    */
-  #write(roleKey: string): Promise<void> {
-    const grant = this.#grantAt(roleKey);
+  #syncRole(roleKey: string): Promise<void> {
+    const grant = this.#getOrCreateGrant(roleKey);
     const written = grant.writing.then(async () => {
       const [namespace = '', use = ''] = roleKey.split('/');
       const secrets = [...new Set([...grant.needs.values()].flat())].toSorted();
@@ -155,6 +155,7 @@ export class SecretGrants {
       if (secrets.length === 0) {
         if ((grant.secrets ?? grant.accounts) !== undefined) await access.withdraw();
         grant.secrets = grant.accounts = undefined;
+        // Forget the Role, unless another update has been queued behind this one.
         if (grant.needs.size === 0 && grant.writing === settled) this.#grants.delete(roleKey);
         return;
       }

@@ -30,25 +30,28 @@ const PROBED_FOLDER = 'etcd-ops.probe/';
  */
 export async function runStoreChecks(operator: Operator): Promise<void> {
   const { stores, statuses, events, context, signal } = operator;
+  // Checks one EtcdStore, and returns the delay until its next check.
   const work = async (key: string): Promise<number | undefined> => {
     const store = stores.get(splitResourceKey(key));
     if (store === undefined) return undefined;
-    const Ready = await check(store, operator);
+    const finding = await check(store, operator);
     const [{ generation }, nowMs] = [store.metadata, context.clock.now()];
     const before = conditionIn(store.status, 'Ready');
-    const conditions = buildConditions({ Ready }, { before: store.status?.conditions, generation, nowMs });
+    const conditions = buildConditions({ Ready: finding }, { before: store.status?.conditions, generation, nowMs });
     const ready = conditions[0]!;
-    const isWritten = before?.reason === ready.reason && before.observedGeneration === generation;
+    const isUnchanged = before?.reason === ready.reason && before.observedGeneration === generation;
     const isRecent = nowMs - Date.parse(store.status?.observedAt ?? '') < RECHECK_PERIOD_MS / 2;
-    if (!isWritten || !isRecent) {
+    if (!isUnchanged || !isRecent) {
       statuses.offer(STORES, store, {
-        urgency: isWritten ? 'figures' : 'condition',
+        urgency: isUnchanged ? 'figures' : 'condition',
         statusNow: () => ({ observedGeneration: generation, observedAt: timeOf(nowMs), conditions }),
         onWritten: () => events.recordChange(store, before, ready, ready.status !== 'True'),
       });
     }
-    const ageMs = nowMs - Date.parse(ready.lastTransitionTime);
-    return ready.status === 'True' ? RECHECK_PERIOD_MS : Math.min(RECHECK_PERIOD_MS, Math.max(RETRY_MS_MIN, ageMs / 2));
+    const failingForMs = nowMs - Date.parse(ready.lastTransitionTime);
+    return ready.status === 'True'
+      ? RECHECK_PERIOD_MS
+      : Math.min(RECHECK_PERIOD_MS, Math.max(RETRY_MS_MIN, failingForMs / 2));
   };
   const queue = new WorkQueue({
     of: 'EtcdStore',
@@ -62,7 +65,7 @@ export async function runStoreChecks(operator: Operator): Promise<void> {
 }
 
 async function check(resource: EtcdStore, { settings, context, signal }: Operator): Promise<Finding> {
-  let limited: AbortSignal | undefined;
+  let listingSignal: AbortSignal | undefined;
   try {
     const declared = storeSpecOf(resource, settings.operatorNamespace);
     const { encryption } = resource.spec;
@@ -72,17 +75,18 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
       });
     }
     const spec = await withLocalCredentials(declared, context.secrets, { isFresh: true });
+    // The retries end before the timeout, so that the store's own error is reported if there is one.
     await using store = await openStore(
       spec.provider === 'Local' ? spec : { ...spec, retryDeadlineMs: TIMEOUT_MS / 2 },
     );
-    limited = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
-    for await (const _ of store.list(PROBED_FOLDER, { signal: limited })) break;
+    listingSignal = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
+    for await (const _ of store.list(PROBED_FOLDER, { signal: listingSignal })) break;
     return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
   } catch (thrown) {
     const error = firstFailure(thrown);
     signal.throwIfAborted();
     if (error instanceof ConditionError) return { status: 'False', reason: error.reason, message: error.message };
-    if (limited?.aborted === true) {
+    if (listingSignal?.aborted === true) {
       const { endpoint = "the provider's own endpoint" } = resource.spec;
       const message = `The store does not answer at ${endpoint}. Check spec.endpoint of the EtcdStore. If the store uses a port other than 443, you may need to allow that port in the chart value fleet.networkPolicies.egress.`;
       return { status: 'False', reason: 'Timeout', message };

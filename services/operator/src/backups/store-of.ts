@@ -9,9 +9,9 @@ import { ConditionError } from './refusal.ts';
 /** Returns the name of the EtcdStore that a backup uses. The default is `default` in the operator's namespace. */
 export function storeNameOf(
   { metadata, spec: { store } }: { metadata: Metadata; spec: Pick<EtcdBackup['spec'], 'store'> },
-  ownNamespace: string,
+  operatorNamespace: string,
 ): Pick<Metadata, 'namespace' | 'name'> {
-  if (store === undefined) return { namespace: ownNamespace, name: 'default' };
+  if (store === undefined) return { namespace: operatorNamespace, name: 'default' };
   return { namespace: store.namespace ?? metadata.namespace, name: store.name };
 }
 
@@ -20,18 +20,23 @@ export function allows({ metadata, spec: { allowedNamespaces = [] } }: EtcdStore
   return [metadata.namespace, ...allowedNamespaces].some((allowed) => allowed === namespace || allowed === '*');
 }
 
-/** Converts an EtcdStore into the store settings of a cluster spec. @throws ConditionError */
-export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNamespace: string): ClusterSpec['store'] {
+/** Converts an EtcdStore into the store settings of a cluster spec. Throws a ConditionError if it is invalid or not allowed. */
+export function storeSpecOf(
+  { metadata: { namespace }, spec }: EtcdStore,
+  operatorNamespace: string,
+): ClusterSpec['store'] {
   const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...location } = spec;
-  const { secretName: name } = credentials;
-  if (name === undefined && namespace !== ownNamespace) {
+  const { secretName } = credentials;
+  // Without a Secret, the store uses the identity of the etcd-ops pods.
+  if (secretName === undefined && namespace !== operatorNamespace) {
     throw new ConditionError(
       'IdentityNotAllowed',
-      `Only an EtcdStore in the namespace ${ownNamespace} may use podIdentity, because that identity can read the backups of other namespaces. Use a Secret instead.`,
+      `Only an EtcdStore in the namespace ${operatorNamespace} may use podIdentity, because that identity can read the backups of other namespaces. Use a Secret instead.`,
     );
   }
-  const signIn = name === undefined ? {} : { credentials: { directory: secretPath({ namespace, name }) } };
-  const parsed = storeSpecSchema().safeParse({ ...location, ...signIn });
+  const credentialsField =
+    secretName === undefined ? {} : { credentials: { directory: secretPath({ namespace, name: secretName }) } };
+  const parsed = storeSpecSchema().safeParse({ ...location, ...credentialsField });
   if (parsed.success) return parsed.data;
   throw new ConditionError(
     'InvalidSpec',
@@ -39,9 +44,7 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
   );
 }
 
-/**
- * Returns the location of a store's repositories, such as `s3://backups/etcd`. The location includes neither credentials nor the region.
- */
+/** Returns the location of a store's repositories, such as `s3://backups/etcd@minio:9000`, without credentials or the region. */
 export function storeIdentity(store: ClusterSpec['store']): string {
   const { endpoint, account } = store as { endpoint?: string; account?: string };
   const server = account ?? endpoint?.replace(/^https?:\/\//, '').replace(/\/$/, '');

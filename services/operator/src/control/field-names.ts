@@ -42,6 +42,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   until: 'until',
 };
 
+/** Maps the CLI flags that select a point in time to the fields below the task's field for it, such as `restore.to`. */
 const MOMENT_FIELDS: Readonly<Record<string, string>> = {
   time: 'time',
   revision: 'revision',
@@ -70,6 +71,7 @@ export function resourceSurface(moment?: string): Surface {
 
 /** Renders the message and the remedy of a failure so that they name the fields of a resource instead of flags. */
 export function failureOn(surface: Surface, failure: Failure): Failure {
+  // Only a failure with a known code can be rendered again.
   if (!Object.hasOwn(ERROR_CODES, failure.code)) return failure;
   // etcd expects TLS, but the connection was made without it.
   if (failure.facts?.['speaks'] === 'tls') return { ...failure, remedy: SET_TLS };
@@ -82,10 +84,13 @@ export function failureOn(surface: Surface, failure: Failure): Failure {
  * resource's Secrets or backup store.
  */
 export function withoutCommands(remedy: string): string {
-  return remedy
-    .split(/(?<=[.;]) /)
-    .filter((sentence) => !sentence.includes('`etcd-ops '))
-    .join(' ')
-    .replace(/;$/, '.')
-    .replace(/^[a-z](?!tcd)/, (first) => first.toUpperCase());
+  return (
+    remedy
+      .split(/(?<=[.;]) /)
+      .filter((sentence) => !sentence.includes('`etcd-ops '))
+      .join(' ')
+      // Repair the ends of the remaining text: a final full stop, and a capital first letter unless the word is "etcd".
+      .replace(/;$/, '.')
+      .replace(/^[a-z](?!tcd)/, (first) => first.toUpperCase())
+  );
 }

@@ -4,12 +4,10 @@ import { repeatEvery } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import type { LoopTools } from './loop-tools.ts';
 
-const NAME = 'etcd-ops-operator';
+const LEASE_NAME = 'etcd-ops-operator';
 /** How many times a replica tries to acquire or renew the Lease within one Lease duration. */
-const ATTEMPTS = 6;
-/**
- * A leader that cannot renew the Lease stops leading after this fraction of the Lease duration, well before another replica can take over.
- */
+const ATTEMPTS_PER_LEASE = 6;
+/** A leader that cannot renew the Lease stops after this fraction of its duration, well before another replica can take over. */
 const STOP_SHARE = 2 / 3;
 
 interface Lease {
@@ -30,7 +28,8 @@ export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #identity = `${hostname()}_${randomUUID()}`;
   readonly #collection: string;
-  #seen: { version: string | undefined; atMs: number } | undefined;
+  /** The version of another replica's Lease, and when this replica first saw that version. */
+  #lastChange: { version: string | undefined; atMs: number } | undefined;
 
   constructor(options: LeadershipOptions) {
     this.#options = options;
@@ -41,14 +40,14 @@ export class Leadership {
   async run(lead: (term: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
     const { logger, clock, seconds } = this.#options;
     while (!signal.aborted) {
-      const sinceMs = performance.now();
+      const requestedAtMs = performance.now();
       if ((await this.#acquireOrRenew()) !== 'held') {
-        await clock.sleep((seconds * 1000) / ATTEMPTS, signal).catch(() => undefined);
+        await clock.sleep((seconds * 1000) / ATTEMPTS_PER_LEASE, signal).catch(() => undefined);
         continue;
       }
       logger.info('operator-leads');
       const term = new AbortController();
-      const renewing = this.#renew(term, sinceMs);
+      const renewing = this.#keepRenewing(term, requestedAtMs);
       try {
         await lead(AbortSignal.any([signal, term.signal]));
         if (!signal.aborted) logger.warn('operator-lease-lost');
@@ -60,11 +59,13 @@ export class Leadership {
     }
   }
 
-  async #renew(term: AbortController, sinceMs: number): Promise<void> {
+  /** Renews the Lease until `term` is aborted. It aborts `term` itself if the Lease is taken, or was not renewed in time. */
+  async #keepRenewing(term: AbortController, requestedAtMs: number): Promise<void> {
     const { clock, seconds } = this.#options;
-    const stopAfter = (askedMs: number) =>
+    // The time counts from the start of the last successful request, because the API server may have applied it at once.
+    const startStopTimer = (askedMs: number) =>
       setTimeout(() => term.abort(), askedMs + seconds * 1000 * STOP_SHARE - performance.now());
-    let deadline = stopAfter(sinceMs);
+    let stopTimer = startStopTimer(requestedAtMs);
     let heldAtMs = clock.now();
     const renew = async (): Promise<void> => {
       const askedMs = performance.now();
@@ -74,11 +75,11 @@ export class Leadership {
       if (outcome === 'taken' || hasLapsed) term.abort();
       if (outcome !== 'held') return;
       heldAtMs = clock.now();
-      clearTimeout(deadline);
-      deadline = stopAfter(askedMs);
+      clearTimeout(stopTimer);
+      stopTimer = startStopTimer(askedMs);
     };
-    await repeatEvery(renew, { everyMs: (seconds * 1000) / ATTEMPTS, signal: term.signal, clock });
-    clearTimeout(deadline);
+    await repeatEvery(renew, { everyMs: (seconds * 1000) / ATTEMPTS_PER_LEASE, signal: term.signal, clock });
+    clearTimeout(stopTimer);
   }
 
   /** Returns `held` if this replica has the Lease, `taken` if another replica has it, and `unknown` if the request failed. */
@@ -88,13 +89,14 @@ export class Leadership {
     const renewTime = new Date().toISOString().replace('Z', '000Z');
     const spec = { holderIdentity: this.#identity, leaseDurationSeconds: seconds, renewTime };
     try {
-      const lease = await api.get<Lease>(`${this.#collection}/${NAME}`);
-      if (lease === undefined) await api.create(this.#collection, { metadata: { name: NAME }, spec });
+      const lease = await api.get<Lease>(`${this.#collection}/${LEASE_NAME}`);
+      if (lease === undefined) await api.create(this.#collection, { metadata: { name: LEASE_NAME }, spec });
       else if (this.#isHeldByOther(lease)) return 'taken';
-      else await api.replace(`${this.#collection}/${NAME}`, { ...lease, spec });
+      else await api.replace(`${this.#collection}/${LEASE_NAME}`, { ...lease, spec });
       return 'held';
     } catch (error) {
       if (!isKubernetesError(error)) throw error;
+      // A conflict only means that another replica was faster.
       if (error.status !== 409) logger.warn('operator-lease-failed', { error });
       return 'unknown';
     }
@@ -102,16 +104,16 @@ export class Leadership {
 
   #isHeldByOther({ metadata, spec: { holderIdentity = '', leaseDurationSeconds = 0 } }: Lease): boolean {
     if (holderIdentity === '' || holderIdentity === this.#identity) return false;
-    if (this.#seen === undefined || this.#seen.version !== metadata.resourceVersion) {
-      this.#seen = { version: metadata.resourceVersion, atMs: performance.now() };
+    if (this.#lastChange === undefined || this.#lastChange.version !== metadata.resourceVersion) {
+      this.#lastChange = { version: metadata.resourceVersion, atMs: performance.now() };
     }
-    return performance.now() - this.#seen.atMs < leaseDurationSeconds * 1000;
+    return performance.now() - this.#lastChange.atMs < leaseDurationSeconds * 1000;
   }
 
   /** Releases the Lease, so that another replica can take over at once. If this fails, the Lease expires. */
   async #release(): Promise<void> {
     const { api } = this.#options;
-    const path = `${this.#collection}/${NAME}`;
+    const path = `${this.#collection}/${LEASE_NAME}`;
     const lease = await api.get<Lease>(path).catch(() => undefined);
     if (lease?.spec.holderIdentity === this.#identity) await api.replace(path, { ...lease, spec: {} }).catch(() => {});
   }

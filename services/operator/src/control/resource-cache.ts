@@ -20,11 +20,14 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     this.#kind = kind;
     this.#tools = tools;
     this.#informers = new Map(
-      namespaces.map((one) => [one, tools.api.informer<never>(collectionPath(API_VERSION, kind.plural, one))]),
+      namespaces.map((namespace) => [
+        namespace,
+        tools.api.informer<never>(collectionPath(API_VERSION, kind.plural, namespace)),
+      ]),
     );
   }
 
-  /** Resolves when all resources are listed. @throws EtcdOpsError CANCELLED */
+  /** Resolves when all resources are listed. Throws CANCELLED if the operator stops first. */
   async start(): Promise<void> {
     await Promise.all([...this.#informers].map(([namespace, informer]) => this.#start(informer, namespace)));
   }
@@ -32,10 +35,11 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
   async #start(informer: ListWatch<never>, namespace: string | undefined): Promise<void> {
     const { logger, clock, signal } = this.#tools;
     const listed = Promise.withResolvers<void>();
-    const begin = async (): Promise<void> => {
+    const connect = async (): Promise<void> => {
       await informer.start().catch(restart);
       // Stop the informer again, because an earlier `stop` has no effect on a watch that was still being opened.
       if (signal.aborted) await informer.stop();
+      // The informer has a resource version only after a successful listing.
       else if (informer.latestResourceVersion() !== '') listed.resolve();
     };
     // Restart the informer after an error, because it stops at every error.
@@ -44,20 +48,20 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
       // The operator loses its permissions in a namespace when the namespace is deleted. That must not block the other namespaces.
       if (namespace !== undefined && isKubernetesError(error, 403)) listed.resolve();
       logger.warn('operator-watch-reopened', { kind: this.#kind.kind, namespace, error });
-      void clock.sleep(RESTART_MS, signal).then(begin, () => undefined);
+      void clock.sleep(RESTART_MS, signal).then(connect, () => undefined);
     };
     informer.on('error', restart);
     // `managedFields` is dropped, because it is larger than the rest of a resource and is never read.
     informer.on(
       'change',
-      (one: { metadata: { managedFields?: unknown } }) => void (one.metadata.managedFields = undefined),
+      (resource: { metadata: { managedFields?: unknown } }) => void (resource.metadata.managedFields = undefined),
     );
     const stop = (): void => {
       void informer.stop();
       listed.reject(cancelled(signal.reason));
     };
     if (signal.aborted) stop();
-    else void begin();
+    else void connect();
     signal.addEventListener('abort', stop, { once: true });
     await listed.promise;
   }
@@ -72,7 +76,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
 
   /** Calls the listener for each existing resource, and then for each resource that is added, changed or deleted. */
   follow(listener: (resource: One) => void): void {
-    this.list().forEach((one) => listener(one));
+    this.list().forEach((resource) => listener(resource));
     for (const informer of this.#informers.values()) informer.on('change', listener);
   }
 
@@ -83,15 +87,15 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
   /** Works like `follow`, but ignores updates that leave `metadata.generation` unchanged, such as status or label updates. */
   followSpecs(listener: (resource: One) => void): void {
     const generations = new Map<string, number | undefined>();
-    this.follow((one) => {
-      const { uid, generation } = one.metadata;
+    this.follow((resource) => {
+      const { uid, generation } = resource.metadata;
       if (generations.get(uid) === generation) return;
       generations.set(uid, generation);
-      listener(one);
+      listener(resource);
     });
-    this.onDelete((one) => {
-      generations.delete(one.metadata.uid);
-      listener(one);
+    this.onDelete((resource) => {
+      generations.delete(resource.metadata.uid);
+      listener(resource);
     });
   }
 }

@@ -14,7 +14,7 @@ const IDLE_MS = 100;
 const URGENCIES = ['task', 'condition', 'figures'] as const;
 export type Urgency = (typeof URGENCIES)[number];
 
-interface Waiting {
+interface QueuedWrite {
   write: () => Promise<void>;
   abandon?: () => void;
 }
@@ -22,7 +22,8 @@ interface Waiting {
 /** Queues all status updates for the API server by their urgency. */
 export class StatusWriter {
   readonly #tools: LoopTools;
-  readonly #waiting: Record<Urgency, Map<string | symbol, Waiting>> = {
+  /** The queued writes, by the resource's uid. Writes of tasks get a symbol instead, so that they never replace each other. */
+  readonly #queues: Record<Urgency, Map<string | symbol, QueuedWrite>> = {
     task: new Map(),
     condition: new Map(),
     figures: new Map(),
@@ -55,18 +56,20 @@ export class StatusWriter {
           // Fall back to a replace request if the installed CRDs are from an earlier version and are missing some fields. Server-side apply
           // rejects unknown fields, whereas a replace request drops them.
           if (!isKubernetesError(error) || !error.message.includes('field not declared in schema')) throw error;
-          const now = await api.get<Resource<unknown, Status>>(path);
-          if (now?.metadata.uid === uid) await api.replace(path, { ...now, status });
+          const stored = await api.get<Resource<unknown, Status>>(path);
+          if (stored?.metadata.uid === uid) await api.replace(path, { ...stored, status });
         });
         onWritten(status);
       } catch (error) {
+        // The resource was deleted or replaced in the meantime.
         if (isKubernetesError(error, 404, 409)) return;
         this.#tools.logger.warn('operator-status-failed', { kind: kind.kind, namespace, name, error });
       }
     };
-    if (this.#waiting.condition.has(uid)) urgency = 'condition';
-    if (urgency === 'condition') this.#waiting.figures.delete(uid);
-    this.#waiting[urgency].set(uid, { write });
+    // A resource is in only one queue, and never moves to a less urgent one.
+    if (this.#queues.condition.has(uid)) urgency = 'condition';
+    if (urgency === 'condition') this.#queues.figures.delete(uid);
+    this.#queues[urgency].set(uid, { write });
   }
 
   /**
@@ -79,7 +82,7 @@ export class StatusWriter {
       const abandon = (): void => reject(cancelled(signal.reason));
       const write = () => api.replace<One>(`${pathOf(kind, resource.metadata)}/status`, resource).then(resolve, reject);
       if (signal.aborted) abandon();
-      else this.#waiting.task.set(Symbol('task'), { write, abandon });
+      else this.#queues.task.set(Symbol('task'), { write, abandon });
     });
   }
 
@@ -88,13 +91,13 @@ export class StatusWriter {
     for (let turn = 0; !signal.aborted; turn++) {
       // Tasks get the lowest priority in every fourth write, so that busy tasks do not block all other status updates.
       const order = turn % 4 === 3 ? (['condition', 'figures', 'task'] as const) : URGENCIES;
-      const queue = order.map((urgency) => this.#waiting[urgency]).find(({ size }) => size > 0);
-      const [key, first] = queue?.entries().next().value ?? [];
+      const queue = order.map((urgency) => this.#queues[urgency]).find(({ size }) => size > 0);
+      const [key, oldest] = queue?.entries().next().value ?? [];
       if (key !== undefined) queue?.delete(key);
-      await first?.write();
-      await clock.sleep(first === undefined ? IDLE_MS : PAUSE_MS, signal).catch(() => undefined);
+      await oldest?.write();
+      await clock.sleep(oldest === undefined ? IDLE_MS : PAUSE_MS, signal).catch(() => undefined);
     }
-    for (const { abandon } of this.#waiting.task.values()) abandon?.();
+    for (const { abandon } of this.#queues.task.values()) abandon?.();
   }
 }
 

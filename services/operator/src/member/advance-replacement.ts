@@ -19,11 +19,11 @@ const POLL_MS = 1_000;
 const RETRY_MS = 10_000;
 
 const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance; minutesMax: number }>> = {
-  Save: { advance: save, minutesMax: 60 },
-  Stop: { advance: stop, minutesMax: 10 },
-  Add: { advance: add, minutesMax: 5 },
-  Swap: { advance: swap, minutesMax: 10 },
-  Check: { advance: check, minutesMax: 30 },
+  Save: { advance: saveStep, minutesMax: 60 },
+  Stop: { advance: stopStep, minutesMax: 10 },
+  Add: { advance: addStep, minutesMax: 5 },
+  Swap: { advance: swapStep, minutesMax: 10 },
+  Check: { advance: checkStep, minutesMax: 30 },
 };
 
 /**
@@ -48,7 +48,7 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
     return run.isApproved ? await begin(run) : undefined;
   }
   if (step === 'Undo') {
-    await release(run);
+    await removeJobsAndReleasePod(run);
     return await run.finish(
       'Failed',
       `${run.status.failure} The task no longer keeps the pod stopped, but it is unknown whether the etcd member works. Create another task to continue the replacement.`,
@@ -59,12 +59,13 @@ export async function advanceReplacement(run: TaskRun): Promise<number | undefin
     if (run.cancellation !== undefined) {
       throw new TaskFailure(run.cancellation);
     }
-    const againMs = await advance(run);
+    const delayMs = await advance(run);
     if (run.status.phase === 'Running' && stepMs(run) > minutesMax * 60_000) {
       throw new TaskFailure(`The step ${step} did not end within ${minutesMax} minutes. ${run.status.message}`);
     }
-    return againMs;
+    return delayMs;
   } catch (error) {
+    // A shutdown or a conflicting write is not a failure of the step. The task is reconciled again.
     if (run.operator.signal.aborted || isKubernetesError(error, 409)) {
       throw error;
     }
@@ -93,14 +94,16 @@ async function begin(run: TaskRun): Promise<number> {
   run.takeTurn();
   await run.setFinalizer(true);
   await run.begin({ step: 'Save', progress: 'Save', stepStartedAt: run.now(), message: 'Taking a full snapshot.' });
+  // A delay of 0 starts the next step at once.
   return 0;
 }
 
-async function save(run: TaskRun): Promise<number | undefined> {
+async function saveStep(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
-  const reports = set === undefined ? [] : await measureBesideMembers(run, set);
+  const spaceReports = set === undefined ? [] : await measureBesideMembers(run, set);
   const result = await takeFull(run);
-  if (result === undefined || reports === undefined) {
+  // Both are undefined while their work is still running.
+  if (result === undefined || spaceReports === undefined) {
     return POLL_MS;
   }
   // Plan the replacement again. Since the user's approval, the member may have recovered, or another member may have failed.
@@ -116,28 +119,29 @@ async function save(run: TaskRun): Promise<number | undefined> {
   if (!plan.steps!.includes('start')) {
     return await goTo(run, 'Check', { result, message: 'Waiting for the member to join the cluster.' });
   }
-  await refuseBeforeStop(run, reports, { bytes: plan.databaseBytes ?? 0 });
-  const { pod } = memberOf(run);
-  const force = `kubectl -n ${run.task.metadata.namespace} delete pod ${pod} --force`;
+  await refuseBeforeStop(run, spaceReports, { bytes: plan.databaseBytes ?? 0 });
+  const { pod } = replacedMember(run);
+  const forceCommand = `kubectl -n ${run.task.metadata.namespace} delete pod ${pod} --force`;
   return await goTo(run, 'Stop', {
     result,
-    message: `Stopping ${pod}. If you are certain that its node is powered off, run \`${force}\`.`,
+    message: `Stopping ${pod}. If you are certain that its node is powered off, run \`${forceCommand}\`.`,
   });
 }
 
-async function stop(run: TaskRun): Promise<number> {
+async function stopStep(run: TaskRun): Promise<number> {
   await new VolumeJobs(run).removeStep('measure');
   const set = await sameStatefulSet(run);
+  // `stopPod` returns true once the pod is stopped and cannot be recreated. The later steps check that again.
   if (await stopPod(run)) {
     return await goTo(run, 'Add', { message: 'Replacing the old member with a new one in the member list of etcd.' });
   }
   // The pod is created if it is missing, because only an existing pod can get the finalizer.
-  await new MemberPods(run.operator.api, set, [memberOf(run)]).start(set.spec.replicas);
+  await new MemberPods(run.operator.api, set, [replacedMember(run)]).start(set.spec.replicas);
   return POLL_MS;
 }
 
-async function add(run: TaskRun): Promise<number> {
-  const member = memberOf(run);
+async function addStep(run: TaskRun): Promise<number> {
+  const member = replacedMember(run);
   const asVoter = joinsAsVoter(run, await sameStatefulSet(run));
   if (!(await stopPod(run))) {
     return POLL_MS;
@@ -159,7 +163,7 @@ async function add(run: TaskRun): Promise<number> {
   return await goTo(run, 'Swap', { joining, message: 'Preparing the volume.' });
 }
 
-async function swap(run: TaskRun): Promise<number> {
+async function swapStep(run: TaskRun): Promise<number> {
   const set = await sameStatefulSet(run);
   if (!(await stopPod(run))) {
     return POLL_MS;
@@ -171,6 +175,7 @@ async function swap(run: TaskRun): Promise<number> {
   if (blocked?.isRefused === true) {
     throw new TaskFailure(`${blocked.why} Use replaceMember.jobs to set the resources and scheduling of the Job.`);
   }
+  // There is one Job, for the one member.
   if (done === 1) {
     return await goTo(run, 'Check', { message: 'Waiting for the member to join the cluster.' });
   }
@@ -178,13 +183,13 @@ async function swap(run: TaskRun): Promise<number> {
   return POLL_MS;
 }
 
-async function check(run: TaskRun): Promise<number | undefined> {
-  const member = memberOf(run);
+async function checkStep(run: TaskRun): Promise<number | undefined> {
+  const member = replacedMember(run);
   const wait = async (why: string): Promise<number> => {
     await run.showProgress('Check', `Waiting for the member to join the cluster. ${why}`);
     return 2 * POLL_MS;
   };
-  await release(run);
+  await removeJobsAndReleasePod(run);
   const set = await sameStatefulSet(run);
   const pods = new MemberPods(run.operator.api, set, [member]);
   const trouble = (await pods.start(set.spec.replicas)) ?? (await pods.trouble());
@@ -199,10 +204,12 @@ async function check(run: TaskRun): Promise<number | undefined> {
   }
   try {
     const recovery = await planRecovery(run, member);
+    // A plan that would start the member anew means that it has not joined properly. That is final only if its data is unsound.
     if (recovery.steps.includes('start')) {
-      const differs = recovery.rejoins[0]?.member?.sound.value === 'no';
-      throw new (differs ? TaskFailure : TaskWaits)(`${recovery.why.en}.`);
+      const isUnsound = recovery.rejoins[0]?.member?.sound.value === 'no';
+      throw new (isUnsound ? TaskFailure : TaskWaits)(`${recovery.why.en}.`);
     }
+    // Promote the learner or disarm the alarm. The next reconciliation then finds nothing to do.
     await applyRecovery(run, recovery);
     return 0;
   } catch (error) {
@@ -219,11 +226,11 @@ async function check(run: TaskRun): Promise<number | undefined> {
   );
 }
 
-async function release(run: TaskRun): Promise<void> {
+async function removeJobsAndReleasePod(run: TaskRun): Promise<void> {
   for (const step of ['measure', 'join'] as const) await new VolumeJobs(run).removeStep(step);
   await releasePod(run);
 }
 
-function memberOf({ status }: TaskRun): PlannedMember {
+function replacedMember({ status }: TaskRun): PlannedMember {
   return status.plan!.members![0]!;
 }

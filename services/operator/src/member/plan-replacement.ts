@@ -26,22 +26,26 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   if (member === undefined) {
     throw new TaskFailure(`${statefulSetName} has ${members.length} replicas, and ${podName} is not among them.`);
   }
-  const restore = taskCommand({ ...task.metadata, name: task.spec.backupName }, { restore: { statefulSetName } });
+  const restoreCommand = taskCommand(
+    { ...task.metadata, name: task.spec.backupName },
+    { restore: { statefulSetName } },
+  );
   if (members.length === 1) {
     throw new TaskFailure(
-      `${podName} has no other member to copy the data from. Restore etcd from the backups instead: ${restore}.`,
+      `${podName} has no other member to copy the data from. Restore etcd from the backups instead: ${restoreCommand}.`,
     );
   }
   const { cluster, listed: listedMember } = await observeMember(run, member);
   if (cluster.quorum.value !== 'yes') {
     const trouble = await new MemberPods(operator.api, set, members).trouble();
     throw new TaskWaits(
-      `A replacement needs a quorum: ${cluster.quorum.reason.en}. If most members have lost their volumes, restore all members: ${restore}. ${trouble ?? ''}`.trim(),
+      `A replacement needs a quorum: ${cluster.quorum.reason.en}. If most members have lost their volumes, restore all members: ${restoreCommand}. ${trouble ?? ''}`.trim(),
     );
   }
   const others = cluster.members.filter((one) => one !== listedMember);
-  const ownUrls = members.flatMap(({ peerUrls }) => peerUrls);
-  if (!others.some(({ peerUrls }) => peerUrls.some((url) => ownUrls.includes(url)))) {
+  const statefulSetPeerUrls = members.flatMap(({ peerUrls }) => peerUrls);
+  // Make sure that the EtcdBackup and the StatefulSet are about the same etcd.
+  if (!others.some(({ peerUrls }) => peerUrls.some((url) => statefulSetPeerUrls.includes(url)))) {
     throw new TaskFailure(
       `The EtcdBackup ${task.spec.backupName} connects to an etcd that lists no other pod of ${statefulSetName} as a member. Check backupName, or set the peer URL in replaceMember.peerUrl.`,
     );
@@ -49,9 +53,10 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const asVoter = joinsAsVoter(run, set);
   // The count includes the member that is replaced.
   const voterCount = others.filter(({ isLearner }) => !isLearner).length + 1;
+  // The quorum is at risk only if a voter is stopped or added. A learner does not count towards it.
   if ((asVoter || listedMember?.isLearner === false) && others.filter(hasVote).length < votesNeeded(voterCount)) {
     throw new TaskFailure(
-      `The other members might not keep a quorum while ${podName} is stopped. Repair the other members first, or restore all members: ${restore}.`,
+      `The other members might not keep a quorum while ${podName} is stopped. Repair the other members first, or restore all members: ${restoreCommand}.`,
     );
   }
   const isReady = (await findPod(run))?.status?.conditions?.some(
@@ -65,6 +70,7 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
   const sizes = others.flatMap(({ status }) => status?.dbBytes ?? []);
   const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
   const database = databaseBytes === undefined ? undefined : { bytes: databaseBytes };
+  // `rejoins` has one entry, for this member. Without the step `start` it keeps its data, and needs no more space.
   const space = await planSpace(run, recovery.rejoins[0]!.steps.includes('start') ? [member] : [], database);
   const warnings = [...(trouble === undefined ? [] : [trouble]), ...space.warnings];
   return {
@@ -124,6 +130,7 @@ function describeChanges(recovery: MemberRecoveryPlan, { pod, name, peerUrls, da
   ].filter((change) => change !== false);
 }
 
+/** Makes the task wait unless the member's PersistentVolumeClaims exist. */
 async function requireClaims({ task, operator }: TaskRun, { pod, data, wal = data }: PlannedMember): Promise<void> {
   const { namespace } = task.metadata;
   for (const claim of new Set([data.claim, wal.claim])) {

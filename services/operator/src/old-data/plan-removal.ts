@@ -8,7 +8,7 @@ import type { JobsState } from '../restore/volume-jobs.ts';
  * created after planning is never removed.
  */
 export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: JobsState) {
-  const template = JSON.stringify(set.spec.template.spec);
+  const podTemplateText = JSON.stringify(set.spec.template.spec);
   const warnings: string[] = [];
   const folders: NonNullable<TaskPlan['folders']> = [];
   for (const {
@@ -17,7 +17,8 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
     hasData,
     unlisted,
   } of jobs.reports) {
-    for (const { name, bytes, isNeeded = template.includes(name) } of oldData) {
+    // A folder is also needed if the pod template names it, because etcd may then use it.
+    for (const { name, bytes, isNeeded = podTemplateText.includes(name) } of oldData) {
       if (isNeeded) {
         warnings.push(
           `The folder ${name} on the volume of ${pod} is kept, because etcd or an unfinished restore needs it.`,
@@ -31,9 +32,11 @@ export function planRemoval(set: StatefulSet, members: PlannedMember[], jobs: Jo
       warnings.push(`${pod} has ${unlisted} more folders of old data. Create another task to remove them.`);
     }
   }
-  const unread = members.map(({ pod }) => pod).filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
-  if (unread.length > 0) {
-    warnings.push(`The old data of ${unread.join(', ')} could not be listed. ${describeObstacle(jobs)}`);
+  const unreportedPods = members
+    .map(({ pod }) => pod)
+    .filter((pod) => !jobs.reports.some(({ member }) => member.pod === pod));
+  if (unreportedPods.length > 0) {
+    warnings.push(`The old data of ${unreportedPods.join(', ')} could not be listed. ${describeObstacle(jobs)}`);
   }
   const names = [...new Set(folders.map(({ name }) => name))];
   const size = formatBytes(folders.reduce((sum, { bytes }) => sum + bytes, 0));

@@ -37,15 +37,16 @@ export const TASK_TYPES = [
 export type TaskType = (typeof TASK_TYPES)[number];
 
 const keySchema = z.string().min(1).max(4096);
-const wordsSchema = z.array(z.string().min(1).max(253)).min(1).max(100);
+const nameListSchema = z.array(z.string().min(1).max(253)).min(1).max(100);
 
+/** Matches a pin's id with or without its 13-digit prefix, or a pin's name, which does not begin with a digit. */
 const pinIdSchema = textMatching(
   /^(([0-9]{13}-)?[0-9a-f]{8}|[^0-9 /][^ /]*)$/,
   63,
   'write the name or the id of a pin (a backup that is protected from deletion), as shown in status.result.pin of an EtcdTask',
 );
 
-const MOMENTS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
+const MOMENT_FIELDS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
 const momentSchema = z
   .object({
     revision: revisionSchema.optional().describe('Selects this etcd revision.'),
@@ -69,9 +70,10 @@ const momentSchema = z
         'The backup history (timeline) that contains the point in time. A new timeline begins, for example, after a restore. Default: the newest timeline.',
       ),
   })
+  // Each rule is a CEL expression for the API server and its error message. `countOf` counts the fields that are set.
   .meta(
     rules(
-      [`${countOf(...MOMENTS)} <= 1`, `set only one of ${MOMENTS.join(', ')}`],
+      [`${countOf(...MOMENT_FIELDS)} <= 1`, `set only one of ${MOMENT_FIELDS.join(', ')}`],
       [
         '!has(self.pin) || !has(self.timeline)',
         'pin and timeline cannot be combined, because a pin already belongs to one backup history; remove timeline',
@@ -83,19 +85,20 @@ export type Moment = z.infer<typeof momentSchema>;
 const selectionShape = {
   keys: z.array(keySchema).min(1).max(100).optional().describe('Selects these keys.'),
   prefix: keySchema.optional().describe('Selects all keys with this prefix.'),
-  namespaces: wordsSchema.optional().describe('Selects Kubernetes objects in these namespaces.'),
-  kinds: wordsSchema.optional().describe('Selects Kubernetes objects of these kinds.'),
-  names: wordsSchema.optional().describe('Selects Kubernetes objects with these names.'),
+  namespaces: nameListSchema.optional().describe('Selects Kubernetes objects in these namespaces.'),
+  kinds: nameListSchema.optional().describe('Selects Kubernetes objects of these kinds.'),
+  names: nameListSchema.optional().describe('Selects Kubernetes objects with these names.'),
   selector: undoSelectionShape.selector.describe('Selects Kubernetes objects with these labels, as `kubectl -l` does.'),
   registryPrefix: z.string().min(1).max(1024).optional().describe("The API server's `--etcd-prefix`."),
 };
-const SELECTING = ['keys', 'prefix', 'namespaces', 'kinds', 'names', 'selector'];
-const SELECT = 'select keys, a prefix, namespaces, kinds or names';
+const SELECTOR_FIELDS = ['keys', 'prefix', 'namespaces', 'kinds', 'names', 'selector'];
+const SELECTION_MISSING = 'select keys, a prefix, namespaces, kinds or names';
 
 // A task writes only to the etcd of its own EtcdBackup, so the options that target another cluster are left out.
 const { kubeTarget: _kubeTarget, allowOtherCluster: _undeleteElsewhere, ...undeleteOptions } = undeleteOptionsShape;
 const { allowOtherCluster: _rollBackElsewhere, ...rollbackOptions } = rollbackOptionsShape;
 
+/** The field `accept` of the undelete options, in a form that a CRD can express. The cast keeps the original type. */
 const acceptSchema = z
   .array(
     textMatching(
@@ -121,7 +124,7 @@ const undeleteSchema = z
     ...undeleteOptions,
     accept: acceptSchema,
   })
-  .meta(rules([`${countOf(...SELECTING, 'deletion', 'since')} > 0`, `${SELECT}, or name a deletion`]));
+  .meta(rules([`${countOf(...SELECTOR_FIELDS, 'deletion', 'since')} > 0`, `${SELECTION_MISSING}, or name a deletion`]));
 
 const rollbackSchema = z
   .object({
@@ -138,31 +141,31 @@ const rollbackSchema = z
   })
   .meta(
     rules(
-      [`${countOf(...SELECTING)} > 0`, SELECT],
+      [`${countOf(...SELECTOR_FIELDS)} > 0`, SELECTION_MISSING],
       [
-        MOMENTS.map((field) => `has(self.to.${field})`).join(' || '),
+        MOMENT_FIELDS.map((field) => `has(self.to.${field})`).join(' || '),
         'set the field "to" to the point in time to roll back to',
       ],
     ),
   );
 
-const textsSchema = z.record(z.string(), z.string());
+const stringMapSchema = z.record(z.string(), z.string());
 /**
  * A pod field that the operator copies into its Jobs without checking it. The API server validates the field when a Job is created, which
  * happens before etcd is stopped.
  */
 const podFieldSchema = z.object({}).meta({ 'x-kubernetes-preserve-unknown-fields': true });
-const amountsSchema = z.record(z.string(), z.unknown().meta({ 'x-kubernetes-int-or-string': true }));
+const quantitiesSchema = z.record(z.string(), z.unknown().meta({ 'x-kubernetes-int-or-string': true }));
 
 const jobsSchema = z.object({
   resources: z
     .object({
-      requests: amountsSchema.optional().describe('The resource requests of each Job, such as `cpu: 100m`.'),
-      limits: amountsSchema.optional().describe('The resource limits of each Job, such as `memory: 1Gi`.'),
+      requests: quantitiesSchema.optional().describe('The resource requests of each Job, such as `cpu: 100m`.'),
+      limits: quantitiesSchema.optional().describe('The resource limits of each Job, such as `memory: 1Gi`.'),
     })
     .optional()
     .describe('The resources of each Job. Default: requests of 100m CPU and 128Mi, and limits of 2 CPUs and 1Gi.'),
-  nodeSelector: textsSchema
+  nodeSelector: stringMapSchema
     .optional()
     .describe("The node selector of the Jobs' pods. Default: the same as for etcd's pods."),
   tolerations: z
@@ -176,10 +179,10 @@ const jobsSchema = z.object({
   priorityClassName: objectNameSchema
     .optional()
     .describe("The priority class of the Jobs' pods. Default: the same as for etcd's pods."),
-  podLabels: textsSchema
+  podLabels: stringMapSchema
     .optional()
     .describe("Additional labels for the Jobs' pods, such as labels that a network policy selects."),
-  podAnnotations: textsSchema
+  podAnnotations: stringMapSchema
     .optional()
     .describe("Annotations for the Jobs' pods, for example to disable sidecar injection."),
 });

@@ -35,14 +35,14 @@ import {
 type Step = (typeof RESTORE_STEPS)[number];
 
 const POLL_MS = 1_000;
-const PIN_MS = 30 * 86_400_000;
+const PIN_DURATION_MS = 30 * 86_400_000;
 /** Timeout for stopping the members. A pod on a lost node never terminates by itself. */
 const STOP_MS_MAX = 10 * 60_000;
 /** This equals the timeout of `verify --boot`, because etcd reads its whole database before it serves requests. */
 const CHECK_MS_MAX = 30 * 60_000;
 /** How long to wait for members that the operator cannot reach, because they may still be starting. */
 const UNREACHED_MS_MAX = 30_000;
-const SWAP_AGAIN_MS = 15_000;
+const SWAP_RETRY_MS = 15_000;
 /** How long a Job's pod may take to be scheduled, get its volumes and pull its image. */
 const JOB_START_MS_MAX = 5 * 60_000;
 /** How long to wait for the members' pods to be created again. */
@@ -88,6 +88,7 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
   if (phase === 'Pending') return await run.propose(await planRestore(run));
   if (phase === 'AwaitingApproval') return run.isApproved ? await begin(run) : undefined;
   const isBeforeStop = step === 'Probe' || step === 'Save';
+  // The steps from Swap on, and Undo, cannot be aborted. Their errors are retried.
   if (!isBeforeStop && step !== 'Stop' && step !== 'Fill') return await STEPS[step](run);
   try {
     if (run.cancellation !== undefined) throw new TaskFailure(run.cancellation);
@@ -95,9 +96,10 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
   } catch (thrown) {
     const error = firstFailure(thrown);
     const isFinal = isEtcdOpsError(error) ? !error.retriable : isKubernetesError(error, 400, 403, 422);
-    const hasNoTimeout =
+    // An error that is not final is retried. It aborts the restore only if etcd is stopped and the step is overdue.
+    const isRetriedWithoutLimit =
       isBeforeStop || isKubernetesError(error, 409) || (step === 'Fill' && !(error instanceof TaskWaits));
-    const isOverdue = !hasNoTimeout && stepMs(run) > STOP_MS_MAX;
+    const isOverdue = !isRetriedWithoutLimit && stepMs(run) > STOP_MS_MAX;
     if (run.operator.signal.aborted || !(error instanceof TaskFailure || isFinal || isOverdue)) throw error;
     const why =
       error instanceof TaskFailure || error instanceof TaskWaits
@@ -113,6 +115,7 @@ async function begin(run: TaskRun): Promise<number | undefined> {
   // Throw TaskWaits unless the EtcdBackup is in effect and this task gets the write lock on its etcd.
   if (run.task.spec.backupName !== undefined) run.cluster();
   run.takeTurn();
+  // `findApprovedState` returns undefined if the source no longer has the state that was approved.
   const sourceState = hasSource(run) ? await findApprovedState(run) : undefined;
   if (hasSource(run) && sourceState === undefined) return await planAgain(run, 'The repository in restore.source');
   if (run.task.spec.restore!.keepPassword === true) {
@@ -142,7 +145,7 @@ async function probe(run: TaskRun): Promise<number> {
     }
     const jobs = await new VolumeJobs(run).ensure('probe', set);
     if (jobs.blocked?.isRefused === true) throw new TaskFailure(`${jobs.blocked.why} ${JOBS_REMEDY}`);
-    if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
+    if (!(await areJobsDone(run, jobs, PROBING))) return POLL_MS;
   }
   const pinning = hasSource(run)
     ? ''
@@ -150,8 +153,8 @@ async function probe(run: TaskRun): Promise<number> {
   return await goTo(run, 'Save', { message: `Measuring the free space on the volumes${pinning}.` });
 }
 
-/** Shows the progress of a step's Jobs and what blocks them. Returns whether all have completed. @throws TaskFailure */
-async function areDone(run: TaskRun, jobs: JobsState, doing: string): Promise<boolean> {
+/** Shows the progress of a step's Jobs and what blocks them. Returns whether all have completed, and throws if one cannot. */
+async function areJobsDone(run: TaskRun, jobs: JobsState, doing: string): Promise<boolean> {
   const { done, isRunning, failed, blocked } = jobs;
   if (failed !== undefined) throw new TaskFailure(describeFailedJob(run, failed));
   if (done === memberCount(run)) return true;
@@ -173,13 +176,14 @@ async function save(run: TaskRun): Promise<number | undefined> {
   if (set === undefined || !isAsPlanned || (await isUnexpectedOtherCluster(run, set))) {
     return await planAgain(run, 'The StatefulSet or the backup');
   }
-  const reports = await measureBesideMembers(run, set);
-  if (reports === undefined) return POLL_MS;
+  const spaceReports = await measureBesideMembers(run, set);
+  // The Jobs that measure the free space are still running.
+  if (spaceReports === undefined) return POLL_MS;
   const moment = { timeline: plan?.timeline ?? 1, revision: plan?.revision ?? 1 };
   // Look up the database sizes again. They cannot be read from the stored plan, because the CRDs of version 0.8 drop those fields.
   const state = await (hasSource(run) ? findApprovedState(run) : planMoment(run, moment));
   if (state === undefined) return await planAgain(run, 'The repository in restore.source');
-  await refuseBeforeStop(run, reports, state.database);
+  await refuseBeforeStop(run, spaceReports, state.database);
   if (!hasSource(run)) await pin(run, 'restored by', moment);
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
 }
@@ -200,24 +204,25 @@ function hasSource({ task }: TaskRun): boolean {
  */
 async function isUnexpectedOtherCluster(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
-  const found = { api: run.operator.api, set, members, pods: await podsOf(run, set).existing() };
-  if (hasSource(run)) await planSourceTarget(run, found);
+  const targetSet = { api: run.operator.api, set, members, pods: await podsOf(run, set).existing() };
+  // This call is made only for its refusals: it throws if the StatefulSet is not a valid target for the source.
+  if (hasSource(run)) await planSourceTarget(run, targetSet);
   if (target === 'OtherCluster') return false;
-  return (await judgeTarget(found, run.cluster().endpoints, run.reportedMembers())) === 'OtherCluster';
+  return (await judgeTarget(targetSet, run.cluster().endpoints, run.reportedMembers())) === 'OtherCluster';
 }
 
 async function stop(run: TaskRun): Promise<number> {
   await new VolumeJobs(run).removeStep('measure');
-  const pods = await podsOf(run, await sameStatefulSet(run)).stop();
-  if (pods.length > 0) {
-    if (stepMs(run) > STOP_MS_MAX) throw new TaskFailure(`These pods did not stop: ${pods.join(', ')}.`);
-    await run.showProgress(`Stop: ${pods.length} left`);
+  const remainingPods = await podsOf(run, await sameStatefulSet(run)).stop();
+  if (remainingPods.length > 0) {
+    if (stepMs(run) > STOP_MS_MAX) throw new TaskFailure(`These pods did not stop: ${remainingPods.join(', ')}.`);
+    await run.showProgress(`Stop: ${remainingPods.length} left`);
     return POLL_MS;
   }
   // Compute the revision to which the restored data is bumped. That revision must exceed every revision that clients have seen, so it is
   // known only after etcd has stopped. The revision is saved in the task's status, because all members need the same value.
-  const raisedRevision = await (hasSource(run) ? raiseAboveBoth : raiseAboveBackup)(run);
-  const replacedStatePin = savesReplacedState(run) ? await pinLastState(run) : undefined;
+  const raisedRevision = await (hasSource(run) ? raiseAboveBoth : bumpAboveBackup)(run);
+  const replacedStatePin = savesReplacedState(run) ? await pinReplacedState(run) : undefined;
   return await goTo(run, 'Fill', {
     raisedRevision,
     result: replacedStatePin && { pin: replacedStatePin.id },
@@ -225,7 +230,8 @@ async function stop(run: TaskRun): Promise<number> {
   });
 }
 
-async function raiseAboveBackup(run: TaskRun): Promise<number> {
+/** Uploads the backlog, and returns a start revision that is above every backed-up revision. */
+async function bumpAboveBackup(run: TaskRun): Promise<number> {
   await storeWaitingChanges(run);
   const { timeline = 1, revision = 1 } = run.status.plan ?? {};
   const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
@@ -241,7 +247,8 @@ async function raiseAboveBackup(run: TaskRun): Promise<number> {
  * Pins etcd's state from before the restore, so that retention keeps it. A permanent error is ignored, because damaged backups may be the
  * reason for this restore.
  */
-async function pinLastState(run: TaskRun) {
+async function pinReplacedState(run: TaskRun) {
+  // Without a timeline and a revision, the newest state is pinned.
   return await pin(run, 'replaced by', { timeline: undefined, revision: undefined }).catch((error: unknown) => {
     if (isEtcdOpsError(error) && !error.retriable) return undefined;
     throw error;
@@ -256,7 +263,7 @@ async function fill(run: TaskRun): Promise<number> {
     );
   }
   const jobs = await new VolumeJobs(run).ensure('fill', set);
-  if (!(await areDone(run, jobs, FILLING))) return POLL_MS;
+  if (!(await areJobsDone(run, jobs, FILLING))) return POLL_MS;
   const result = { ...run.status.result, freeBytes: await freeBytesAfterStart(run, jobs.reports) };
   return await goTo(run, 'Swap', { result, message: 'Moving the old data into a separate folder on each volume.' });
 }
@@ -265,14 +272,14 @@ async function fill(run: TaskRun): Promise<number> {
 async function swap(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
   if (set === undefined) {
-    const state =
+    const situation =
       'The StatefulSet was deleted. Some of its volumes may hold the restored data, and others the old data.';
-    return await run.finish('Failed', `${state} ${describeUndo(run)}`);
+    return await run.finish('Failed', `${situation} ${describeUndo(run)}`);
   }
-  const pods = await podsOf(run, set).stop();
-  if (pods.length > 0) {
+  const remainingPods = await podsOf(run, set).stop();
+  if (remainingPods.length > 0) {
     throw new TaskWaits(
-      `${pods.join(', ')} started during the restore. Pause the controller that manages the StatefulSet.`,
+      `${remainingPods.join(', ')} started during the restore. Pause the controller that manages the StatefulSet.`,
     );
   }
   const jobs = new VolumeJobs(run);
@@ -282,16 +289,16 @@ async function swap(run: TaskRun): Promise<number | undefined> {
   const { done, failed, blocked } = await jobs.ensure('swap', set);
   if (done === memberCount(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
   const progress = `Swap: ${done}/${memberCount(run)}`;
-  const state = `etcd stays stopped until all members have the restored data. So far, ${done} of ${memberCount(run)} members have it.`;
+  const situation = `etcd stays stopped until all members have the restored data. So far, ${done} of ${memberCount(run)} members have it.`;
   if (failed !== undefined) {
     await run.save({
       progress,
-      message: `${state} The Job ${failed.name} is retried after an error: ${failed.why} ${describeOldData(run)}`,
+      message: `${situation} The Job ${failed.name} is retried after an error: ${failed.why} ${describeOldData(run)}`,
     });
     await jobs.remove(failed.name);
-    return SWAP_AGAIN_MS;
+    return SWAP_RETRY_MS;
   }
-  await run.showProgress(progress, blocked && `${state} ${blocked.why} ${describeOldData(run)}`);
+  await run.showProgress(progress, blocked && `${situation} ${blocked.why} ${describeOldData(run)}`);
   return POLL_MS;
 }
 
@@ -324,7 +331,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
       `${why} The volumes of ${run.task.spec.restore!.statefulSetName} hold the restored data. ${describeUndo(run)}`,
     );
   if (run.cancellation !== undefined) return await fail(`${run.cancellation} The restored etcd was not checked.`);
-  const { state, why } = await examine(run);
+  const { state, why } = await examineRestoredEtcd(run);
   if (state === 'wrong') return await fail(why);
   if (state === 'serves') {
     const message = [
@@ -340,7 +347,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
   return POLL_MS;
 }
 
-async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
+async function examineRestoredEtcd(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   const { api, context, signal } = run.operator;
   const { raisedRevision: revision = 0, plan: { target, members = [] } = {} } = run.status;
   const set = await findStatefulSet(run);
@@ -354,12 +361,13 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   const trouble = (await pods.start()) ?? (await pods.trouble());
   if (trouble !== undefined) return { state: 'waits', why: trouble };
   try {
-    const found = { api, set, members, pods: await pods.existing() };
+    const targetSet = { api, set, members, pods: await pods.existing() };
     const { backupName, restore } = run.task.spec;
     const access =
       backupName === undefined
-        ? await accessWithoutBackup(run, found)
-        : await context.etcd.accessOf(target === 'OtherCluster' ? await accessToOther(run, found) : run.cluster());
+        ? await accessWithoutBackup(run, targetSet)
+        : await context.etcd.accessOf(target === 'OtherCluster' ? await accessToOther(run, targetSet) : run.cluster());
+    // The address may lead to a different etcd. The peer URLs then show whether the restored members are the ones that respond.
     const mayBeAnother = target === 'Unknown' || restore?.etcd?.service !== undefined;
     return await checkRestoredCluster(access, {
       revision,
@@ -375,6 +383,7 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   }
 }
 
+/** Aborts the restore in two phases: it removes the restored data, and then starts the old members and waits for them. */
 async function undo(run: TaskRun): Promise<number | undefined> {
   // Keep the bumped revision in the task's status for as long as a volume may contain restored data with that revision.
   if (run.status.raisedRevision !== undefined) {
@@ -388,7 +397,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   await new VolumeJobs(run).removeAll();
   const set = await findStatefulSet(run);
   const { plan, failure } = run.status;
-  const failWith = (state: string) => run.finish('Failed', `${failure} ${state}`);
+  const failWith = (situation: string) => run.finish('Failed', `${failure} ${situation}`);
   const failUnchecked = (why: string) => failWith(`No data was replaced, and the members were not checked. ${why}`);
   if (set === undefined || set.metadata.uid !== plan?.statefulSetUid) {
     return await failUnchecked('The StatefulSet was deleted.');
@@ -448,7 +457,7 @@ async function pin(
   moment: { timeline: number | undefined; revision: number | undefined },
 ) {
   // oxlint-disable-next-line etcd-ops/no-wall-clock-deadline -- This expiry date is stored.
-  const until = timeOf(run.operator.context.clock.now() + PIN_MS);
+  const until = timeOf(run.operator.context.clock.now() + PIN_DURATION_MS);
   const reason = `${purpose} the task ${run.task.metadata.name}`;
   try {
     return await pinOnce(run, { purpose: `${purpose} ${run.status.plan?.id}`, reason, until, ...moment });

@@ -24,10 +24,7 @@ export interface PasswordCheck {
    * for any other reason, the task is not refused. Its author can still approve it, and then change the password in the Secret.
    */
   isRefused?: boolean;
-  /**
-   * True if every etcd user that the EtcdBackup specifies exists in the restored data, but for at least one of them the restored password
-   * differs from the password in the Secret.
-   */
+  /** True if the restored data has all etcd users of the EtcdBackup, but a password there differs from the one in the Secret. */
   locksOut?: boolean;
   warnings: string[];
 }
@@ -41,8 +38,8 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
   const hasBackup = run.task.spec.backupName !== undefined;
   const { auth, maintenanceAuth } = hasBackup ? run.cluster() : await taskCredentials(run);
   const namedIn = hasBackup ? 'the EtcdBackup' : 'restore.etcd';
-  const names = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);
-  if (names.length === 0) {
+  const usernames = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);
+  if (usernames.length === 0) {
     const noEffectWarning = `restore.keepPassword has no effect, because ${namedIn} names no etcd user.`;
     return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [noEffectWarning] : [] };
   }
@@ -62,7 +59,7 @@ export async function checkPasswords(run: TaskRun, full: string): Promise<Passwo
     }
     // If the password check itself fails, only warn, because the restore may still succeed. Unlike the check, the restore may be able to
     // avoid a damaged full snapshot, and it needs no disk space in the operator's pod.
-    const kept = keepPassword === true ? [...new Set(names)] : [];
+    const kept = keepPassword === true ? [...new Set(usernames)] : [];
     return {
       kept,
       warnings: [`The passwords in the restored state were not checked. ${describeThrown(error, run.surface)}`],
@@ -96,6 +93,7 @@ export function judgePasswords(
       warnings: ['Authentication is disabled in the restored state, so etcd will accept requests without a password.'],
     };
   }
+  // `same` and `other` compare the restored password with the Secret. `absent` means no such user, and `unknown` means not compared.
   const usersWith = (...wanted: PasswordMatch[]): string[] =>
     [...matches].flatMap(([name, match]) => (wanted.includes(match) ? name : []));
   const kept = keepPassword === true ? usersWith('same', 'other', 'unknown') : [];
@@ -116,6 +114,7 @@ export function judgePasswords(
           `In ${namedIn}, name a user that exists in the restored state, or choose a later point in time.`,
         ];
   const locksOut = absentUsers === '';
+  // `keepPassword` has three states. False accepts the lockout, unset warns about it, and true refuses the task.
   if (keepPassword === false) {
     return {
       kept,
@@ -142,6 +141,7 @@ async function fetchUsers(run: TaskRun) {
   return [auth, maintenanceAuth].filter((user) => user !== undefined);
 }
 
+/** Compares the task's passwords with those in a full snapshot. Returns undefined if authentication is off in the snapshot. */
 export async function compareWithFull(run: TaskRun, key: string): Promise<Map<string, PasswordMatch> | undefined> {
   const { context, settings, signal } = run.operator;
   const repository = restoredRepository(run);
@@ -150,6 +150,7 @@ export async function compareWithFull(run: TaskRun, key: string): Promise<Map<st
   const [manifest, info] = await Promise.all([readManifest(store, key, { signal }), store.stat(key)]);
   const parsedKey = parseObjectKey(key);
   const full = parsedKey?.kind === 'full' && manifest && info ? { ...parsedKey, ...info, ...manifest } : undefined;
+  // A snapshot that is gone, or too large for the operator's disk, cannot be compared.
   if (full === undefined || full.manifest.plainBytes > settings.operatorScratchBytesMax) {
     return new Map(users.map(({ username }) => [username, 'unknown']));
   }

@@ -6,17 +6,15 @@ import { findStatefulSet } from './plan-restore.ts';
 import { isSettled, restoreId, VolumeJobs } from './volume-jobs.ts';
 import { removalCommand } from './volume-space.ts';
 
-/**
- * How long to wait for the pods that write the restored data (the step Fill) to end. A deleted pod ends within 30 seconds, unless its node
- * is gone.
- */
+/** How long to wait for the pods of the step Fill to end. A deleted pod ends within 30 seconds, unless its node is gone. */
 const FILL_END_MS_MAX = 45_000;
 /** Timeout for removing the restored data. It also limits the retries after errors, for example while an admission webhook is down. */
 const DISCARD_MS_MAX = 180_000;
 
 /**
  * Removes the data that an aborted restore wrote, because the original etcd needs that disk space to start. etcd is down in the meantime,
- * so the timeouts are short. Returns undefined while the removal runs. Afterwards, it returns messages about any data that may remain.
+ * so the timeouts are short. Call it repeatedly: it returns undefined while the removal runs, and then the warnings about data that may
+ * remain, which are none after a complete removal.
  */
 export async function discardFills(run: TaskRun): Promise<string[] | undefined> {
   const { statefulSetUid, members = [] } = run.status.plan ?? {};
@@ -25,6 +23,7 @@ export async function discardFills(run: TaskRun): Promise<string[] | undefined> 
   ];
   if (stepMs(run) > DISCARD_MS_MAX) return leftoverWarnings;
   const set = await findStatefulSet(run);
+  // Leave the volumes alone unless this is still the planned StatefulSet, and no member can be using them.
   if (set === undefined || set.metadata.uid !== statefulSetUid || set.spec.replicas !== 0) return leftoverWarnings;
   if ((await new MemberPods(run.operator.api, set, members).existing()).length > 0) return leftoverWarnings;
   const jobs = new VolumeJobs(run);
@@ -33,5 +32,6 @@ export async function discardFills(run: TaskRun): Promise<string[] | undefined> 
   if (isFilling && stepMs(run) < FILL_END_MS_MAX) return undefined;
   const state = await jobs.ensure('discard', set);
   if (!isSettled(run, state)) return undefined;
+  // A pod of the step Fill that still runs may write the folder again.
   return state.done === members.length && !isFilling ? [] : leftoverWarnings;
 }

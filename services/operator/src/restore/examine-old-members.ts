@@ -26,7 +26,7 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
   const pods = new MemberPods(api, set, planned);
   const trouble = await pods.trouble();
   const backup = { namespace: set.metadata.namespace, name: run.task.spec.backupName };
-  const waits = (...sentences: (string | false | undefined)[]): OldMembers => ({
+  const keepWaiting = (...sentences: (string | false | undefined)[]): OldMembers => ({
     state: 'wait',
     why: sentences.filter(Boolean).join(' '),
   });
@@ -45,33 +45,37 @@ export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise
       await readMembers(await context.etcd.accessOf(cluster), { hash: 'never', signal }),
     );
     if (quorum.value !== 'yes') {
-      return waits('Too few members respond to form a quorum.', restoreAdvice, trouble);
+      return keepWaiting('Too few members respond to form a quorum.', restoreAdvice, trouble);
     }
-    const voting = members.filter(
+    // A member that the operator cannot reach still counts if the other members are connected to it.
+    const workingVoters = members.filter(
       ({ state, isLearner, isConnected }) =>
         !isLearner && (state === 'healthy' || (state === 'unreachable' && isConnected === true)),
     );
-    if (voting.length >= planned.length) {
-      return trouble === undefined ? { state: 'serve', why: '' } : waits(trouble);
+    if (workingVoters.length >= planned.length) {
+      return trouble === undefined ? { state: 'serve', why: '' } : keepWaiting(trouble);
     }
     const missing = planned.filter(
       (one) =>
-        !voting.some(({ name, peerUrls }) => name === one.name || peerUrls.some((url) => one.peerUrls.includes(url))),
+        !workingVoters.some(
+          ({ name, peerUrls }) => name === one.name || peerUrls.some((url) => one.peerUrls.includes(url)),
+        ),
     );
     const podName = missing[0]?.pod ?? '';
-    return waits(
+    return keepWaiting(
       `The cluster is running without ${missing.map(({ pod }) => pod).join(', ')}.`,
       isBackedUpCluster && `Replace each missing member: ${taskCommand(backup, { replaceMember: { podName } })}.`,
       trouble,
     );
   } catch (thrown) {
     const error = firstFailure(thrown);
+    // TaskWaits means here that the operator has no access to this etcd.
     if (error instanceof TaskWaits) {
       return { state: 'unchecked', why: error.message };
     }
     if (signal.aborted || !isEtcdOpsError(error)) {
       throw error;
     }
-    return waits('No member answers.', restoreAdvice, trouble ?? describeThrown(error, run.surface));
+    return keepWaiting('No member answers.', restoreAdvice, trouble ?? describeThrown(error, run.surface));
   }
 }

@@ -12,22 +12,23 @@ import { corePath, statefulSetPath, type Pod, type StatefulSet } from './statefu
 export class MemberPods {
   readonly #api: KubernetesApi;
   readonly #set: StatefulSet;
-  readonly #names: string[];
+  readonly #podNames: string[];
 
   constructor(api: KubernetesApi, set: StatefulSet, members: readonly PlannedMember[] = []) {
     this.#api = api;
     this.#set = set;
-    this.#names = members.map(({ pod }) => pod);
+    this.#podNames = members.map(({ pod }) => pod);
   }
 
   /** Returns the pods that exist. A pod exists until its kubelet has seen its containers end. */
   async existing(): Promise<Pod[]> {
-    const pods = await Promise.all(this.#names.map((name) => this.#api.get<Pod>(`${this.#path}/${name}`)));
+    const pods = await Promise.all(this.#podNames.map((name) => this.#api.get<Pod>(`${this.#path}/${name}`)));
     return pods.filter((pod) => pod !== undefined);
   }
 
   /** Takes the next step in stopping the members. Returns the names of the pods that are left. */
   async stop(): Promise<string[]> {
+    // `#scale` returns false if the controller manages the pods by itself, or has yet to see the new size.
     const mayManagePods = await this.#scale(0);
     const pods = await this.existing();
     for (const { metadata } of mayManagePods ? pods : []) {
@@ -38,10 +39,10 @@ export class MemberPods {
   }
 
   /** Takes the next step in starting the members. Returns why a member has no pod, or undefined when all members have one. */
-  async start(replicas = this.#names.length): Promise<string | undefined> {
+  async start(replicas = this.#podNames.length): Promise<string | undefined> {
     const mayManagePods = await this.#scale(replicas);
     const pods = (await this.existing()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-    const missing = this.#names.filter((name) => !pods.some(({ metadata }) => metadata.name === name));
+    const missing = this.#podNames.filter((name) => !pods.some(({ metadata }) => metadata.name === name));
     if (missing.length === 0) return undefined;
     let why: string | undefined;
     for (const name of mayManagePods ? missing : []) why ??= await this.#create(name);
@@ -63,7 +64,7 @@ export class MemberPods {
    * because a new admission rule applies only to new pods.
    */
   async refusal(): Promise<string | undefined> {
-    const why = await this.#create(this.#names[0]!, '?dryRun=All');
+    const why = await this.#create(this.#podNames[0]!, '?dryRun=All');
     // Ignore an exhausted resource quota. The running pods still count against the quota, and will release their share when they stop.
     return why !== undefined && isQuotaUsedUp(why) ? undefined : why;
   }
@@ -85,11 +86,12 @@ export class MemberPods {
    * Creates a pod, and returns the reason if the API server rejects it. This can also test whether an existing pod could be recreated,
    * because the API server applies admission rules before it checks for a duplicate name.
    */
-  async #create(name: string, query = ''): Promise<string | undefined> {
+  async #create(name: string, queryString = ''): Promise<string | undefined> {
     try {
-      await this.#api.create(this.#path + query, memberPod(this.#set, name));
+      await this.#api.create(this.#path + queryString, memberPod(this.#set, name));
     } catch (error) {
       if (isKubernetesError(error, 400, 403, 422)) return asSentence(error.message);
+      // A conflict means that the pod already exists, which is not a refusal.
       if (!isKubernetesError(error, 409)) throw error;
     }
     return undefined;
@@ -110,11 +112,13 @@ export function isOrdered({ spec }: StatefulSet): boolean {
  */
 function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string): object {
   const { labels, annotations, finalizers } = spec.template.metadata ?? {};
-  const claims = (spec.volumeClaimTemplates ?? []).map(({ metadata }) => ({
+  const claimVolumes = (spec.volumeClaimTemplates ?? []).map(({ metadata }) => ({
     name: metadata.name,
     persistentVolumeClaim: { claimName: `${metadata.name}-${name}` },
   }));
-  const others = (spec.template.spec.volumes ?? []).filter((volume) => !claims.some((one) => one.name === volume.name));
+  const otherVolumes = (spec.template.spec.volumes ?? []).filter(
+    (volume) => !claimVolumes.some((one) => one.name === volume.name),
+  );
   return {
     metadata: {
       name,
@@ -130,6 +134,11 @@ function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string)
         { apiVersion: 'apps/v1', kind: 'StatefulSet', name: owner.name, uid: owner.uid, controller: true },
       ],
     },
-    spec: { ...spec.template.spec, hostname: name, subdomain: spec.serviceName, volumes: [...claims, ...others] },
+    spec: {
+      ...spec.template.spec,
+      hostname: name,
+      subdomain: spec.serviceName,
+      volumes: [...claimVolumes, ...otherVolumes],
+    },
   };
 }

@@ -9,8 +9,8 @@ import type { Container, StatefulSet } from './stateful-set.ts';
 type Restore = NonNullable<TaskSpec['restore']>;
 
 /** The default values of etcd's flags. */
-const CLUSTER_TOKEN = 'etcd-cluster';
-const LONE_PEER_URL = 'http://localhost:2380';
+const DEFAULT_CLUSTER_TOKEN = 'etcd-cluster';
+const DEFAULT_PEER_URL = 'http://localhost:2380';
 
 /** The warning for an etcd container with a preStop hook. Bitnami's chart has such a hook. */
 const PRE_STOP_WARNING =
@@ -24,17 +24,16 @@ export interface PlannedMembers {
 }
 
 /**
- * Reads the name, peer URLs and data directory of each member from a StatefulSet. If a value cannot be read there, the user must set it in
- * the task's spec.
- * @throws TaskFailure
+ * Reads the name, peer URLs and data directory of each member from a StatefulSet, and checks that all members can be stopped and started
+ * together. If a value cannot be read there, it throws a TaskFailure that asks the user to set it in the task's spec.
  */
 export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
   const { name } = set.metadata;
-  const { replicas: currentReplicas = 1, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
+  const { replicas: currentReplicas = 1, persistentVolumeClaimRetentionPolicy: claimRetention } = set.spec;
   const container = etcdContainer(set, restore);
   const { flags } = podAt(set, container, 0);
-  const { replicas = currentReplicas === 0 ? initialSize(flags) : currentReplicas } = restore;
-  if (retention?.whenScaled === 'Delete') {
+  const { replicas = currentReplicas === 0 ? initialClusterSize(flags) : currentReplicas } = restore;
+  if (claimRetention?.whenScaled === 'Delete') {
     throw new TaskFailure(
       `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
     );
@@ -63,7 +62,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   const hasUnreadSettings = flags.hasConfigFile || container.envFrom !== undefined;
   return {
     members,
-    clusterToken: resolvedValue(flags.get('initial-cluster-token')) ?? CLUSTER_TOKEN,
+    clusterToken: resolvedValue(flags.get('initial-cluster-token')) ?? DEFAULT_CLUSTER_TOKEN,
     servesV2: flags.isOn('enable-v2'),
     warnings: [
       ...(hasUnreadSettings
@@ -76,10 +75,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   };
 }
 
-/**
- * Returns the etcd member that runs in each pod. Unlike `planMembers`, it skips the checks that are needed only before all pods are
- * stopped. @throws TaskFailure
- */
+/** Returns the etcd member of each pod. Unlike `planMembers`, it skips the checks that are needed only before all pods are stopped. */
 export function runningMembers(
   set: StatefulSet,
   options: VolumeOptions,
@@ -88,7 +84,7 @@ export function runningMembers(
   const container = etcdContainer(set, options);
   const members = Array.from({ length: replicas }, (_, index) => {
     const { pod, flags } = podAt(set, container, index);
-    return memberOf(pod, flags, { set, container, options, isAlone: replicas === 1 });
+    return readMember(pod, flags, { set, container, options, isAlone: replicas === 1 });
   });
   if (replicas > 0) {
     checkDistinct(members, taskFieldName(options));
@@ -96,13 +92,13 @@ export function runningMembers(
   return members;
 }
 
-/** Returns the members for a `removeOldData` task, also while the StatefulSet is scaled to 0. @throws TaskFailure */
+/** Returns the members for a `removeOldData` task, also while the StatefulSet is scaled to 0. */
 export function membersWithVolumes(set: StatefulSet, given: NonNullable<TaskSpec['removeOldData']>): PlannedMember[] {
   // Always set the property `folders`, even to undefined. Error messages recognise a `removeOldData` task by this property, and then name
   // the fields of that task.
   const options = { ...given, folders: given.folders };
   const { flags } = podAt(set, etcdContainer(set, options), 0);
-  const { replicas = set.spec.replicas === 0 ? initialSize(flags) : set.spec.replicas } = options;
+  const { replicas = set.spec.replicas === 0 ? initialClusterSize(flags) : set.spec.replicas } = options;
   if (replicas === 0) {
     throw new TaskFailure(
       `${set.metadata.name} is scaled to 0. Set the number of its members in removeOldData.replicas.`,
@@ -141,7 +137,7 @@ export function initialClusterOf(members: readonly PlannedMember[]): string {
 }
 
 /** The number of members in `--initial-cluster`; 0 if that is not known. A member may be listed with several URLs. */
-function initialSize(flags: EtcdFlags): number {
+function initialClusterSize(flags: EtcdFlags): number {
   const entries = resolvedValue(flags.get('initial-cluster'))?.split(',') ?? [];
   return new Set(entries.map((entry) => entry.split('=')[0])).size;
 }
@@ -153,8 +149,8 @@ interface MemberContext {
   isAlone: boolean;
 }
 
-function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): PlannedMember {
-  const { options, isAlone, container } = surroundings;
+function readMember(pod: Pod, flags: EtcdFlags, context: MemberContext): PlannedMember {
+  const { options, isAlone, container } = context;
   const withPodName = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
   const unreadableSetting = (what: string, field: string) =>
     new TaskFailure(
@@ -165,9 +161,10 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): Plan
   const initialClusterUrls = resolvedValue(flags.get('initial-cluster'))
     ?.split(',')
     .flatMap((entry) => (entry.startsWith(`${name}=`) ? entry.slice(name.length + 1) : []));
+  // The task's spec comes first, then the advertised URLs, then `--initial-cluster`. Only a single member can use etcd's default.
   const peerUrls =
     (withPodName(options.peerUrl) ?? resolvedValue(flags.get('initial-advertise-peer-urls')))?.split(',') ??
-    (initialClusterUrls?.length ? initialClusterUrls : isAlone ? [LONE_PEER_URL] : undefined);
+    (initialClusterUrls?.length ? initialClusterUrls : isAlone ? [DEFAULT_PEER_URL] : undefined);
   if (peerUrls === undefined) throw unreadableSetting('peer URL', 'peerUrl');
   const dataDir = withPodName(options.dataDir) ?? resolvedValue(flags.get('data-dir'));
   if (dataDir === undefined || !dataDir.startsWith('/')) throw unreadableSetting('data directory', 'dataDir');
@@ -178,7 +175,8 @@ function memberOf(pod: Pod, flags: EtcdFlags, surroundings: MemberContext): Plan
     );
   }
   const locate = (path: string) =>
-    locateOnVolume(posix.normalize(path).replace(/(?<=.)\/$/, ''), pod, flags, surroundings);
+    // The regex removes a trailing slash, unless the path is `/`.
+    locateOnVolume(posix.normalize(path).replace(/(?<=.)\/$/, ''), pod, flags, context);
   return {
     pod: pod.name,
     name,
@@ -195,12 +193,14 @@ function locateOnVolume(
   flags: EtcdFlags,
   { set, container, isAlone }: MemberContext,
 ): VolumeLocation {
+  // Of nested mounts, the innermost one holds the directory.
   const [mount] = (container.volumeMounts ?? [])
     .filter(({ mountPath }) => `${path}/`.startsWith(posix.join(mountPath, '/')))
     .toSorted((left, right) => right.mountPath.length - left.mountPath.length);
   const isTemplate = set.spec.volumeClaimTemplates?.some(({ metadata }) => metadata.name === mount?.name) === true;
   const sharedClaimName = set.spec.template.spec.volumes?.find(({ name }) => name === mount?.name)
     ?.persistentVolumeClaim?.claimName;
+  // A claim that is not from a template is the same for all pods, so only a single member can use it.
   const claim = isTemplate ? `${mount?.name}-${pod.name}` : isAlone ? sharedClaimName : undefined;
   if (mount === undefined || claim === undefined) {
     throw new TaskFailure(

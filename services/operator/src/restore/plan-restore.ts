@@ -25,7 +25,7 @@ export async function findStatefulSet({ task, operator }: TaskRun): Promise<Stat
   return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
 }
 
-/** Returns the StatefulSet for which the user approved the restore. @throws TaskFailure */
+/** Returns the StatefulSet for which the user approved the restore. */
 export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
   const set = await findStatefulSet(run);
   if (set === undefined || set.metadata.uid !== run.status.plan?.statefulSetUid) {
@@ -52,10 +52,10 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   if (set === undefined) throw new TaskWaits(`There is no StatefulSet ${name} in this namespace.`);
   const { members, clusterToken, servesV2, warnings: statefulSetWarnings } = planMembers(set, restore);
   for (const claim of members.flatMap(claimsOf)) {
-    const found = await operator.api.get(
+    const existingClaim = await operator.api.get(
       `/api/v1/namespaces/${task.metadata.namespace}/persistentvolumeclaims/${claim}`,
     );
-    if (found !== undefined) continue;
+    if (existingClaim !== undefined) continue;
     throw new TaskWaits(
       `There is no PersistentVolumeClaim ${claim}. A StatefulSet creates it when it starts that member.`,
     );
@@ -63,10 +63,11 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const pods = await new MemberPods(operator.api, set, members).existing();
   const {
     target,
-    sentence,
+    sentence: targetSentence,
     warnings: targetWarnings,
   } = await (source === undefined ? planTarget : planSourceTarget)(run, { api: operator.api, set, members, pods });
   const chosen = await (source === undefined ? planFromBackup(run) : runAsPodJob(() => planFromSource(run), operator));
+  // `answer` is the restore plan of the backups. The rest of this function adds the warnings and words the result for the user.
   const {
     timeline,
     revision,
@@ -81,7 +82,12 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore this revision with the etcd-ops command instead.`,
     );
   }
-  const { kept, lockout, locksOut = false, warnings: passwordWarnings } = await checkPasswords(run, chosen.answer.full);
+  const {
+    kept: keptPasswordUsers,
+    lockout,
+    locksOut = false,
+    warnings: passwordWarnings,
+  } = await checkPasswords(run, chosen.answer.full);
   const v2Keys = servesV2 ? await findV2Keys(run, target) : undefined;
   const space = await planSpace(run, members, database);
   const warnings = [
@@ -101,8 +107,8 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const freshnessSentence = freshness === undefined ? '' : ` ${describeFreshness(freshness).en}.`;
   const effect =
     chosen.source === undefined
-      ? `${sentence} All later changes are undone`
-      : `${chosen.source.sentence} ${sentence} All keys and users are replaced`;
+      ? `${targetSentence} All later changes are undone`
+      : `${chosen.source.sentence} ${targetSentence} All keys and users are replaced`;
   return {
     summary: `Replaces the data of ${name} with revision ${revision} of timeline ${timeline}${reachedClause}. ${effect}, and etcd is down during the restore.${freshnessSentence} ${space.sentence}${lockout === undefined ? '' : ` ${passwordWarnings[0]}`}`,
     timeline,
@@ -115,7 +121,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
         ({ name: member, peerUrls, data }) =>
           `restore ${member} (${peerUrls.join(', ')}) into ${data.path} on ${data.claim}`,
       ),
-      ...kept.map((user) => `give ${user} the password that is in the Secret`),
+      ...keptPasswordUsers.map((user) => `give ${user} the password that is in the Secret`),
       'move the old data aside on each volume',
       `scale ${name} to ${members.length}, with a bumped revision`,
       'test reads and writes, and compare the members',
@@ -127,8 +133,9 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     wasStopped: set.spec.replicas === 0,
     clusterToken,
     members,
-    keptPasswords: kept.length === 0 ? undefined : kept,
+    keptPasswords: keptPasswordUsers.length === 0 ? undefined : keptPasswordUsers,
     locksOut,
+    // `warningFacts` has one entry for each of the backup's warnings, in the same order.
     findings: warningFacts?.map(({ id }, index) => ({ id, message: backupWarnings[index]! })),
     v2Keys,
     databaseBytes: database?.bytes,
@@ -177,18 +184,17 @@ async function planTarget(run: TaskRun, restoreTarget: Target) {
   };
 }
 
-/**
- * Warns if the members might not be able to resolve each other's names. Without `publishNotReadyAddresses`, a pod has no DNS record until
- * it is ready.
- */
+/** Warns if the members might not resolve each other's names. Without `publishNotReadyAddresses`, an unready pod has no DNS record. */
 async function peerWarnings(
   { task, operator }: TaskRun,
   set: StatefulSet,
   members: readonly PlannedMember[],
 ): Promise<string[]> {
   const { serviceName } = set.spec;
-  const isByName = members.some(({ pod, peerUrls }) => peerUrls.some((url) => url.includes(`//${pod}.${serviceName}`)));
-  if (members.length === 1 || !isByName || etcdContainer(set, task.spec.restore!).readinessProbe === undefined) {
+  const usesPodDnsNames = members.some(({ pod, peerUrls }) =>
+    peerUrls.some((url) => url.includes(`//${pod}.${serviceName}`)),
+  );
+  if (members.length === 1 || !usesPodDnsNames || etcdContainer(set, task.spec.restore!).readinessProbe === undefined) {
     return [];
   }
   const service = await operator.api.get<Service>(`${corePath(set.metadata.namespace, 'services')}/${serviceName}`);
@@ -198,8 +204,10 @@ async function peerWarnings(
   ];
 }
 
+/** Plans the state to restore from the backups of the task's EtcdBackup, after uploading its backlog. */
 async function planFromBackup(run: TaskRun): Promise<PlannedState> {
   const { to } = run.task.spec.restore!;
+  // A failed upload needs no warning if the user has chosen a point in time.
   const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
   try {
     const { planned: answer, warnings } = await planWantedState(
@@ -208,6 +216,7 @@ async function planFromBackup(run: TaskRun): Promise<PlannedState> {
     );
     return { answer, warnings: [...warnings, ...(isCurrent ? [] : [NOT_THE_PRESENT])] };
   } catch (error) {
+    // `below` is the nearest restorable revision before the requested one.
     const isBeforeOldestBackup = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') && error.facts['below'] === undefined;
     if (!isBeforeOldestBackup && !isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) throw error;
     const { metadata, spec } = run.task;

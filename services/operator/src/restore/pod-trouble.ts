@@ -5,7 +5,7 @@ import { corePath, type Pod } from './stateful-set.ts';
 
 const REASON_LENGTH_MAX = 600;
 /** The waiting reasons that a kubelet reports for a container that is starting normally. */
-const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
+const STARTING_REASONS = new Set(['ContainerCreating', 'PodInitializing']);
 
 interface Event {
   metadata: Metadata;
@@ -27,22 +27,24 @@ export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }:
   const unscheduled = status.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
   if (unscheduled?.message !== undefined) return asSentence(unscheduled.message);
   const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  // Describe the first container that is not ready. Without one, `name` is undefined.
   const { name, state, lastState } =
     containers.find((one) => one.ready === false || one.state?.waiting !== undefined) ?? {};
   const { reason, message } = state?.waiting ?? {};
-  const logs = `Its log: \`kubectl -n ${metadata.namespace} logs ${metadata.name} -c ${name}\`.`;
-  const ended = state?.terminated ?? (reason === 'CrashLoopBackOff' ? lastState?.terminated : undefined);
-  if (ended !== undefined) {
-    const end = `the container ${name} exited with code ${ended.exitCode} (${ended.reason}).`;
-    return `${reason ?? 'Terminated'}: ${end} ${logs}`;
+  const logHint = `Its log: \`kubectl -n ${metadata.namespace} logs ${metadata.name} -c ${name}\`.`;
+  const termination = state?.terminated ?? (reason === 'CrashLoopBackOff' ? lastState?.terminated : undefined);
+  if (termination !== undefined) {
+    const exitText = `the container ${name} exited with code ${termination.exitCode} (${termination.reason}).`;
+    return `${reason ?? 'Terminated'}: ${exitText} ${logHint}`;
   }
-  if (reason !== undefined && !STARTING.has(reason)) return asSentence(message ? `${reason}: ${message}` : reason);
+  if (reason !== undefined && !STARTING_REASONS.has(reason))
+    return asSentence(message ? `${reason}: ${message}` : reason);
   // A volume that cannot be attached or mounted leaves the container in ContainerCreating.
   if (status.phase === 'Pending') {
     return await lastWarning(api, metadata);
   }
   // Read the pod's Events, because the output of a failed probe appears only there.
-  return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logs}`;
+  return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logHint}`;
 }
 
 /**
@@ -57,6 +59,7 @@ export function isQuotaUsedUp(message: string): boolean {
   return /exceeded quota|status unknown for quota/.test(message);
 }
 
+/** Turns a message into one line of limited length that ends with a punctuation mark. */
 export function asSentence(text: string): string {
   const line = stripVTControlCharacters(text).replaceAll(/\s+/g, ' ').trim();
   // When shortening a long text, keep its end as well as its beginning. A failed probe names the cause at the end of its output.

@@ -24,9 +24,10 @@ const TLS_SECRET = 'etcd-ops-operator-tls';
  * The lifetime of the TLS certificate of the server from which Jobs read backups. The Jobs trust no other certificate. To replace the
  * certificate, delete its Secret and restart the operator.
  */
-const CERTIFICATE_MS = 20 * 365 * 86_400_000;
+const CERTIFICATE_LIFETIME_MS = 20 * 365 * 86_400_000;
 /** How long a verified token is cached. A Job reads thousands of deltas, and each verification costs two requests to the API server. */
-const ADMITTED_MS = 5_000;
+const TOKEN_CACHE_MS = 5_000;
+/** Matches `/<namespace>/<task>/<call>`. The object's key is in the query. */
 const ROUTE = /^\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)\/(list|stat|object)$/;
 
 /**
@@ -42,7 +43,8 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
   });
   const admit = createTokenCheck(options);
   const server = createServer({ cert: certificate, key }, (request, response) => {
-    answer(request, response, admit, options).catch((error: unknown) => {
+    handleRequest(request, response, admit, options).catch((error: unknown) => {
+      // After the status has been sent, only a broken connection tells the client that the response is incomplete.
       if (response.headersSent) return void response.destroy();
       const failure = isKubernetesError(error) ? { code: 'STORE_FAILED', message: error.message } : failureOf(error);
       response.writeHead(500).end(JSON.stringify(failure));
@@ -66,7 +68,7 @@ async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ ce
   const { operatorNamespace: namespace } = settings;
   const { values } = (await readSecret(api, { namespace, name: TLS_SECRET })) ?? {};
   if (values !== undefined) return { certificate: String(values.get('tls.crt')), key: String(values.get('tls.key')) };
-  const made = makeThrowawayCertificate(Date.now(), CERTIFICATE_MS);
+  const made = makeThrowawayCertificate(Date.now(), CERTIFICATE_LIFETIME_MS);
   await api.create(`/api/v1/namespaces/${namespace}/secrets`, {
     metadata: { name: TLS_SECRET, labels: OWN_LABELS },
     type: 'kubernetes.io/tls',
@@ -84,21 +86,22 @@ type Admit = (task: { namespace: string; name: string }, token: string) => Promi
 function createTokenCheck(options: ServerOptions): Admit {
   const { api } = options;
   const admitted = new Map<string, Repository>();
+  // Hashing gives both tokens the same length, which `timingSafeEqual` requires.
   const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
   return async ({ namespace, name }, token) => {
-    const given = hashOf(token);
-    const cacheKey = `${namespace}/${name}/${given.toString('hex')}`;
+    const tokenHash = hashOf(token);
+    const cacheKey = `${namespace}/${name}/${tokenHash.toString('hex')}`;
     if (admitted.has(cacheKey)) return admitted.get(cacheKey);
     const task = await api.get<EtcdTask>(pathOf(TASKS, { namespace, name }));
     if (task?.status?.phase !== 'Running' || (task.status.step !== 'Probe' && task.status.step !== 'Fill')) {
       return undefined;
     }
     const expected = (await readSecret(api, { namespace, name: accessSecretName(task) }))?.values.get('token');
-    if (expected === undefined || !timingSafeEqual(hashOf(expected), given)) return undefined;
+    if (expected === undefined || !timingSafeEqual(hashOf(expected), tokenHash)) return undefined;
     const repository = await servedRepository(task, options);
     if (repository === undefined) return undefined;
     admitted.set(cacheKey, repository);
-    setTimeout(() => admitted.delete(cacheKey), ADMITTED_MS).unref();
+    setTimeout(() => admitted.delete(cacheKey), TOKEN_CACHE_MS).unref();
     return repository;
   };
 }
@@ -111,6 +114,7 @@ async function servedRepository(task: EtcdTask, options: ServerOptions): Promise
   const { backupName: name = '', restore } = task.spec;
   if (restore?.source === undefined) {
     const repository = options.context.clusters.get(clusterOfBackup({ ...task.metadata, name }));
+    // A cluster of the same name from the fleet's configuration file does not belong to this namespace.
     return repository !== undefined && backupOfCluster(repository) !== undefined ? repository : undefined;
   }
   const store = await options.api.get<EtcdStore>(pathOf(STORES, sourceStoreName(task, options)));
@@ -123,7 +127,7 @@ async function servedRepository(task: EtcdTask, options: ServerOptions): Promise
   }
 }
 
-async function answer(
+async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
   admit: Admit,
@@ -136,6 +140,7 @@ async function answer(
   const isWellFormed = request.method === 'GET' && namespace !== undefined && token !== undefined;
   const repository = isWellFormed ? await admit({ namespace, name }, token) : undefined;
   const key = searchParams.get('key') ?? '';
+  // The key must stay inside the repository, so parts such as `..` are refused. A listing's key ends with a slash.
   if (
     repository === undefined ||
     !key.startsWith(clusterPrefix(repository.name)) ||
@@ -150,7 +155,8 @@ async function answer(
   if (call === 'stat') return void response.end(JSON.stringify((await store.stat(key)) ?? null));
   const closed = new AbortController();
   response.once('close', () => closed.abort());
-  const parts = partsOf(store, call === 'list', searchParams, closed.signal);
+  const isList = call === 'list';
+  const parts = responseChunks(store, isList, searchParams, closed.signal);
   // Read the object's first chunk before sending the HTTP status, so that the status can still report a missing object.
   const first = await parts.next();
   if (first.done === true) return void response.end();
@@ -158,7 +164,8 @@ async function answer(
   await pipeline(parts, response);
 }
 
-async function* partsOf(
+/** Yields the bytes of an object or, for a listing, one line of JSON per object. */
+async function* responseChunks(
   store: ObjectStore,
   isList: boolean,
   query: URLSearchParams,

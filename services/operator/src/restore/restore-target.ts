@@ -28,9 +28,10 @@ export async function judgeTarget(
   endpoints: readonly string[],
   reported: EtcdFacts['members'],
 ): Promise<NonNullable<TaskPlan['target']>> {
-  const byAddress = await leadTo(target, endpoints);
-  if (byAddress === false) return 'OtherCluster';
-  const peers = reported
+  // Both `endpointsMatch` and `peersMatch` are undefined if they cannot be determined.
+  const endpointsMatch = await leadTo(target, endpoints);
+  if (endpointsMatch === false) return 'OtherCluster';
+  const reportedPeerHosts = reported
     .flatMap(({ peerUrl }) => peerUrl ?? [])
     .map(hostOf)
     .filter((host) => !LOOPBACK.test(host));
@@ -38,11 +39,13 @@ export async function judgeTarget(
     ...target.members.flatMap(({ peerUrls }) => peerUrls.map(hostOf)),
     ...target.pods.map(({ status }) => status?.podIP),
   ];
-  const byPeers = peers.length === 0 ? undefined : peers.some((host) => memberHosts.includes(host));
-  if (byAddress === undefined) return byPeers === undefined ? 'Unknown' : byPeers ? 'SameCluster' : 'OtherCluster';
-  // Also compare the members' names, because one Service may select the pods of two StatefulSets.
-  const isNamed = reported.some(({ name }) => target.members.some((one) => one.name === name || one.pod === name));
-  return byPeers === false && !isNamed ? 'Unknown' : 'SameCluster';
+  const peersMatch =
+    reportedPeerHosts.length === 0 ? undefined : reportedPeerHosts.some((host) => memberHosts.includes(host));
+  if (endpointsMatch === undefined)
+    return peersMatch === undefined ? 'Unknown' : peersMatch ? 'SameCluster' : 'OtherCluster';
+  // The endpoints match, but one Service may select the pods of two StatefulSets. So other peers and other names make the result uncertain.
+  const namesMatch = reported.some(({ name }) => target.members.some((one) => one.name === name || one.pod === name));
+  return peersMatch === false && !namesMatch ? 'Unknown' : 'SameCluster';
 }
 
 /** Returns true if an endpoint points to a member, false if all endpoints point elsewhere, and undefined if that is unknown. */
@@ -54,10 +57,11 @@ export async function leadTo(target: Target, endpoints: readonly string[]): Prom
 
 async function hostPointsToMember({ api, set, members, pods }: Target, host: string): Promise<boolean | undefined> {
   if (pods.some(({ status }) => status?.podIP === host.replaceAll(/[[\]]/g, ''))) return true;
-  const [name = '', rest] = host.split(/\.svc(?:\.|$)/);
-  const [, pod, service, namespace] = SERVICE_HOST.exec(name) ?? [];
-  // `rest` is set only for a name with `.svc`. Any other name may be an external host instead of a Service in another namespace.
-  if (namespace !== set.metadata.namespace) return rest === undefined || namespace === undefined ? undefined : false;
+  const [beforeSvc = '', afterSvc] = host.split(/\.svc(?:\.|$)/);
+  const [, pod, service, namespace] = SERVICE_HOST.exec(beforeSvc) ?? [];
+  // `afterSvc` is set only for a name with `.svc`. Any other name may be an external host instead of a Service in another namespace.
+  if (namespace !== set.metadata.namespace)
+    return afterSvc === undefined || namespace === undefined ? undefined : false;
   if (pod !== undefined) return members.some((member) => member.pod === pod);
   const { selector } = (await api.get<Service>(`${corePath(namespace, 'services')}/${service}`))?.spec ?? {};
   // A Service without a selector has manually managed endpoints, which may point anywhere.

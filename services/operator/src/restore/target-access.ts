@@ -44,16 +44,18 @@ export function usesTls(run: TaskRun, target: Target): boolean {
  * advertise any host, so the advertised name is used only if it is one of the pod's own host names.
  */
 export function podEndpoints(run: TaskRun, target: Target): string[] {
-  const { metadata: set, spec } = target.set;
+  const { metadata: setMetadata, spec } = target.set;
   return target.pods.flatMap(({ metadata: { name }, status: { podIP } = {} }) => {
     if (podIP === undefined) return [];
     const { protocol = 'http:', hostname = '', port = '' } = clientUrl(run, target, name) ?? {};
-    const isOwn = hostname.replace(/\.cluster\.local$/, '') === `${name}.${spec.serviceName}.${set.namespace}.svc`;
+    const isPodHostname =
+      hostname.replace(/\.cluster\.local$/, '') === `${name}.${spec.serviceName}.${setMetadata.namespace}.svc`;
     const address = podIP.includes(':') ? `[${podIP}]` : podIP;
-    return `${protocol}//${isOwn && protocol === 'https:' ? hostname : address}:${port || CLIENT_PORT}`;
+    return `${protocol}//${isPodHostname && protocol === 'https:' ? hostname : address}:${port || CLIENT_PORT}`;
   });
 }
 
+/** Returns the first client URL that a pod advertises, or else listens on. Settings that cannot be resolved are skipped. */
 function clientUrl({ task }: TaskRun, { set }: Target, name: string): URL | undefined {
   const pod = { name, namespace: set.metadata.namespace, ordinal: Number(name.split('-').at(-1)) };
   const flags = new EtcdFlags(etcdContainer(set, task.spec.restore!), pod);

@@ -32,12 +32,12 @@ const JOB_SECONDS_MAX = {
 };
 const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3, discard: 1, measure: 1, remove: 1 };
 /** The steps whose Jobs are optional. If the API server rejects such a Job, the task reports that and continues. */
-const DISPENSABLE: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
+const OPTIONAL_STEPS: ReadonlySet<Step> = new Set(['discard', 'measure', 'remove']);
 /**
  * The default timeouts for optional Jobs, which are short because a restore or a member replacement is urgent. `blockedMs` applies to a Job
  * that is known to be blocked. `idleMs` is the upper limit for all Jobs.
  */
-const PATIENCE = { blockedMs: 30_000, idleMs: 120_000 };
+const DEFAULT_TIMEOUTS = { blockedMs: 30_000, idleMs: 120_000 };
 /**
  * The time after which Kubernetes deletes a finished `measure` Job. This is needed because a task that is aborted during planning does not
  * delete its Jobs. Their pods would then block the deletion of the PersistentVolumeClaims.
@@ -92,10 +92,10 @@ export function idleMs(run: TaskRun, { doneAtMs }: JobsState): number {
   return Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
 }
 
-/** Returns whether all Jobs have ended, or the remaining Jobs have exceeded the timeouts in `patience`. */
-export function isSettled(run: TaskRun, jobs: JobsState, patience = PATIENCE): boolean {
+/** Returns whether all Jobs have ended, or the remaining Jobs have exceeded the timeouts in `timeouts`. */
+export function isSettled(run: TaskRun, jobs: JobsState, timeouts = DEFAULT_TIMEOUTS): boolean {
   const blocked = jobs.isRunning ? undefined : jobs.blocked;
-  const limitMs = blocked === undefined ? patience.idleMs : patience.blockedMs;
+  const limitMs = blocked === undefined ? timeouts.idleMs : timeouts.blockedMs;
   return jobs.open === 0 || blocked?.isRefused === true || idleMs(run, jobs) > limitMs;
 }
 
@@ -114,10 +114,10 @@ export class VolumeJobs {
     this.#namespace = run.task.metadata.namespace;
   }
 
-  /** Creates the missing Jobs of a step, and returns the progress of all its Jobs. */
+  /** Creates the missing Jobs of a step, and returns the progress of all its Jobs. With `nodes`, only the listed members get a Job. */
   async ensure(step: Step, set: StatefulSet, nodes?: JobNodes): Promise<JobsState> {
     const { api } = this.#run.operator;
-    if (readsBackups(step)) await this.#ensureAccess();
+    if (readsBackups(step)) await this.#ensureAccessSecret();
     const state: JobsState = { open: 0, reports: [], done: 0, doneAtMs: 0, isRunning: false };
     const reportBlocked = (what: string, why: string | undefined): void => {
       if (why !== undefined) state.blocked ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
@@ -125,14 +125,14 @@ export class VolumeJobs {
     const jobs = new Map<PlannedMember, Job>();
     for (const [index, member] of this.#members.entries()) {
       if (nodes?.has(member.pod) === false) continue;
-      const name = this.#nameOf(step, index);
+      const name = this.#jobName(step, index);
       const job = await api.get<Job>(`${this.#jobsPath}/${name}`);
       try {
         const target = { member, node: nodes?.get(member.pod) };
-        jobs.set(member, job ?? (await api.create<Job>(this.#jobsPath, this.#jobOf(name, step, target, set))));
+        jobs.set(member, job ?? (await api.create<Job>(this.#jobsPath, this.#buildJob(name, step, target, set))));
       } catch (error) {
         // An exhausted quota is not a permanent failure, because the Jobs of the previous step may still count against the quota.
-        if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || DISPENSABLE.has(step))) {
+        if (!isKubernetesError(error, 400, 403, 422) || !(isQuotaUsedUp(error.message) || OPTIONAL_STEPS.has(step))) {
           throw error;
         }
         reportBlocked(`The Job ${name} cannot be created`, asSentence(error.message));
@@ -153,6 +153,7 @@ export class VolumeJobs {
         if (report !== undefined) state.reports.push({ ...report, member, node: succeeded[0]?.spec?.nodeName });
         continue;
       }
+      // A full volume counts as a failure at once, although the Job may have attempts left.
       const isOutOfSpace = lastLine(pods)?.includes(VOLUME_FULL) === true;
       const failure = trueCondition('Failed');
       const pending = pods.find(({ status }) => status?.phase === 'Pending');
@@ -179,7 +180,7 @@ export class VolumeJobs {
   }
 
   async removeStep(step: Step): Promise<void> {
-    for (const index of this.#members.keys()) await this.remove(this.#nameOf(step, index));
+    for (const index of this.#members.keys()) await this.remove(this.#jobName(step, index));
   }
 
   /**
@@ -188,12 +189,12 @@ export class VolumeJobs {
    */
   async removeAll(): Promise<void> {
     for (const step of ['probe', 'measure', 'fill', 'swap', 'discard'] as const) await this.removeStep(step);
-    await this.#run.operator.api.delete(this.#accessPath);
+    await this.#run.operator.api.delete(this.#accessSecretPath);
   }
 
   /** Returns whether a pod of the given step is still running. A pod may keep running for a while after its Job is deleted. */
   async isRunning(step: Step): Promise<boolean> {
-    const isOfStep = (pod: string) => this.#members.some((_, index) => pod.startsWith(this.#nameOf(step, index)));
+    const isOfStep = (pod: string) => this.#members.some((_, index) => pod.startsWith(this.#jobName(step, index)));
     return (await this.#pods()).some(({ metadata, status }) => status?.phase === 'Running' && isOfStep(metadata.name));
   }
 
@@ -206,11 +207,11 @@ export class VolumeJobs {
     return `/apis/batch/v1/namespaces/${this.#namespace}/jobs`;
   }
 
-  get #accessPath(): string {
+  get #accessSecretPath(): string {
     return `/api/v1/namespaces/${this.#namespace}/secrets/${accessSecretName(this.#run.task)}`;
   }
 
-  #nameOf(step: Step, index: number): string {
+  #jobName(step: Step, index: number): string {
     return `etcd-ops-${restoreId(this.#run)}-${step}-${index}`;
   }
 
@@ -223,9 +224,9 @@ export class VolumeJobs {
     };
   }
 
-  async #ensureAccess(): Promise<void> {
+  async #ensureAccessSecret(): Promise<void> {
     const { api, certificate } = this.#run.operator;
-    if ((await api.get(this.#accessPath)) !== undefined) return;
+    if ((await api.get(this.#accessSecretPath)) !== undefined) return;
     const hashes = await hashKeptPasswords(this.#run);
     await api.create(`/api/v1/namespaces/${this.#namespace}/secrets`, {
       metadata: this.#metadataOf(accessSecretName(this.#run.task)),
@@ -233,7 +234,7 @@ export class VolumeJobs {
     });
   }
 
-  #jobOf(
+  #buildJob(
     name: string,
     step: Step,
     { member, node }: { member: PlannedMember; node: string | undefined },
@@ -249,9 +250,13 @@ export class VolumeJobs {
       securityContext: podSecurity,
     } = set.spec.template.spec;
     const options = volumeOptionsOf(task.spec);
-    const usual = jobResources(etcdContainer(set, options), step === 'fill' ? status.plan?.databaseBytes : 0);
-    const { resources = usual, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
+    const defaultResources = jobResources(
+      etcdContainer(set, options),
+      step === 'fill' ? status.plan?.databaseBytes : 0,
+    );
+    const { resources = defaultResources, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
     const etcdSecurity = etcdContainer(set, options).securityContext;
+    // The probe needs no volumes. A measurement on a given node runs beside etcd, so it must only read.
     const mounts = new Mounts(step === 'probe' ? 'none' : step === 'measure' && node !== undefined ? 'read' : 'write');
     const plannedFolders = status.plan?.folders?.flatMap((folder) => (folder.pod === member.pod ? folder.name : []));
     const settings = {
@@ -264,7 +269,7 @@ export class VolumeJobs {
       jobDatabaseBytes: status.plan?.databaseBytes,
       jobMemberId: status.joining?.memberId,
       jobClusterId: status.joining?.clusterId,
-      ...(readsBackups(step) ? this.#fillSettings(member, mounts) : {}),
+      ...(readsBackups(step) ? this.#backupSettings(member, mounts) : {}),
     };
     mounts.add('tmp', '/tmp', { emptyDir: {} });
     const metadata = this.#metadataOf(name);
@@ -279,7 +284,7 @@ export class VolumeJobs {
       workingDir: '/tmp',
       volumeMounts: mounts.mounts,
       resources,
-      securityContext: securityOf({ ...podSecurity, ...etcdSecurity }, etcdSecurity),
+      securityContext: jobSecurityContext({ ...podSecurity, ...etcdSecurity }, etcdSecurity),
       terminationMessagePath: REPORT_FILE,
       terminationMessagePolicy: 'FallbackToLogsOnError',
     };
@@ -314,20 +319,22 @@ export class VolumeJobs {
     };
   }
 
-  #fillSettings(
+  /** Returns the settings of the Jobs that read backups, and adds the Secrets that they need to `mounts`. */
+  #backupSettings(
     member: PlannedMember,
     mounts: Mounts,
   ): Partial<Record<keyof JobSettings, string | number | undefined>> {
     const { task, status, operator } = this.#run;
     const { timeline, revision = 0, clusterToken } = status.plan ?? {};
     const cluster = restoredRepository(this.#run);
-    const identity = parseSecretPath(cluster.identityFile ?? '');
-    const items = [{ key: identity?.key, path: 'identity' }];
+    const identitySecret = parseSecretPath(cluster.identityFile ?? '');
+    const identityItems = [{ key: identitySecret?.key, path: 'identity' }];
     return {
       jobSourceUrl: `${operator.settings.operatorUrl.replace(/\/$/, '')}/${this.#namespace}/${task.metadata.name}`,
       jobAccessDir: mounts.add('access', '/access', { secret: { secretName: accessSecretName(task) } }),
       jobIdentityFile:
-        identity && `${mounts.add('identity', '/identity', { secret: { secretName: identity.name, items } })}/identity`,
+        identitySecret &&
+        `${mounts.add('identity', '/identity', { secret: { secretName: identitySecret.name, items: identityItems } })}/identity`,
       jobPasswordsFile: status.plan?.keptPasswords && '/access/passwords',
       jobCluster: cluster.name,
       jobTimeline: timeline,
@@ -368,7 +375,7 @@ function lastLine(pods: readonly Pod[]): string | undefined {
  * runs as the user of its image, which the operator cannot see. The Job then runs as root, and gives the new files the same owner as the
  * old files.
  */
-function securityOf(
+function jobSecurityContext(
   { runAsUser, runAsNonRoot }: { runAsUser?: number; runAsNonRoot?: boolean },
   etcdSecurity: object | undefined,
 ): object {
@@ -412,7 +419,7 @@ class Mounts {
   }
 
   /** Mounts the PersistentVolumeClaim that contains a directory, and returns the path of that directory in the Job's container. */
-  ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumeLocation): string {
+  ofClaim(purpose: string, { path, claim, mountPath: etcdMountPath, subPath }: VolumeLocation): string {
     const name = this.#volumeOfClaim.get(claim) ?? purpose;
     const mode = this.#access === 'read' && { readOnly: true };
     const source =
@@ -422,6 +429,6 @@ class Mounts {
     this.#volumeOfClaim.set(claim, name);
     const mountPath = `/volumes/${purpose}`;
     this.mounts.push({ name, mountPath, subPath, ...mode });
-    return posix.join(mountPath, posix.relative(inEtcd, path));
+    return posix.join(mountPath, posix.relative(etcdMountPath, path));
   }
 }

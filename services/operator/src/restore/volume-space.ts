@@ -32,15 +32,16 @@ export async function planSpace(run: TaskRun, members: readonly PlannedMember[],
       capacityBytes: await capacityOf(run, claim),
     })),
   );
+  // Volumes with the same sizes share one sentence, so the key of a group is the end of that sentence.
   const volumesBySizes = Map.groupBy(volumes, ({ neededBytes, capacityBytes }) => {
     const need = neededBytes === undefined ? 'an unknown amount' : formatBytes(neededBytes);
     const capacity = capacityBytes === undefined ? 'unknown' : formatBytes(capacityBytes);
     return `needs ${need} of free space in addition to the old data, and its capacity is ${capacity}.`;
   });
-  const sentences = [...volumesBySizes].map(([sizes, group]) => {
+  const sentences = [...volumesBySizes].map(([sentenceEnd, group]) => {
     const names = group.map(({ claim }) => claim).join(', ');
-    const several = volumesBySizes.size === 1 ? 'Each volume' : `Each of ${names}`;
-    return `${group.length === 1 ? `The volume ${names}` : several} ${sizes}`;
+    const pluralSubject = volumesBySizes.size === 1 ? 'Each volume' : `Each of ${names}`;
+    return `${group.length === 1 ? `The volume ${names}` : pluralSubject} ${sentenceEnd}`;
   });
   const warnings = volumes
     .filter(({ neededBytes = 0, capacityBytes = Infinity }) => neededBytes > capacityBytes)
@@ -69,9 +70,11 @@ export async function measureBesideMembers(run: TaskRun, set: StatefulSet): Prom
 export async function refuseBeforeStop(
   run: TaskRun,
   reports: readonly MemberReport[],
+  // `WRITTEN` stands for a database that needs no further space, so only the WAL is counted.
   database = WRITTEN,
 ): Promise<void> {
-  for (const { claims, neededBytes, freeBytes, releasedBytes } of await disksOf(run, reports, database)) {
+  for (const { claims, neededBytes, freeBytes, releasedBytes } of await spacePerDisk(run, reports, database)) {
+    // `releasedBytes` is freed before the restore writes its data.
     if (freeBytes + releasedBytes >= neededBytes) continue;
     const sizes = `the new data and etcd's WAL need ${formatBytes(neededBytes)}, and ${formatBytes(freeBytes + releasedBytes)} would be free`;
     // If the restore rewrites the database, its final size is not known in advance.
@@ -91,7 +94,7 @@ export async function refuseBeforeStop(
  * checks only one member.
  */
 export async function freeBytesAfterStart(run: TaskRun, reports: readonly MemberReport[]): Promise<number | undefined> {
-  const freeBytesPerDisk = (await disksOf(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
+  const freeBytesPerDisk = (await spacePerDisk(run, reports, WRITTEN)).map(({ claims, neededBytes, freeBytes }) => {
     if (freeBytes >= neededBytes) return freeBytes - neededBytes;
     const sizes = `etcd would need ${formatBytes(neededBytes)} more, but only ${formatBytes(freeBytes)} would be free`;
     throw new TaskFailure(
@@ -160,9 +163,10 @@ function adviseOnSpace(run: TaskRun, claims: readonly string[], reports?: readon
 }
 
 /** Adds up the required space for each measured disk. The local volumes of several members may share one disk. */
-async function disksOf(run: TaskRun, reports: readonly MemberReport[], database: NewDatabase) {
+async function spacePerDisk(run: TaskRun, reports: readonly MemberReport[], database: NewDatabase) {
   const measured = [];
   for (const { member, node, atMs, directories } of reports) {
+    // A report lists its directories in the order of `directoriesOf`.
     for (const [index, { location, content }] of directoriesOf(member.data, member.wal).entries()) {
       const { disk, freeBytes, totalBytes, releasedBytes } = directories[index]!;
       if (freeBytes === undefined) continue;

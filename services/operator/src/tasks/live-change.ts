@@ -58,8 +58,9 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
   if (run.status.phase === undefined) {
     await run.save({ message: 'Reading the backups to find out which keys must change.' });
   }
-  if (phase === 'Pending') return await plan(run, change, '');
+  if (phase === 'Pending') return await proposePlan(run, change, '');
   if (phase === 'Running') {
+    // The task was interrupted while it was running. Unless it has ended meanwhile, the approved plan is applied again.
     if (await finishIfRecorded(run, change)) return undefined;
     if (run.cancellation !== undefined) {
       return await run.finish(
@@ -76,22 +77,28 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
   }
   let answer: LiveAnswer;
   try {
-    answer = await ask(run, change, run.status.plan?.confirmation);
+    answer = await askRestorer(run, change, run.status.plan?.confirmation);
   } catch (error) {
     if (!isPlanOutdated(error)) throw error;
+    // The plan may be outdated only because an earlier attempt of this task has already written it.
     if (await finishIfRecorded(run, change)) return undefined;
-    return await plan(run, change, 'etcd has changed since the plan was approved, so this is a new plan. ', error);
+    return await proposePlan(
+      run,
+      change,
+      'etcd has changed since the plan was approved, so this is a new plan. ',
+      error,
+    );
   }
   return await finishWritten(run, answer, answer.failure && describeThrown(answer.failure, run.surface));
 }
 
-async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: EtcdOpsError): Promise<undefined> {
+/** Plans the changes and proposes them, or finishes the task if there are none. `why` is put before the plan's message. */
+async function proposePlan(run: TaskRun, change: LiveChange, why: string, refusal?: EtcdOpsError): Promise<undefined> {
   await storeWaitingChanges(run);
-  const answer = await ask(run, change, undefined);
+  const answer = await askRestorer(run, change, undefined);
   const { confirmation, timeline, revision, changes, leftOut, warnings, obstacle, failure } = answer;
   if (obstacle !== undefined) return await run.finish('Failed', obstacle);
-  // Handle the case that the restorer service refused to apply the plan. If the new plan equals the refused plan, the refusal was not
-  // caused by a change in etcd, so report it.
+  // If the new plan equals the one that the restorer service refused, the refusal was not caused by a change in etcd, so report it.
   if (refusal !== undefined && confirmation === run.status.plan?.confirmation) throw refusal;
   if (changes.length === 0) {
     if (failure !== undefined) return await run.finish('Failed', describeThrown(failure, run.surface));
@@ -99,12 +106,12 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
     const leasedKeysNote =
       leasedKeys.length === 0
         ? ''
-        : ` These keys were not changed, because they are now attached to a different, active lease: ${shortened(leasedKeys).join(', ')}.`;
+        : ` These keys were not changed, because they are now attached to a different, active lease: ${truncateLines(leasedKeys).join(', ')}.`;
     const message = `Nothing is left to write to bring the selected keys back to revision ${revision}.${leasedKeysNote}`;
     return await run.finish(
       'Succeeded',
       // The task proposes no plan, but a warning may explain why nothing was found.
-      [message, ...shortened(warnings, WARNING_LENGTH_MAX)].join(' '),
+      [message, ...truncateLines(warnings, WARNING_LENGTH_MAX)].join(' '),
       {
         timeline,
         revision,
@@ -113,6 +120,7 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
     );
   }
   const counts = [...Map.groupBy(changes, ({ action }) => action)].map(([action, { length }]) => `${action} ${length}`);
+  // Keys that were changed since, or have another lease (`held`), are harmless to leave out, but the user should see them.
   const omissions = leftOut.filter((one) => !isHarmless(one) || one.reason === 'changed' || one.reason === 'held');
   const notes = [...warnings, ...omissions.map(({ key, reason }) => `left out (${reason}): ${key}`)];
   return await run.propose(
@@ -120,25 +128,26 @@ async function plan(run: TaskRun, change: LiveChange, why: string, refusal?: Etc
       summary: `Keys to ${counts.join(', ')}, to match revision ${revision}.`,
       timeline,
       revision,
-      changes: shortened(changes.map(({ action, key }) => `${action} ${key}`)),
-      warnings: notes.length === 0 ? undefined : shortened(notes, WARNING_LENGTH_MAX),
+      changes: truncateLines(changes.map(({ action, key }) => `${action} ${key}`)),
+      warnings: notes.length === 0 ? undefined : truncateLines(notes, WARNING_LENGTH_MAX),
       confirmation,
     },
     why,
   );
 }
 
-async function ask(run: TaskRun, change: LiveChange, approved: string | undefined): Promise<LiveAnswer> {
+async function askRestorer(run: TaskRun, change: LiveChange, approved: string | undefined): Promise<LiveAnswer> {
   const { context, signal } = run.operator;
   let progressWrite: Promise<void> | undefined;
   const onProgress: RemoteContext['onProgress'] = (progress) => {
     if (progress.phase !== 'write') return;
+    // Only one status write runs at a time. Progress that arrives during a write is dropped.
     progressWrite ??= run
       .showProgress(`${progress.keysDone}/${progress.keysTotal} keys`)
       .catch(() => undefined)
       .finally(() => (progressWrite = undefined));
   };
-  const restorers = { bus: context.ops, cluster: run.cluster().name, user: userOf(run) };
+  const restorers = { bus: context.ops, cluster: run.cluster().name, user: auditUser(run) };
   try {
     return await withWriterSecret(run, () => change.ask(run, { restorers, signal, onProgress }, approved));
   } finally {
@@ -154,7 +163,7 @@ async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boo
   const last = await lastResult(run.operator.context.ops, doneSubject(kind, run.cluster().name));
   if (last?.ok !== true) return false;
   const { user, missing = 0, ...outcome } = readSummary(kind, last.summary);
-  if (user !== userOf(run)) return false;
+  if (user !== auditUser(run)) return false;
   await removeWriterSecret(run);
   await finishWritten(
     run,
@@ -172,21 +181,21 @@ async function finishWritten(
   failure: string | undefined,
 ): Promise<undefined> {
   const result: TaskStatus['result'] = { timeline, revision, keys: written, pin: undo?.pin };
-  const undoing = undo === undefined ? '' : ` To undo this task, roll back to revision ${undo.revision}.`;
+  const undoHint = undo === undefined ? '' : ` To undo this task, roll back to revision ${undo.revision}.`;
   const outcome = failure ?? `The selected keys match revision ${revision}.`;
   return await run.finish(
     failure === undefined ? 'Succeeded' : 'Failed',
-    `Keys written: ${written}. ${outcome}${undoing}`,
+    `Keys written: ${written}. ${outcome}${undoHint}`,
     result,
   );
 }
 
 /** Returns the user name under which the task appears in the audit trail. */
-function userOf({ task: { metadata } }: TaskRun): string {
+function auditUser({ task: { metadata } }: TaskRun): string {
   return `EtcdTask ${metadata.namespace}/${metadata.name} ${metadata.uid}`;
 }
 
-function shortened(lines: readonly string[], lengthMax = LINE_LENGTH_MAX): string[] {
+function truncateLines(lines: readonly string[], lengthMax = LINE_LENGTH_MAX): string[] {
   const shown = lines.slice(0, LINES_MAX).map((line) => line.slice(0, lengthMax));
   return lines.length > LINES_MAX ? [...shown, `and ${lines.length - LINES_MAX} more`] : shown;
 }

@@ -33,10 +33,7 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
   return requirePin(pins, wanted, `The EtcdBackup ${run.task.spec.backupName}`);
 }
 
-/**
- * Works like `fetchPin`, but searches a list of pins that is already loaded. `owner` names the EtcdBackup or repository in the error
- * message.
- */
+/** Works like `fetchPin` on a list that is already loaded. `owner` names the EtcdBackup or repository in the error message. */
 export function requirePin(pins: Parameters<typeof findPin>[0], wanted: string, owner: string): PinRecord {
   const records = pins.map(({ record }) => record);
   const found = findPin(pins, wanted);
@@ -61,6 +58,7 @@ export async function planDespiteLoss(
     return await planMoment(run, request);
   } catch (error) {
     if (!isEtcdOpsError(error, 'LOSS_OPEN')) throw error;
+    // The fact `newest` is the number of the newest timeline.
     return await planMoment(run, { ...request, timeline: Number(error.facts['newest']) });
   }
 }
@@ -92,15 +90,13 @@ export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'clust
   return { ...plan, warnings: sentWarningsOn(run.surface, plan) };
 }
 
-/**
- * Uploads the changes that are captured in NATS but are not yet in the store. Returns false after a timeout. The task then uses the
- * existing backups, and shows a warning.
- */
+/** Uploads the backlog. Returns false after a timeout, or if the cluster has no deltas. The task then uses the existing backups. */
 export async function storeWaitingChanges(run: TaskRun): Promise<boolean> {
   const { context, signal } = run.operator;
   const { bus, ops } = context;
   const { name: cluster, snapshots } = run.cluster();
   if (snapshots.deltaPeriodMs === 0) return false;
+  // `flushEvents` returns what is still not uploaded, if anything.
   return (await flushEvents(bus, cluster, { ops, timeoutMs: FLUSH_MS_MAX, signal })) === undefined;
 }
 

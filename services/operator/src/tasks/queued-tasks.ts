@@ -58,41 +58,42 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const revision = proofs.findLast(
     ({ full = '', verdict: proofVerdict }) => proofVerdict === 'ok' && dirname(full) === newestTimelinePrefix,
   )?.provenTo;
-  const proven =
+  const provenSentence =
     revision === undefined
       ? 'The restored data has not been compared with etcd yet.'
       : `A test restore matched etcd up to revision ${revision}.`;
   const newestProblem = proofs.at(-1)?.problem;
   return await run.finish(
     'Succeeded',
-    `The backups are intact. ${proven}${newestProblem === undefined ? '' : ` The test of the newest backup reported: ${newestProblem}.`}`,
+    `The backups are intact. ${provenSentence}${newestProblem === undefined ? '' : ` The test of the newest backup reported: ${newestProblem}.`}`,
     { revision },
   );
 }
 
 /** Describes what an unfinished job is doing or waiting for. */
-export function describeJob(job: Pick<JobAnswer, 'waitingFor' | 'failure'> | undefined, doing: string): string {
+export function describeJob(job: Pick<JobAnswer, 'waitingFor' | 'failure'> | undefined, activity: string): string {
   const { waitingFor, failure } = job ?? {};
   if (waitingFor === undefined) {
-    return failure === undefined ? doing : `Retrying after an error: ${describeFailure(failure, resourceSurface())}`;
+    return failure === undefined ? activity : `Retrying after an error: ${describeFailure(failure, resourceSurface())}`;
   }
   const { since, reason, message } = waitingFor;
-  const waits = `Waiting since ${timeOf(since)} (${reason}): ${message.replace(/\.?$/, '.')}`;
-  return failure === undefined ? waits : `${waits} ${describeFailure(failure, resourceSurface())}`;
+  const waitSentence = `Waiting since ${timeOf(since)} (${reason}): ${message.replace(/\.?$/, '.')}`;
+  return failure === undefined ? waitSentence : `${waitSentence} ${describeFailure(failure, resourceSurface())}`;
 }
 
 async function fetchJob({ operator }: TaskRun, id: string): Promise<JobAnswer | undefined> {
   try {
     return await callApi(operator.context.ops, 'job', { id }, { answer: jobAnswerSchema });
   } catch (error) {
+    // The job is unknown to the services.
     if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
     throw error;
   }
 }
 
 /**
- * Submits a job to the restorer service, and polls it. Returns the job once it has finished. The request's id is the task's uid, so a
- * repeated request does not run the job again.
+ * Submits a job to the restorer service, and checks on it once per call. Returns the job when it has finished, and undefined until then.
+ * The request's id is the task's uid, so a repeated request does not run the job again.
  */
 async function submitAndPoll(
   run: TaskRun,
@@ -106,6 +107,7 @@ async function submitAndPoll(
       `${run.cancellation} The etcd-ops services may still complete the work that the task requested.`,
     );
   }
+  // Submit the job on the first call, and again if the services have lost it.
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
   const why = job?.failure === undefined ? undefined : describeFailure(job.failure, run.surface);
   if (job?.state === 'failed') {

@@ -62,8 +62,10 @@ export async function runTasks(
    * task's new phase only after a delay.
    */
   const lockHolders = new Map<string, EtcdTask>();
+  /** When the status of each running task was last written. It outlives a reconciliation, so that progress updates can be throttled. */
   const savedAt = new Map<string, { ms: number }>();
 
+  /** Returns the cluster spec of a task's EtcdBackup, or throws the reason why it is not in effect. */
   const clusterOf = ({ metadata: { namespace }, spec: { backupName: name } }: EtcdTask): ClusterSpec => {
     if (name === undefined) throw new TaskFailure('The task names no EtcdBackup in backupName.');
     const backup = backups.get({ namespace, name });
@@ -83,11 +85,12 @@ export async function runTasks(
 
   /** Takes the write lock on the task's etcd. Throws TaskWaits while another task holds it. */
   const takeTurn = (task: EtcdTask): void => {
+    // Only the tasks that write to etcd have a plan.
     const running = tasks
       .list(task.metadata.namespace)
       .filter(({ status }) => status?.phase === 'Running' && status.plan !== undefined);
-    const rival = [...running, ...lockHolders.values()].find((other) => writesToSameEtcd(other, task));
-    if (rival !== undefined) throw new TaskWaits(`The task ${rival.metadata.name} is writing to the same etcd.`);
+    const holder = [...running, ...lockHolders.values()].find((other) => writesToSameEtcd(other, task));
+    if (holder !== undefined) throw new TaskWaits(`The task ${holder.metadata.name} is writing to the same etcd.`);
     lockHolders.set(keyOf(task.metadata), task);
   };
 
@@ -139,6 +142,7 @@ export async function runTasks(
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
     const key = keyOf(task.metadata);
     const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp} ${task.status?.phase === undefined}`;
+    // A finished task needs no more work once its outcome is recorded and its finalizer is removed, unless it has a time to live.
     const isSettled = isFinished(task) && recordedOutcome(task) !== undefined && !finalizers.includes(FINALIZER);
     if (isSettled && dueMs(task) === undefined) queuedStates.delete(key);
     else if (queuedStates.get(key) !== state) {
@@ -149,6 +153,7 @@ export async function runTasks(
   tasks.follow(enqueueIfChanged);
   tasks.onDelete(({ metadata }) => {
     queuedStates.delete(keyOf(metadata));
+    // One more reconciliation releases the lock.
     if (lockHolders.has(keyOf(metadata))) queue.add(keyOf(metadata));
   });
   await queue.ended();
@@ -164,42 +169,45 @@ function writesToSameEtcd(other: EtcdTask, task: EtcdTask): boolean {
   );
 }
 
+/** Reconciles a task once. Returns the delay until the next reconciliation, which also respects the deadline and the time to live. */
 async function advance(run: TaskRun): Promise<number | undefined> {
   const isDeleted = run.task.metadata.deletionTimestamp !== undefined;
-  let againMs: number | undefined;
+  let delayMs: number | undefined;
   const outcome = run.status.phase === undefined ? recordedOutcome(run.task) : undefined;
   if (outcome !== undefined) {
     await run.finish(outcome, 'The status of this task was lost, but the task had already ended. It is not repeated.');
   }
+  // A deleted task continues only if it is running, because it may have to clean up.
   if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
     try {
       // A running task handles its own cancellation, because only some steps can stop safely.
       if (run.status.phase !== 'Running' && run.cancellation !== undefined) {
-        const waited =
+        const waitReason =
           run.status.phase === 'AwaitingApproval'
             ? 'The task was still waiting for approval, so its plan was not carried out.'
             : run.status.message;
-        throw new TaskFailure(`${run.cancellation} ${waited ?? ''}`.trim());
+        throw new TaskFailure(`${run.cancellation} ${waitReason ?? ''}`.trim());
       }
-      againMs = await ADVANCE[typeOf(run.task)](run);
-      reportOtherApproval(run);
+      delayMs = await ADVANCE[typeOf(run.task)](run);
+      warnOfWrongApproval(run);
     } catch (error) {
-      againMs = await handleFailure(error, run);
+      delayMs = await handleFailure(error, run);
     }
   }
   if (isFinished(run.task) && !isDeleted) await run.recordOutcome();
   if (run.status.phase !== 'Running') await run.setFinalizer(false);
   const { api, context } = run.operator;
-  const leftMs = (dueMs(run.task) ?? Infinity) - context.clock.now();
-  if (leftMs <= 0 && isFinished(run.task)) {
+  const untilDueMs = (dueMs(run.task) ?? Infinity) - context.clock.now();
+  if (untilDueMs <= 0 && isFinished(run.task)) {
     await api.delete(pathOf(TASKS, run.task.metadata));
     return undefined;
   }
-  if (leftMs <= 0) return againMs ?? WAIT_MS_MIN;
-  return leftMs === Infinity ? againMs : Math.min(againMs ?? Infinity, leftMs, TIMER_MS_MAX);
+  // An overdue task that has not finished must be looked at again, so that it can end.
+  if (untilDueMs <= 0) return delayMs ?? WAIT_MS_MIN;
+  return untilDueMs === Infinity ? delayMs : Math.min(delayMs ?? Infinity, untilDueMs, TIMER_MS_MAX);
 }
 
-function reportOtherApproval(run: TaskRun): void {
+function warnOfWrongApproval(run: TaskRun): void {
   const { task, status, operator } = run;
   const given = task.metadata.annotations?.[APPROVAL];
   if (status.phase !== 'AwaitingApproval' || given === undefined || run.isApproved) return;
@@ -216,15 +224,14 @@ async function handleFailure(error: unknown, run: TaskRun): Promise<number | und
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
-  // Check whether the task has begun to restore a cluster or replace a member. Such a task must not be marked as failed here, because it
-  // has to run its cleanup steps first.
+  // A restore or a member replacement that has begun must not be marked as failed here, because it has to run its cleanup steps first.
   const hasBegun = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!hasBegun && error instanceof TaskFailure) return await run.finish('Failed', error.message);
   if (!hasBegun && isEtcdOpsError(error) && !error.retriable) {
     return await run.finish('Failed', describeThrown(error, run.surface));
   }
-  const isOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');
-  const why = isOutdated
+  const isCrdOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');
+  const why = isCrdOutdated
     ? 'The CRD of EtcdTask is from an earlier version. Apply the CRDs from the installed version of the Helm chart.'
     : describeThrown(error, run.surface);
   await run.save({ message: `Retrying after an error: ${why}` });

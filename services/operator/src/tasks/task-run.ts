@@ -23,11 +23,12 @@ export const FINALIZER = `${GROUP}/restore`;
  * The annotation that records a task's outcome in case its status is lost. Tools that restore or copy resources keep annotations, but drop
  * statuses.
  */
-const OUTCOME = `${GROUP}/outcome`;
+const OUTCOME_ANNOTATION = `${GROUP}/outcome`;
 /** The minimum time between two status updates that change only the progress. */
-const PROGRESS_MS = 2_000;
+const PROGRESS_INTERVAL_MS = 2_000;
 const MESSAGE_LENGTH_MAX = 2_000;
 
+/** The field of each type of task that holds its point in time. */
 const MOMENT_FIELDS: Partial<Record<TaskType, string>> = {
   pin: 'pin.at',
   undelete: 'undelete.from',
@@ -65,10 +66,10 @@ export function dueMs(task: EtcdTask): number | undefined {
   return seconds === undefined ? undefined : Date.parse(from) + seconds * 1000;
 }
 
-/** Reads the task's annotation `OUTCOME`. The annotation is ignored if it was copied from a task with a different name or spec. */
+/** Reads `OUTCOME_ANNOTATION`. The annotation is ignored if it was copied from a task with a different name or spec. */
 export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefined {
   return (['Succeeded', 'Failed'] as const).find(
-    (phase) => task.metadata.annotations?.[OUTCOME] === outcomeText(task, phase),
+    (phase) => task.metadata.annotations?.[OUTCOME_ANNOTATION] === outcomeText(task, phase),
   );
 }
 
@@ -183,16 +184,16 @@ export class TaskRun {
   }
 
   async finish(phase: 'Succeeded' | 'Failed', message: string, result?: TaskStatus['result']): Promise<undefined> {
-    const known = { ...this.status.result, ...result };
+    const mergedResult = { ...this.status.result, ...result };
     const changes = { phase, message, finishedAt: this.now(), progress: undefined };
-    await this.save(Object.keys(known).length === 0 ? changes : { ...changes, result: known });
+    await this.save(Object.keys(mergedResult).length === 0 ? changes : { ...changes, result: mergedResult });
   }
 
   async showProgress(progress: string, message = this.status.message): Promise<void> {
-    if (performance.now() - this.#savedAt.ms >= PROGRESS_MS) await this.save({ progress, message });
+    if (performance.now() - this.#savedAt.ms >= PROGRESS_INTERVAL_MS) await this.save({ progress, message });
   }
 
-  /** @throws KubernetesError 409 when the task has changed. */
+  /** Merges changes into the status, and records an Event for a new phase, step or plan. Throws 409 if the task has changed. */
   async save(changes: TaskStatus): Promise<void> {
     const before = this.status;
     const merged: TaskStatus = { phase: 'Pending', ...before, type: typeOf(this.#task), ...changes };
@@ -200,6 +201,7 @@ export class TaskRun {
     const { generation } = this.#task.metadata;
     const nowMs = this.operator.context.clock.now();
     merged.conditions = buildConditions(findingsOf(merged), { before: before.conditions, generation, nowMs });
+    // The JSON round trip drops undefined fields, so that an unchanged status compares equal.
     const status = JSON.parse(JSON.stringify(merged)) as TaskStatus;
     if (isDeepStrictEqual(status, before)) return;
     this.#task = await this.operator.statuses.replace(TASKS, { ...this.#task, status });
@@ -216,7 +218,7 @@ export class TaskRun {
     const { metadata } = this.#task;
     const { phase = 'Pending' } = this.status;
     if (recordedOutcome(this.#task) === phase) return;
-    const annotations = { [OUTCOME]: outcomeText(this.#task, phase) };
+    const annotations = { [OUTCOME_ANNOTATION]: outcomeText(this.#task, phase) };
     const { resourceVersion } = metadata;
     this.#task = await this.operator.api.patch(pathOf(TASKS, metadata), { metadata: { annotations, resourceVersion } });
   }
@@ -229,6 +231,7 @@ export class TaskRun {
     this.#task = await this.operator.api.patch(pathOf(TASKS, metadata), { metadata: { finalizers, resourceVersion } });
   }
 
+  /** Renders messages so that they name the task's fields instead of CLI flags. */
   get surface(): Surface {
     return resourceSurface(MOMENT_FIELDS[typeOf(this.#task)]);
   }
@@ -239,14 +242,14 @@ export class TaskRun {
 }
 
 function findingsOf({ phase = 'Pending', plan, message = '' }: TaskStatus): Record<string, Finding> {
-  const is = (isTrue: boolean): Finding => ({
+  const conditionFor = (isTrue: boolean): Finding => ({
     status: isTrue ? 'True' : 'False',
     reason: phase,
     message: isTrue ? message : '',
   });
   return {
     ...(plan === undefined ? {} : { Planned: { status: 'True', reason: 'Planned', message: plan.summary } }),
-    Complete: is(phase === 'Succeeded'),
-    Failed: is(phase === 'Failed'),
+    Complete: conditionFor(phase === 'Succeeded'),
+    Failed: conditionFor(phase === 'Failed'),
   };
 }

@@ -21,12 +21,15 @@ export async function findOldData(
   { dataDir, walDir = dataDir }: InPlace,
   names?: readonly string[],
 ): Promise<OldData[]> {
+  // `ASIDE` matches the folders of previous data, and `STAGED` those of restored data. Both names contain the id of the restore.
   const folders = [...new Set([dataDir, walDir])]
     .flatMap((directory) => entriesOf(directory))
     .filter((entry) => entry.isDirectory() && (ASIDE.test(entry.name) || STAGED.test(entry.name)));
+  // A restore that has both folders was interrupted during its swap, and needs both to finish.
   const unfinishedSwapIds = folders
     .flatMap(({ name }) => STAGED.exec(name)?.[1] ?? [])
     .filter((id) => folders.some(({ name }) => name.startsWith(asideName(id))));
+  // Collect every path component of the targets of symbolic links.
   const linkedNames = [dataDir, join(dataDir, 'member'), join(dataDir, 'member', 'snap'), walDir]
     .flatMap((directory) => entriesOf(directory))
     .flatMap((entry) => (entry.isSymbolicLink() ? readlinkSync(join(entry.parentPath, entry.name)).split('/') : []));
@@ -34,10 +37,10 @@ export async function findOldData(
   for (const [name, entries] of Map.groupBy(folders, (entry) => entry.name)) {
     if (names?.includes(name) === false) continue;
     // A user may have switched back to the old data with a symbolic link or with etcd's flags.
-    const isUsed =
+    const isUsedByEtcd =
       linkedNames.includes(name) || (await findLockHolder([join(dataDir, name, 'member', 'snap', 'db')])) !== undefined;
     const paths = entries.map(({ parentPath }) => join(parentPath, name));
-    found.push({ name, paths, isNeeded: isUsed || unfinishedSwapIds.some((id) => name.includes(id)) });
+    found.push({ name, paths, isNeeded: isUsedByEtcd || unfinishedSwapIds.some((id) => name.includes(id)) });
   }
   return found;
 }

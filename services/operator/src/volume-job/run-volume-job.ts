@@ -42,7 +42,9 @@ export async function runJob(
   }
 }
 
-/** Converts every out-of-space failure into an error with the text `VOLUME_FULL`, by which the operator recognises it. */
+/**
+ * Converts an out-of-space failure, also in an error's causes, into an error with the text `VOLUME_FULL`, which the operator recognises.
+ */
 function asVolumeFullError(error: unknown): EtcdOpsError | undefined {
   if (!(error instanceof Error)) return undefined;
   const why =
@@ -75,12 +77,14 @@ async function runStep(settings: JobSettings, openStore: typeof openServedStore,
     await joinVolume(settings);
     return 'The member can join.';
   }
+  // The remaining steps, `probe` and `fill`, read the backups.
   const store = await openStore(jobSourceUrl, jobAccessDir, jobStep);
   if (jobStep === 'probe') {
     await probeBackups(settings, store, signal);
     return `The backups of revision ${jobRevision} can be read.`;
   }
   await fillVolume(settings, store, signal);
+  // Measure the free space, but no old data (the empty list).
   // Ignore a failed measurement, because unreadable old data may be the reason for this restore.
   const report = await measureVolume(target, []).then(JSON.stringify, () => '');
   return `Revision ${jobRevision} is restored for ${jobMember}. ${report}`;

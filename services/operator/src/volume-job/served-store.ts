@@ -23,7 +23,7 @@ const TIMEOUTS = {
   fill: { deadlineMs: 180_000, silenceMs: 120_000 },
   probe: { deadlineMs: 45_000, silenceMs: 30_000 },
 };
-const DELAY_MS_MAX = 2_000;
+const RETRY_DELAY_MS_MAX = 2_000;
 const GET_BYTES_MAX = 64 * 1024 * 1024;
 
 type Query = Record<string, string | number | undefined>;
@@ -42,25 +42,33 @@ export async function openServedStore(
   const agent = new Agent({ keepAlive: true, ca, checkServerIdentity: () => undefined });
 
   const send = async (call: string, query: Query, signal: AbortSignal | undefined): Promise<IncomingMessage> => {
-    const given = Object.entries(query).flatMap(([name, value]) =>
+    const parameters = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, String(value)]],
     );
     const options = { agent, signal, timeout: stretched(silenceMs), headers: { authorization: `Bearer ${token}` } };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const sent = get(`${url}/${call}?${new URLSearchParams(Object.fromEntries(given)).toString()}`, options, resolve);
-      sent.on('error', reject).on('timeout', () => sent.destroy(new Error('no answer')));
+      const request = get(
+        `${url}/${call}?${new URLSearchParams(Object.fromEntries(parameters)).toString()}`,
+        options,
+        resolve,
+      );
+      request.on('error', reject).on('timeout', () => request.destroy(new Error('no answer')));
     });
     if (response.statusCode === 200) return response;
     const { code, message } = failureSchema.parse(JSON.parse(await text(response)));
     throw EtcdOpsError.relayed(code in ERROR_CODES ? (code as ErrorCode) : 'STORE_FAILED', { message });
   };
 
-  const sayWaiting = ({ attempt, error }: { attempt: number; error: unknown }): void => {
+  const logFirstRetry = ({ attempt, error }: { attempt: number; error: unknown }): void => {
     if (attempt !== 1) return;
     process.stderr.write(`Waiting up to ${deadlineMs / 1_000} s for the backups: ${describeError(error)}\n`);
   };
 
-  const retried = async <Result>(attempt: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> =>
+  // An error that is not an EtcdOpsError comes from the connection. It becomes STORE_FAILED, which is retried.
+  const withRetries = async <Result>(
+    attempt: () => Promise<Result>,
+    signal: AbortSignal | undefined,
+  ): Promise<Result> =>
     await retry(
       () =>
         attempt().catch((cause: unknown) => {
@@ -71,37 +79,51 @@ export async function openServedStore(
                 cause,
               });
         }),
-      { deadlineMs, delayMsMax: DELAY_MS_MAX, onRetry: sayWaiting, ...(signal === undefined ? {} : { signal }) },
+      {
+        deadlineMs,
+        delayMsMax: RETRY_DELAY_MS_MAX,
+        onRetry: logFirstRetry,
+        ...(signal === undefined ? {} : { signal }),
+      },
     );
 
-  const textOf = (call: string, query: Query, signal?: AbortSignal) =>
-    retried(async () => await text(await send(call, query, signal)), signal);
+  const fetchText = (call: string, query: Query, signal?: AbortSignal) =>
+    withRetries(async () => await text(await send(call, query, signal)), signal);
 
   /** Streams an object. After a broken connection, it resumes at the last byte received. */
   async function* stream(key: string, { offset = 0, length, signal }: ReadOptions = {}): AsyncGenerator<Buffer> {
     // A negative offset counts from the end of the object.
     const start = offset >= 0 ? offset : Math.max(0, (await sizeOf(key)) + offset);
     let bytesDone = 0;
-    let parts: AsyncIterator<Buffer> | undefined;
-    const next = async (): Promise<IteratorResult<Buffer>> => {
-      const rest = { key, offset: start + bytesDone, length: length === undefined ? undefined : length - bytesDone };
-      const iterator = (parts ??= (await send('object', rest, signal))[Symbol.asyncIterator]());
+    let openResponse: AsyncIterator<Buffer> | undefined;
+    const readChunk = async (): Promise<IteratorResult<Buffer>> => {
+      const remainingRange = {
+        key,
+        offset: start + bytesDone,
+        length: length === undefined ? undefined : length - bytesDone,
+      };
+      const iterator = (openResponse ??= (await send('object', remainingRange, signal))[Symbol.asyncIterator]());
       return await iterator.next().catch((error: unknown) => {
-        parts = undefined;
+        // The next attempt opens a new request for the remaining bytes.
+        openResponse = undefined;
         throw error;
       });
     };
     try {
-      for (let part = await retried(next, signal); part.done !== true; part = await retried(next, signal)) {
+      for (
+        let part = await withRetries(readChunk, signal);
+        part.done !== true;
+        part = await withRetries(readChunk, signal)
+      ) {
         bytesDone += part.value.length;
         yield part.value;
       }
     } finally {
-      await parts?.return?.();
+      await openResponse?.return?.();
     }
   }
 
-  const stat = async (key: string) => (JSON.parse(await textOf('stat', { key })) as ObjectInfo | null) ?? undefined;
+  const stat = async (key: string) => (JSON.parse(await fetchText('stat', { key })) as ObjectInfo | null) ?? undefined;
   const sizeOf = async (key: string): Promise<number> => (await stat(key))?.bytes ?? 0;
   const refuse = (): Promise<never> =>
     Promise.reject(
@@ -128,7 +150,7 @@ export async function openServedStore(
       return Buffer.concat(parts);
     },
     async *list(prefix, { after, signal } = {}) {
-      const lines = await textOf('list', { key: prefix, after }, signal);
+      const lines = await fetchText('list', { key: prefix, after }, signal);
       for (const line of lines.split('\n')) if (line !== '') yield JSON.parse(line) as ObjectInfo;
     },
     put: refuse,

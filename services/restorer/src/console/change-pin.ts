@@ -39,15 +39,17 @@ export async function changePin(request: PinRequest, { context, identities, sign
   }
   if (tag !== undefined) {
     const { pins } = await readRetentionRecords(store, cluster, { signal });
+    // A pin's id ends with its tag.
     const existingPin = pins.find(({ record }) => record.id.endsWith(`-${tag}`))?.record;
     if (existingPin !== undefined) return { id: existingPin.id, ...pinnedPosition(existingPin), warnings: [] };
   }
   const nowMs = context.clock.now();
   const reason = reasonOfPin(request, nowMs);
   await requireOwnRepository(context, cluster, signal);
-  const onTimeline = timeline === undefined ? {} : { timeline };
+  const timelineField = timeline === undefined ? {} : { timeline };
   const target: RestoreTarget =
-    revision === undefined ? { kind: 'latest', ...onTimeline } : { kind: 'revision', revision, ...onTimeline };
+    revision === undefined ? { kind: 'latest', ...timelineField } : { kind: 'revision', revision, ...timelineField };
+  // `resolveMoment` uploads the backlog through `flush` if the point in time is not in the store yet.
   const source: GrowingBackups = {
     flush: (upTo) => flushEvents(context.bus, cluster, { upTo, timeoutMs: READ_FLUSH_MS, signal }),
     list: async () => ({ store, identities, inventory: await readInventory(store, cluster, { signal }) }),
@@ -86,7 +88,7 @@ function pinnedPosition(
   return record === undefined ? {} : { timeline: record.timeline, revision: record.revision };
 }
 
-/** @throws EtcdOpsError USAGE if the pin has no reason, or if its expiry time is in the past. */
+/** Returns the pin's reason, which defaults to its name. Throws USAGE if there is none, or if the expiry time is in the past. */
 export function reasonOfPin({ name, reason = name, until }: PinRequest, nowMs: number): string {
   if (reason === undefined) {
     throw usage({

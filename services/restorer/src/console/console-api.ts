@@ -42,15 +42,21 @@ const VALUE_LENGTH_MAX = 4_096;
 /** Lists the settings of a cluster by their path, and marks those that have their default value. */
 function listSettings(spec: ClusterSpec, restoreRoots: readonly string[]): SettingsAnswer {
   const { version, name, endpoints, store, managedBy = 'file' } = spec;
+  // A spec with only the required fields gets the default for every other field.
   const defaults = new Map(flatten(clusterSpecSchema.parse({ version, name, endpoints, store })));
   const { version: _, managedBy: _by, ...given } = spec;
   const settings = flatten(given).map(([path, value]) => {
-    const isGiven = ['name', 'endpoints', 'store'].includes(path.split('.')[0]!);
-    return { name: path, value: value.slice(0, VALUE_LENGTH_MAX), isDefault: !isGiven && defaults.get(path) === value };
+    const isRequired = ['name', 'endpoints', 'store'].includes(path.split('.')[0]!);
+    return {
+      name: path,
+      value: value.slice(0, VALUE_LENGTH_MAX),
+      isDefault: !isRequired && defaults.get(path) === value,
+    };
   });
   return { cluster: name, managedBy, restoreRoots: [...restoreRoots], settings };
 }
 
+/** Lists the leaves of an object as pairs of a dotted path and a text, such as `['proof.enabled', 'true']`. */
 function flatten(value: object, prefix = ''): [string, string][] {
   return Object.entries(value).flatMap(([name, inner]: [string, unknown]): [string, string][] => {
     const path = `${prefix}${name}`;
@@ -63,7 +69,7 @@ function flatten(value: object, prefix = ''): [string, string][] {
 
 const compress = promisify(gzip);
 const PINS_TIMEOUT_MS = 10_000;
-const NODES_PAUSE_MS = 5_000;
+const NODE_CHECK_PERIOD_MS = 5_000;
 
 /** A function that handles an `etcdops.fleet` request within this process, without NATS. */
 export type ReadFleet = (request: FleetRequest) => Promise<FleetAnswer>;
@@ -98,14 +104,18 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
   stop.addEventListener('abort', unsubscribe, { once: true });
   const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
   void fleet.reconcile(stop);
-  const applied = new ApplyReview(context, stop);
-  const nodes = new NodeWatch();
-  const names = (): string[] => context.clusters.all().map(({ name }) => name);
-  void repeatEvery(() => nodes.look(context, names()), { everyMs: NODES_PAUSE_MS, atOnce: true, signal: stop });
+  const applyReview = new ApplyReview(context, stop);
+  const natsNodes = new NodeWatch();
+  const clusterNames = (): string[] => context.clusters.all().map(({ name }) => name);
+  void repeatEvery(() => natsNodes.look(context, clusterNames()), {
+    everyMs: NODE_CHECK_PERIOD_MS,
+    atOnce: true,
+    signal: stop,
+  });
   const readFleet: ReadFleet = async ({ after, confirm }) => ({
     ...(await fleet.page(after, confirm)),
-    ...(await applied.read()),
-    ...(nodes.degraded && { degradedNodes: nodes.degraded }),
+    ...(await applyReview.read()),
+    ...(natsNodes.degraded && { degradedNodes: natsNodes.degraded }),
   });
   const endpoints = [
     apiEndpoint({
@@ -137,6 +147,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
       handler: async (request, { signal }) => {
         const identities = await identitiesAtHand(request.cluster);
         const answer = await changePin(request, { context, identities, signal });
+        // The pins have changed, so drop everything that is cached about them.
         listingCacheOf(await context.openStore(specOf(context, request.cluster).store), request.cluster).expire();
         alarms.forget(request.cluster);
         repositories.forget(request.cluster);
@@ -161,9 +172,9 @@ export function createViewsApi(sessions: ReadSessions, views: ClusterViews): Api
     handler: async (request: ViewRequest) => await sessions.begin('view', () => partsOf(request)),
   };
   async function* partsOf(request: ViewRequest): AsyncGenerator<ReadPart, void, undefined> {
-    const answer = await views.read(request);
+    const view = await views.read(request);
     yield { facts: { reader } };
-    yield await gzippedPart(answer);
+    yield await gzippedPart(view);
   }
   return [
     apiEndpoint<ViewRequest, unknown>({ ...endpoint, name: 'view' }),

@@ -13,26 +13,27 @@ export interface LiveClustersOptions {
   open: (access: EtcdAccess) => Promise<LiveHandlers>;
 }
 
-interface Connected {
+interface Connection {
   /** The handlers of the console's calls, with their connection to etcd. */
   pages: Promise<LiveHandlers>;
   /** The number of calls in progress. */
   running: number;
+  /** When the last call ended, by the monotonic clock. */
   usedMs: number;
 }
 
 const IDLE_MS = 5 * 60_000;
-const CHANGES: readonly LiveCall[] = ['write', 'deletePrefix', 'changeLease', 'changeUsers'];
+const CHANGING_CALLS: readonly LiveCall[] = ['write', 'deletePrefix', 'changeLease', 'changeUsers'];
 
 export function isChange(call: LiveCall): boolean {
-  return CHANGES.includes(call);
+  return CHANGING_CALLS.includes(call);
 }
 
 /** Runs the web console's reads and edits on running etcd clusters. It connects on first use, and closes idle connections. */
 export class LiveClusters implements AsyncDisposable {
   readonly #options: LiveClustersOptions;
   /** The open connections to etcd, by cluster and credentials, so that changed credentials cause a new connection. */
-  readonly #connected = new Map<string, Connected>();
+  readonly #connections = new Map<string, Connection>();
   readonly #idleTimer = setInterval(() => this.#closeIdle(), IDLE_MS / 5).unref();
 
   constructor(options: LiveClustersOptions) {
@@ -47,50 +48,52 @@ export class LiveClusters implements AsyncDisposable {
     try {
       access = await writerAccess(name, credentials);
     } catch (error) {
+      // `writerAccess` throws ETCD_AUTH if no credentials are configured for this cluster.
       if (isEtcdOpsError(error, 'ETCD_AUTH')) return { refused: 'NO_CREDENTIAL' };
       throw error;
     }
     // The query is not logged, because it has values and passwords. The console's audit log records the user and the keys.
     if (isChange(call)) service.logger.info('change-requested', { cluster, call });
     const key = JSON.stringify([name, access]);
-    const connected = this.#connected.get(key) ?? this.#connect(key, access);
-    connected.running++;
+    const connection = this.#connections.get(key) ?? this.#connect(key, access);
+    connection.running++;
     try {
-      return await (await connected.pages).answer(call, query, signal);
+      return await (await connection.pages).answer(call, query, signal);
     } catch (error) {
       // Drop the connection, because the password file may have changed.
-      if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#connected.delete(key);
+      if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#connections.delete(key);
       throw error;
     } finally {
-      connected.running--;
-      connected.usedMs = monotonicMs();
-      if (this.#connected.get(key) !== connected && connected.running === 0) void close(connected);
+      connection.running--;
+      connection.usedMs = monotonicMs();
+      // The last call on a dropped connection closes it.
+      if (this.#connections.get(key) !== connection && connection.running === 0) void close(connection);
     }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#idleTimer);
-    const all = [...this.#connected.values()];
-    this.#connected.clear();
+    const all = [...this.#connections.values()];
+    this.#connections.clear();
     await Promise.all(all.map(close));
   }
 
-  #connect(key: string, access: EtcdAccess): Connected {
-    const connected = { pages: this.#options.open(access), running: 0, usedMs: 0 };
-    this.#connected.set(key, connected);
-    connected.pages.catch(() => this.#connected.delete(key));
-    return connected;
+  #connect(key: string, access: EtcdAccess): Connection {
+    const connection = { pages: this.#options.open(access), running: 0, usedMs: 0 };
+    this.#connections.set(key, connection);
+    connection.pages.catch(() => this.#connections.delete(key));
+    return connection;
   }
 
   #closeIdle(): void {
-    for (const [key, connected] of this.#connected) {
-      if (connected.running > 0 || monotonicMs() - connected.usedMs < IDLE_MS) continue;
-      this.#connected.delete(key);
-      void close(connected);
+    for (const [key, connection] of this.#connections) {
+      if (connection.running > 0 || monotonicMs() - connection.usedMs < IDLE_MS) continue;
+      this.#connections.delete(key);
+      void close(connection);
     }
   }
 }
 
-async function close({ pages }: Connected): Promise<void> {
+async function close({ pages }: Connection): Promise<void> {
   await pages.then(async (one) => await one[Symbol.asyncDispose]()).catch(() => undefined);
 }

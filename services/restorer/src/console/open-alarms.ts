@@ -9,7 +9,7 @@ import { monotonicMs, stretched, withTimeout, type PinRecord } from '@etcd-ops/c
 const READ_EVERY_MS = 15_000;
 const CONCURRENT_READS_MAX = 8;
 /** How long a fleet report waits for the pins to be read from the store. If the store is slower, the next report uses the result. */
-const WAIT_MS = 500;
+const PINS_WAIT_MS = 500;
 
 type Pins = readonly Pick<PinRecord, 'id' | 'undone'>[];
 type OpenAlarmSummary = NonNullable<ClusterReport['deletions']>;
@@ -28,17 +28,17 @@ interface PinReading {
  * pin was released, so this class reads the pins from the store and caches them.
  */
 export class OpenAlarms {
-  readonly #pinsOf: (cluster: string) => Promise<Pins>;
+  readonly #fetchPins: (cluster: string) => Promise<Pins>;
   readonly #readings = new Map<string, PinReading>();
   readonly #beingRead = new Set<string>();
 
   constructor(pinsOf: (cluster: string) => Promise<Pins>) {
-    this.#pinsOf = pinsOf;
+    this.#fetchPins = pinsOf;
   }
 
   /**
    * Returns the open alarms of each cluster. An alarm stays open while its store is unreachable.
-   * @param watchedSince When each cluster's watcher started. The keys of an older alarm may have returned while another daemon was active.
+   * @param watchedSince When each cluster's watcher started.
    */
   async of(
     watches: ReadonlyMap<string, DeletionWatch>,
@@ -51,17 +51,19 @@ export class OpenAlarms {
         .filter(([, alarms]) => alarms.length > 0),
     );
     for (const cluster of this.#readings.keys()) if (!raised.has(cluster)) this.#readings.delete(cluster);
-    const readMs = (cluster: string): number => this.#readings.get(cluster)?.atMs ?? 0;
+    const lastReadMs = (cluster: string): number => this.#readings.get(cluster)?.atMs ?? 0;
+    // Read the pins of the clusters that are due and still have a pinned alarm, the least recently read first.
     const pendingReads = [...raised]
-      .filter(([cluster]) => !this.#beingRead.has(cluster) && monotonicMs() - readMs(cluster) >= READ_EVERY_MS)
+      .filter(([cluster]) => !this.#beingRead.has(cluster) && monotonicMs() - lastReadMs(cluster) >= READ_EVERY_MS)
       .filter(([cluster, alarms]) => this.#unreleased(cluster, alarms).some(({ pin }) => pin !== undefined))
-      .toSorted(([left], [right]) => readMs(left) - readMs(right))
+      .toSorted(([left], [right]) => lastReadMs(left) - lastReadMs(right))
       .slice(0, CONCURRENT_READS_MAX - this.#beingRead.size)
       .map(async ([cluster, alarms]) => await this.#readPins(cluster, alarms));
-    if (pendingReads.length > 0) await withTimeout(Promise.all(pendingReads), stretched(WAIT_MS), { ref: false });
+    if (pendingReads.length > 0) await withTimeout(Promise.all(pendingReads), stretched(PINS_WAIT_MS), { ref: false });
     return new Map(
       [...raised].flatMap(([cluster, alarms]) => {
         const [undone, sinceMs] = [this.#readings.get(cluster)?.undone, Date.parse(watchedSince.get(cluster) ?? '')];
+        // The keys of an alarm from before this watcher started may have returned under another daemon, which only the store records.
         const isUndone = ({ id, at }: DeletionAlarm): boolean => Date.parse(at) < sinceMs && undone?.has(id) === true;
         const open = summarizeAlarms(this.#unreleased(cluster, alarms).filter((alarm) => !isUndone(alarm)));
         return open === undefined ? [] : [[cluster, open] as const];
@@ -88,12 +90,13 @@ export class OpenAlarms {
     const reading: PinReading = {
       released: new Set(),
       undone: new Set(),
+      // Keep the previous result, which stays in use if this read fails.
       ...this.#readings.get(cluster),
       atMs: monotonicMs(),
     };
     this.#readings.set(cluster, reading);
     this.#beingRead.add(cluster);
-    const pins = await this.#pinsOf(cluster).catch(() => undefined);
+    const pins = await this.#fetchPins(cluster).catch(() => undefined);
     this.#beingRead.delete(cluster);
     if (pins === undefined) return;
     const ids = new Set(pins.map(({ id }) => id));

@@ -45,6 +45,7 @@ const LISTING_TTL_MS = 2_000;
  * second.
  */
 const SERVICES_FRESH_MS = 5_000;
+/** How long the list of running services stays in reports if it cannot be refreshed. */
 const SERVICES_USABLE_MS = 30_000;
 /**
  * The delay before the first inspection of the repositories. The delay is short, because this service can rewrite a lost metadata file only
@@ -107,25 +108,26 @@ export class FleetReader {
       monotonicMs() - this.#cachedListing.atMs > LISTING_TTL_MS ||
       confirm !== undefined
     ) {
-      const listing = this.#list(true);
+      const isShown = true;
+      const listing = this.#buildListing(isShown);
       listing.catch(() => (this.#cachedListing = undefined));
       this.#cachedListing = { at: new Date().toISOString(), atMs: monotonicMs(), listing };
     }
     const { at, listing } = this.#cachedListing;
     const { lines: reports, alarms } = await listing;
-    const confirmed =
+    const confirmedField =
       confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(reports, confirm, Date.now()) };
-    const all = reports.map((report) =>
+    const allReports = reports.map((report) =>
       withoutKnownAlarms(this.#repositories.addTo(report), alarms.get(report.cluster) ?? []),
     );
-    const first = after === undefined ? 0 : all.findIndex(({ cluster }) => cluster > after);
-    const rest = first < 0 ? [] : all.slice(first);
-    const clusters = firstPage(rest);
-    const hasMore = clusters.length < rest.length;
-    const next = hasMore ? { next: clusters.at(-1)!.cluster } : {};
+    const pageStart = after === undefined ? 0 : allReports.findIndex(({ cluster }) => cluster > after);
+    const remaining = pageStart < 0 ? [] : allReports.slice(pageStart);
+    const clusters = firstPage(remaining);
+    const hasMore = clusters.length < remaining.length;
+    const nextField = hasMore ? { next: clusters.at(-1)!.cluster } : {};
     const areServicesKnown = monotonicMs() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
-    const services = areServicesKnown ? { services: this.#services!.running } : {};
-    return { at, total: all.length, clusters, ...services, ...confirmed, ...next };
+    const servicesField = areServicesKnown ? { services: this.#services!.running } : {};
+    return { at, total: allReports.length, clusters, ...servicesField, ...confirmedField, ...nextField };
   }
 
   /** Keeps inspecting and repairing the repositories while no monitor or console requests reports. It never rejects. */
@@ -134,7 +136,9 @@ export class FleetReader {
       await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
       if (signal.aborted) return;
       // Ignore errors, because each service reports an outage of NATS itself.
-      if (monotonicMs() - (this.#cachedListing?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
+      // Skip the round if a client's request has built the reports recently.
+      if (monotonicMs() - (this.#cachedListing?.atMs ?? 0) >= pauseMs)
+        await this.#buildListing(false).catch(() => undefined);
     }
   }
 
@@ -146,15 +150,16 @@ export class FleetReader {
   }
 
   /** Builds the reports of all clusters. `isShown` is false if no client has requested them, and only background repairs need them. */
-  async #list(isShown: boolean): Promise<Listing> {
-    const [byCluster, delivery, running] = await Promise.all([
-      readAll(this.#buses),
+  async #buildListing(isShown: boolean): Promise<Listing> {
+    const [byCluster, delivery, instances] = await Promise.all([
+      readAllRecords(this.#buses),
       readable(readDelivery(this.#buses.bus)),
       readInstances(this.#buses.bus),
     ]);
     const clusters = this.#specs().map(
       (spec) => [spec, byCluster.get(clusterKey(spec.name)) ?? emptyRecords()] as const,
     );
+    // A cluster without an owner may be about to be taken by a running watcher, and must not be reported as abandoned.
     const readHandover = handoverReader(this.#buses.bus);
     await fetchAll(
       clusters.filter(([, { owner }]) => owner === undefined),
@@ -167,7 +172,7 @@ export class FleetReader {
     const reports = clusters
       .map(([spec, records]) => ({
         ...toClusterReport(spec, records, alarms?.get(spec.name)),
-        ...unableMachinesOf(spec.name, running),
+        ...unableMachinesOf(spec.name, instances),
         ...(delivery && { undelivered: delivery.failures }),
         ...(delivery?.hasNoReceiver && { hasNoReceiver: delivery.hasNoReceiver }),
       }))
@@ -184,13 +189,15 @@ function emptyRecords(): ClusterRecords {
   return { done: new Map(), attempts: [], mirrors: [] };
 }
 
-async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, ClusterRecords>> {
+async function readAllRecords({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, ClusterRecords>> {
   const [ownerEntries, state, restores] = await Promise.all([
     owners(bus).all(),
     positions(bus).scan(),
     // Read the last restores from the clients' NATS account (`ops`), where they are recorded.
     bus === ops ? [] : lastDone(ops).all('last.restore.'),
   ]);
+  // One scan returns all kinds of state. The keys are `position.<cluster>`, `mirror.<cluster>.…` and `<last|attempt>.<kind>.<cluster>`, to
+  // which a copy adds `.<destination>`.
   const durable = positions(bus).select(state, /^position\.[^.]+$/);
   const watches = deletionWatches(bus).select(state, /^position\.[^.]+\.deletions$/);
   const done = lastDone(bus).select(state, /^last\./);
@@ -237,13 +244,14 @@ function toClusterReport(
     deletions,
     schedules: schedulesOf(spec),
     failures: failures
+      // The failures are sorted newest first. Keep one for each source (`of`).
       .filter(({ of }, index) => failures.findIndex((newest) => newest.of === of) === index)
       .map((failure) => ({ ...failure, message: failure.message.slice(0, MESSAGE_LENGTH_MAX) })),
   });
-  return { ...report, ...storesOf(spec, done) };
+  return { ...report, ...describeStores(spec, done) };
 }
 
-function storesOf(
+function describeStores(
   spec: ClusterSpec,
   done: ClusterRecords['done'],
 ): Pick<ClusterReport, 'store' | 'destinations' | 'mistakenFolders'> {

@@ -45,9 +45,10 @@ export class RepositoryReader implements RepositorySource {
   /** When a test restore was last requested, by whether a decryption key was available at that time. */
   readonly #requestedMs = new Map<boolean, number>();
   readonly #alarms = new InheritedAlarms();
+  /** The repair keeps state about one store, so it is replaced when the cluster's store changes. */
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** The state of the repository that the probes compare against. It is set only if the last inspection left nothing to repair. */
-  #healthy: { settings: string; probe: ChainProbe; record: unknown } | undefined;
+  #lastIntact: { settings: string; probe: ChainProbe; record: unknown } | undefined;
   /**
    * True if repairs were not allowed during the last inspection. That inspection may have found lost backups without being able to record
    * the loss. A new inspection is therefore forced as soon as repairs are allowed again.
@@ -68,6 +69,7 @@ export class RepositoryReader implements RepositorySource {
       const signal = AbortSignal.any([this.#stop, responseTimeout(READING_TIMEOUT_MS)]);
       if (recent !== undefined && (await this.#isStillWaiting(spec, recent, signal))) return recent;
       const { reading, contents } = await this.#inspect(spec, report, signal);
+      // Without contents, the repository could not be read, so there is nothing to repair.
       if (contents === undefined) return reading;
       const store = await this.#context.openStore(spec.store);
       if (this.#repair?.store !== store.description) {
@@ -85,6 +87,7 @@ export class RepositoryReader implements RepositorySource {
       const { inventory } = contents;
       const hasEndedAlarm = await this.#alarms.review({ spec, report, store, inventory, identities, signal });
       if (isChanged !== true && !hasEndedAlarm) return reading;
+      // The repository was just changed, so inspect it again with a new listing.
       this.#listingAgeMs = 0;
       return (await this.#inspect(spec, report, signal)).reading;
     } catch (error) {
@@ -95,11 +98,12 @@ export class RepositoryReader implements RepositorySource {
   async confirm(report: ClusterReport): Promise<boolean> {
     try {
       const spec = specOf(this.#context, report.cluster);
+      // Returning false forces a complete inspection.
       if (this.#isRepairDeferred && mayRepair(spec, report)) return false;
-      const settings = settingsOf(spec, await readFingerprints(spec));
-      if (this.#healthy?.settings !== settings) return false;
+      const settings = settingsFingerprint(spec, await readFingerprints(spec));
+      if (this.#lastIntact?.settings !== settings) return false;
       const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
-      return await this.#healthy.probe.confirm(await this.#context.openStore(spec.store), report.durable, signal);
+      return await this.#lastIntact.probe.confirm(await this.#context.openStore(spec.store), report.durable, signal);
     } catch {
       // If this quick check of the repository throws, count it as failed. A complete inspection then follows, and reports the cause.
       return false;
@@ -119,26 +123,30 @@ export class RepositoryReader implements RepositorySource {
     };
     const recipients = await readFingerprints(spec);
     const beganMs = performance.now();
-    let listed: { state: symbol; isFresh: boolean } | undefined;
+    let listingUsed: { state: symbol; isFresh: boolean } | undefined;
     const read = (listingAgeMsMax: number): ReturnType<typeof readRepositoryProblems> => {
       const open = async (): Promise<ObjectStore> => {
         const cache = listingCacheOf(await this.#context.openStore(spec.store), cluster);
         if (listingAgeMsMax === 0) cache.expire();
         // `whole` is the maximum age of the complete listing. `others: 0` refreshes the listing of each single folder.
         const view = await cache.view({ whole: listingAgeMsMax, others: 0 }, signal);
-        listed = { state: cache.state, isFresh: cache.isListedSince(beganMs) };
+        listingUsed = { state: cache.state, isFresh: cache.isListedSince(beganMs) };
         return view;
       };
       return readRepositoryProblems(open, { cluster, durable, recipients, prover, nowMs: Date.now(), signal });
     };
-    this.#healthy = undefined;
+    this.#lastIntact = undefined;
     let inspection = await read(this.#listingAgeMs);
     // Never report or repair a problem based on a cached listing. List the store again first.
-    if (!isIntact(inspection.reading) && listed?.isFresh === false) inspection = await read(0);
+    if (!isIntact(inspection.reading) && listingUsed?.isFresh === false) inspection = await read(0);
     this.#listingAgeMs = inspection.reading.problems.some(({ id }) => id === 'damaged') ? DAMAGED_LISTING_MS : Infinity;
     if (inspection.contents !== undefined && isIntact(inspection.reading)) {
-      const probe = new ChainProbe(inspection.contents.inventory, listed!.state);
-      this.#healthy = { settings: settingsOf(spec, recipients), probe, record: inspection.contents.backups.record };
+      const probe = new ChainProbe(inspection.contents.inventory, listingUsed!.state);
+      this.#lastIntact = {
+        settings: settingsFingerprint(spec, recipients),
+        probe,
+        record: inspection.contents.backups.record,
+      };
     }
     return inspection;
   }
@@ -146,12 +154,13 @@ export class RepositoryReader implements RepositorySource {
   /** Returns whether only `WAITING_PROBLEMS` remain. They can last for months, so they must not cause an inspection every minute. */
   async #isStillWaiting(spec: ClusterSpec, { problems, at }: RepositoryReading, signal: AbortSignal): Promise<boolean> {
     const ids = new Set(problems.map(({ id }) => id));
-    const healthy = this.#healthy;
-    if (healthy === undefined || [...ids].some((id) => !WAITING_PROBLEMS.has(id))) return false;
+    const lastIntact = this.#lastIntact;
+    if (lastIntact === undefined || [...ids].some((id) => !WAITING_PROBLEMS.has(id))) return false;
+    // `gc confirm` ends this problem by changing the cluster's record.
     if (ids.has('settings-weakened')) {
       const store = await this.#context.openStore(spec.store);
       const record = await orError(() => readClusterRecord(store, spec.name, { signal }));
-      if (!isDeepStrictEqual(record, healthy.record)) return false;
+      if (!isDeepStrictEqual(record, lastIntact.record)) return false;
     }
     return !ids.has('nothing-proven') || (await this.#isStillUntested(spec, at, signal));
   }
@@ -184,6 +193,6 @@ function isIntact({ invariants }: RepositoryReading): boolean {
   return invariants !== undefined && !Object.values(invariants).includes('no');
 }
 
-function settingsOf({ store, retention }: ClusterSpec, recipients: readonly string[] | undefined): string {
+function settingsFingerprint({ store, retention }: ClusterSpec, recipients: readonly string[] | undefined): string {
   return JSON.stringify([store, retention, recipients]);
 }

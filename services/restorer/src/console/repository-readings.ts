@@ -21,18 +21,16 @@ const PROBES_IN_PERIOD = 12;
  * inspections are urgent, because no heartbeat is sent to external monitoring until every repository has been inspected.
  */
 const PAUSE_MS = { usual: 250, short: 25 };
-/**
- * Limits for the method `confirm`, which checks cached inspection results against the stores. They are the number of clusters per call, the
- * timeout, and how long a result that arrived after the timeout stays usable.
- */
+/** Limits for `confirm`: the clusters per call, the timeout, and how long a result that arrived after the timeout stays usable. */
 const CONFIRM = { clusters: 20, waitMs: 2_500, usableMs: 20_000 };
 /** An inspection that takes longer than this continues in the background, while repositories in other stores are inspected. */
 const SLOW_MS = 2_000;
+/** The maximum number of stores that are inspected at the same time. */
 const READINGS_MAX = 32;
 /** How long `refresh` waits for an inspection. If the store is slower, the result goes into the next report. */
-const WAIT_MS = 500;
+const REFRESH_WAIT_MS = 500;
 /** The kinds of tasks that may create or resolve problems in a repository. */
-const TASKS = ['full', 'verify'];
+const RELEVANT_TASKS = ['full', 'verify'];
 
 /** The functions that inspect the repository of one cluster. They must not reject. */
 export interface RepositorySource {
@@ -51,6 +49,7 @@ interface RepositoryState {
   reading?: RepositoryReading | undefined;
   /** The `taskFingerprint` at the last inspection. When the fingerprint changes, a new inspection is due. */
   tasks?: string | undefined;
+  /** When the last inspection began. */
   readMs: number;
   /** When an inspection or a probe last listed the store. `revision` is the newest revision uploaded by then. */
   checkedMs: number;
@@ -68,18 +67,18 @@ type Work = 'read' | 'repeat' | 'probe';
 
 /** Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. */
 export class RepositoryReadings {
-  readonly #open: () => RepositorySource;
+  readonly #createSource: () => RepositorySource;
   readonly #signal: AbortSignal;
   readonly #states = new Map<string, RepositoryState>();
   #due = new Map<string, { line: ClusterReport; work: Work; nowMs: number }>();
   readonly #busyStores = new Set<string>();
-  #isReading = false;
+  #isRunningChecks = false;
   #periodMs = PERIOD_MS;
   /** A call of `confirm` that is still running, although its request has timed out. */
-  #late: { which: true | string; beganMs: number; ended: Promise<boolean> } | undefined;
+  #lateConfirm: { which: true | string; beganMs: number; ended: Promise<boolean> } | undefined;
 
   constructor(open: () => RepositorySource, signal: AbortSignal) {
-    this.#open = open;
+    this.#createSource = open;
     this.#signal = signal;
   }
 
@@ -102,10 +101,11 @@ export class RepositoryReadings {
       const work = this.#dueWork(report, nowMs, isShown);
       if (work !== undefined) this.#due.set(report.cluster, { line: report, work, nowMs });
     }
-    if (this.#isReading || this.#due.size === 0) return;
+    if (this.#isRunningChecks || this.#due.size === 0) return;
+    // A single due check is worth a short wait, so that this report already has its result. With more, the wait would not help.
     const isOnlyOneDue = this.#due.size === 1;
-    const read = this.#readDue();
-    if (isOnlyOneDue) await withTimeout(read, stretched(WAIT_MS), { ref: false });
+    const read = this.#runDueChecks();
+    if (isOnlyOneDue) await withTimeout(read, stretched(REFRESH_WAIT_MS), { ref: false });
   }
 
   /**
@@ -119,14 +119,18 @@ export class RepositoryReadings {
     const probe = async (report: ClusterReport): Promise<void> => {
       // A running inspection may have listed the store before this request arrived, so wait for it and then start a new check.
       await this.#stateOf(report).running;
-      await this.#run(report, 'probe', nowMs);
+      await this.#startOrJoinCheck(report, 'probe', nowMs);
     };
     const beganMs = monotonicMs();
+    // A repeated request joins the check that timed out, so that a slow store can still be confirmed.
     const late =
-      this.#late?.which === which && beganMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
+      this.#lateConfirm?.which === which && beganMs - this.#lateConfirm.beganMs < CONFIRM.usableMs
+        ? this.#lateConfirm
+        : undefined;
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
     const hasEnded = await endsWithin(ended, stretched(CONFIRM.waitMs), { ref: false });
-    this.#late = hasEnded ? undefined : (late ?? { which, beganMs, ended });
+    this.#lateConfirm = hasEnded ? undefined : (late ?? { which, beganMs, ended });
+    // After a timeout, the repositories whose check is still running are overdue.
     for (const state of hasEnded ? [] : chosen.map((report) => this.#stateOf(report))) {
       state.isOverdue = state.running !== undefined;
     }
@@ -138,6 +142,7 @@ export class RepositoryReadings {
     const { reading, checkedMs = 0, isOverdue = false } = this.#states.get(report.cluster) ?? {};
     if (reading === undefined) return report;
     // Keep the result valid for longer than one interval, because the next inspection may be queued behind those of other clusters.
+    // An overdue result has expired already.
     const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
     return { ...report, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
@@ -155,11 +160,12 @@ export class RepositoryReadings {
   }
 
   #stateOf({ cluster }: ClusterReport): RepositoryState {
-    const state = this.#states.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
+    const state = this.#states.get(cluster) ?? { source: this.#createSource(), readMs: 0, checkedMs: 0 };
     this.#states.set(cluster, state);
     return state;
   }
 
+  /** Returns the reports of the clusters that may have backups, the least recently checked first. */
   #oldestFirst(reports: readonly ClusterReport[]): ClusterReport[] {
     // Also include a cluster whose changes are being captured, because it may have older backups of which NATS has no record.
     const stored = reports.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
@@ -175,14 +181,15 @@ export class RepositoryReadings {
     const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && isNewPeriod(TROUBLED_PERIOD_MS)) return 'repeat';
+    // A repository that has received new revisions is probed more often than an idle one.
     const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
     // Also run the probe if the clock has jumped forwards or backwards. After a jump, the expiry time of the cached inspection result is
     // wrong, and the probe renews it.
     return Math.abs(nowMs - checkedMs) >= pauseMs ? 'probe' : undefined;
   }
 
-  async #readDue(): Promise<void> {
-    this.#isReading = true;
+  async #runDueChecks(): Promise<void> {
+    this.#isRunningChecks = true;
     while (!this.#signal.aborted && this.#busyStores.size < READINGS_MAX) {
       const next = [...this.#due.values()].find(({ line: report }) => !this.#busyStores.has(serverOf(report)));
       if (next === undefined) break;
@@ -190,23 +197,25 @@ export class RepositoryReadings {
       const pauseMs = work === 'probe' || this.#stateOf(report).reading === undefined ? PAUSE_MS.short : PAUSE_MS.usual;
       this.#due.delete(report.cluster);
       this.#busyStores.add(serverOf(report));
-      const ended = this.#run(report, work, nowMs).finally(() => {
+      const ended = this.#startOrJoinCheck(report, work, nowMs).finally(() => {
         this.#busyStores.delete(serverOf(report));
-        if (!this.#isReading) void this.#readDue();
+        // The loop may have ended because only this store had work left, so start it again.
+        if (!this.#isRunningChecks) void this.#runDueChecks();
       });
       await withTimeout(ended, SLOW_MS, { ref: false });
       if (this.#due.size > 0) await delay(pauseMs, undefined, { ref: false });
     }
-    this.#isReading = false;
+    this.#isRunningChecks = false;
   }
 
-  #run(report: ClusterReport, work: Work, nowMs: number): Promise<void> {
+  #startOrJoinCheck(report: ClusterReport, work: Work, nowMs: number): Promise<void> {
     const state = this.#stateOf(report);
     return (state.running ??= inspectOrProbe(state, report, work, nowMs).finally(() => (state.running = undefined)));
   }
 }
 
 async function inspectOrProbe(state: RepositoryState, report: ClusterReport, work: Work, nowMs: number): Promise<void> {
+  // A probe that fails leads to a complete inspection.
   if (work !== 'probe' || !(await state.source.confirm(report))) {
     const recent = work === 'repeat' ? state.reading : undefined;
     state.tasks = taskFingerprint(report);
@@ -221,5 +230,5 @@ async function inspectOrProbe(state: RepositoryState, report: ClusterReport, wor
 }
 
 function taskFingerprint({ durable, last }: ClusterReport): string {
-  return [durable?.timeline, ...TASKS.map((kind) => last[kind]?.at)].join();
+  return [durable?.timeline, ...RELEVANT_TASKS.map((kind) => last[kind]?.at)].join();
 }

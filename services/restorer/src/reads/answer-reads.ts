@@ -31,19 +31,20 @@ type Parts = AsyncGenerator<ReadPart, void, undefined>;
 /** Handles `etcdops.get`, which reads keys from the backups as they were at one point in time. */
 export async function* answerGet(request: GetRequest, context: ReadContext): Parts {
   await using opened = new AsyncDisposableStack();
-  const { moment, count } = await readKeys(request, await actionContext(request, context, { opened }));
+  const { moment, count } = await readKeys(request, await createReadContext(request, context, { opened }));
   yield { facts: { moment: describeMoment(moment.facts) } };
   const { keysOnly = false, countOnly = false, limit = Infinity } = request;
   if (countOnly) return yield { facts: { count: await count() } };
   const order = { descending: request.order === 'DESCEND' };
   let sent = 0;
+  // The casts are safe, because `keysOnly` selects both the iterator and the kind of part.
   for await (const one of keysOnly ? moment.keys(order) : moment.range(order)) {
     yield keysOnly ? keyPart(one as MomentKey) : pairPart(one as KeyValue);
     if (++sent >= limit) return;
   }
 }
 
-/** Answers `etcdops.history`. */
+/** Handles `etcdops.history`, which lists the versions of keys. */
 export async function* answerHistory(request: HistoryRequest, context: ReadContext): Parts {
   if (request.time !== undefined && request.revision !== undefined) {
     throw usage({
@@ -52,17 +53,17 @@ export async function* answerHistory(request: HistoryRequest, context: ReadConte
     });
   }
   await using opened = new AsyncDisposableStack();
-  const readContext = await actionContext(request, context, { opened });
+  const readContext = await createReadContext(request, context, { opened });
   const { origin, entries } = await readHistory(request, readContext);
   yield { facts: { timeline: origin.timeline, ...readContext.warned } };
   for await (const entry of entries) yield historyPart(entry, request.values ?? false);
 }
 
-/** Answers `etcdops.diff`. */
+/** Handles `etcdops.diff`, which lists the keys that differ between two points in time. */
 export async function* answerDiff(request: DiffRequest, context: ReadContext): Parts {
   const [from, to] = [parseBackupMoment(request.from), parseBackupMoment(request.to ?? 'latest')];
   await using opened = new AsyncDisposableStack();
-  const readContext = await actionContext(request, context, { opened });
+  const readContext = await createReadContext(request, context, { opened });
   const { before, after, changes, readValues } = await readDiff({ ...request, from, to }, readContext);
   yield { facts: { from: describeSide(before), to: describeSide(after), ...readContext.warned } };
   for await (const one of changes) {
@@ -78,11 +79,11 @@ export async function* answerDiff(request: DiffRequest, context: ReadContext): P
   }
 }
 
-/** Answers `etcdops.usage`. */
+/** Handles `etcdops.usage`, which shows which prefixes and keys take up the space. */
 export async function* answerUsage(request: UsageRequest, context: ReadContext): Parts {
   const sinceMoment = request.since === undefined ? undefined : parseBackupMoment(request.since);
   await using opened = new AsyncDisposableStack();
-  const readContext = await actionContext(request, context, { opened });
+  const readContext = await createReadContext(request, context, { opened });
   const { report, facts, since } = await readUsage({ ...request, since: sinceMoment }, readContext);
   const { total, prefixes, prefixCount, busiest } = report;
   const counts = ({ keys, liveBytes, revisions, bytes, keysBefore, liveBytesBefore }: UsageTotals) => ({
@@ -101,8 +102,11 @@ export async function* answerUsage(request: UsageRequest, context: ReadContext):
   }
 }
 
-/** Builds the context for a read. It holds the requested repository, and the cache of past states that were rebuilt from the backups. */
-async function actionContext(
+/**
+ * Builds the context for a read. The past states that it opens are closed with `opened`. Its field `warned` is filled during the read, so
+ * use it only afterwards.
+ */
+async function createReadContext(
   request: Pick<GetRequest, 'cluster' | 'destination' | 'kind' | 'selector'>,
   context: ReadContext,
   { opened }: { opened: AsyncDisposableStack },
@@ -138,7 +142,7 @@ function leaseField(lease: bigint): { lease?: string } {
   return lease === 0n ? {} : { lease: BigInt.asUintN(64, lease).toString(16) };
 }
 
-function historyPart(entry: NotedEntry, values: boolean): ListedPart {
+function historyPart(entry: NotedEntry, includeValues: boolean): ListedPart {
   const { revision, key, put, storedBytes, reachedMs, isTimeClose, timeline } = entry;
   // etcd records no times. `time` is a close estimate of when the revision was written, and `before` is only an upper bound.
   const reached = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
@@ -161,7 +165,7 @@ function historyPart(entry: NotedEntry, values: boolean): ListedPart {
       ...leaseField(lease),
       ...entry.note,
     },
-    bytes: { value: values ? value : undefined },
+    bytes: { value: includeValues ? value : undefined },
   };
 }
 

@@ -45,6 +45,7 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
   const { cluster, write: confirmation, user: _user, ...request } = message;
   using opened = new DisposableStack();
   const target = await openTarget(message, context, opened);
+  // The action calls `audit` just before it writes. `audit` runs the write, and records it in the audit trail.
   const audit = async (planned: UndeleteResult, write: () => Promise<UndeleteResult>): Promise<UndeleteResult> => {
     const change = { kind: 'undelete' as const, message, planned, keys: planned.returns.length, write };
     const { id, report } = await audited(context.ops, { ...change, missing: missingKeys });
@@ -52,11 +53,11 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
     context.logger.info('undeleted', { cluster, taskId: id, revision, keys: written });
     return report;
   };
-  const undoContext = { ...actionContext(message, context, opened), target, audit };
+  const undoContext = { ...createUndoContext(message, context, opened), target, audit };
   const plan = await (confirmation === undefined
     ? planUndelete(request, undoContext)
     : applyUndelete({ request, confirmation }, undoContext));
-  // The keys may have been written already, so a folder that cannot be listed must not fail the request.
+  // List the API servers that a request can name in `kubeTarget`. The keys may be written already, so a failure here is ignored.
   const kubeTargets = [...((await listKubeTargets(cluster, context.credentials).catch(() => undefined))?.keys() ?? [])];
   const facts = {
     ...(kubeTargets.length > 0 && { kubeTargets }),
@@ -71,6 +72,7 @@ export async function answerRollback(message: RollbackRequest, context: Context)
   using opened = new DisposableStack();
   const target = opened.use(await openCluster(cluster, context));
   const audit = async (planned: RollbackResult, write: () => Promise<RollbackResult>): Promise<RollbackResult> => {
+    // A rollback creates a pin, which is allowed only in a repository that this fleet writes to.
     if (request.withoutPin !== true) await requireOwnRepository(context.service, cluster, context.signal);
     const change = { kind: 'rollback' as const, message, planned, keys: planned.changes.length, write };
     const { id, report } = await audited(context.ops, { ...change, missing: keysNotRolledBack });
@@ -78,7 +80,7 @@ export async function answerRollback(message: RollbackRequest, context: Context)
     context.logger.info('rolled-back', { cluster, taskId: id, revision, keys: written });
     return report;
   };
-  const undoContext = { ...actionContext(message, context, opened), cluster: target, audit };
+  const undoContext = { ...createUndoContext(message, context, opened), cluster: target, audit };
   const plan = await (confirmation === undefined
     ? planRollback(request, undoContext)
     : applyRollback({ request, confirmation }, undoContext));
@@ -103,7 +105,8 @@ async function openCluster(cluster: string, context: Context): Promise<TargetClu
   return new TargetCluster(await resolveWriterAccess(specOf(context.service, cluster), context), context.signal);
 }
 
-function actionContext(message: UndeleteRequest | RollbackRequest, context: Context, opened: DisposableStack) {
+/** Builds the context that both actions share. Its list `missing` fills with warnings while the action uploads the backlog. */
+function createUndoContext(message: UndeleteRequest | RollbackRequest, context: Context, opened: DisposableStack) {
   const { service, signal } = context;
   const unstoredWarnings: Warning[] = [];
   return {
@@ -145,25 +148,33 @@ export function answerParts(
   { moment, confirmation, result }: Omit<UndoPlan<unknown, UndeleteResult | RollbackResult>, 'request'>,
   missing: readonly Warning[] = [],
 ): ReadPart[] {
+  // `moment` already has the revision and the timeline.
   const { revision: _revision, timeline: _timeline, changedMeanwhile = [], ...rest } = result;
   const { warnings, warningFacts } = sendWarnings(missing);
-  const warned = warningFacts && {
+  const mergedWarnings = warningFacts && {
     warnings: [...warnings, ...moment.warnings],
     warningFacts: [...warningFacts, ...(moment.warningFacts ?? [])],
   };
-  const facts: Record<string, unknown> = { moment: { ...moment, ...warned, cluster }, plan: confirmation };
+  const facts: Record<string, unknown> = { moment: { ...moment, ...mergedWarnings, cluster }, plan: confirmation };
   const entries: ReadPart[] = [];
   for (const [name, value] of Object.entries({ ...rest, changedMeanwhile: changedMeanwhile.map((key) => ({ key })) })) {
+    // A paged list is sent as an empty list, followed by one part for each of its entries.
     facts[name] = PAGED_LISTS.has(name) ? [] : value;
     if (!PAGED_LISTS.has(name)) continue;
     for (const entry of value as Record<string, unknown>[]) {
-      entries.push({ list: name, entry: name === 'deletions' ? entry : shortened(entry) });
+      entries.push({ list: name, entry: name === 'deletions' ? entry : withoutDerivedFields(entry) });
     }
   }
   return [{ facts }, ...entries];
 }
 
 /** Drops the fields of an entry that need not be sent. Clients derive the kind, namespace and name of an object from its key. */
-function shortened({ kind: _kind, namespace: _namespace, name: _name, orphaned, ...entry }: Record<string, unknown>) {
+function withoutDerivedFields({
+  kind: _kind,
+  namespace: _namespace,
+  name: _name,
+  orphaned,
+  ...entry
+}: Record<string, unknown>) {
   return orphaned === true ? { ...entry, orphaned } : entry;
 }

@@ -14,26 +14,27 @@ export interface ListedPart {
 export type PageContent = Record<string, unknown>;
 
 /** Base64 needs four characters for three bytes. */
-const BASE64_GROUP = 3;
+const BASE64_GROUP_BYTES = 3;
 
 /**
  * Splits a list entry that is too large for one page of a reply. All parts have the same fields, and every part except the last has
  * `continues` set.
  * @throws EtcdOpsError LIMIT_EXCEEDED if the entry does not fit even without its binary fields (`bytes`).
  */
-function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generator<object, void, undefined> {
+function* splitEntry({ entry, bytes = {} }: ListedPart, sizeMax: number): Generator<object, void, undefined> {
   const fields = Object.entries(bytes).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value] as const],
   );
-  const fixed = Buffer.byteLength(JSON.stringify(entry));
-  const capacity = sizeMax - fixed - 64;
-  const size = fields.reduce((sum, [, value]) => sum + Math.ceil(value.length / BASE64_GROUP) * 4, 0);
-  if (size <= capacity) {
+  const entryBytes = Buffer.byteLength(JSON.stringify(entry));
+  // The 64 bytes leave space for the names of the binary fields, and for `continues`.
+  const capacity = sizeMax - entryBytes - 64;
+  const base64Bytes = fields.reduce((sum, [, value]) => sum + Math.ceil(value.length / BASE64_GROUP_BYTES) * 4, 0);
+  if (base64Bytes <= capacity) {
     yield { ...entry, ...Object.fromEntries(fields.map(([name, value]) => [name, asBase64(value)])) };
     return;
   }
-  const step = Math.floor(capacity / 4) * BASE64_GROUP;
-  if (step <= 0) {
+  const chunkBytes = Math.floor(capacity / 4) * BASE64_GROUP_BYTES;
+  if (chunkBytes <= 0) {
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: `A key is too long for a NATS message of ${sizeMax} bytes`,
       remedy: {
@@ -42,9 +43,10 @@ function* entriesOf({ entry, bytes = {} }: ListedPart, sizeMax: number): Generat
       },
     });
   }
+  // Each part carries one chunk of one field. An empty field still gets a part.
   const chunks = fields.flatMap(([name, value]) =>
-    Array.from({ length: Math.max(1, Math.ceil(value.length / step)) }, (_, index) => ({
-      [name]: asBase64(value.subarray(index * step, (index + 1) * step)),
+    Array.from({ length: Math.max(1, Math.ceil(value.length / chunkBytes)) }, (_, index) => ({
+      [name]: asBase64(value.subarray(index * chunkBytes, (index + 1) * chunkBytes)),
     })),
   );
   for (const [index, chunk] of chunks.entries()) {
@@ -69,7 +71,8 @@ export async function* pagesOf(
       size += Buffer.byteLength(JSON.stringify(part.facts));
       continue;
     }
-    for (const entry of entriesOf(part, sizeMax)) {
+    for (const entry of splitEntry(part, sizeMax)) {
+      // The extra byte is the comma between entries.
       const added = Buffer.byteLength(JSON.stringify(entry)) + 1;
       if (size > 0 && size + added > sizeMax) {
         yield page;

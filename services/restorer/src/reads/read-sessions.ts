@@ -7,7 +7,7 @@ import type { ReadContext } from './read-context.ts';
 import { pagesOf, type ReadPart } from './read-parts.ts';
 
 /** The list fields of each kind of reply. On a page without entries, these lists are present but empty. */
-const LISTS = {
+const LIST_FIELDS = {
   get: ['kvs'],
   history: ['history'],
   diff: ['changes'],
@@ -17,7 +17,7 @@ const LISTS = {
   rollback: ['changes', 'leftOut', 'changedMeanwhile'],
   view: ['parts'],
 } as const;
-export type ReadName = keyof typeof LISTS;
+export type ReadName = keyof typeof LIST_FIELDS;
 
 export interface ReadSessionsOptions extends Pick<ReadContext, 'service' | 'identitiesAtHand' | 'cache'> {
   ops: Bus;
@@ -33,7 +33,7 @@ const ANSWER_WITHIN_MS = 3_000;
 /** How long the state of a paged reply is kept if the client does not request the next page. */
 const READ_IDLE_MS = 60_000;
 const MOMENT_IDLE_MS = 5 * 60_000;
-const READS_MAX = 64;
+const SESSIONS_MAX = 64;
 const PAGE_BYTES_MAX = 512 * 1024;
 /** Space that is reserved in each message for headers, and for the fields that every page has. */
 const PAGE_OVERHEAD_BYTES = 8 * 1024;
@@ -55,8 +55,8 @@ export class ReadSessions implements AsyncDisposable {
    * The state of each paged reply, least recently used first. An entry with `isKept` remains after its last page was sent, so that the
    * client can request that page again if the message is lost.
    */
-  readonly #reads = new Map<string, { name: ReadName; read: PagedRead; isKept: boolean }>();
-  readonly #evictionTimer = setInterval(() => this.#evict(READS_MAX), READ_IDLE_MS / 4).unref();
+  readonly #sessions = new Map<string, { name: ReadName; read: PagedRead; isKept: boolean }>();
+  readonly #evictionTimer = setInterval(() => this.#evict(SESSIONS_MAX), READ_IDLE_MS / 4).unref();
 
   constructor(options: ReadSessionsOptions) {
     this.#options = options;
@@ -73,7 +73,8 @@ export class ReadSessions implements AsyncDisposable {
     partsOf: (context: ReadContext) => AsyncIterable<ReadPart>,
     { isChange = false }: { isChange?: boolean } = {},
   ): Promise<object> {
-    this.#evict(READS_MAX - 1);
+    // Make space for the new session.
+    this.#evict(SESSIONS_MAX - 1);
     const { ops, ...shared } = this.#options;
     const context: ReadContext = {
       ...shared,
@@ -86,12 +87,11 @@ export class ReadSessions implements AsyncDisposable {
     const id = randomUUID();
     // Discard a console request's state once its last page is sent. The console sends many small requests, and simply repeats a request if
     // the reply is lost. Keeping them all would evict the requests of other clients.
-    const begun = { name, read, isKept: name !== 'view' };
-    this.#reads.set(id, begun);
+    const session = { name, read, isKept: name !== 'view' };
+    this.#sessions.set(id, session);
     const first = await this.page(id, 0);
-    // Keep the reply to a request that modifies a cluster. If the request was slow, the client has received the NATS subject `next`. The
-    // client can ask on that subject for the result, without repeating the modification.
-    begun.isKept ||= isChange;
+    // After a slow request, the client has the subject `next`, on which it can ask for the result without repeating the modification.
+    session.isKept ||= isChange;
     return first;
   }
 
@@ -100,19 +100,21 @@ export class ReadSessions implements AsyncDisposable {
    * @throws EtcdOpsError USAGE if the read has expired, or any error from reading the backups.
    */
   async page(id: string, number: number): Promise<object> {
-    const found = this.#reads.get(id);
-    if (found === undefined) throw noSuchPage();
-    this.#reads.delete(id);
-    this.#reads.set(id, found);
-    const { name, read, isKept } = found;
+    const session = this.#sessions.get(id);
+    if (session === undefined) throw noSuchPage();
+    // Move the session to the end, which keeps the map sorted by last use.
+    this.#sessions.delete(id);
+    this.#sessions.set(id, session);
+    const { name, read, isKept } = session;
     read.usedMs = monotonicMs();
     const page = await withTimeout(read.page(number), stretched(ANSWER_WITHIN_MS)).catch((error: unknown) => {
-      if (!isKept) this.#reads.delete(id);
+      if (!isKept) this.#sessions.delete(id);
       throw error;
     });
-    const empty = { read: name, ...Object.fromEntries(LISTS[name].map((list) => [list, []])) };
+    const empty = { read: name, ...Object.fromEntries(LIST_FIELDS[name].map((list) => [list, []])) };
+    // The page is not ready yet, so `next` asks for the same page again.
     if (page === undefined) return { ...empty, progress: read.progress, next: pageSubject(this.reader, id, number) };
-    if (page.isLast && !isKept) this.#reads.delete(id);
+    if (page.isLast && !isKept) this.#sessions.delete(id);
     const next = page.isLast ? {} : { next: pageSubject(this.reader, id, number + 1) };
     return { ...empty, ...page.content, ...next };
   }
@@ -120,17 +122,17 @@ export class ReadSessions implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#evictionTimer);
     this.#stop.abort();
-    await Promise.all([...this.#reads.values()].map(({ read }) => read[Symbol.asyncDispose]()));
-    this.#reads.clear();
+    await Promise.all([...this.#sessions.values()].map(({ read }) => read[Symbol.asyncDispose]()));
+    this.#sessions.clear();
     await this.#moments[Symbol.asyncDispose]();
   }
 
   /** Closes idle reads, and then the least recently used reads until at most `keep` are left. */
   #evict(keep: number): void {
     const idleBeforeMs = monotonicMs() - READ_IDLE_MS;
-    for (const [id, { read }] of this.#reads) {
-      if (this.#reads.size <= keep && read.usedMs >= idleBeforeMs) continue;
-      this.#reads.delete(id);
+    for (const [id, { read }] of this.#sessions) {
+      if (this.#sessions.size <= keep && read.usedMs >= idleBeforeMs) continue;
+      this.#sessions.delete(id);
       void read[Symbol.asyncDispose]();
     }
   }

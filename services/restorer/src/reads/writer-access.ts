@@ -39,6 +39,7 @@ export async function resolveWriterAccess(
       const file = await service.secrets.resolve(reference, { isFresh: true, isTransient: true });
       return await readAccess(dirname(file), spec.name);
     } catch (error) {
+      // Without the Secret, fall back to the credentials directory, if there is one.
       if (credentials === undefined || !isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw error;
     }
   }
@@ -46,9 +47,10 @@ export async function resolveWriterAccess(
 }
 
 async function readAccess(folder: string, cluster: string): Promise<EtcdAccess> {
-  const pathOf = (name: string): string | undefined => (isMissing(join(folder, name)) ? undefined : join(folder, name));
-  const textOf = async (name: string): Promise<string> => {
-    const path = pathOf(name);
+  const existingPath = (name: string): string | undefined =>
+    isMissing(join(folder, name)) ? undefined : join(folder, name);
+  const readOrEmpty = async (name: string): Promise<string> => {
+    const path = existingPath(name);
     if (path === undefined) return '';
     try {
       return decodeLines(await readBounded(path, FILE_BYTES_MAX));
@@ -56,15 +58,16 @@ async function readAccess(folder: string, cluster: string): Promise<EtcdAccess> 
       throw unreadableCredentials(path, cause);
     }
   };
-  const endpoints = (await textOf('endpoints'))
+  // The file may have `#` comments. `readValue` cleans up a value that was typed or pasted.
+  const endpoints = (await readOrEmpty('endpoints'))
     .replaceAll(/#.*/g, '')
     .split(/[\s,;]+/)
     .map((endpoint) => readValue(endpoint, 'ascii'))
     .filter((endpoint) => endpoint !== '');
   if (endpoints.length === 0) throw notAllowed(cluster, folder);
-  const files = { caFile: pathOf('ca.crt'), certFile: pathOf('tls.crt'), keyFile: pathOf('tls.key') };
+  const files = { caFile: existingPath('ca.crt'), certFile: existingPath('tls.crt'), keyFile: existingPath('tls.key') };
   const tls: EtcdTlsAccess = Object.fromEntries(Object.entries(files).filter(([, path]) => path !== undefined));
-  const [username, passwordFile] = [readValue(await textOf('username'), 'user'), pathOf('password')];
+  const [username, passwordFile] = [readValue(await readOrEmpty('username'), 'user'), existingPath('password')];
   return {
     endpoints,
     ...(Object.keys(tls).length === 0 ? {} : { tls }),

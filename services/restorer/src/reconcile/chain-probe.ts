@@ -13,7 +13,7 @@ import {
  * The minimum interval between two listings of the newest deltas by a probe. If a heartbeat is configured, a probe runs every 30 seconds,
  * so every second probe lists the deltas. Without a heartbeat, probes are rarer, and every probe lists them.
  */
-const DELTAS_PAUSE_MS = 45_000;
+const DELTA_LISTING_PAUSE_MS = 45_000;
 
 /**
  * Checks cheaply that a healthy repository is still healthy: the newest full snapshot and the metadata records are unchanged, and new
@@ -21,8 +21,8 @@ const DELTAS_PAUSE_MS = 45_000;
  */
 export class ChainProbe {
   readonly #cluster: string;
-  readonly #state: symbol;
-  readonly #keys: string[];
+  readonly #listingState: symbol;
+  readonly #probedKeys: string[];
   readonly #chain: { timeline: number; first: number; last: number };
   #deltasListedMs = performance.now();
 
@@ -34,26 +34,33 @@ export class ChainProbe {
     const { cluster } = inventory;
     const { timeline, revision, full, deltas } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
     this.#cluster = cluster;
-    this.#state = state;
-    this.#keys = [full.key, manifestKey(full.key), timelineRecordKey(cluster, timeline), clusterRecordKey(cluster)];
+    this.#listingState = state;
+    this.#probedKeys = [
+      full.key,
+      manifestKey(full.key),
+      timelineRecordKey(cluster, timeline),
+      clusterRecordKey(cluster),
+    ];
     this.#chain = { timeline, first: deltas[0]?.first ?? revision, last: revision };
   }
 
   /**
    * Runs the probe. Returns false if the caller has to inspect the whole repository again.
    * @param durable The last revision that the services had uploaded before this call.
-   * @throws EtcdOpsError STORE_..., CANCELLED.
    */
   async confirm(store: ObjectStore, durable: ClusterReport['durable'], signal: AbortSignal): Promise<boolean> {
     const cache = listingCacheOf(store, this.#cluster);
     const { timeline, first, last } = this.#chain;
     // Fail the probe if the whole store has to be listed again. That listing may exceed the probe's time limit, so it is left to the next
     // complete inspection.
+    // A new timeline also needs a complete inspection.
     if (cache.isWholeDue || (durable?.timeline ?? timeline) !== timeline) return false;
-    const listsDeltas = cache.isCheap || performance.now() - this.#deltasListedMs >= DELTAS_PAUSE_MS;
+    const listsDeltas = cache.isCheap || performance.now() - this.#deltasListedMs >= DELTA_LISTING_PAUSE_MS;
     if (listsDeltas) this.#deltasListedMs = performance.now();
-    await cache.probe(this.#keys, listsDeltas ? first : undefined, signal);
+    await cache.probe(this.#probedKeys, listsDeltas ? first : undefined, signal);
+    // The services have uploaded a revision that the store does not show, so deltas were lost.
     const lacksStoredRevisions = listsDeltas && (durable?.revision ?? 0) > Math.max(last, cache.deltasTo(timeline));
-    return cache.state === this.#state && !lacksStoredRevisions;
+    // The cache's state changes when the probe finds an unexpected change.
+    return cache.state === this.#listingState && !lacksStoredRevisions;
   }
 }

@@ -21,28 +21,33 @@ interface Inspected {
  */
 export class InheritedAlarms {
   /** For each alarm's pin, a key that was missing at the last check. The backups are searched again only when that key exists. */
-  readonly #missing = new Map<string, string>();
+  readonly #missingKeyByPin = new Map<string, string>();
 
   /** Returns whether an alarm has ended. An alarm stays open if etcd or the names of its keys cannot be read. */
   async review({ spec, report, store, inventory, identities, signal }: Inspected): Promise<boolean> {
-    const sinceMs = Date.parse(report.watchedSince ?? '');
-    const pins = openAlarms({ inventory }).filter(({ createdAt }) => Date.parse(createdAt) < sinceMs);
-    for (const id of this.#missing.keys()) if (!pins.some((pin) => pin.id === id)) this.#missing.delete(id);
+    // `watchedSince` is when this daemon began to capture, so an older pin is from before the failover.
+    const watchedSinceMs = Date.parse(report.watchedSince ?? '');
+    const pins = openAlarms({ inventory }).filter(({ createdAt }) => Date.parse(createdAt) < watchedSinceMs);
+    for (const id of this.#missingKeyByPin.keys())
+      if (!pins.some((pin) => pin.id === id)) this.#missingKeyByPin.delete(id);
     if (pins.length === 0 || report.capture?.watching !== true) return false;
-    const limited = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
-    const check = async (pin: PinRecord): Promise<boolean> => {
-      using cluster = new TargetCluster(etcdAccess(spec), limited);
-      const missing = this.#missing.get(pin.id);
-      const found = missing === undefined ? undefined : await cluster.store.read([Buffer.from(missing, 'latin1')]);
-      // The key is still missing, so the alarm stays open.
-      if (found?.size === 0) return false;
+    const timeoutSignal = AbortSignal.any([signal, responseTimeout(TIMEOUT_MS)]);
+    const tryToEnd = async (pin: PinRecord): Promise<boolean> => {
+      using cluster = new TargetCluster(etcdAccess(spec), timeoutSignal);
+      const missingKey = this.#missingKeyByPin.get(pin.id);
+      const readResult =
+        missingKey === undefined ? undefined : await cluster.store.read([Buffer.from(missingKey, 'latin1')]);
+      // An empty result means that the key is still missing, so the alarm stays open. Without a known key, nothing was read.
+      if (readResult?.size === 0) return false;
       const repository = { store, inventory, identities: await identities() };
-      const verdict = await endAlarm(pin, { repository, cluster, signal: limited });
-      if (verdict !== true && verdict.missing !== undefined) this.#missing.set(pin.id, verdict.missing);
+      // `endAlarm` returns true if all keys exist again, and otherwise may name one that is missing.
+      const verdict = await endAlarm(pin, { repository, cluster, signal: timeoutSignal });
+      if (verdict !== true && verdict.missing !== undefined) this.#missingKeyByPin.set(pin.id, verdict.missing);
       return verdict === true;
     };
     let hasEnded = false;
-    for (const pin of pins) hasEnded = (await check(pin).catch(() => false)) || hasEnded;
+    // Check every pin, also after one alarm has ended or one check has failed.
+    for (const pin of pins) hasEnded = (await tryToEnd(pin).catch(() => false)) || hasEnded;
     return hasEnded;
   }
 }

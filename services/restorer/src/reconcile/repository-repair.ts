@@ -57,32 +57,31 @@ export class RepositoryRepair {
    * The last seen content of `cluster.json`, which is kept so that a lost file can be rewritten. Without this copy, only `etcd-ops init`
    * could recreate the shared secrets in that file.
    */
-  #record: ClusterRecord | undefined;
-  #timelines = new Map<number, TimelineRecord>();
+  #lastRecord: ClusterRecord | undefined;
+  #lastTimelineRecords = new Map<number, TimelineRecord>();
   #hadFull = false;
   #recipientsDiffer = false;
   /**
    * A loss of backups that is not yet recorded in `cluster.json`. It is kept here because a later inspection could not detect the loss once
    * the repository has been repaired.
    */
-  #unrecorded: Loss | undefined;
+  #unrecordedLoss: Loss | undefined;
   #fullBackoff = { count: 0, nextMs: 0 };
 
   constructor(context: Context) {
     this.#context = context;
   }
 
-  /**
-   * Repairs what an inspection has found. Returns whether the store has changed since that inspection.
-   * @throws EtcdOpsError STORE_..., BUS_..., CANCELLED.
-   */
+  /** Repairs what an inspection has found. Returns whether the store has changed since that inspection. */
   async reconcile(observed: Observed): Promise<boolean> {
     const { spec, store, line, backups } = observed;
     const hasFull = backups.chain !== undefined;
     this.#hadFull ||= hasFull;
-    if (typeof backups.record === 'object') this.#record ??= backups.record;
+    // `backups.record` is the content of `cluster.json`, or a string that says why there is none, such as `missing`.
+    if (typeof backups.record === 'object') this.#lastRecord ??= backups.record;
     if (!mayRepair(spec, line)) return false;
     if (spec.store.provider === 'Local' && !(await isMounted(observed))) return false;
+    // The warning is logged only when the difference first appears.
     const recipientsDiffer = observed.reading.problems.some(({ id }) => id === 'recipients-differ');
     if (recipientsDiffer && !this.#recipientsDiffer) {
       this.#context.logger.warn('recipients-differ', { cluster: spec.name });
@@ -96,14 +95,15 @@ export class RepositoryRepair {
     // snapshot has finished either, because the listing of the store may not include that snapshot yet.
     const mayRequestFull = lastFull?.ok !== false && lastFull?.finishedAt === line.last['full']?.at;
     const chainLoss = mayRequestFull ? await this.#requestFull(observed) : undefined;
-    if (chainLoss !== undefined) this.#unrecorded = hasFull ? chainLoss : 'fulls';
+    if (chainLoss !== undefined) this.#unrecordedLoss = hasFull ? chainLoss : 'fulls';
     const timelineLoss = await this.#restoreTimelines(observed);
     const isFirstRecord = await this.#ensureFirstRecord(observed);
     const recordLoss = isFirstRecord ? undefined : this.#lossOfRecord(observed);
-    const loss = this.#unrecorded ?? lossBeforeFull(observed, lastFull) ?? recordLoss ?? timelineLoss;
+    // Only one loss is recorded, the first in this order. If no full snapshot is left, it always counts as the loss of all of them.
+    const loss = this.#unrecordedLoss ?? lossBeforeFull(observed, lastFull) ?? recordLoss ?? timelineLoss;
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
-    else if (typeof backups.record === 'object') this.#record = backups.record;
-    this.#unrecorded = undefined;
+    else if (typeof backups.record === 'object') this.#lastRecord = backups.record;
+    this.#unrecordedLoss = undefined;
     return wroteRetention || isFirstRecord || loss !== undefined;
   }
 
@@ -127,10 +127,10 @@ export class RepositoryRepair {
    */
   async #requestFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
-    const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
-    if (invariant === undefined) this.#fullBackoff = { count: 0, nextMs: 0 };
+    const brokenInvariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
+    if (brokenInvariant === undefined) this.#fullBackoff = { count: 0, nextMs: 0 };
     const { count, nextMs } = this.#fullBackoff;
-    if (invariant === undefined || monotonicMs(clock) < nextMs) return undefined;
+    if (brokenInvariant === undefined || monotonicMs(clock) < nextMs) return undefined;
     const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
     // Give `gap` as the task's cause. It is the most fitting cause that the uploader service of etcd-ops 0.5 accepts. With the cause
     // `request`, that version would write the snapshot even if the store's disk is unmounted, and fill the empty mount point.
@@ -138,24 +138,25 @@ export class RepositoryRepair {
     if (outcome !== 'accepted') return undefined;
     const pauseMs = backoffMs(count + 1, { firstMs: FULL_PAUSE_MS.first, maxMs: FULL_PAUSE_MS.max });
     this.#fullBackoff = { count: count + 1, nextMs: monotonicMs(clock) + pauseMs };
-    logger.info('repair-requested', { cluster, invariant, task: id });
+    logger.info('repair-requested', { cluster, invariant: brokenInvariant, task: id });
     // A failed verification is reported as a separate problem, and not as a loss.
     const isDueToFailedProof =
       inventory.doubts !== undefined && !reading.problems.some((one) => one.id === 'newest-not-restorable');
-    return invariant === 'chain' && !isDueToFailedProof ? 'chain' : undefined;
+    return brokenInvariant === 'chain' && !isDueToFailedProof ? 'chain' : undefined;
   }
 
+  /** Writes each missing `timeline.json` again, from memory or from the backups. It is a loss only if the file was seen before. */
   async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {
-    const current = line.durable?.timeline;
+    const currentTimeline = line.durable?.timeline;
     // Consider only the timelines that still have a full snapshot. When retention deletes the last full snapshot of an old timeline, it
     // also deletes the timeline's record.
     const kept = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
     const records = new Map<number, TimelineRecord>();
     let loss: Loss | undefined;
-    for (const timeline of new Set(current === undefined ? kept : [...kept, current])) {
+    for (const timeline of new Set(currentTimeline === undefined ? kept : [...kept, currentTimeline])) {
       const found = inventory.timelines.find((one) => one.timeline === timeline);
       const record =
-        found?.record ?? this.#timelines.get(timeline) ?? (found && (await this.#inferTimeline(name, found)));
+        found?.record ?? this.#lastTimelineRecords.get(timeline) ?? (found && (await this.#inferTimeline(name, found)));
       if (record === undefined) continue;
       records.set(timeline, record);
       if (found?.record !== undefined) continue;
@@ -163,9 +164,9 @@ export class RepositoryRepair {
         ifAbsent: true,
         signal,
       });
-      if (outcome === 'created' && this.#timelines.has(timeline)) loss = 'records';
+      if (outcome === 'created' && this.#lastTimelineRecords.has(timeline)) loss = 'records';
     }
-    this.#timelines = records;
+    this.#lastTimelineRecords = records;
     return loss;
   }
 
@@ -185,6 +186,7 @@ export class RepositoryRepair {
       kind: 'timeline',
       timeline,
       clusterId: full.manifest.clusterId,
+      // The timeline began no later than its first full snapshot, or just before its first delta. A delta's time is 0 if it is unknown.
       startedAtRevision: Math.min(full.revision, (delta?.first ?? Infinity) - 1),
       cause: timeline === 1 ? 'first' : 'fork',
       startedAt: new Date(Math.min(full.createdAtMs, delta?.lastObservedMs || Infinity)).toISOString(),
@@ -197,9 +199,10 @@ export class RepositoryRepair {
    */
   async #ensureFirstRecord(observed: Observed): Promise<boolean> {
     const { spec, store, inventory, backups, signal } = observed;
-    if (this.#record !== undefined || backups.record !== 'missing') return false;
+    if (this.#lastRecord !== undefined || backups.record !== 'missing') return false;
     if (typeof (await findClusterRecord(store, spec.name, signal)) === 'object') return true;
     const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+    // A snapshot that was taken from the cluster had a record, so its absence is a loss.
     if (fulls.length === 0 || fulls.some(isOfCluster)) return false;
     const record = encodeClusterRecord(await this.#newRecord(observed));
     await store.put(clusterRecordKey(spec.name), record, { ifAbsent: true, signal });
@@ -220,8 +223,10 @@ export class RepositoryRepair {
    */
   #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
     if (typeof record !== 'object') return record === 'later-format' ? undefined : 'records';
-    if (record.createdAt === this.#record?.createdAt || record.losses !== undefined) return undefined;
+    // The record is the known one, or a repair has already noted the loss in it.
+    if (record.createdAt === this.#lastRecord?.createdAt || record.losses !== undefined) return undefined;
     const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+    // Snapshots that are older than the record have survived, so only the record was lost.
     if (fulls.some(({ createdAtMs }) => createdAtMs < Date.parse(record.createdAt))) return 'records';
     return spec.store.provider === 'Local' ? undefined : 'fulls';
   }
@@ -231,16 +236,19 @@ export class RepositoryRepair {
     const { clock, logger } = this.#context;
     const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
     logger.warn('objects-lost', { cluster, what });
-    const found = await findClusterRecord(store, cluster, signal);
-    if (found === 'later-format') return;
+    const storedRecord = await findClusterRecord(store, cluster, signal);
+    if (storedRecord === 'later-format') return;
     const fresh = await this.#newRecord(observed);
     // Reuse the old record's secrets only if the encryption settings are unchanged, because the secrets are encrypted to the old
     // recipients.
-    const earlier = isDeepStrictEqual(this.#record?.spec?.['encryption'], spec.encryption) ? this.#record : undefined;
-    const record: ClusterRecord = { ...fresh, ...earlier, spec, ...(typeof found === 'object' && found) };
+    const earlier = isDeepStrictEqual(this.#lastRecord?.spec?.['encryption'], spec.encryption)
+      ? this.#lastRecord
+      : undefined;
+    // What the store has now takes precedence over the remembered record, and that over a new one.
+    const record: ClusterRecord = { ...fresh, ...earlier, spec, ...(typeof storedRecord === 'object' && storedRecord) };
     record.losses = [...(record.losses ?? []).filter((loss) => loss.what !== what), { what, at }];
     await store.put(clusterRecordKey(cluster), encodeClusterRecord(record), { signal });
-    this.#record = record;
+    this.#lastRecord = record;
   }
 }
 

@@ -18,8 +18,8 @@ const CONSOLE_ENDPOINTS = new Set(['live', 'view', 'view-here', 'page']);
  * The minimum time for a dry run of a corrected request, even if the reply is already late. It is enough for the checks that do not need
  * the store.
  */
-const TRIAL_MS_MIN = 300;
-const FLAGS = ['--raw', '--timeout', '5m'];
+const DRY_RUN_MS_MIN = 300;
+const NATS_FLAGS = ['--raw', '--timeout', '5m'];
 const SHOW_CLUSTERS: Proposal = {
   endpoint: 'status',
   fields: { short: true },
@@ -47,10 +47,12 @@ export async function correctRequest(
     .all()
     .map(({ name }) => name)
     .toSorted();
+  // `sent` is the request as strict JSON, and `given` is a lenient reading of the same text.
   const [sent, given] = [parseRequestText(text), readLooseFields(text)];
   const isPoolUnserved = error.code === 'BUS_UNREACHABLE' && given?.['pool'] !== undefined;
   if (!isMistake(error) && !isPoolUnserved) return {};
 
+  // If no restorer serves the pool, a schema that accepts nothing makes `mendFields` drop that field.
   const shape: Record<string, z.ZodType> = { ...schema.shape, ...(isPoolUnserved && { pool: z.never() }) };
   const mended: MendedFields =
     given === undefined
@@ -62,26 +64,28 @@ export async function correctRequest(
   const isJobRequest = schema === jobRequestSchema;
   const isClusterOptional = ['status', 'fleet'].includes(endpoint.name) || (isJobRequest && 'id' in mended.fields);
   const { cluster, ...clusterListFields } = mendCluster(mended, names, isClusterOptional);
+  // The request needs a cluster, and none could be guessed.
   if (cluster === undefined && clusterListFields.clusters !== undefined) {
-    return { ...clusterListFields, correction: correctionOf(SHOW_CLUSTERS) };
+    return { ...clusterListFields, correction: toCorrection(SHOW_CLUSTERS) };
   }
 
   // If the backups do not contain the requested state, no corrected request can restore it.
   const isMomentGone = statusOf({ error }) === 404 && !isJobRequest;
+  // Do not propose the very request that was just refused.
   const proposals = (isMomentGone ? [] : proposalsFor(endpoint.name, mended, host.settings.restoreRoots[0])).filter(
     (one) => one.endpoint !== endpoint.name || !isDeepStrictEqual(one.fields, sent),
   );
-  const { found, obstacle = error.message } = await firstPassing(
+  const { found, obstacle = error.message } = await findFirstPassing(
     proposals,
     host,
-    Math.max(untilMs, monotonicMs() + TRIAL_MS_MIN),
+    Math.max(untilMs, monotonicMs() + DRY_RUN_MS_MIN),
   );
-  const chosen = found ?? (cluster === undefined || isJobRequest ? SHOW_CLUSTERS : showMoments(cluster));
+  const chosen = found ?? (cluster === undefined || isJobRequest ? SHOW_CLUSTERS : listRestorableProposal(cluster));
   // The most likely correction may have failed its dry run with a different error than the original request. Include that error, because it
   // explains why the suggested request does less than the user asked for.
   const why =
     chosen.endpoint === proposals[0]?.endpoint || obstacle === error.message ? [] : [obstacle.replace(/\.?$/, '.')];
-  return { ...clusterListFields, correction: correctionOf({ ...chosen, notes: [...why, ...chosen.notes] }) };
+  return { ...clusterListFields, correction: toCorrection({ ...chosen, notes: [...why, ...chosen.notes] }) };
 }
 
 /** Returns whether the error is a mistake in the request. Other errors, such as an outage, cannot be fixed by a corrected request. */
@@ -98,8 +102,8 @@ function withNamesInPlace(given: Fields, names: readonly unknown[]): Fields {
 }
 
 /**
- * Sets the field `cluster` to the cluster that the user most likely meant. If the request matched no cluster, it also returns the names of
- * the first few known clusters.
+ * Sets `fields.cluster` to the cluster that the user most likely meant, and adds a note. If the request matched no cluster, it also returns
+ * the first few known names, beginning with the guess.
  */
 function mendCluster(
   { fields, notes }: MendedFields,
@@ -108,8 +112,8 @@ function mendCluster(
 ): Pick<Refusal, 'clusters' | 'moreClusters'> & { cluster: string | undefined } {
   const typed = fields['cluster'] as string | undefined;
   if (typed === undefined ? isClusterOptional : names.includes(typed)) return { cluster: typed };
-  const only = names.length === 1 ? names[0] : undefined;
-  const cluster = typed === undefined ? only : nameMeant(typed, names);
+  const onlyCluster = names.length === 1 ? names[0] : undefined;
+  const cluster = typed === undefined ? onlyCluster : nameMeant(typed, names);
   if (cluster !== undefined) {
     fields['cluster'] = cluster;
     notes.push(`The suggested command assumes that you mean the cluster ${cluster}.`);
@@ -118,7 +122,8 @@ function mendCluster(
   return { cluster, clusters, ...(names.length > CLUSTERS_MAX && { moreClusters: names.length - CLUSTERS_MAX }) };
 }
 
-async function firstPassing(
+/** Dry-runs the proposals in order, until one passes or the time is up. `obstacle` is why the last rejected one would fail. */
+async function findFirstPassing(
   proposals: Proposal[],
   host: ReplyHost,
   untilMs: number,
@@ -147,16 +152,16 @@ async function firstPassing(
   }
 }
 
-function showMoments(cluster: string): Proposal {
+function listRestorableProposal(cluster: string): Proposal {
   const note = `The suggested command only lists the revisions and times that can be restored for ${cluster}.`;
   return { endpoint: 'list', fields: { cluster }, notes: [note] };
 }
 
-function correctionOf({ endpoint, fields, notes }: Proposal): Correction {
+function toCorrection({ endpoint, fields, notes }: Proposal): Correction {
   const request = endpoint === 'restore' ? { ...fields, wait: fields['wait'] ?? true } : fields;
   const waitNote = `The suggested command sets "wait", so its reply contains the result of the restore. If no reply arrives, the restore still continues, and you can find it with \`${requestCommand('job', { cluster: fields['cluster'] })}\`.`;
   return {
-    command: requestCommand(endpoint, request, FLAGS),
+    command: requestCommand(endpoint, request, NATS_FLAGS),
     note:
       [...notes, ...(endpoint === 'restore' ? [waitNote] : [])].join(' ') ||
       'The suggested command has the same values as your request.',

@@ -39,26 +39,27 @@ export function judgeFleet(
     const state = worstOf([...problems.map(severityOf), isWell(invariants) ? 'well' : 'unknown']);
     return { name, report, problems, state };
   });
-  const own = [
+  const installationProblems = [
     ...judgeServices(fleet.services ?? {}),
     ...judgeApply(fleet.lastApply),
     ...judgeNodes(fleet.degradedNodes),
   ];
   const states = clusters.map(({ state }) => state);
-  const state = worstOf([...own.map(severityOf), ...states, names.length === 0 ? 'unknown' : 'well']);
+  const state = worstOf([...installationProblems.map(severityOf), ...states, names.length === 0 ? 'unknown' : 'well']);
   const findings: Finding[] = [
-    ...own.map((problem) => ({ problem })),
+    ...installationProblems.map((problem) => ({ problem })),
     ...clusters.flatMap(({ problems, report }) => problems.map((problem) => ({ problem, report }))),
   ].toSorted(
     (left, right) => WORST_FIRST.indexOf(severityOf(left.problem)) - WORST_FIRST.indexOf(severityOf(right.problem)),
   );
+  // The same problem in several clusters is shown once, with their names.
   const groups = [...Map.groupBy(findings, ({ problem, report }) => groupOf(problem, report).key).values()];
   const counts = WORST_FIRST.filter((one) => states.includes(one)).map(
     (one) => `${states.filter((other) => other === one).length} ${one}`,
   );
   const sentences = [
     state === 'well' && 'All is well.',
-    own.length > 0 && 'The etcd-ops installation (the fleet) itself needs attention.',
+    installationProblems.length > 0 && 'The etcd-ops installation (the fleet) itself needs attention.',
     names.length === 0 ? 'No cluster is managed.' : `Clusters: ${counts.join(', ')}.`,
     states.includes('unknown') && 'The state "unknown" means that a cluster or its backups could not be checked yet.',
     groups.length > PROBLEMS_MAX && `\`etcd-ops status\` shows all ${groups.length} problems.`,
@@ -82,11 +83,12 @@ function describeGroup(group: Finding[]): Verdict['problems'][number] {
     language: 'en',
     cluster: names[0],
   });
-  const of = names.length > 1 ? describeClusters(names, { language: 'en', lengthMax: NAMES_LENGTH_MAX }) : names[0];
+  const subject =
+    names.length > 1 ? describeClusters(names, { language: 'en', lengthMax: NAMES_LENGTH_MAX }) : names[0];
   return {
     id,
     severity,
-    message: of === undefined ? message : `${of}: ${message}`,
+    message: subject === undefined ? message : `${subject}: ${message}`,
     advice: `${advice} ${shellLine(command)}`,
   };
 }

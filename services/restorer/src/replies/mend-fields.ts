@@ -15,6 +15,7 @@ export interface MendedFields {
 
 type Shape = Readonly<Record<string, z.ZodType>>;
 
+/** Maps a common wrong name, in its normalised form, to the field that it means. */
 const SYNONYMS = new Map(
   Object.entries({
     cluster: ['clustername', 'name'],
@@ -35,19 +36,20 @@ const NAME_LENGTH_MAX = 40;
 /** Corrects misspelled field names and wrong value types. It drops all other invalid fields, and any field that may contain a secret. */
 export function mendFields(given: Fields, shape: Shape): MendedFields {
   const { fields, notes, leftOut }: MendedFields = { fields: {}, notes: [], leftOut: [] };
-  for (const [typed, value] of Object.entries(given)) {
-    const name = fieldMeant(typed, shape);
-    const isFree = name === typed || (name !== undefined && !(name in given) && !(name in fields));
-    const isSecret = SECRET_NAME.test(`${typed} ${name}`) || SECRET_VALUE.test(JSON.stringify(value));
-    const validValue = isFree && !isSecret ? valueMeant(name, value, shape[name]!) : undefined;
+  for (const [typedName, value] of Object.entries(given)) {
+    const name = fieldMeant(typedName, shape);
+    // A field is not renamed to a name that the request already uses.
+    const isNameFree = name === typedName || (name !== undefined && !(name in given) && !(name in fields));
+    const isSecret = SECRET_NAME.test(`${typedName} ${name}`) || SECRET_VALUE.test(JSON.stringify(value));
+    const validValue = isNameFree && !isSecret ? valueMeant(name, value, shape[name]!) : undefined;
     if (name === undefined || validValue === undefined) {
-      leftOut.push(name ?? typed);
+      leftOut.push(name ?? typedName);
       const why = isSecret ? ', because replies never include secrets' : '';
-      notes.push(`The field ${typed.slice(0, NAME_LENGTH_MAX)} was removed${why}.`);
+      notes.push(`The field ${typedName.slice(0, NAME_LENGTH_MAX)} was removed${why}.`);
       continue;
     }
     fields[name] = validValue;
-    if (name !== typed) notes.push(`The field ${typed} was renamed to ${name}.`);
+    if (name !== typedName) notes.push(`The field ${typedName} was renamed to ${name}.`);
     if (validValue !== value) {
       notes.push(
         `The value of ${name} was changed to ${typeof validValue === 'string' ? validValue : JSON.stringify(validValue)}.`,
@@ -75,6 +77,7 @@ function fieldMeant(typed: string, shape: Shape): string | undefined {
   const known = Object.keys(shape);
   const name = [typed, SYNONYMS.get(normalizeName(typed))].find((one) => one !== undefined && known.includes(one));
   // Do not guess which field a negated name such as `noSafeBump` means, because the most similar field, `safeBump`, does the opposite.
+  // The lookahead exempts `until`.
   return name ?? (/^(?:no|un(?!t))/i.test(typed) ? undefined : nameMeant(typed, known));
 }
 
@@ -82,6 +85,7 @@ function valueMeant(name: string, value: unknown, schema: z.ZodType): unknown {
   return candidateValues(name, value, schema).find((form) => form !== undefined && schema.safeParse(form).success);
 }
 
+/** Returns the values that the user may have meant, the most likely first. */
 function candidateValues(name: string, value: unknown, schema: z.ZodType): unknown[] {
   if (typeof value !== 'string' && typeof value !== 'number') return [value];
   const text = String(value);
@@ -95,5 +99,6 @@ function candidateValues(name: string, value: unknown, schema: z.ZodType): unkno
   // Do not guess for numbers. A similar number, such as version 3.3 instead of 3.4, is unlikely to be a typo.
   const choice = /\d/.test(text) ? undefined : nameMeant(text, choices);
   const json = text.toLowerCase().replace(/^yes$/, 'true').replace(/^no$/, 'false');
+  // Try the value as it is, as text, as a JSON number or boolean, as the nearest allowed choice, and as a list of one.
   return [value, text, tryParseJson(json), choice, [text]];
 }

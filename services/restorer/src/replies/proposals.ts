@@ -36,12 +36,13 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
   switch (endpoint) {
     case 'restore':
     case 'plan':
+      // A dropped `id` does not change what is restored.
       return restoreProposals(leftOut.every((name) => name === 'id') ? unchanged : asPlan(unchanged), root);
     case 'undelete':
     case 'rollback':
       return [
         changed(
-          without(unchanged, keptAllFields ? ['write'] : ['write', 'diffs']),
+          withoutFields(unchanged, keptAllFields ? ['write'] : ['write', 'diffs']),
           {},
           'The suggested command only shows which keys would change, and writes nothing.',
         ),
@@ -58,7 +59,7 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
           ? 'The suggested command only shows the state of the job. To cancel the job, you need its id.'
           : 'The suggested command shows the state of the job.';
       const job = changed({ ...unchanged, endpoint: 'job' }, {}, note);
-      return [job, without(job, ['id', 'kind'])];
+      return [job, withoutFields(job, ['id', 'kind'])];
     }
     case 'pin':
       if (!keptAllFields || 'release' in unchanged.fields) return [];
@@ -81,14 +82,16 @@ export function proposalsFor(endpoint: string, { leftOut, ...mended }: MendedFie
             ),
       ];
     default:
-      return [keptAllFields ? unchanged : without(unchanged, ['values', 'fields'])];
+      // `values` and `fields` make a read show values.
+      return [keptAllFields ? unchanged : withoutFields(unchanged, ['values', 'fields'])];
   }
 }
 
 function restoreProposals(given: Proposal, root: string | undefined): Proposal[] {
   // Drop the id, because the refused restore may already have created a job with that id.
-  let base = without(given, ['id']);
+  let base = withoutFields(given, ['id']);
   const has = (name: string): boolean => name in base.fields;
+  // A revision bump is refused without `markCompacted`.
   if (has('bumpRevision') && base.fields['bumpRevision'] !== 0 && !has('markCompacted')) {
     base = changed(
       base,
@@ -101,25 +104,27 @@ function restoreProposals(given: Proposal, root: string | undefined): Proposal[]
     { allMembers: true },
     'The field "allMembers" makes the restore write a data directory for each member.',
   );
+  // Add a safe bump only if the user has chosen neither a bump, nor paths, nor the members.
   if (![...BUMP_FIELDS, ...PATH_FIELDS, 'allMembers'].some(has)) {
     const note =
       'The field "safeBump" bumps the revision and compacts the restored data, so that Kubernetes and other watching clients reload their caches.';
     allMembers = changed(allMembers, { safeBump: true }, note);
   }
-  const inNewFolder = `The data is restored into a new directory below ${root}, and the running cluster is not changed.`;
+  const newDirNote = `The data is restored into a new directory below ${root}, and the running cluster is not changed.`;
   const allInNewDir = changed(
-    without(allMembers, [...PATH_FIELDS, 'name', 'initialAdvertisePeerUrls']),
+    withoutFields(allMembers, [...PATH_FIELDS, 'name', 'initialAdvertisePeerUrls']),
     {},
-    inNewFolder,
+    newDirNote,
   );
   const dataDir = join(root ?? '/', `restore-${randomUUID().slice(0, 8)}`);
-  const oneInNewDir = changed(without(base, PATH_FIELDS), { dataDir }, inNewFolder);
+  const oneInNewDir = changed(withoutFields(base, PATH_FIELDS), { dataDir }, newDirNote);
   const isOneMember = has('name') || base.fields['allMembers'] === false;
-  const others = Object.keys(base.fields).filter((name) => name !== 'cluster' && !MOMENT_FIELDS.includes(name));
+  const optionFields = Object.keys(base.fields).filter((name) => name !== 'cluster' && !MOMENT_FIELDS.includes(name));
+  // Try the request as it is, then other members and directories, and finally a plan of only the point in time.
   return [
     base,
     ...(isOneMember ? [oneInNewDir, allInNewDir] : [...(has('dataDir') ? [allMembers] : []), allInNewDir, oneInNewDir]),
-    asPlan(without(base, others)),
+    asPlan(withoutFields(base, optionFields)),
   ];
 }
 
@@ -135,7 +140,7 @@ export function changed({ endpoint, fields, notes }: Proposal, added: Fields, no
   return { endpoint, fields: { ...fields, ...added }, notes: [...notes, note] };
 }
 
-function without(proposal: Proposal, names: readonly string[]): Proposal {
+function withoutFields(proposal: Proposal, names: readonly string[]): Proposal {
   const gone = names.filter((name) => name in proposal.fields);
   if (gone.length === 0) return proposal;
   const fields = Object.fromEntries(Object.entries(proposal.fields).filter(([name]) => !gone.includes(name)));

@@ -15,9 +15,13 @@ export const SENTENCES = [
   'lines',
 ];
 /** The reply fields whose text may suggest a command. */
-const WITH_COMMANDS = [...SENTENCES, 'hint', ...(['notes', 'startNotes', 'staleWatches'] satisfies RestoreField[])];
+const FIELDS_WITH_COMMANDS = [
+  ...SENTENCES,
+  'hint',
+  ...(['notes', 'startNotes', 'staleWatches'] satisfies RestoreField[]),
+];
 /** The reply fields that hold nested objects, which may themselves contain text for people. */
-const PARTS = new Set(
+const NESTED_FIELDS = new Set(
   'error correction failure failures waitingFor summary moment list report undo verdict problems clusters'.split(' '),
 );
 
@@ -26,14 +30,14 @@ export function rewriteFields(reply: Fields, names: readonly string[], rewrite: 
   const visit = (name: string, value: unknown): unknown => {
     if (Array.isArray(value)) return value.map((one) => visit(name, one));
     if (typeof value === 'string' && names.includes(name)) return rewrite(value);
-    return PARTS.has(name) && isFields(value) ? rewriteFields(value, names, rewrite) : value;
+    return NESTED_FIELDS.has(name) && isFields(value) ? rewriteFields(value, names, rewrite) : value;
   };
   return Object.fromEntries(Object.entries(reply).map(([name, value]) => [name, visit(name, value)]));
 }
 
 /** Adds the deployment's command prefix to the commands in a reply. */
 export function withPrefixedCommands(reply: Fields): Fields {
-  return withPaste(rewriteFields(reply, WITH_COMMANDS, (text) => withCommandPrefix(text, commandPrefix())));
+  return withPaste(rewriteFields(reply, FIELDS_WITH_COMMANDS, (text) => withCommandPrefix(text, commandPrefix())));
 }
 
 /**
@@ -42,9 +46,10 @@ export function withPrefixedCommands(reply: Fields): Fields {
  */
 function withPaste(part: Fields): Fields {
   const fields = Object.entries(part).flatMap(([name, value]): [string, unknown][] => {
-    if (PARTS.has(name) && isFields(value)) return [[name, withPaste(value)]];
+    if (NESTED_FIELDS.has(name) && isFields(value)) return [[name, withPaste(value)]];
     const isCommand = typeof value === 'string' && (name === 'command' || name === 'follow');
     const paste = isCommand ? withCommandPrefix(value, commandPrefix()) : value;
+    // `paste` goes directly before its command, and only if a prefix was added.
     return Object.entries({ ...(paste !== value && { paste }), [name]: value });
   });
   return Object.fromEntries(fields);

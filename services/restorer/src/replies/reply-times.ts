@@ -6,7 +6,7 @@ import { rewriteFields, SENTENCES } from './reply-texts.ts';
 /** The fields of requests that may hold a time. */
 export const TIME_FIELDS = ['time', 'since', 'until', 'from', 'to'];
 
-/** Returns the time in a request field. A number in `from` or `to` may be a revision, so it is not treated as a time. */
+/** Parses the time in a request field, if it has one. Outside `time`, a plain number may be a revision, so it is not read as a time. */
 export function typedTimeOf(name: string, value: unknown): TypedTime | undefined {
   if (!TIME_FIELDS.includes(name) || typeof value !== 'string') return undefined;
   if (name !== 'time' && /^\d+$/.test(value)) return undefined;

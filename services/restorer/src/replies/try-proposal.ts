@@ -13,7 +13,9 @@ export interface ReplyHost extends RequestHost {
 }
 
 /** The read-only endpoints. `undelete` and `rollback` are read-only unless the request has `write`. */
-const READING = new Set('list plan job settings get history diff usage deleted undelete rollback'.split(' '));
+const READ_ONLY_ENDPOINTS = new Set(
+  'list plan job settings get history diff usage deleted undelete rollback'.split(' '),
+);
 
 /** Dry-runs a proposed request. Returns the reason why it would be refused, if that can be determined without executing it. */
 export async function tryProposal(
@@ -42,10 +44,13 @@ async function findObstacle(
   // The results of these calls are not needed. Each call throws if the request would be refused.
   if (name === 'verify') scopeOfRequest(verifyRequestSchema.parse(fields));
   if (name === 'pin') reasonOfPin(pinRequestSchema.parse(fields), host.context.clock.now());
+  // These two name a point in time, which must be restorable.
   if (name === 'verify' || name === 'pin') {
     const moment = Object.entries(fields).filter(([field]) => /^(?:cluster|revision|timeline|snapshot)$/.test(field));
     await answerPlan(restoreRequestSchema.parse(Object.fromEntries(moment)), host, signal);
   }
-  if (READING.has(name)) await endpoint.handler(request, { signal, subject: name, body: fields, isPlain: true });
+  // A read-only request is tested by running it.
+  if (READ_ONLY_ENDPOINTS.has(name))
+    await endpoint.handler(request, { signal, subject: name, body: fields, isPlain: true });
   return undefined;
 }

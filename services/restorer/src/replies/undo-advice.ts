@@ -39,6 +39,7 @@ export function adviseComposeUndo(endpoint: string, requestText: string): Locali
   const given = readLooseFields(requestText) ?? {};
   // Only a restorer knows the API server that `kubeTarget` names.
   if (composeCall() === undefined || 'kubeTarget' in given) return undefined;
+  // The first word is `etcd-ops`, which the deployment's prefix replaces. Without a valid request, suggest the help.
   const [, ...words] = commandOfRequest(endpoint, given) ?? ['etcd-ops', endpoint, '--help'];
   const command = `${commandPrefix()} ${shellLine(words)}`;
   return {
@@ -47,7 +48,9 @@ export function adviseComposeUndo(endpoint: string, requestText: string): Locali
   };
 }
 
-/** Returns undefined if a field of the request is invalid, because a command without that field could select other keys. */
+/**
+ * Converts a request into a command line. Returns undefined if a field is invalid, because without it the command could select other keys.
+ */
 function commandOfRequest(endpoint: UndoEndpoint, given: Record<string, unknown>): string[] | undefined {
   const schema = endpoint === 'undelete' ? undeleteRequestSchema : rollbackRequestSchema;
   const { fields, leftOut } = mendFields(given, schema.shape);

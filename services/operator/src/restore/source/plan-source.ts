@@ -42,15 +42,12 @@ export interface PlannedState {
   };
 }
 
-type Listed = Awaited<ReturnType<typeof listSource>>;
+type SourceListing = Awaited<ReturnType<typeof listSource>>;
 
-/**
- * Resolves the task's point in time in the repository of `restore.source`, and checks that the private key decrypts the backups.
- * @throws TaskWaits, TaskFailure
- */
+/** Resolves the task's point in time in the repository of `restore.source`, and checks that the private key decrypts the backups. */
 export async function planFromSource(run: TaskRun): Promise<PlannedState> {
   try {
-    return await planListed(run, await listSource(run));
+    return await planFromListing(run, await listSource(run));
   } catch (error) {
     // Replace the usual advice for these errors, because it refers to an EtcdBackup instead of `restore.source`.
     if (isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw new TaskWaits(`${error.message}.`);
@@ -61,15 +58,17 @@ export async function planFromSource(run: TaskRun): Promise<PlannedState> {
   }
 }
 
-async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
+async function planFromListing(run: TaskRun, listing: SourceListing): Promise<PlannedState> {
   const { context } = run.operator;
-  const { inventory, store, location } = listed;
+  const { inventory, store, location } = listing;
   const { cluster: repository } = inventory;
   if (inventory.timelines.length === 0 && inventory.damaged.length === 0) {
-    throw new TaskFailure(`There are no backups of ${repository} in ${location}.${await nameRepositories(run, store)}`);
+    throw new TaskFailure(
+      `There are no backups of ${repository} in ${location}.${await describeRepositories(run, store)}`,
+    );
   }
   const chosen = await planWantedState(run.task.spec.restore!.to, (to) =>
-    planIn(run, listed, { to: wantedMoment(resolvePin(to, listed)) }),
+    planInListing(run, listing, { to: wantedMoment(resolvePin(to, listing)) }),
   );
   await using planned = chosen.planned;
   await planned.checkIdentity?.();
@@ -92,15 +91,17 @@ async function planListed(run: TaskRun, listed: Listed): Promise<PlannedState> {
 }
 
 /**
- * Checks that the revision that the user approved is still in the source repository. Retention may have deleted it, because the restore
- * cannot pin backups there. Returns undefined if the EtcdStore's location has changed since planning, or if that location contains a
- * different cluster.
+ * Returns the plan for the approved revision, and throws if retention has deleted it, since a restore cannot pin backups in its source.
+ * Returns undefined if the EtcdStore's location has changed since planning, or now contains a different cluster.
  */
 export async function findApprovedState(run: TaskRun): Promise<PlanAnswer | undefined> {
   const { source, timeline = 1, revision = 1 } = run.status.plan ?? {};
-  const listed = await listSource(run);
-  if (listed.location !== source?.store) return undefined;
-  await using planned = await planIn(run, listed, { to: { kind: 'revision', timeline, revision }, safeBump: true });
+  const listing = await listSource(run);
+  if (listing.location !== source?.store) return undefined;
+  await using planned = await planInListing(run, listing, {
+    to: { kind: 'revision', timeline, revision },
+    safeBump: true,
+  });
   if (planned.plan.full.manifest.clusterId !== source.clusterId) return undefined;
   // Skip the warnings about Kubernetes' encryption keys, because the plan that the user approved already contains them.
   return await describePlan(run, { ...planned, keyEvidence: { kind: 'none' } });
@@ -112,7 +113,7 @@ async function describePlan(run: TaskRun, planned: PlannedRestore): Promise<Plan
   const forecast = await forecastRestore(planned, { signal });
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, latestObservedMs } =
     forecast.plan;
-  const sent = sendWarnings(forecast.plan.warnings);
+  const sentWarnings = sendWarnings(forecast.plan.warnings);
   return {
     cluster,
     timeline,
@@ -123,8 +124,8 @@ async function describePlan(run: TaskRun, planned: PlannedRestore): Promise<Plan
     bytesToFetch,
     expectedDbBytes,
     ...describeChosen({ ...forecast, latestObservedMs }),
-    ...sent,
-    warnings: sentWarningsOn(run.surface, sent),
+    ...sentWarnings,
+    warnings: sentWarningsOn(run.surface, sentWarnings),
   };
 }
 
@@ -137,16 +138,20 @@ async function listSource(run: TaskRun) {
   return { store, identities, inventory, location: storeIdentity(repository.store) };
 }
 
-async function planIn({ operator }: TaskRun, listed: Listed, wanted: WantedRestore): Promise<PlannedRestore> {
+async function planInListing(
+  { operator }: TaskRun,
+  listing: SourceListing,
+  wanted: WantedRestore,
+): Promise<PlannedRestore> {
   const { context, signal } = operator;
   return await planClusterRestore(wanted, {
-    backups: { kind: 'repository', ...listed },
+    backups: { kind: 'repository', ...listing },
     nowMs: context.clock.now(),
     signal,
   });
 }
 
-function resolvePin(to: Moment, { inventory }: Listed): Moment {
+function resolvePin(to: Moment, { inventory }: SourceListing): Moment {
   if (to.pin === undefined) return to;
   const { timeline, revision } = requirePin(
     inventory.retention?.pins ?? [],
@@ -157,24 +162,22 @@ function resolvePin(to: Moment, { inventory }: Listed): Moment {
 }
 
 function wantedMoment({ revision, time, beforeDelete, beforeDeletePrefix, timeline }: Moment): WantedRestore['to'] {
-  const on = timeline === undefined ? {} : { timeline };
-  if (revision !== undefined) return { kind: 'revision', revision, ...on };
-  if (time !== undefined) return { kind: 'time', timeMs: Date.parse(time), ...on };
-  if (beforeDelete !== undefined) return { kind: 'before-delete', key: beforeDelete, ...on };
-  if (beforeDeletePrefix !== undefined) return { kind: 'before-delete-prefix', prefix: beforeDeletePrefix, ...on };
-  return { kind: 'latest', ...on };
+  const timelineField = timeline === undefined ? {} : { timeline };
+  if (revision !== undefined) return { kind: 'revision', revision, ...timelineField };
+  if (time !== undefined) return { kind: 'time', timeMs: Date.parse(time), ...timelineField };
+  if (beforeDelete !== undefined) return { kind: 'before-delete', key: beforeDelete, ...timelineField };
+  if (beforeDeletePrefix !== undefined)
+    return { kind: 'before-delete-prefix', prefix: beforeDeletePrefix, ...timelineField };
+  return { kind: 'latest', ...timelineField };
 }
 
-/**
- * Lists the repositories that the task could read, for an error message. The list is empty if the store's credentials allow access to only
- * one folder.
- */
-async function nameRepositories({ task, operator }: TaskRun, store: ObjectStore): Promise<string> {
-  const declared = operator.stores.get(sourceStoreName(task, operator));
+/** Returns a sentence that names the repositories that the task could read. Credentials for only one folder cannot list them. */
+async function describeRepositories({ task, operator }: TaskRun, store: ObjectStore): Promise<string> {
+  const etcdStore = operator.stores.get(sourceStoreName(task, operator));
   const folders = await listFolders(store, '', { signal: operator.signal }).catch(() => []);
   const names = folders
     .flatMap((folder) => decodeClusterName(folder) ?? [])
-    .filter((name) => declared !== undefined && mayRead(task.metadata.namespace, name, declared, operator));
+    .filter((name) => etcdStore !== undefined && mayRead(task.metadata.namespace, name, etcdStore, operator));
   return names.length === 0
     ? " Check restore.source.repository, and the EtcdStore's prefix."
     : ` The store has these folders: ${names.toSorted().slice(0, REPOSITORIES_NAMED_MAX).join(', ')}.`;

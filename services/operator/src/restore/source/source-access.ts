@@ -13,9 +13,9 @@ import { openUnregisteredStore } from '../../backups/unregistered-store.ts';
 /** A repository, and the private key that decrypts its backups. */
 export type Repository = Pick<ClusterSpec, 'name' | 'store'> & { identityFile?: string | undefined };
 
-type Fleet = Pick<Operator, 'context' | 'settings'>;
+type OperatorContext = Pick<Operator, 'context' | 'settings'>;
 
-export function sourceStoreName({ metadata, spec }: EtcdTask, { settings }: Fleet) {
+export function sourceStoreName({ metadata, spec }: EtcdTask, { settings }: OperatorContext) {
   return storeNameOf({ metadata, spec: spec.restore!.source! }, settings.operatorNamespace);
 }
 
@@ -24,23 +24,23 @@ export function sourceStoreName({ metadata, spec }: EtcdTask, { settings }: Flee
  * @param store The EtcdStore that `sourceStoreName` names, if it exists.
  * @throws TaskWaits if a change of the EtcdStore can fix the problem, and TaskFailure if the repository belongs to another tenant.
  */
-export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet: Fleet): Repository {
+export function admitSource(task: EtcdTask, store: EtcdStore | undefined, operator: OperatorContext): Repository {
   const { namespace } = task.metadata;
   const { repository: name } = task.spec.restore!.source!;
-  const shown = `The EtcdStore ${keyOf(sourceStoreName(task, fleet))}`;
+  const storeLabel = `The EtcdStore ${keyOf(sourceStoreName(task, operator))}`;
   // The error messages do not reveal whether another tenant's store or repository exists.
   if (store === undefined || !allows(store, namespace)) {
-    throw new TaskWaits(`${shown} does not exist, or does not allow the namespace ${namespace}.`);
+    throw new TaskWaits(`${storeLabel} does not exist, or does not allow the namespace ${namespace}.`);
   }
-  if (!mayRead(namespace, name, store, fleet)) {
+  if (!mayRead(namespace, name, store, operator)) {
     throw new TaskFailure(
-      `${shown} belongs to another namespace, so it gives access only to the repositories of this namespace's EtcdBackups, which are named ${namespace}_<name>. To read ${name}, create an EtcdStore in ${namespace} with credentials that can read it, and set that EtcdStore in restore.source.store.`,
+      `${storeLabel} belongs to another namespace, so it gives access only to the repositories of this namespace's EtcdBackups, which are named ${namespace}_<name>. To read ${name}, create an EtcdStore in ${namespace} with credentials that can read it, and set that EtcdStore in restore.source.store.`,
     );
   }
   try {
-    return { name, store: storeSpecOf(store, fleet.settings.operatorNamespace) };
+    return { name, store: storeSpecOf(store, operator.settings.operatorNamespace) };
   } catch (error) {
-    throw error instanceof ConditionError ? new TaskWaits(`${shown} cannot be used. ${error.message}`) : error;
+    throw error instanceof ConditionError ? new TaskWaits(`${storeLabel} cannot be used. ${error.message}`) : error;
   }
 }
 
@@ -48,8 +48,14 @@ export function admitSource(task: EtcdTask, store: EtcdStore | undefined, fleet:
  * Returns whether a namespace may read a repository. A namespace may read every repository in its own EtcdStores, because it has their
  * credentials anyway. In another namespace's EtcdStore, it may read only the repositories that an EtcdBackup of its own could write to.
  */
-export function mayRead(namespace: string, repository: string, store: EtcdStore, { context }: Fleet): boolean {
+export function mayRead(
+  namespace: string,
+  repository: string,
+  store: EtcdStore,
+  { context }: OperatorContext,
+): boolean {
   if (store.metadata.namespace === namespace) return true;
+  // Cut off `<namespace>_`, and check that an EtcdBackup with the remaining name would have exactly this repository.
   const name = repository.slice(namespace.length + 1);
   if (repository !== clusterOfBackup({ namespace, name }) || !objectNameSchema.safeParse(name).success) return false;
   // The name alone does not prove that the repository belongs to this namespace. A cluster from the fleet's configuration file may also

@@ -24,25 +24,22 @@ interface PlannedTarget {
   warnings: string[];
 }
 
-/**
- * Describes what happens to etcd's current data, which the restore replaces.
- * @throws TaskWaits, TaskFailure if the current data could be backed up before the restore, but the task's spec would leave it without a
- * backup.
- */
+/** Describes what happens to etcd's current data. It throws if that data could be backed up first, but the task would not do so. */
 export async function planSourceTarget(run: TaskRun, restoreTarget: Target): Promise<PlannedTarget> {
   const { backupName } = run.task.spec;
   if (backupName === undefined) return await planWithoutBackup(run, restoreTarget);
   const { name } = restoreTarget.set.metadata;
   const ownSpec = run.cluster();
   const target = await judgeTarget(restoreTarget, ownSpec.endpoints, run.reportedMembers());
-  const etcd = `the etcd at ${ownSpec.endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
+  const backedUpEtcd = `the etcd at ${ownSpec.endpoints.join(', ')}, which the EtcdBackup ${backupName} backs up`;
   if (target === 'OtherCluster') {
     throw new TaskFailure(
-      `The StatefulSet ${name} is not ${etcd}. When restore.source is set, backupName must name the EtcdBackup of the StatefulSet itself, not that of the source. Leave out backupName if the StatefulSet has no EtcdBackup.`,
+      `The StatefulSet ${name} is not ${backedUpEtcd}. When restore.source is set, backupName must name the EtcdBackup of the StatefulSet itself, not that of the source. Leave out backupName if the StatefulSet has no EtcdBackup.`,
     );
   }
-  const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${etcd}.`] : [];
-  if (isSource(run, ownSpec)) return { target, sentence: describeWriter(backupName), warnings };
+  const warnings = target === 'Unknown' ? [`Make sure that ${name} is ${backedUpEtcd}.`] : [];
+  // In these two cases, the current state cannot be saved: the EtcdBackup writes to the source itself, or may not write at all.
+  if (isSource(run, ownSpec)) return { target, sentence: describeWriterToSource(backupName), warnings };
   if (run.isRefusedWriter()) return { target, sentence: NOT_SAVED, warnings };
   // Test the store now. Otherwise a failure of the store would be noticed only after etcd has stopped.
   try {
@@ -66,10 +63,10 @@ async function planWithoutBackup(run: TaskRun, restoreTarget: Target): Promise<P
   const { etcd, ...restore } = spec.restore!;
   const { name } = restoreTarget.set.metadata;
   const ownSpec = await ownCluster(run, restoreTarget);
-  const backup = ownSpec && backupOfCluster(ownSpec)?.name;
+  const ownBackupName = ownSpec && backupOfCluster(ownSpec)?.name;
   if (ownSpec !== undefined && !isSource(run, ownSpec)) {
     throw new TaskFailure(
-      `${name} has the EtcdBackup ${backup}. Set that EtcdBackup in backupName, so that the current state is saved first: ${taskCommand({ ...metadata, name: backup }, { restore })}. If the store of that EtcdBackup is lost, suspend the EtcdBackup instead.`,
+      `${name} has the EtcdBackup ${ownBackupName}. Set that EtcdBackup in backupName, so that the current state is saved first: ${taskCommand({ ...metadata, name: ownBackupName }, { restore })}. If the store of that EtcdBackup is lost, suspend the EtcdBackup instead.`,
     );
   }
   if (etcd?.tls === undefined && usesTls(run, restoreTarget)) {
@@ -80,13 +77,14 @@ async function planWithoutBackup(run: TaskRun, restoreTarget: Target): Promise<P
   // Throw TaskWaits now if `restore.etcd.service` does not select the pods of this StatefulSet.
   await serviceEndpoint(run, restoreTarget);
   const sentence =
-    backup === undefined
+    ownBackupName === undefined
       ? `${name} has no running backup that the operator knows of. ${NOT_SAVED}`
-      : describeWriter(backup);
+      : describeWriterToSource(ownBackupName);
+  // Without `backupName`, the StatefulSet counts as a different cluster, so no state of it is saved or pinned.
   return { target: 'OtherCluster', sentence, warnings: [] };
 }
 
-function describeWriter(backup: string): string {
+function describeWriterToSource(backup: string): string {
   return `The EtcdBackup ${backup} WRITES to a bucket and a repository with the same names as those in restore.source. If you are only practising a restore, delete that EtcdBackup. This task does not save the current state in the backups, so the current data will remain only on the volumes.`;
 }
 
@@ -131,16 +129,16 @@ export function savesReplacedState(run: TaskRun): boolean {
  * in the etcd that is being replaced.
  */
 export async function raiseAboveBoth(run: TaskRun): Promise<number> {
-  const state = await findApprovedState(run);
-  if (state === undefined) {
+  const sourcePlan = await findApprovedState(run);
+  if (sourcePlan === undefined) {
     throw new TaskFailure('The repository in restore.source has changed since the plan was approved.');
   }
-  if (!savesReplacedState(run)) return state.bumped!.revision;
+  if (!savesReplacedState(run)) return sourcePlan.bumped!.revision;
   await storeWaitingChanges(run);
   const ownPlan = await planDespiteLoss(run, { safeBump: true, allowOlder: true }).catch((error: unknown) => {
     // Ignore a permanent error, because missing or damaged backups may be the reason for this restore.
     if (isEtcdOpsError(error) && !error.retriable) return undefined;
     throw error;
   });
-  return Math.max(state.bumped!.revision, ownPlan?.bumped?.revision ?? 0);
+  return Math.max(sourcePlan.bumped!.revision, ownPlan?.bumped?.revision ?? 0);
 }

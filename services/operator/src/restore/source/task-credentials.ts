@@ -8,32 +8,29 @@ import { UNREGISTERED_SECRET } from '../../backups/unregistered-store.ts';
 
 type EtcdAccess = Awaited<ReturnType<ServiceContext['etcd']['accessOf']>>;
 
-/**
- * Returns the etcd certificates and users for a restore as local files. They come from the task's EtcdBackup, or from `restore.etcd` if
- * there is none.
- * @throws TaskWaits
- */
+/** Returns a restore's etcd certificates and users as local files, from the task's EtcdBackup or else from `restore.etcd`. */
 export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 'tls' | 'auth' | 'maintenanceAuth'>> {
   const { api, context } = run.operator;
   const { metadata, spec } = run.task;
   if (spec.backupName !== undefined) return await context.etcd.accessOf(run.cluster());
   const { etcd = {} } = spec.restore!;
-  const declared = {
+  // Present `restore.etcd` like an EtcdBackup, so that its Secrets are resolved by the same code.
+  const asBackup = {
     backup: { metadata, spec: { etcd } },
     async keysOf(name: string) {
       const secret = await readSecret(api, { namespace: metadata.namespace, name });
       return secret && [...secret.values].flatMap(([key, value]) => (value.length > 0 ? key : []));
     },
   };
-  const locate = (path: string) => context.secrets.resolve(path, UNREGISTERED_SECRET);
+  const toLocalFile = (path: string) => context.secrets.resolve(path, UNREGISTERED_SECRET);
   try {
     const tls: Record<string, string> = {};
-    for (const [file, path] of Object.entries((await resolveTls(declared)) ?? {})) {
-      if (typeof path === 'string') tls[file] = await locate(path);
+    for (const [field, path] of Object.entries((await resolveTls(asBackup)) ?? {})) {
+      if (typeof path === 'string') tls[field] = await toLocalFile(path);
     }
     const auth = etcd.auth && {
       username: etcd.auth.username,
-      passwordFile: await locate(await secretFile(etcd.auth.password, declared)),
+      passwordFile: await toLocalFile(await secretFile(etcd.auth.password, asBackup)),
     };
     return { ...(etcd.tls && { tls }), ...(auth && { auth }) };
   } catch (error) {
@@ -41,7 +38,7 @@ export async function taskCredentials(run: TaskRun): Promise<Pick<EtcdAccess, 't
   }
 }
 
-/** Returns the connection settings for a restored StatefulSet that has no EtcdBackup. @throws TaskWaits */
+/** Returns the connection settings for a restored StatefulSet that has no EtcdBackup. */
 export async function accessWithoutBackup(run: TaskRun, target: Target): Promise<EtcdAccess> {
   const service = await serviceEndpoint(run, target);
   const endpoints = service === undefined ? podEndpoints(run, target) : [service];
@@ -52,7 +49,6 @@ export async function accessWithoutBackup(run: TaskRun, target: Target): Promise
 /**
  * Returns the endpoint of the Service that the task specifies. The check at the end of a restore writes a key through this endpoint. A
  * Service is therefore rejected if it might point to another etcd, such as production.
- * @throws TaskWaits
  */
 export async function serviceEndpoint({ task }: TaskRun, target: Target): Promise<string | undefined> {
   const { service, tls } = task.spec.restore!.etcd ?? {};
