@@ -50,8 +50,8 @@ export function toolsDirectory(): string {
 export function findBinaries(name: BinaryName, { withBuilt = false } = {}): Binary[] {
   const directories = searchedDirectories(name, withBuilt);
   const cacheKey = `${name}\0${directories.join('\0')}`;
-  const known = binariesCache.get(cacheKey);
-  if (known !== undefined) return known;
+  const cached = binariesCache.get(cacheKey);
+  if (cached !== undefined) return cached;
   const byVersion = new Map<string, Binary>();
   for (const directory of directories) {
     const path = join(directory, name);
@@ -72,8 +72,8 @@ export function findBinary(name: BinaryName, version?: string): string | undefin
   return newestBinary(name, version)?.path;
 }
 
-/** Finds a program like `findBinary`, but returns its version as well as its path. */
 export function newestBinary(name: BinaryName, version?: string): Binary | undefined {
+  // Programs that the test setup built are considered only if a version is requested.
   return findBinaries(name, { withBuilt: version !== undefined }).findLast(
     (binary) => version === undefined || matchesVersion(binary.version, version),
   );
@@ -101,15 +101,15 @@ export function compareVersions(left: string, right: string): number {
 function searchedDirectories(name: BinaryName, withBuilt: boolean): string[] {
   const [debRoot, builtRoot] = [join(toolsDirectory(), 'deb'), join(toolsDirectory(), 'built')];
   const built = withBuilt ? listDirectory(builtRoot).map((program) => join(builtRoot, program, 'bin')) : [];
-  const suites = listDirectory(debRoot).flatMap((suite) => [
+  const debian = listDirectory(debRoot).flatMap((suite) => [
     join(debRoot, suite, 'usr', 'bin'),
     join(debRoot, suite, 'usr', 'sbin'),
   ]);
   const servers = join(toolsDirectory(), 'servers');
   const path = (process.env['PATH'] ?? '').split(delimiter).filter((directory) => directory !== '');
-  // If the directory of downloaded servers is on PATH, as under `bin/test`, it takes precedence over the later PATH entries.
+  // If the directory of downloaded servers is on PATH, as under `bin/test`, and has the program, the later PATH entries are ignored.
   const areServersOnPath = path.includes(servers) && existsSync(join(servers, name));
-  return [...suites, servers, ...built, ...(areServersOnPath ? path.slice(0, path.indexOf(servers)) : path)];
+  return [...debian, servers, ...built, ...(areServersOnPath ? path.slice(0, path.indexOf(servers)) : path)];
 }
 
 function listDirectory(path: string): string[] {

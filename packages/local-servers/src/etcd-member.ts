@@ -53,6 +53,7 @@ export class LocalEtcdMember {
   readonly version: string;
   readonly #settings: MemberSettings;
   #process: GuardedProcess | undefined;
+  /** Whether the data directory already contained a member's data at the last start. */
   #hadData = false;
 
   constructor(settings: MemberSettings) {
@@ -94,6 +95,7 @@ export class LocalEtcdMember {
     try {
       await eventually(
         async () => {
+          // Any result but `false` ends the polling, so an exit is reported without waiting for the timeout.
           if (!this.running) return 'dead';
           return (await this.#healthy()) ? 'ready' : false;
         },
@@ -103,7 +105,7 @@ export class LocalEtcdMember {
       });
     } catch (error) {
       const message = `etcd ${this.version} "${this.name}" is not ready:\n${this.log().slice(-4_000)}`;
-      // If etcd does not start on existing data, the cause may be a faulty restore.
+      // If etcd does not start on existing data, the cause may be a faulty restore, so this is not a `ServerStartError`.
       const mayBeCausedByData = this.#hadData && !this.log().includes('address already in use');
       throw mayBeCausedByData ? new Error(message, { cause: error }) : new ServerStartError(message, { cause: error });
     }
@@ -157,6 +159,7 @@ export class LocalEtcdMember {
     return [...flags, ...extraFlags];
   }
 
+  /** Requests `/health`. The server's certificate is not verified, and also serves as the client certificate. */
   #healthy(): Promise<boolean> {
     const { tls } = this.#settings;
     return new Promise((resolve) => {

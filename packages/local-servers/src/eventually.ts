@@ -1,9 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-const LONG_PAUSE_MS = 500;
+const PAUSE_MS_MAX = 500;
 /** An attempt that is faster than this is assumed to do no I/O, so it can be repeated often. */
 const CHEAP_ATTEMPT_MS = 0.5;
-const SHARE_OF_WAIT = 0.2;
+/** The backoff is this share of the time that has passed since the first attempt. */
+const BACKOFF_SHARE = 0.2;
 
 export interface EventuallyOptions {
   /** The timeout, by default 60 s, which is enough for a busy machine. A long timeout does not slow down a test that passes. */
@@ -46,7 +47,8 @@ export async function eventually<T>(
     // Pauses longer after a slow attempt, to leave CPU time for the process that is being waited for.
     const attemptMs = performance.now() - attemptStartMs;
     const backoffMs =
-      intervalMs === undefined && attemptMs > CHEAP_ATTEMPT_MS ? (attemptStartMs - startedMs) * SHARE_OF_WAIT : 0;
-    await delay(Math.max(intervalMs ?? 20, Math.min(Math.max(attemptMs, backoffMs), LONG_PAUSE_MS)));
+      intervalMs === undefined && attemptMs > CHEAP_ATTEMPT_MS ? (attemptStartMs - startedMs) * BACKOFF_SHARE : 0;
+    const extendedMs = Math.min(Math.max(attemptMs, backoffMs), PAUSE_MS_MAX);
+    await delay(Math.max(intervalMs ?? 20, extendedMs));
   }
 }

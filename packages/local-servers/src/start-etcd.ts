@@ -82,7 +82,7 @@ export function initialClusterOf(plans: readonly EtcdMemberPlan[], tls?: EtcdTls
   return plans.map((plan) => `${plan.name}=${peerUrlOf(plan, tls)}`).join(',');
 }
 
-/** @throws Error with the end of the log when etcd does not become ready, or when the requested version is not installed. */
+/** Starts etcd and waits until it is ready. Throws if the version is not installed, or with the end of the log if the start fails. */
 export async function startEtcd(options: StartEtcdOptions = {}): Promise<LocalEtcd> {
   const binary = chooseBinary(options);
   const scratch = tempDir('etcd-ops-etcd-');
@@ -92,14 +92,15 @@ export async function startEtcd(options: StartEtcdOptions = {}): Promise<LocalEt
       const members = makeMembers(options, binary, plans);
       try {
         await startAll(members);
-        return describe(options, binary, members, plans, () => scratch.remove());
+        return asLocalEtcd(options, binary, members, plans, () => scratch.remove());
       } catch (error) {
         await Promise.all(members.map((member) => member.kill()));
         // If another process took a port before etcd could bind it, retry with new ports, unless the caller chose the ports.
         const portTaken = members.some((member) => member.log().includes('address already in use'));
-        if (!portTaken || typeof options.members === 'object' || attempt === START_TRIES_MAX) throw error;
-        const ours = plans.filter((plan) => plan.dataDir !== options.dataDir);
-        await Promise.all(ours.map((plan) => rm(plan.dataDir, { recursive: true, force: true })));
+        const callerChosePorts = typeof options.members === 'object';
+        if (!portTaken || callerChosePorts || attempt === START_TRIES_MAX) throw error;
+        const temporary = plans.filter((plan) => plan.dataDir !== options.dataDir);
+        await Promise.all(temporary.map((plan) => rm(plan.dataDir, { recursive: true, force: true })));
       }
     }
   } catch (error) {
@@ -111,6 +112,7 @@ export async function startEtcd(options: StartEtcdOptions = {}): Promise<LocalEt
 function chooseBinary({ binary, version }: StartEtcdOptions): Binary {
   const all = findBinaries('etcd', { withBuilt: true });
   if (binary !== undefined) {
+    // A binary outside the searched directories is assumed to have the given version, or else 3.5.0.
     return all.find((candidate) => candidate.path === binary) ?? { path: binary, version: version ?? '3.5.0' };
   }
   const chosen = newestBinary('etcd', version);
@@ -151,7 +153,7 @@ async function startAll(members: readonly LocalEtcdMember[], flags: readonly str
   await Promise.all(members.map((member) => member.ready()));
 }
 
-function describe(
+function asLocalEtcd(
   options: StartEtcdOptions,
   binary: Binary,
   members: readonly LocalEtcdMember[],

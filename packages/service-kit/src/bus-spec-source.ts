@@ -10,41 +10,41 @@ export function busSpecSource(bus: Bus): SpecSource {
    * The NATS KV revision that was last read for each key. A new watch reports all existing keys, so these revisions are needed to tell
    * which keys have really changed. An unreadable cluster configuration has revision 0.
    */
-  const revisions = new Map<string, number>();
+  const readRevisions = new Map<string, number>();
   const read = async (key: string): Promise<ReadSpec> => {
     const name = decodeClusterName(key) ?? key;
     try {
       const stored = await documents.get(key);
       if (stored === undefined) {
-        revisions.delete(key);
+        readRevisions.delete(key);
         return { name, spec: 'gone' };
       }
-      revisions.set(key, stored.revision);
+      readRevisions.set(key, stored.revision);
       return { name: stored.value.name, spec: stored.value };
     } catch (error) {
       if (!isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') && !isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) throw error;
-      revisions.set(key, 0);
+      readRevisions.set(key, 0);
       return { name, spec: error };
     }
   };
   const watchOnce = async (onChange: (key?: string) => void, signal: AbortSignal): Promise<void> => {
     for await (const change of documents.watch({ signal })) {
       if (change.kind !== 'put') onChange(change.key);
-      else if ((revisions.get(change.entry.key) ?? 0) < change.entry.revision) onChange(change.entry.key);
+      else if ((readRevisions.get(change.entry.key) ?? 0) < change.entry.revision) onChange(change.entry.key);
     }
   };
-  let listed: { version: string; specs: Awaited<ReturnType<SpecSource['list']>> } | undefined;
+  let lastListing: { version: string; specs: Awaited<ReturnType<SpecSource['list']>> } | undefined;
   return {
     async list() {
       // Read the version first, so that a write during the listing causes another one.
       const version = await documents.version();
-      if (listed?.version === version) return listed.specs;
+      if (lastListing?.version === version) return lastListing.specs;
       // Also read the keys that have disappeared from the bucket, which clears the revisions remembered for them. If the bucket is
       // recreated, its revisions start lower than the remembered ones, and its changes would otherwise be ignored.
-      const keys = new Set([...(await documents.keys()), ...revisions.keys()]);
+      const keys = new Set([...(await documents.keys()), ...readRevisions.keys()]);
       const found = await fetchAll([...keys], read, BUS_READS);
       const specs = new Map(found.flatMap(({ name, spec }) => (spec === 'gone' ? [] : [[name, spec] as const])));
-      listed = { version, specs };
+      lastListing = { version, specs };
       return specs;
     },
     read,
@@ -64,7 +64,9 @@ export function busSpecSource(bus: Bus): SpecSource {
         } finally {
           stopListening();
         }
+        // The watch has ended by itself.
         if (!until.aborted) return;
+        // Changes may have been missed. A call without a key makes the registry list all specs again.
         onChange();
       }
     },

@@ -41,11 +41,12 @@ export async function runClusterJobs(options: ClusterJobsOptions): Promise<void>
     job?.stop.abort();
     return job?.ended ?? Promise.resolve();
   };
-  const endings = new Set<Promise<void>>();
+  // Shutdown also waits for the jobs that have been stopped, but have not ended yet.
+  const stopping = new Set<Promise<void>>();
   const unsubscribe = registry.subscribe(({ kind, spec }) => {
     const previousJobEnded = stop(spec.name);
-    endings.add(previousJobEnded);
-    void previousJobEnded.finally(() => endings.delete(previousJobEnded));
+    stopping.add(previousJobEnded);
+    void previousJobEnded.finally(() => stopping.delete(previousJobEnded));
     if (kind === 'removed' || signal.aborted || options.accepts?.(spec) === false) return;
     const controller = new AbortController();
     jobs.set(spec.name, {
@@ -55,7 +56,7 @@ export async function runClusterJobs(options: ClusterJobsOptions): Promise<void>
   });
   await whenAborted(signal);
   unsubscribe();
-  await Promise.all([...[...jobs.keys()].map(stop), ...endings]);
+  await Promise.all([...[...jobs.keys()].map(stop), ...stopping]);
 }
 
 async function keepRunning(

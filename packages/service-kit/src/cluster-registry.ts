@@ -49,9 +49,9 @@ const COMPARE_EVERY_MS = 30_000;
  * With up to this many clusters, all their configurations are reread every `compareEveryMs`. With more clusters, they are reread less
  * often. For example, 300 clusters are reread in every third interval.
  */
-const COMPARED_AT_FULL_RATE = 100;
+const CLUSTERS_PER_INTERVAL = 100;
 /** The maximum number of changed specs that are read individually. If more have changed, all specs are read. */
-const CHANGED_MAX = 1_000;
+const PENDING_MAX = 1_000;
 
 /**
  * The clusters that the fleet backs up, as registered in NATS. While NATS is down, the last known specs remain in use. If a spec becomes
@@ -66,7 +66,7 @@ export class ClusterRegistry {
   /** The cluster configurations that must be read next, once the read in progress has ended. */
   #pending: 'all' | Set<string> = new Set();
   /** Whether a read has failed. Changes may then be missing, so all specs are reread soon. */
-  #hasFailed = false;
+  #lastReadFailed = false;
 
   constructor(options: ClusterRegistryOptions) {
     this.#options = { clock: systemClock, compareEveryMs: COMPARE_EVERY_MS, ...options, metrics: options.metrics };
@@ -97,7 +97,7 @@ export class ClusterRegistry {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Reads the specs once and applies the differences. @throws EtcdOpsError of the bus. */
+  /** Reads all specs once and applies the differences. Rejects if NATS cannot be read. */
   async refresh(): Promise<void> {
     const found = await this.#options.source.list();
     for (const [name, spec] of this.#specs) {
@@ -112,6 +112,7 @@ export class ClusterRegistry {
   /** Keeps the list of clusters up to date until the signal is aborted, and retries while NATS is unreachable. */
   async run(signal: AbortSignal): Promise<void> {
     const { source, clock, logger, compareEveryMs } = this.#options;
+    // The watch is reopened after every failure, so the retries end only when the signal is aborted.
     const watching = retry(
       async () => {
         await source.watch((key) => this.#refreshSoon(key), signal);
@@ -124,12 +125,12 @@ export class ClusterRegistry {
         onRetry: ({ error, delayMs }) => logger.warn('clusters-watch-reopened', { error, delayMs }),
       },
     ).catch(() => undefined);
-    let turn = 0;
-    const compare = (): void => {
-      const turnsBetween = Math.max(1, Math.ceil(this.size / COMPARED_AT_FULL_RATE));
-      if (turn++ % turnsBetween === 0 || this.#hasFailed) this.#refreshSoon();
+    let interval = 0;
+    const rereadIfDue = (): void => {
+      const intervalsPerRead = Math.max(1, Math.ceil(this.size / CLUSTERS_PER_INTERVAL));
+      if (interval++ % intervalsPerRead === 0 || this.#lastReadFailed) this.#refreshSoon();
     };
-    await repeatEvery(compare, { everyMs: compareEveryMs, atOnce: true, signal, clock });
+    await repeatEvery(rereadIfDue, { everyMs: compareEveryMs, atOnce: true, signal, clock });
     await watching;
     await this.#refreshing;
   }
@@ -137,15 +138,16 @@ export class ClusterRegistry {
   /** Schedules a read. Only one read runs at a time, and requests made in the meantime are combined into the next read. */
   #refreshSoon(key?: string): void {
     if (key === undefined || this.#options.source.read === undefined) this.#pending = 'all';
-    else if (this.#pending !== 'all') this.#pending = this.#pending.size < CHANGED_MAX ? this.#pending.add(key) : 'all';
+    // Once everything is to be read, a single key adds nothing.
+    else if (this.#pending !== 'all') this.#pending = this.#pending.size < PENDING_MAX ? this.#pending.add(key) : 'all';
     if (this.#refreshing !== undefined) return;
     this.#refreshing = this.#readPending()
       .then(
         () => {
-          this.#hasFailed = false;
+          this.#lastReadFailed = false;
         },
         (error: unknown) => {
-          this.#hasFailed = true;
+          this.#lastReadFailed = true;
           this.#options.logger.warn('clusters-unreachable', { error });
         },
       )
@@ -173,6 +175,7 @@ export class ClusterRegistry {
     }
   }
 
+  /** Stores a spec, and notifies the listeners if it is new or has changed. */
   #put(spec: ClusterSpec): void {
     const previous = this.#specs.get(spec.name);
     this.#unreadable.delete(spec.name);

@@ -49,15 +49,19 @@ export function isShorter(
   const now = retentionPolicyOf(retention);
   const before = retentionPolicyOf(earlier);
   if (now.rules.some(({ kind }) => kind === 'always')) return false;
+  // First compare rules of the same kind, which needs no schedule.
   const isCountReplaced = windowReplacesCount && now.windowMs > before.windowMs;
   const lostRules = before.rules.filter(
     (rule) => !now.rules.some((one) => covers(one, rule)) && !(isCountReplaced && rule.kind === 'last'),
   );
+  // `with-base` keeps the deltas of every kept full snapshot. Without it, each rule keeps only the snapshots themselves.
   const losesDeltas = !isCountReplaced && before.deltaRetention === 'with-base' && now.deltaRetention !== 'with-base';
   if (lostRules.length === 0 && !losesDeltas && now.windowMs >= before.windowMs) return false;
   if (schedules === undefined) return true;
+  // Something has no match of its own kind, but rules of other kinds may keep the same backups under these schedules.
   const rules = now.rules.filter(({ kind }) => !ignoresCount || kind !== 'last');
-  return !reachesAsFar({ ...now, rules }, { ...before, rules: losesDeltas ? before.rules : lostRules }, schedules);
+  const rulesToCover = losesDeltas ? before.rules : lostRules;
+  return !reachesAsFar({ ...now, rules }, { ...before, rules: rulesToCover }, schedules);
 }
 
 function covers(rule: RetentionRule, other: RetentionRule): boolean {
@@ -67,6 +71,7 @@ function covers(rule: RetentionRule, other: RetentionRule): boolean {
   return rule.kind === other.kind;
 }
 
+/** Returns whether each span that `before` kept lies within a span of `now` that reaches at least as far back, in steps no larger. */
 function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: Schedules): boolean {
   const intervalMs = intervalOf(schedules.before);
   // Use the shorter of the two snapshot intervals. With more frequent full snapshots, the same number of snapshots covers less time.
@@ -80,6 +85,7 @@ function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: 
       .flatMap(ofRule)
       .map((span) => (hasDeltas && deltaRetention === 'with-base' ? { ...span, stepMs: 0 } : span)),
   ];
+  // To be safe, the least that the new policy keeps is compared with the most that the earlier policy kept.
   const kept = spansOf(now, (rule) => spansOfRule(rule, shorterIntervalMs, 'least'));
   return spansOf(before, (rule) => spansOfRule(rule, intervalMs, 'most')).every(({ stepMs, reachMs }) =>
     kept.some((one) => one.stepMs <= stepMs && one.reachMs >= reachMs),
@@ -93,7 +99,9 @@ function reachesAsFar(now: RetentionPolicy, before: RetentionPolicy, schedules: 
 function spansOfRule(rule: RetentionRule, intervalMs: number, bound: 'least' | 'most'): Span[] {
   const spanOfPeriods = (periodMs: number, count: number): Span => {
     const stepMs = Math.max(periodMs, intervalMs);
-    return { stepMs, reachMs: (count - (bound === 'least' && periodMs > intervalMs ? 2 : 1)) * stepMs };
+    // `count` states span `count - 1` steps. At the start of a period, the two newest states are close together, so one more step is lost.
+    const stepsLost = bound === 'least' && periodMs > intervalMs ? 2 : 1;
+    return { stepMs, reachMs: (count - stepsLost) * stepMs };
   };
   switch (rule.kind) {
     case 'always':

@@ -25,10 +25,7 @@ export interface ConnectBusesOptions {
   signal: AbortSignal;
 }
 
-/**
- * Connects with the given settings, and waits while NATS is down.
- * @throws EtcdOpsError CONFIG_INVALID, CANCELLED.
- */
+/** Connects with the given settings, and waits while NATS is down. Throws CONFIG_INVALID or CANCELLED. */
 export async function connectBuses(settings: BaseSettings, options: ConnectBusesOptions): Promise<Buses> {
   await using opened = new AsyncDisposableStack();
   const open = async (who: NatsUser): Promise<Bus> => {
@@ -37,16 +34,20 @@ export async function connectBuses(settings: BaseSettings, options: ConnectBuses
     return bus;
   };
   const { natsTokenFile, natsUser, natsPasswordFile, natsCredsFile, natsNkeyFile } = settings;
-  const core = {
+  const coreUser = {
     tokenFile: natsTokenFile,
     user: natsUser,
     passwordFile: natsPasswordFile,
     credsFile: natsCredsFile,
     nkeyFile: natsNkeyFile,
   };
-  const bus = await open({ ...core, name: options.name });
-  const ops = opsOf(settings);
-  const buses = { bus, ops: ops === undefined ? bus : await open({ ...ops, name: `${options.name}${OPS_SUFFIX}` }) };
+  const bus = await open({ ...coreUser, name: options.name });
+  const opsUser = configuredOpsUser(settings);
+  const buses = {
+    bus,
+    ops: opsUser === undefined ? bus : await open({ ...opsUser, name: `${options.name}${OPS_SUFFIX}` }),
+  };
+  // Until here, a failure closes what has been opened. From here on, the caller closes the connections.
   const kept = opened.move();
   return { ...buses, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
@@ -66,7 +67,7 @@ export interface NatsUser {
 /** Opens an additional NATS connection for a service, as a different user. The caller closes it. */
 export type ConnectAs = (user: NatsUser) => Promise<Bus>;
 
-function opsOf(settings: BaseSettings): Omit<NatsUser, 'name'> | undefined {
+function configuredOpsUser(settings: BaseSettings): Omit<NatsUser, 'name'> | undefined {
   const user = {
     url: settings.natsOpsUrl,
     tokenFile: settings.natsOpsTokenFile,
@@ -91,7 +92,7 @@ export async function connect(who: NatsUser, settings: BaseSettings, options: Co
     ...(passwordFile === undefined ? {} : { passwordFile }),
     ...(credsFile === undefined ? {} : { credsFile }),
     ...(nkeyFile === undefined ? {} : { nkeyFile }),
-    ...tlsOf(settings),
+    ...tlsOptions(settings),
   };
   const connecting = retry(() => connectBus(access), {
     signal: options.signal,
@@ -100,7 +101,7 @@ export async function connect(who: NatsUser, settings: BaseSettings, options: Co
   return await orCancelled(connecting, options.signal);
 }
 
-function tlsOf({ natsCaFile, natsCertFile, natsKeyFile }: BaseSettings): Pick<BusOptions, 'tls'> {
+function tlsOptions({ natsCaFile, natsCertFile, natsKeyFile }: BaseSettings): Pick<BusOptions, 'tls'> {
   const tls = {
     ...(natsCaFile === undefined ? {} : { caFile: natsCaFile }),
     ...(natsCertFile === undefined ? {} : { certFile: natsCertFile }),

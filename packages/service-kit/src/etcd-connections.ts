@@ -10,7 +10,7 @@ export interface EtcdLoan extends AsyncDisposable {
   readonly cluster: EtcdCluster;
 }
 
-interface Entry {
+interface SharedConnection {
   /** Identifies the connection settings. When they change, a new connection is opened. */
   fingerprint: string;
   connecting: Promise<EtcdCluster>;
@@ -38,7 +38,7 @@ type Locate = (path: string) => Promise<string>;
  * new connection, and the old one is closed when its last loan is returned. Connections reconnect automatically.
  */
 export class EtcdConnections implements AsyncDisposable {
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, SharedConnection>();
   readonly #logger: Logger;
   readonly #connect: Connect;
   readonly #idleMs: number;
@@ -85,6 +85,7 @@ export class EtcdConnections implements AsyncDisposable {
     borrowed.loans++;
     clearTimeout(borrowed.idle);
     let returned = false;
+    // A loan may be disposed of more than once, but must be counted only once.
     const giveBack = async (): Promise<void> => {
       if (returned) return;
       returned = true;
@@ -109,12 +110,12 @@ export class EtcdConnections implements AsyncDisposable {
     options: { signal?: AbortSignal },
     work: (cluster: EtcdCluster) => Promise<Result>,
   ): Promise<Result> {
-    for (let isRepeated = false; ; isRepeated = true) {
+    for (let isRetry = false; ; isRetry = true) {
       await using loan = await this.borrow(spec, options);
       try {
         return await work(loan.cluster);
       } catch (error) {
-        if (isRepeated || !isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) throw error;
+        if (isRetry || !isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) throw error;
         this.forget(spec.name);
       }
     }
@@ -129,7 +130,9 @@ export class EtcdConnections implements AsyncDisposable {
     const access = await this.accessOf(spec);
     const auth = access[user];
     const endpoints = this.fallbackEndpoints(spec) ?? access.endpoints;
+    // Both kinds of call log in as the user under test.
     await using cluster = await this.#connect({ ...access, endpoints, ...(auth && { auth, maintenanceAuth: auth }) });
+    // This queries the members, which serves as the test. The chosen member is not needed.
     await cluster.chooseForWatch({ signal });
   }
 
@@ -186,6 +189,7 @@ export class EtcdConnections implements AsyncDisposable {
   async #warnOfMissingRights(connecting: Promise<EtcdCluster>, name: string, logger: Logger): Promise<void> {
     try {
       const cluster = await connecting;
+      // Waits until it is this cluster's turn.
       await this.#rightsPace.turn(this.#closing.signal);
       for (const { credential, calls, error } of await cluster.checkRights()) {
         logger.warn('etcd-right-missing', { credential, calls, error });
@@ -198,19 +202,20 @@ export class EtcdConnections implements AsyncDisposable {
     }
   }
 
-  #forgetWhenFailed(name: string, entry: Entry): void {
+  /** Drops a connection that could not be opened, so that the next `borrow` tries again. */
+  #forgetWhenFailed(name: string, entry: SharedConnection): void {
     entry.connecting.catch(() => {
       if (this.#entries.get(name) === entry) this.#entries.delete(name);
     });
   }
 
-  #retire(name: string, entry: Entry): void {
+  #retire(name: string, entry: SharedConnection): void {
     if (this.#entries.get(name) === entry) this.#entries.delete(name);
     entry.retired = true;
     if (entry.loans === 0) void this.#dispose(entry);
   }
 
-  async #giveBack(name: string, entry: Entry): Promise<void> {
+  async #giveBack(name: string, entry: SharedConnection): Promise<void> {
     entry.loans--;
     if (entry.loans > 0) return;
     if (entry.retired) return await this.#dispose(entry);
@@ -219,7 +224,7 @@ export class EtcdConnections implements AsyncDisposable {
     entry.idle.unref();
   }
 
-  async #dispose(entry: Entry): Promise<void> {
+  async #dispose(entry: SharedConnection): Promise<void> {
     clearTimeout(entry.idle);
     try {
       const cluster = await entry.connecting;

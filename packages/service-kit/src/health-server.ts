@@ -42,7 +42,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
   const server = createServer(
     { requestTimeout: stretched(REQUEST_TIMEOUT_MS), headersTimeout: stretched(REQUEST_TIMEOUT_MS) },
     (request, response) => {
-      answer(request, response, options).catch((error: unknown) => {
+      handleRequest(request, response, options).catch((error: unknown) => {
         logger.error('health-request-failed', { error });
         if (!response.headersSent) response.writeHead(500);
         response.end();
@@ -79,21 +79,24 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
 /** Writes the address to a file for the container image's health check. The entry point (deploy/etcd-ops.sh) sets the file's path. */
 async function recordAddress(host: string, port: number, logger: HealthServerOptions['logger']): Promise<void> {
   const path = processEnvironment()['HEALTH_ADDRESS_FILE'];
-  if (path === undefined) {
-    return;
-  }
+  if (path === undefined) return;
   await writeFile(path, `${host} ${port}\n`).catch((error: unknown) => {
     logger.warn('health-address-not-recorded', { error });
   });
 }
 
-async function answer(request: IncomingMessage, response: ServerResponse, options: HealthServerOptions): Promise<void> {
+async function handleRequest(
+  request: IncomingMessage,
+  response: ServerResponse,
+  options: HealthServerOptions,
+): Promise<void> {
   const [path, query] = (request.url ?? '/').split('?', 2);
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     return send(response, 405, 'text/plain', 'Only GET and HEAD are understood.\n', { allow: 'GET, HEAD' });
   }
   switch (path) {
     case '/livez':
+      // `sendHealth` always requires that the services are live, so no further test is needed.
       return sendHealth(response, options.services, () => true);
     case '/readyz':
     case '/healthz': {
@@ -115,12 +118,12 @@ function sendHealth(
   passes: (health: ServiceHealth) => boolean,
 ): void {
   const reports = services.map((service) => ({ service: service.name, ...service.health() }));
-  const good = reports.every((report) => report.live && passes(report));
+  const isHealthy = reports.every((report) => report.live && passes(report));
   send(
     response,
-    good ? 200 : 503,
+    isHealthy ? 200 : 503,
     'application/json',
-    `${JSON.stringify({ status: good ? 'ok' : 'failing', services: reports })}\n`,
+    `${JSON.stringify({ status: isHealthy ? 'ok' : 'failing', services: reports })}\n`,
   );
 }
 

@@ -23,17 +23,17 @@ export interface HeapCollectorOptions {
 }
 
 /**
- * The pause after a garbage collection, as a multiple of the collection's duration. The duration is measured in CPU time, because a busy
- * machine makes a collection take more wall time without creating more garbage.
+ * Garbage collections take at most one part in this many of the time. Their duration is measured in CPU time, because a busy machine makes
+ * a collection take more wall time without creating more garbage.
  */
-const TIME_SHARE = 50;
+const COLLECTION_TIME_DIVISOR = 50;
 /**
  * The longest pause between two heap compactions, as a multiple of `compactPauseMs`. After this pause, the heap is compacted even if it has
  * not grown, in order to return freed pages to the system. The compaction is skipped if no garbage collection has run during the pause.
  */
-const PAUSES_MAX = 2;
-/** Unused heap up to `heapUsed / EMPTY_SHARE` is tolerated, so that a large heap is not compacted for a small gain. */
-const EMPTY_SHARE = 4;
+const OVERDUE_AFTER_PAUSES = 2;
+/** Unused heap up to `heapUsed` divided by this is tolerated, so that a large heap is not compacted for a small gain. */
+const UNUSED_HEAP_DIVISOR = 4;
 
 /**
  * Keeps the heap of a long-running service small by triggering garbage collections early. With a large heap limit, V8 lets the heap grow to
@@ -58,28 +58,28 @@ export function startHeapCollector(options: HeapCollectorOptions = {}): Disposab
   // collection, which frees the garbage from startup.
   let baselineHeap = -Infinity;
   let baselineRss = -Infinity;
-  let notBefore = 0;
+  let pausedUntil = 0;
   let compactedAt = -Infinity;
   let hasCollectedSinceCompaction = false;
   const timer = setInterval(() => {
     const { rss, heapTotal, heapUsed } = memory();
     baselineHeap = Math.min(baselineHeap, heapUsed);
     baselineRss = Math.min(baselineRss, rss);
-    if (now() < notBefore) return;
-    const isFragmented = heapTotal - heapUsed >= Math.max(emptyBytesMax, heapUsed / EMPTY_SHARE);
+    if (now() < pausedUntil) return;
+    const isFragmented = heapTotal - heapUsed >= Math.max(emptyBytesMax, heapUsed / UNUSED_HEAP_DIVISOR);
     const pausesSinceCompaction = (now() - compactedAt) / compactPauseMs;
-    const isOverdue = hasCollectedSinceCompaction && pausesSinceCompaction >= PAUSES_MAX;
-    const hasGrown = rss - baselineRss >= residentGrowthBytesMax;
-    const isCompaction = pausesSinceCompaction >= 1 && (isFragmented || hasGrown || isOverdue);
-    if (!isCompaction && heapUsed - baselineHeap < growthBytesMax) return;
-    const begunMs = cpuMs();
-    if (isCompaction) compact();
+    const isOverdue = hasCollectedSinceCompaction && pausesSinceCompaction >= OVERDUE_AFTER_PAUSES;
+    const hasRssGrown = rss - baselineRss >= residentGrowthBytesMax;
+    const shouldCompact = pausesSinceCompaction >= 1 && (isFragmented || hasRssGrown || isOverdue);
+    if (!shouldCompact && heapUsed - baselineHeap < growthBytesMax) return;
+    const cpuMsBefore = cpuMs();
+    if (shouldCompact) compact();
     else collect();
-    notBefore = now() + (cpuMs() - begunMs) * (TIME_SHARE - 1);
+    pausedUntil = now() + (cpuMs() - cpuMsBefore) * (COLLECTION_TIME_DIVISOR - 1);
     const memoryAfter = memory();
     baselineHeap = memoryAfter.heapUsed;
-    hasCollectedSinceCompaction = !isCompaction;
-    if (!isCompaction) return;
+    hasCollectedSinceCompaction = !shouldCompact;
+    if (!shouldCompact) return;
     baselineRss = memoryAfter.rss;
     compactedAt = now();
   }, pollMs);

@@ -75,7 +75,7 @@ type RecordOptions = Omit<SpecArrival, 'host'> &
 /**
  * Saves a cluster's spec beside its backups after a task. If NATS loses its data, the fleet can then be rebuilt from the backup store. The
  * store is not contacted if the previous task of this kind saved the same spec. This function never throws, because the task itself has
- * succeeded.
+ * succeeded. The result holds the fingerprint of the saved spec, or is empty if the next task must try again.
  */
 export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Promise<KeptSpec> {
   const {
@@ -94,6 +94,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
   if (isCompared && lastDone?.ok === true && readKeptSpec(lastDone.summary).spec === keptSpec.spec) return keptSpec;
   comparedFingerprints.set(spec.name, keptSpec.spec);
   try {
+    // The record also says which fleet the spec came from, and whether its schedule is in use.
     const source = bus && { ...(await readSpecSource(bus)), ...(!isOneOff && { isScheduled: true }) };
     if (bus !== undefined && (await hasOutdatedRetention(bus, spec))) return {};
     await recordSpec(store, spec, { atMs: clock.now(), source, isStale, isWithoutLease, logger, signal });
@@ -136,7 +137,8 @@ export async function recordSpec(
   const { isStale = false, signal } = options;
   const key = clusterRecordKey(spec.name);
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
-  if ((isStale && record.spec !== undefined) || (await belongsToOtherWriter(store, record, options))) return;
+  const keepsStoredSpec = isStale && record.spec !== undefined;
+  if (keepsStoredSpec || (await belongsToOtherWriter(store, record, options))) return;
   const next = withSpec(record, spec, options);
   if (isDeepStrictEqual(next, record)) return;
   await store.put(key, encodeClusterRecord(next), { signal }).catch((error: unknown) => {
@@ -164,30 +166,35 @@ export async function settleRetention(
     });
   const { retention } = spec.destinations?.find(({ name }) => name === destination?.name) ?? spec;
   const [record, copied] = await Promise.all([read(store), destination && read(destination.store)]);
-  const known = record ?? copied;
-  if (known === undefined) return retention;
-  const next = withSpec(known, spec, { ...options, copied });
+  // If the primary store has no readable record, its copy in the secondary store still shows the earlier policy.
+  const earlier = record ?? copied;
+  if (earlier === undefined) return retention;
+  const next = withSpec(earlier, spec, { ...options, copied });
   if (
     record !== undefined &&
     !dryRun &&
     !isDeepStrictEqual(next, record) &&
     !(await belongsToOtherWriter(store, record, options))
   ) {
+    // `orError` returns a failure instead of throwing it, so a failed write is ignored.
     await orError(() => store.put(clusterRecordKey(spec.name), encodeClusterRecord(next), { signal }));
   }
   return retentionInForce(next, { retention, destination: destination?.name }, atMs);
 }
 
+/** Returns whether a task without the lease must leave the record alone, because another daemon or fleet is writing to the repository. */
 async function belongsToOtherWriter(
   store: ObjectStore,
   { cluster, specSource }: ClusterRecord,
   options: RecordOptions,
 ): Promise<boolean> {
   const { isWithoutLease, source, atMs: nowMs, signal } = options;
+  // No check is needed if the task has the lease, if its fleet is unknown, or if its own fleet wrote the record.
   if (isWithoutLease !== true || source === undefined || source.fleet === specSource?.fleet) return false;
   return (await otherWriters(store, { cluster, writer: source.fleet, nowMs, signal })).length > 0;
 }
 
+/** Returns the record with this spec, and with the pending retention changes and weakened settings that follow from it. */
 function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptions): ClusterRecord {
   const { atMs, source, logger } = options;
   const arrival = { ...options, host: hostname() };
@@ -204,6 +211,7 @@ function withSpec(record: ClusterRecord, spec: ClusterSpec, options: RecordOptio
   for (const { what } of weakened.filter(({ at }) => at === specAt)) {
     logger?.warn('settings-weakened', { cluster: spec.name, what });
   }
+  // The old list is replaced, and an empty list is left out.
   delete next.weakened;
   return { ...next, spec, specAt, ...(weakened.length > 0 && { weakened }) };
 }

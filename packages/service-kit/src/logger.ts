@@ -46,6 +46,7 @@ export function createLogger(options: LoggerOptions): Logger {
   const redaction = options.redaction ?? new Redaction();
   const stream = options.stream ?? destination({ dest: 2, sync: true });
   const isDebugging = options.level === 'debug' || options.level === 'trace';
+  // The language of the log's sentences, or undefined for a log with fields.
   const language = isDebugging ? undefined : options.forPeople;
   const serialize =
     options.pretty === true && language !== undefined
@@ -92,6 +93,7 @@ function eventLogger(output: PinoLogger, warnings: RepeatedWarnings): Logger {
 
 const CAUSES_MAX = 5;
 
+/** Converts an error for the log, together with any errors that occurred during the cleanup after it. */
 function serializeError(thrown: unknown): object {
   const cleanUp = cleanUpFailures(thrown).map((one) => withCauses(one));
   return { ...withCauses(thrown), ...(cleanUp.length > 0 && { cleanUp }) };
@@ -124,6 +126,7 @@ function prettyLine(line: string, forPeople: Language | undefined): string {
   if (typeof record !== 'object' || record === null) return line;
   if (forPeople !== undefined) return formatForTerminal({ ...record }, forPeople);
   const fields = new Map(Object.entries(record));
+  // This cuts `06:00:01.123` out of an ISO timestamp.
   const time = String(fields.get('time') ?? '').slice(11, 23);
   const level = String(fields.get('level') ?? '')
     .toUpperCase()
@@ -131,11 +134,11 @@ function prettyLine(line: string, forPeople: Language | undefined): string {
   const source = String(fields.get('service') ?? fields.get('name') ?? '');
   const rest = [...fields]
     .filter(([key]) => !NOT_IN_PRETTY_LINE.has(key))
-    .map(([key, value]) => `${key}=${shown(value)}`);
+    .map(([key, value]) => `${key}=${formatField(value)}`);
   return `${[time, level, source, String(fields.get('msg') ?? ''), ...rest].filter((part) => part !== '').join(' ')}\n`;
 }
 
-function shown(value: unknown): string {
+function formatField(value: unknown): string {
   if (typeof value === 'string') return /[\s"=]/.test(value) ? JSON.stringify(value) : value;
   if (typeof value === 'object' && value !== null && 'code' in value && 'message' in value) {
     return JSON.stringify(`${String(value.code)}: ${String(value.message)}`);

@@ -4,7 +4,7 @@ import { METRICS_PREFIX, type Metrics } from './metrics.ts';
 export const METRICS_COMPAT = ['off', 'seed', 'gardener'] as const;
 export type MetricsCompat = (typeof METRICS_COMPAT)[number];
 
-const KINDS = { full: 'Full', delta: 'Incr' } as const;
+const COMPAT_KINDS = { full: 'Full', delta: 'Incr' } as const;
 /** A snapshot kind that the Go etcd-ops and gardener's tool have, but that this etcd-ops does not have. Its series stay at zero. */
 const CHUNK = 'Chunk';
 
@@ -89,31 +89,31 @@ class CompatPage {
       }));
       this.#samples.set(metric.name, samples);
     }
-    this.#gauges();
-    this.#counters();
-    this.#histograms();
+    this.#writeGauges();
+    this.#writeCounters();
+    this.#writeHistograms();
     return `${this.#lines.join('\n')}\n`;
   }
 
-  #gauges(): void {
+  #writeGauges(): void {
     const { revision, timestamp, required, deltas, deltaRevisions } = this.#names;
-    const ofKinds = (ourMetric: string): Sample[] => [
+    const perClusterAndKind = (ourMetric: string): Sample[] => [
       // Export 0 while no value is known, as the Go etcd-ops and gardener's tool do.
-      ...Object.entries(KINDS).flatMap(([kind, compatKind]) =>
+      ...Object.entries(COMPAT_KINDS).flatMap(([kind, compatKind]) =>
         this.#source.clusters.map((cluster) =>
           this.#sample(cluster, { kind: compatKind }, this.#find(ourMetric, { cluster, kind })[0]?.value ?? 0),
         ),
       ),
       ...this.#zeroPerCluster({ kind: CHUNK }),
     ];
-    this.#write(revision, 'gauge', 'Revision of the newest snapshot of each kind.', ofKinds('last_revision'));
-    const timestamps = ofKinds('last_success_timestamp_seconds');
+    this.#write(revision, 'gauge', 'Revision of the newest snapshot of each kind.', perClusterAndKind('last_revision'));
+    const timestamps = perClusterAndKind('last_success_timestamp_seconds');
     this.#write(timestamp, 'gauge', 'When the newest snapshot of each kind was taken.', timestamps);
     this.#write(
       required,
       'gauge',
       '1 while etcd has revisions that no snapshot of this kind contains.',
-      this.#required(),
+      this.#requiredSamples(),
     );
     this.#write(deltas, 'gauge', 'Deltas since the newest full snapshot.', this.#relabel('chain_deltas', {}, {}));
     const revisions = this.#relabel('chain_delta_revisions', {}, {});
@@ -124,47 +124,48 @@ class CompatPage {
    * Reports for each kind of snapshot, full and delta, whether etcd has revisions that are newer than the last such snapshot. A new full
    * snapshot also brings the deltas up to date.
    */
-  #required(): Sample[] {
+  #requiredSamples(): Sample[] {
     return this.#source.clusters.flatMap((cluster) => {
       const valueOf = (ourMetric: string, labels: LabelMap = {}): number =>
         this.#find(ourMetric, { cluster, ...labels })[0]?.value ?? 0;
-      const head = valueOf('watcher_head_revision');
+      const etcdRevision = valueOf('watcher_head_revision');
       const full = valueOf('last_revision', { kind: 'full' });
       const stored = { full, delta: Math.max(full, valueOf('last_revision', { kind: 'delta' })) };
       return [
         ...(['full', 'delta'] as const).map((kind) =>
-          this.#sample(cluster, { kind: KINDS[kind] }, head > stored[kind] ? 1 : 0),
+          this.#sample(cluster, { kind: COMPAT_KINDS[kind] }, etcdRevision > stored[kind] ? 1 : 0),
         ),
         this.#sample(cluster, { kind: CHUNK }, 0),
       ];
     });
   }
 
-  #counters(): void {
+  #writeCounters(): void {
     const { gc, failure } = this.#names;
     const collected = this.#source.clusters.flatMap((cluster) => {
       const sum = (ourMetric: string, labels: LabelMap): number =>
         this.#find(ourMetric, { cluster, ...labels }).reduce((all, { value }) => all + value, 0);
       return [
-        ...Object.entries({ ...KINDS, chunk: CHUNK }).map(([kind, compatKind]) =>
+        ...Object.entries({ ...COMPAT_KINDS, chunk: CHUNK }).map(([kind, compatKind]) =>
           this.#sample(cluster, { kind: compatKind, succeeded: 'true' }, sum('gc_removed_total', { kind })),
         ),
         // Report every deletion that the store refused as a deletion of a full snapshot, because the kind of object is not recorded.
-        this.#sample(cluster, { kind: KINDS.full, succeeded: 'false' }, sum('gc_refused_total', {})),
-        ...[KINDS.delta, CHUNK].map((kind) => this.#sample(cluster, { kind, succeeded: 'false' }, 0)),
+        this.#sample(cluster, { kind: COMPAT_KINDS.full, succeeded: 'false' }, sum('gc_refused_total', {})),
+        ...[COMPAT_KINDS.delta, CHUNK].map((kind) => this.#sample(cluster, { kind, succeeded: 'false' }, 0)),
       ];
     });
     this.#write(gc, 'counter', 'Snapshots that retention removed.', collected);
     const failures = this.#find('task_failures_total', {}).filter(({ value }) => value > 0);
     this.#write(failure, 'counter', 'Failed attempts, by error code.', [
+      // This sample makes the metric exist before the first failure.
       { suffix: '', labels: { error: '' }, value: 0 },
       ...failures.map(({ labels, value }) => ({ suffix: '', labels: { error: labels['code'] ?? '' }, value })),
     ]);
   }
 
-  #histograms(): void {
+  #writeHistograms(): void {
     const { duration, defrag, restoration } = this.#names;
-    const snapshots = Object.entries(KINDS).flatMap(([kind, compatKind]) =>
+    const snapshots = Object.entries(COMPAT_KINDS).flatMap(([kind, compatKind]) =>
       this.#relabel('task_duration_seconds', { kind }, { kind: compatKind, succeeded: 'true' }),
     );
     this.#write(duration, 'histogram', 'Duration of stored snapshots.', snapshots);
@@ -176,10 +177,10 @@ class CompatPage {
     this.#write(restoration, 'histogram', 'Duration of restores.', restores);
   }
 
-  /** Returns the samples of one of our metrics that match `labels`. In the result, their labels are replaced by those in `as`. */
-  #relabel(ourMetric: string, labels: LabelMap, as: LabelMap): Sample[] {
-    return this.#find(ourMetric, labels).map(({ suffix, value, labels: { cluster, le } }) => {
-      const sample = this.#sample(cluster, as, value);
+  /** Returns the samples of one of our metrics that match `filter`, with `newLabels`. Only `cluster` and the bucket bound `le` are kept. */
+  #relabel(ourMetric: string, filter: LabelMap, newLabels: LabelMap): Sample[] {
+    return this.#find(ourMetric, filter).map(({ suffix, value, labels: { cluster, le } }) => {
+      const sample = this.#sample(cluster, newLabels, value);
       return { ...sample, suffix, labels: { ...sample.labels, ...(le === undefined ? {} : { le }) } };
     });
   }

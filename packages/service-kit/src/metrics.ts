@@ -92,7 +92,7 @@ export class Metrics {
     return this.#register('counter', options, (name) => {
       const { series, ...expecting } = this.#series('counter', name, options);
       const add = (labels: LabelsOf<L>, value = 1): void => {
-        const values = checked(name, options.labels, labels);
+        const values = checkLabels(name, options.labels, labels);
         if (!this.#isRemoved(values)) series.add(values, value);
       };
       return { facade: { ...expecting, add }, removeCluster: (cluster) => series.removeCluster(cluster) };
@@ -103,10 +103,11 @@ export class Metrics {
     return this.#register('gauge', options, (name) => {
       const { series, ...expecting } = this.#series('gauge', name, options);
       const set = (labels: LabelsOf<L>, value: number): void => {
-        const values = checked(name, options.labels, labels);
+        const values = checkLabels(name, options.labels, labels);
         if (!this.#isRemoved(values)) series.set(values, value);
       };
-      const value = (labels: LabelsOf<L>): number | undefined => series.value(checked(name, options.labels, labels));
+      const value = (labels: LabelsOf<L>): number | undefined =>
+        series.value(checkLabels(name, options.labels, labels));
       const reset = (): void => series.reset();
       return { facade: { ...expecting, set, value, reset }, removeCluster: (cluster) => series.removeCluster(cluster) };
     });
@@ -122,11 +123,12 @@ export class Metrics {
         registers: [this.registry],
         buckets,
       });
+      // A histogram with a `cluster` label gets no zeros in advance. Its series appear with their first value.
       if (!hasCluster(labels)) for (const values of combinations(labels)) histogram.zero(values);
       return {
         facade: {
-          observe: (of: LabelsOf<L>, value: number) => {
-            const values = checked(name, labels, of);
+          observe: (given: LabelsOf<L>, value: number) => {
+            const values = checkLabels(name, labels, given);
             if (!this.#isRemoved(values)) histogram.observe(values, value);
           },
         },
@@ -158,6 +160,7 @@ export class Metrics {
     return () => this.#collectors.delete(collect);
   }
 
+  /** Sets the function whose text is added at the end of each scrape. */
   append(appendix: () => Promise<string>): void {
     this.#appendix = appendix;
   }
@@ -167,6 +170,7 @@ export class Metrics {
     await Promise.allSettled([...this.#collectors].map(async (collect) => await collect()));
     const all: readonly { name: string }[] = this.registry.getMetricsAsArray();
     for (const metric of all) {
+      // Counters and gauges are our own `Series`, which yield their text in chunks. The library renders all other metrics.
       if (metric instanceof Series) yield* metric.text();
       else yield `${await this.registry.getSingleMetricAsString(metric.name)}\n\n`;
     }
@@ -192,12 +196,13 @@ export class Metrics {
     return cluster !== undefined && this.#removed.has(cluster);
   }
 
+  /** Creates a metric, or returns the existing one if another service has already requested it. */
   #register<Facade>(
     type: MetricDescription['type'],
-    { name: bare, help, labels }: MetricOptions<Labels>,
+    { name: bareName, help, labels }: MetricOptions<Labels>,
     create: (name: string) => { facade: Facade; removeCluster: (cluster: string) => void },
   ): Facade {
-    const name = METRICS_PREFIX + bare;
+    const name = METRICS_PREFIX + bareName;
     const known = this.#metrics.get(name);
     if (known === undefined) {
       const created = create(name);
@@ -208,6 +213,7 @@ export class Metrics {
     throw new Error(`The metric ${name} is already registered with different labels`);
   }
 
+  /** Creates the values of a counter or gauge, and the `expect` function for them. */
   #series<L extends Labels>(
     type: 'counter' | 'gauge',
     name: string,
@@ -218,6 +224,7 @@ export class Metrics {
     const expect = (wanted: Partial<LabelsOf<L>>): void => {
       for (const values of combinations(labels, wanted)) if (!this.#isRemoved(values)) series.expect(values);
     };
+    // An empty filter selects every combination of label values.
     if (zeros === 'all') expect({});
     return { series, expect };
   }
@@ -247,9 +254,7 @@ export function createMetrics(name: string): Metrics {
   return metrics;
 }
 
-/**
- * How long to wait for the first samples of the event loop's lag. The lag is sampled every 10 ms, and has no mean before the second sample.
- */
+/** How long to wait for the first samples of the event loop's lag. It is sampled every 10 ms, and has no mean before the second sample. */
 const FIRST_SAMPLES_MS = 30;
 
 /**
@@ -279,6 +284,7 @@ function combinations(labels: Labels, wanted: Partial<Record<string, string>> = 
   for (const [name, values] of Object.entries(labels)) {
     const only = wanted[name];
     if (values === 'cluster' && only === undefined) continue;
+    // The values of `destination` and `endpoint` are not known in advance, so such a label yields no combinations unless it is given.
     const choices = only === undefined ? (typeof values === 'string' ? [] : values) : [only];
     rows = rows.flatMap((row) => choices.map((value) => ({ ...row, [name]: value })));
   }
@@ -286,7 +292,7 @@ function combinations(labels: Labels, wanted: Partial<Record<string, string>> = 
 }
 
 /** Checks label values. A value outside a label's list is a bug, and would make the number of series unbounded. */
-function checked(metric: string, labels: Labels, values: Record<string, string>): Record<string, string> {
+function checkLabels(metric: string, labels: Labels, values: Record<string, string>): Record<string, string> {
   for (const [name, allowed] of Object.entries(labels)) {
     const value = values[name];
     if (value === undefined || (typeof allowed !== 'string' && !allowed.includes(value))) {

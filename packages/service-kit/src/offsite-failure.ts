@@ -5,11 +5,11 @@ import { failureTexts } from '@etcd-ops/texts/failures';
 
 /** The name of the secondary store that the --offsite flags describe. Other secondary stores can be configured only in a file. */
 const OFFSITE = 'offsite-copy';
-const GIVE_CREDENTIALS = {
+const CREDENTIALS_REMEDY = {
   en: 'Give working credentials for the off-site store with --offsite-credentials-file.',
   zh: '请用 --offsite-credentials-file 给出异地存储可用的凭证。',
 };
-const OWN_SETTINGS = {
+const OFFSITE_FLAGS_HINT = {
   en: ' The off-site store is set with --offsite-bucket, --offsite-endpoint and --offsite-credentials-file.',
   zh: '异地存储由 --offsite-bucket、--offsite-endpoint 与 --offsite-credentials-file 设置。',
 };
@@ -26,16 +26,18 @@ export function withOffsiteFlags<Thrown>(
   if (facts['store'] !== storeLocationKey(destination.store) || facts['failedStore'] !== undefined) return thrown;
   const remedy = (say: Surface): LocalizedText => {
     // Replace the usual advice about credentials. It names environment variables and profiles that apply only to the primary store.
-    if (code === 'STORE_CREDENTIALS') return GIVE_CREDENTIALS;
+    if (code === 'STORE_CREDENTIALS') return CREDENTIALS_REMEDY;
     const originalRemedy = failureTexts(error, say).remedy;
+    // For example, `--store-endpoint` becomes `--offsite-endpoint`, and `--bucket` becomes `--offsite-bucket`.
     const renamed = inEachLanguage((language) =>
       originalRemedy[language].replaceAll(
         /--(?:store-(?=endpoint|region|cacert|addressing)|(?=bucket))/g,
         '--offsite-',
       ),
     );
+    // If the remedy names no flag, a sentence with the flags is added.
     return renamed.en === originalRemedy.en
-      ? inEachLanguage((language) => originalRemedy[language] + OWN_SETTINGS[language])
+      ? inEachLanguage((language) => originalRemedy[language] + OFFSITE_FLAGS_HINT[language])
       : renamed;
   };
   return EtcdOpsError.relayed(code, {

@@ -23,18 +23,15 @@ export class Pace {
   readonly #waiting = new Set<() => void>();
   /** Stops the timer when the last caller cancels, so that the timer does not keep the process alive. */
   #admitting: AbortController | undefined;
-  #nextMs = 0;
+  #nextTurnMs = 0;
 
   constructor(options: PaceOptions) {
     this.#options = { clock: systemClock, monotonicMs: () => performance.now(), isSaturated, ...options };
   }
 
-  /**
-   * Waits until the rate limit admits the caller. The first caller is admitted immediately.
-   * @throws EtcdOpsError CANCELLED
-   */
+  /** Waits until the rate limit admits the caller. The first caller is admitted immediately. An abort rejects with CANCELLED. */
   async turn(signal?: AbortSignal): Promise<void> {
-    if (this.#waiting.size === 0 && this.#options.monotonicMs() >= this.#nextMs) return this.#beginInterval();
+    if (this.#waiting.size === 0 && this.#options.monotonicMs() >= this.#nextTurnMs) return this.#beginInterval();
     if (signal?.aborted === true) throw cancelled(signal.reason);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const admit = (): void => {
@@ -47,6 +44,7 @@ export class Pace {
       reject(cancelled(signal?.reason));
     };
     signal?.addEventListener('abort', leave, { once: true });
+    // The first caller in the queue starts the loop that admits all of them.
     if (this.#waiting.add(admit).size === 1) void this.#admitAll();
     await promise;
   }
@@ -55,7 +53,7 @@ export class Pace {
     const { clock, monotonicMs } = this.#options;
     const { signal } = (this.#admitting = new AbortController());
     while (this.#waiting.size > 0) {
-      await clock.sleep(Math.ceil(this.#nextMs - monotonicMs()), signal).catch(() => undefined);
+      await clock.sleep(Math.ceil(this.#nextTurnMs - monotonicMs()), signal).catch(() => undefined);
       const [admit] = this.#waiting;
       if (signal.aborted || admit === undefined) return;
       this.#waiting.delete(admit);
@@ -66,6 +64,6 @@ export class Pace {
 
   #beginInterval(): void {
     const { periodMs, monotonicMs } = this.#options;
-    this.#nextMs = monotonicMs() + periodMs * (this.#options.isSaturated() ? SATURATED_PERIODS : 1);
+    this.#nextTurnMs = monotonicMs() + periodMs * (this.#options.isSaturated() ? SATURATED_PERIODS : 1);
   }
 }

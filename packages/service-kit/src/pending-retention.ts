@@ -31,7 +31,7 @@ type PendingChange = Omit<PendingRetention, 'destination'>;
 
 const DAY_MS = 86_400_000;
 const PENDING_MS = 7 * DAY_MS;
-const AMOUNTS = [
+const NUMERIC_RULES = [
   'keepLast',
   'keepHourly',
   'keepDaily',
@@ -69,7 +69,10 @@ interface Change {
   isEdit: boolean;
 }
 
-/** When new settings arrive, the first matching rule decides whether a pending retention change begins, stays or ends. */
+/**
+ * When new settings arrive, the first matching rule decides whether a pending retention change begins, stays or ends. `ends` keeps the
+ * change in the record as ended, and `none` removes it.
+ */
 const CASES: Record<string, { applies: (change: Change) => boolean; effect: 'begins' | 'stays' | 'ends' | 'none' }> = {
   unchanged: {
     applies: ({ arriving, recorded }) => isSameRetention(arriving, recorded),
@@ -115,6 +118,7 @@ export function findPendingRetentions(
   arrival: SpecArrival,
 ): PendingRetention[] {
   const { copied } = arrival;
+  // The primary store has lost its record and created a new one, which does not show the destination's earlier policy.
   const isRecordRecreated = copied !== undefined && copied.createdAt !== record.createdAt;
   return storesOf(spec).flatMap((retainedStore) => {
     const { destination } = retainedStore;
@@ -131,6 +135,7 @@ function findPendingChange(
   spec: ClusterSpec,
   { atMs, host, source }: SpecArrival,
 ): PendingChange | undefined {
+  // A store that is new has no recorded policy, and so counts as unchanged.
   const recorded = findRecorded(record, store) ?? store;
   const listed = record.heldRetentions?.find(({ destination }) => destination === recorded.destination);
   const pending = listed && withoutDestination(listed);
@@ -152,9 +157,10 @@ function findPendingChange(
         ...(reachesAsFar(change, record, spec) && { isLonger: true }),
       };
     case 'stays':
+      // A change that needed no warning gets one if the new edit shortens the retention.
       return pending?.isLonger === true && isShortened(change, record, spec) ? withWarning(pending) : pending;
     case 'ends':
-      return pending && ended(pending);
+      return pending && markEnded(pending);
     case 'none':
       return undefined;
   }
@@ -211,18 +217,21 @@ export async function endPendingRetentions(
 ): Promise<boolean> {
   const stored = await readClusterRecord(store, cluster);
   if (stored === undefined) return false;
-  const released = withoutPendingChanges(stored, confirmed);
-  const record = allWarningsAtMs === undefined ? released : withoutRetentionWarnings(released, allWarningsAtMs);
+  const afterConfirming = withoutPendingChanges(stored, confirmed);
+  const record =
+    allWarningsAtMs === undefined ? afterConfirming : withoutRetentionWarnings(afterConfirming, allWarningsAtMs);
   if (record !== stored) await store.put(clusterRecordKey(cluster), encodeClusterRecord(record));
-  return record !== released;
+  // Both helpers return the same object if they change nothing.
+  return record !== afterConfirming;
 }
 
 /** Returns the cluster record with the confirmed retention changes marked as ended, or the same object if there are none. */
 function withoutPendingChanges(record: ClusterRecord, confirmed: readonly PendingRetention[]): ClusterRecord {
   if (record.heldRetentions === undefined || confirmed.length === 0) return record;
   const heldRetentions = record.heldRetentions.map((pending) =>
-    confirmed.some((one) => isDeepStrictEqual(one, pending)) ? ended(pending) : pending,
+    confirmed.some((one) => isDeepStrictEqual(one, pending)) ? markEnded(pending) : pending,
   );
+  // The warnings about these changes are of the kind `retention` for the primary store, and `destinations` for a secondary store.
   const kinds = new Set<string>(
     confirmed.map(({ destination }) => (destination === undefined ? 'retention' : 'destinations')),
   );
@@ -246,7 +255,7 @@ export function storesOf({ store, retention, destinations = [] }: ClusterSpec): 
  * Marks a pending retention change as ended, but does not remove it from the cluster record (`cluster.json`). A secondary store
  * may have an outdated copy of that record. If the change were removed, it would be started again from that copy.
  */
-function ended(pending: PendingRetention): PendingRetention {
+function markEnded(pending: PendingRetention): PendingRetention {
   return { ...pending, until: pending.at };
 }
 
@@ -273,8 +282,8 @@ function findRecorded(record: ClusterRecord, { store, destination }: RetainedSto
  */
 function reachesAsFar(change: Change, record: ClusterRecord, spec: ClusterSpec): boolean {
   const { schedule: defaultSchedule } = clusterSpecSchema.shape.snapshots.parse({});
-  const isDefault = parseRecordedSpec(record.spec)?.snapshots.schedule === defaultSchedule;
-  if (isDefault && record.specSource?.isScheduled !== true) return false;
+  const hasDefaultSchedule = parseRecordedSpec(record.spec)?.snapshots.schedule === defaultSchedule;
+  if (hasDefaultSchedule && record.specSource?.isScheduled !== true) return false;
   return isSameRetention(change.recorded, change.inForce) && !isShortened(change, record, spec);
 }
 
@@ -295,7 +304,8 @@ export function parseRetention(recorded: unknown): Retention {
 function combine(own: Retention, earlier: Retention): Retention {
   const both = [own, earlier];
   const combined: Retention = { ...own, policy: 'KeepRules' };
-  for (const key of AMOUNTS) combined[key] = Math.max(own[key] ?? 0, earlier[key] ?? 0);
+  for (const key of NUMERIC_RULES) combined[key] = Math.max(own[key] ?? 0, earlier[key] ?? 0);
+  // A named policy is kept as well. `LimitBased` becomes a number of snapshots, and `KeepAlways` overrides every other name.
   for (const one of both) {
     const name = policyNameOf(one);
     if (name === 'LimitBased') combined.keepLast = Math.max(combined.keepLast ?? 0, one.maxBackups);

@@ -3,7 +3,7 @@ import { firstFailure } from '@etcd-ops/core';
 const WINDOW_MS = 60_000;
 /** How many identical warnings are logged per time window. It is enough to show every attempt of a task. */
 const LINES_MAX = 5;
-const KINDS_MAX = 10_000;
+const DISTINCT_WARNINGS_MAX = 10_000;
 
 /** Suppresses repeated warnings in the log, for example from a loop that keeps hitting the same failure. */
 export class RepeatedWarnings {
@@ -21,7 +21,8 @@ export class RepeatedWarnings {
     const key = [event, ...texts.filter((value) => typeof value === 'string')].join('\n');
     const window = this.#windows.get(key);
     if (window !== undefined && nowMs - window.sinceMs < WINDOW_MS) return ++window.count > LINES_MAX ? undefined : 0;
-    if (this.#windows.size >= KINDS_MAX) this.#windows.clear();
+    // A new window begins. Its first warning reports how many the previous window suppressed.
+    if (this.#windows.size >= DISTINCT_WARNINGS_MAX) this.#windows.clear();
     this.#windows.set(key, { sinceMs: nowMs, count: 1 });
     return Math.max(0, (window?.count ?? 0) - LINES_MAX);
   }

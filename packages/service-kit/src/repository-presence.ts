@@ -24,12 +24,14 @@ export class RepositoryPresence {
    */
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
     if (await this.#isPresent(spec, store)) return;
-    const summary = await this.#lastFull(spec);
+    const summary = await this.#lastFullSummary(spec);
     const lastFailure = readFailure(summary);
+    // The store that the last full snapshot was written to. A task that failed with REPOSITORY_GONE names it in its error.
     const lastStore =
       lastFailure?.code === 'REPOSITORY_GONE' ? lastFailure.facts?.['store'] : readSummary('full', summary).store;
     // A cluster that was moved to a different store starts there with an empty directory, which is not a loss.
-    if (this.#seen.has(repositoryId(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
+    const hadBackups = this.#seen.has(repositoryId(spec, store)) || lastStore === store.description;
+    if (hadBackups) throw repositoryGone(spec, store);
   }
 
   /** Forgets what was seen of a cluster, because a cluster that is added with the same name may have an empty repository. */
@@ -40,15 +42,15 @@ export class RepositoryPresence {
   async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
     const repository = repositoryId(spec, store);
-    const knownKey = this.#seen.get(repository) ?? readSummary('full', await this.#lastFull(spec)).key;
+    const knownKey = this.#seen.get(repository) ?? readSummary('full', await this.#lastFullSummary(spec)).key;
     let presentKey = knownKey !== undefined && (await store.stat(knownKey)) !== undefined ? knownKey : undefined;
     // The object that was seen earlier may have expired and been deleted, so look for another object.
-    presentKey ??= await findLastingKey(store, spec.name);
+    presentKey ??= await findEvidenceKey(store, spec.name);
     if (presentKey !== undefined) this.#seen.set(repository, presentKey);
     return presentKey !== undefined;
   }
 
-  async #lastFull({ name }: ClusterSpec): Promise<object | undefined> {
+  async #lastFullSummary({ name }: ClusterSpec): Promise<object | undefined> {
     return (await lastDone(this.#bus).get(lastDoneKey('full', name)))?.value.summary;
   }
 }
@@ -68,7 +70,7 @@ function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): stri
  * Finds an object whose presence shows that the repository's disk is mounted. The object may be a full snapshot, or a timeline record. If
  * only full snapshots were accepted, deleting them all would make the disk look unmounted, and no new snapshot could be uploaded.
  */
-async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
+async function findEvidenceKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;
   for await (const { key } of store.list(clusterPrefix(cluster))) {
     if (['full', 'timeline'].includes(parseObjectKey(key)?.kind ?? '')) newest = key;

@@ -38,6 +38,7 @@ export interface MainOptions<Shape extends z.ZodRawShape> {
  */
 export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<Shape>): Promise<never> {
   const redaction = new Redaction();
+  // This logger is replaced once the settings have been read.
   let logger = createLogger({ level: 'info', name: options.name, redaction });
   const stop = new AbortController();
   listenForSignals({
@@ -61,7 +62,7 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
     // separately, each with its own type.
     loadServiceConfig(environment, schema);
     const common = loadServiceConfig(environment, baseSettings);
-    const own = loadServiceConfig(environment, options.settings);
+    const serviceSettings = loadServiceConfig(environment, options.settings);
     logger = createLogger({
       level: common.logLevel,
       name: options.name,
@@ -77,13 +78,14 @@ export async function runMain<Shape extends z.ZodRawShape>(options: MainOptions<
       logger,
       redaction,
       signal: stop.signal,
-      create: (context, connectAs) => options.create(context, own, connectAs),
+      create: (context, connectAs) => options.create(context, serviceSettings, connectAs),
       readsClusters: options.readsClusters ?? true,
     });
     logger.info('ended');
     exitProcess(0);
   } catch (thrown) {
     const error = firstFailure(thrown);
+    // A shutdown during the start is not a failure.
     if (stop.signal.aborted && isEtcdOpsError(error, 'CANCELLED')) exitProcess(0);
     logger.fatal('failed', { error });
     exitProcess(isEtcdOpsError(error) ? error.exitCode : 1);
@@ -108,7 +110,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   serveCompatMetrics(metrics, common.metricsCompat);
   const running: { service?: Service } = {};
   // Serve the health endpoints from the start, so that a process that is waiting for NATS is reported as live but not ready.
-  const waiting: Service = {
+  const healthProxy: Service = {
     name,
     run: () => Promise.resolve(),
     health: () => running.service?.health() ?? { live: true, ready: false, detail: 'connecting to NATS' },
@@ -116,7 +118,7 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   await using _health = await startHealthServer({
     host: common.httpHost,
     port: common.httpPort,
-    services: [waiting],
+    services: [healthProxy],
     metrics,
     logger,
   });
@@ -126,9 +128,10 @@ async function runProcess(options: ProcessOptions): Promise<void> {
   // With a machine name, the instances of a service check which of them has the credential files for each cluster. Pods that read
   // Kubernetes Secrets all have the same files, so they get no machine name.
   const machine = secretsDir === undefined ? hostname() : undefined;
-  const ofHost = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
+  const hostSettings = { machine, stateDir, spoolDir, secretsDir, secretsRefreshMs };
+  // Creating the context reads the cluster specs from NATS, so it is retried until that works.
   await using context = await orCancelled(
-    retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...ofHost }), {
+    retry(() => createServiceContext({ bus, ops, logger, metrics, readsClusters, ...hostSettings }), {
       signal,
       onRetry: ({ error, delayMs }) => logger.warn('clusters-awaited', { error, delayMs }),
     }),

@@ -43,12 +43,13 @@ export async function runServices(services: readonly Service[], options: RunServ
     // Yield to the event loop, so that a service that fails immediately prevents the following services from starting.
     await new Promise((resolve) => setImmediate(resolve));
   }
+  // With no running service, there is nothing to wait for.
   await Promise.race([firstEnd, whenAborted(signal), ...(running.length === 0 ? [Promise.resolve()] : [])]);
 
-  const late = await drain(running, options);
+  const timedOut = await drain(running, options);
   if (failures.length > 0) throw failures[0];
-  if (late.length === 0) return;
-  const [seconds, names] = [options.drainTimeoutMs / 1000, late.join(', ')];
+  if (timedOut.length === 0) return;
+  const [seconds, names] = [options.drainTimeoutMs / 1000, timedOut.join(', ')];
   throw new EtcdOpsError('STOP_TIMED_OUT', {
     message: {
       en: `Stopping took longer than ${seconds} s, so these services were aborted: ${names}`,
@@ -84,7 +85,7 @@ function start(
 }
 
 /** The minimum time that a service gets to stop, even if another service has hung and used up the timeout. */
-const LAST_CALL_MS = 250;
+const GRACE_MS = 250;
 
 /** Stops services in reverse order, one after the other. Returns the names of those that had not ended in time. */
 async function drain(running: readonly Running[], { logger, drainTimeoutMs }: RunServicesOptions): Promise<string[]> {
@@ -96,8 +97,8 @@ async function drain(running: readonly Running[], { logger, drainTimeoutMs }: Ru
       logger.info('service-stopped', { service: service.name });
     }
   }
-  await endsWithin(Promise.all(running.map(({ ended }) => ended)), LAST_CALL_MS);
-  const late = running.filter((item) => !item.hasEnded).map((item) => item.service.name);
-  if (late.length > 0) logger.error('drain-timed-out', { services: late, drainTimeoutMs });
-  return late;
+  await endsWithin(Promise.all(running.map(({ ended }) => ended)), GRACE_MS);
+  const timedOut = running.filter((item) => !item.hasEnded).map((item) => item.service.name);
+  if (timedOut.length > 0) logger.error('drain-timed-out', { services: timedOut, drainTimeoutMs });
+  return timedOut;
 }

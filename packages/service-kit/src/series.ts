@@ -35,7 +35,7 @@ export class Series {
   readonly help: string;
   readonly type: 'counter' | 'gauge';
   readonly #clusters: Iterable<string>;
-  readonly #otherNames: readonly string[];
+  readonly #otherLabelNames: readonly string[];
   readonly #hasCluster: boolean;
   readonly #groups = new Map<string, Group>();
 
@@ -44,7 +44,8 @@ export class Series {
     this.help = help;
     this.type = type;
     this.#hasCluster = labelNames.includes('cluster');
-    this.#otherNames = labelNames.filter((label) => label !== 'cluster');
+    this.#otherLabelNames = labelNames.filter((label) => label !== 'cluster');
+    // A metric without the label `cluster` is treated as having the single cluster ''.
     this.#clusters = this.#hasCluster ? clusters : [''];
   }
 
@@ -100,13 +101,14 @@ export class Series {
   /** Yields the metric in the text format of Prometheus (docs/instrumenting/exposition_formats.md in its repository). */
   *text(): Generator<string> {
     const { name, help, type } = this;
-    let piece = `# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n`;
+    let piece = `# HELP ${name} ${escapeText(help)}\n# TYPE ${name} ${type}\n`;
     for (const group of this.#groups.values()) {
-      const others = Object.entries(group.labels).map(([label, value]) => `${label}="${labelValue(value)}"`);
+      const others = Object.entries(group.labels).map(([label, value]) => `${label}="${escapeLabelValue(value)}"`);
+      // The line is built once per group, with a line break as the placeholder for the cluster's name. Escaped values never contain one.
       const labels = (this.#hasCluster ? ['cluster="\n"', ...others] : others).join(',');
-      // Use a line break as the placeholder for the cluster's name. It is unambiguous, because escaped label values never contain one.
-      const [before = '', after = ''] = `${name}${labels === '' ? '' : `{${labels}}`} `.split('\n');
-      const lineOf = (cluster: string, value: number): string => `${before}${labelValue(cluster)}${after}${value}\n`;
+      const [beforeCluster = '', afterCluster = ''] = `${name}${labels === '' ? '' : `{${labels}}`} `.split('\n');
+      const lineOf = (cluster: string, value: number): string =>
+        `${beforeCluster}${escapeLabelValue(cluster)}${afterCluster}${value}\n`;
       for (const line of this.#mapSamples(group, lineOf)) {
         piece += line;
         if (piece.length < PIECE_LENGTH) continue;
@@ -117,6 +119,7 @@ export class Series {
     yield `${piece}\n`;
   }
 
+  /** Maps each value of a group, and then the zeros of the expected clusters that have no value yet. */
   #mapSamples<T>({ values, isExpected }: Group, map: (cluster: string, value: number) => T): T[] {
     const mapped: T[] = [];
     values.forEach((value, cluster) => mapped.push(map(cluster, value)));
@@ -124,22 +127,23 @@ export class Series {
     return mapped;
   }
 
+  /** Returns the group for these labels, and creates it if necessary. */
   #groupOf(labels: LabelMap): Group {
     let key = '';
-    for (const name of this.#otherNames) key += `${labels[name]}\n`;
+    for (const name of this.#otherLabelNames) key += `${labels[name]}\n`;
     const known = this.#groups.get(key);
     if (known !== undefined) return known;
-    const others = Object.fromEntries(this.#otherNames.map((name) => [name, labels[name]!]));
+    const others = Object.fromEntries(this.#otherLabelNames.map((name) => [name, labels[name]!]));
     const group = { labels: others, values: new Map<string, number>(), isExpected: false };
     this.#groups.set(key, group);
     return group;
   }
 }
 
-function labelValue(value: string): string {
-  return /["\\\n]/.test(value) ? escaped(value).replaceAll('"', '\\"') : value;
+function escapeLabelValue(value: string): string {
+  return /["\\\n]/.test(value) ? escapeText(value).replaceAll('"', '\\"') : value;
 }
 
-function escaped(text: string): string {
+function escapeText(text: string): string {
   return text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 }

@@ -96,14 +96,14 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   });
   await clusters.refresh();
   const stop = new AbortController();
-  const following = clusters.run(stop.signal);
+  const followingClusters = clusters.run(stop.signal);
   const secrets = new SecretFiles({
     directory: options.secretsDir,
     refreshMs: options.secretsRefreshMs,
     logger,
     clock,
   });
-  const refreshing = secrets.run(() => clusters.all(), stop.signal);
+  const refreshingSecrets = secrets.run(() => clusters.all(), stop.signal);
   const etcd = new EtcdConnections({ logger, locate: (path) => secrets.resolve(path) });
   const stores = new StoreConnections({ metrics, clock, signal: options.storeSignal });
   const breakers = new StoreBreakers({
@@ -116,9 +116,10 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     // The backups of an earlier cluster with this name may have been deleted since they were listed.
     if (change.kind === 'added') void stores.forget(change.spec.name);
   });
-  const stopMeasuring = measure(metrics, { core: bus, ops: options.ops ?? bus }, clusters);
+  const stopMeasuring = measureOnScrape(metrics, { core: bus, ops: options.ops ?? bus }, clusters);
   const { machine } = options;
-  const named = machine === undefined ? undefined : nameThisMachine(machine);
+  // Until this is disposed of, failures that the files of this machine may have caused carry its name.
+  const machineNaming = machine === undefined ? undefined : nameThisMachine(machine);
   const memoryLimit = containerMemoryLimit();
   return {
     machine,
@@ -129,6 +130,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     clock,
     clusters,
     etcd,
+    // Each request is reported to the store's circuit breaker, if a task has created one.
     openStore: async (spec) =>
       await stores.open(await withLocalCredentials(spec, secrets), () => breakers.find(spec)?.noteRequest()),
     breakers,
@@ -138,15 +140,15 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,
     async [Symbol.asyncDispose]() {
-      named?.[Symbol.dispose]();
+      machineNaming?.[Symbol.dispose]();
       stopMeasuring();
       unsubscribe();
       stop.abort();
       breakers[Symbol.dispose]();
-      await following;
+      await followingClusters;
       await etcd.close();
       await stores.close();
-      await refreshing;
+      await refreshingSecrets;
       await secrets[Symbol.asyncDispose]();
     },
   };
@@ -184,7 +186,7 @@ export function createContextMetrics(metrics: Metrics) {
   };
 }
 
-function measure(metrics: Metrics, buses: Record<'core' | 'ops', Bus>, clusters: ClusterRegistry): () => void {
+function measureOnScrape(metrics: Metrics, buses: Record<'core' | 'ops', Bus>, clusters: ClusterRegistry): () => void {
   const gauges = createContextMetrics(metrics);
   return metrics.onScrape(() => {
     gauges.connected.set({ account: 'core' }, buses.core.connected ? 1 : 0);

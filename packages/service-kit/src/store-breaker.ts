@@ -20,6 +20,7 @@ const TICK_MS = 1_000;
 const PROBE_AFTER_TICKS = 2;
 /** The circuit breaker opens if a probe has had no response for this many timer ticks. A store that is always slow gets more time. */
 const SILENT_TICKS_MIN = 8;
+/** The circuit breaker opens after this many failed probes in a row. */
 const FAILED_PROBES_MIN = 2;
 const PROBE_PAUSE_MS_MAX = 4_000;
 /** Probing stops when no task has needed the store for this long, for example because no cluster uses the store any more. */
@@ -36,11 +37,12 @@ export class StoreBreaker {
   #outage: EtcdOpsError | undefined;
   #inFlight = 0;
   #responses = 0;
-  #hasLastFailed = false;
+  #lastRequestFailed = false;
   #lastUsedMs: number;
   #isWatching = false;
   /** How long the last probe took. A store that is always slow gets three times this latency to respond to the next probe. */
   #latencyTicks = 0;
+  /** The callers of `confirmOutage` wait for this. It resolves when the state has been decided, or when the watch ends. */
   #verdict: PromiseWithResolvers<void> | undefined;
 
   constructor(options: BreakerOptions) {
@@ -48,7 +50,7 @@ export class StoreBreaker {
     this.#lastUsedMs = monotonicMs(options.clock);
   }
 
-  /** Returns why the breaker is open, or undefined while it is closed. */
+  /** Returns why the breaker is open, or undefined while it is closed. Each call keeps the probes going (see `UNUSED_MS`). */
   outage(): EtcdOpsError | undefined {
     this.#lastUsedMs = monotonicMs(this.#options.clock);
     return this.#outage;
@@ -56,7 +58,7 @@ export class StoreBreaker {
 
   /** Returns whether the store is unreachable. If a request has just failed, it first waits for the result of the probes. */
   async confirmOutage(): Promise<boolean> {
-    if (this.outage() === undefined && this.#hasLastFailed && this.#isWatching) {
+    if (this.outage() === undefined && this.#lastRequestFailed && this.#isWatching) {
       await (this.#verdict ??= Promise.withResolvers()).promise;
     }
     return this.#outage !== undefined;
@@ -68,19 +70,22 @@ export class StoreBreaker {
     if (!this.#isWatching) void this.#watch();
     return (error) => {
       this.#inFlight--;
-      if (isStoreOutage(error)) this.#hasLastFailed = true;
+      if (isStoreOutage(error)) this.#lastRequestFailed = true;
+      // Any other result, even an error, shows that the store responds.
       else if (!isEtcdOpsError(error, 'CANCELLED')) this.#noteAnswer();
     };
   }
 
+  /** Runs while requests are open or the last one has failed, and starts probing if no response arrives. */
   async #watch(): Promise<void> {
     const { clock, signal } = this.#options;
     this.#isWatching = true;
     try {
-      while (this.#inFlight > 0 || this.#hasLastFailed) {
-        const before = this.#responses;
+      while (this.#inFlight > 0 || this.#lastRequestFailed) {
+        const responsesBefore = this.#responses;
         for (let tick = 0; tick < PROBE_AFTER_TICKS; tick++) await clock.sleep(TICK_MS, signal);
-        if (before === this.#responses && (this.#inFlight > 0 || this.#hasLastFailed)) await this.#probeUntilAnswered();
+        const isSilent = responsesBefore === this.#responses && (this.#inFlight > 0 || this.#lastRequestFailed);
+        if (isSilent) await this.#probeUntilAnswered();
       }
     } catch {
       // The sleeps and the probes throw only when the process is shutting down.
@@ -92,17 +97,19 @@ export class StoreBreaker {
 
   async #probeUntilAnswered(): Promise<void> {
     const { clock, signal } = this.#options;
-    const before = this.#responses;
+    const responsesBefore = this.#responses;
     const beganMs = monotonicMs(clock);
-    for (let probes = 1; before === this.#responses; probes++) {
+    for (let probes = 1; responsesBefore === this.#responses; probes++) {
+      // No task needs the store any more, so the outage is forgotten.
       if (monotonicMs(clock) - Math.max(beganMs, this.#lastUsedMs) > UNUSED_MS) {
-        this.#hasLastFailed = false;
+        this.#lastRequestFailed = false;
         this.#outage = undefined;
         return;
       }
       const failure = await this.#probe();
-      if (failure === undefined || before !== this.#responses) break;
-      if (probes >= FAILED_PROBES_MIN) this.#decide(failure);
+      // The probe or another request has received a response.
+      if (failure === undefined || responsesBefore !== this.#responses) break;
+      if (probes >= FAILED_PROBES_MIN) this.#setOutage(failure);
       await clock.sleep(Math.min(probes * TICK_MS, PROBE_PAUSE_MS_MAX), signal);
     }
     // If the probe was slow, send a second probe to measure the usual latency. The first probe may have been delayed by an outage.
@@ -115,8 +122,9 @@ export class StoreBreaker {
    */
   async #probe(): Promise<EtcdOpsError | undefined> {
     const { store, probe, clock, signal } = this.#options;
-    const before = this.#responses;
-    const silentTicks = Math.max(stretched(SILENT_TICKS_MIN), 3 * this.#latencyTicks);
+    const responsesBefore = this.#responses;
+    const silentTicksMax = Math.max(stretched(SILENT_TICKS_MIN), 3 * this.#latencyTicks);
+    // This resolves to the outage, or to undefined if the store has responded, even with an error.
     const ended = probe().then(
       () => undefined,
       (error: unknown) => {
@@ -125,8 +133,8 @@ export class StoreBreaker {
       },
     );
     for (let ticks = 0; ; ticks++) {
-      if (ticks === silentTicks && before === this.#responses) {
-        this.#decide(new EtcdOpsError('STORE_UNREACHABLE', { message: `${store} does not respond` }));
+      if (ticks === silentTicksMax && responsesBefore === this.#responses) {
+        this.#setOutage(new EtcdOpsError('STORE_UNREACHABLE', { message: `${store} does not respond` }));
       }
       const outcome = await Promise.race([ended, clock.sleep(TICK_MS, signal).then(() => 'silent' as const)]);
       if (outcome === 'silent') continue;
@@ -139,11 +147,11 @@ export class StoreBreaker {
 
   #noteAnswer(): void {
     this.#responses++;
-    this.#hasLastFailed = false;
-    this.#decide(undefined);
+    this.#lastRequestFailed = false;
+    this.#setOutage(undefined);
   }
 
-  #decide(outage: EtcdOpsError | undefined): void {
+  #setOutage(outage: EtcdOpsError | undefined): void {
     const isChange = (outage === undefined) !== (this.#outage === undefined);
     this.#outage = outage;
     this.#verdict?.resolve();

@@ -16,6 +16,7 @@ interface BreakersOptions {
 
 /** Returns a name for the bucket or folder of a store. Clusters whose stores differ only in the prefix get the same name. */
 export function bucketName(spec: StoreSpec): string {
+  // The key joins its parts with spaces, so an empty prefix or endpoint leaves spaces that must be removed.
   return storeLocationKey(spec.provider === 'Local' ? spec : { ...spec, prefix: '' })
     .replace(/ {2}/, ' ')
     .trim();
@@ -28,12 +29,13 @@ export function bucketName(spec: StoreSpec): string {
  */
 export class StoreBreakers implements Disposable {
   readonly #options: BreakersOptions;
-  readonly #byAccess = new Map<string, StoreBreaker>();
-  readonly #accesses = new WeakMap<StoreSpec, string>();
+  readonly #breakersByKey = new Map<string, StoreBreaker>();
+  readonly #keys = new WeakMap<StoreSpec, string>();
   readonly #stop = new AbortController();
 
   constructor(options: BreakersOptions) {
     this.#options = options;
+    // Every breaker listens to this signal, so Node's warning about many listeners is turned off (0).
     setMaxListeners(0, this.#stop.signal);
   }
 
@@ -72,7 +74,7 @@ export class StoreBreakers implements Disposable {
       clock,
       signal: this.#stop.signal,
     });
-    this.#byAccess.set(this.#accessOf(spec), breaker);
+    this.#breakersByKey.set(this.#keyOf(spec), breaker);
     return breaker;
   }
 
@@ -81,16 +83,17 @@ export class StoreBreakers implements Disposable {
    * tasks sends no probes.
    */
   find(spec: StoreSpec): StoreBreaker | undefined {
-    return this.#byAccess.get(this.#accessOf(spec));
+    return this.#breakersByKey.get(this.#keyOf(spec));
   }
 
   [Symbol.dispose](): void {
     this.#stop.abort();
   }
 
-  #accessOf(spec: StoreSpec): string {
-    const access = this.#accesses.get(spec) ?? JSON.stringify({ ...spec, prefix: undefined });
-    this.#accesses.set(spec, access);
-    return access;
+  /** Returns the store's settings without the prefix, as text. The text is cached for each spec object. */
+  #keyOf(spec: StoreSpec): string {
+    const key = this.#keys.get(spec) ?? JSON.stringify({ ...spec, prefix: undefined });
+    this.#keys.set(spec, key);
+    return key;
   }
 }

@@ -16,7 +16,7 @@ import type { Metrics } from './metrics.ts';
  * in metrics.
  */
 export class StoreConnections {
-  readonly #meterOf: (provider: ClusterSpec['store']['provider']) => StoreMeter;
+  readonly #meterFor: (provider: ClusterSpec['store']['provider']) => StoreMeter;
   readonly #clock: Clock;
   readonly #signal: AbortSignal | undefined;
   readonly #stores = new Map<string, Promise<ObjectStore>>();
@@ -25,7 +25,7 @@ export class StoreConnections {
   constructor({ metrics, clock, signal }: { metrics: Metrics; clock: Clock; signal?: AbortSignal | undefined }) {
     this.#signal = signal;
     this.#clock = clock;
-    this.#meterOf = createStoreMeters(metrics);
+    this.#meterFor = createStoreMeters(metrics);
   }
 
   /**
@@ -33,13 +33,13 @@ export class StoreConnections {
    * without `onRequest` gets a separate instance of the store.
    */
   async open(spec: ClusterSpec['store'], onRequest?: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
-    const name = JSON.stringify([spec, onRequest !== undefined]);
-    let store = this.#stores.get(name);
+    const cacheKey = JSON.stringify([spec, onRequest !== undefined]);
+    let store = this.#stores.get(cacheKey);
     if (store === undefined) {
       store = this.#connect(spec, onRequest);
-      this.#stores.set(name, store);
+      this.#stores.set(cacheKey, store);
       // Do not cache a failure, because the store may work later, when credentials or mounts become available.
-      store.catch(() => this.#stores.delete(name));
+      store.catch(() => this.#stores.delete(cacheKey));
     }
     return await store;
   }
@@ -67,7 +67,8 @@ export class StoreConnections {
 
   async #connect(spec: ClusterSpec['store'], onRequest: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
     const successes = { count: 0 };
-    const meter = this.#meterOf(spec.provider);
+    const meter = this.#meterFor(spec.provider);
+    // Wraps the meter, to count the successes for `successesOf` as well.
     const operated: StoreMeter['operated'] = (operation, outcome, facts) => {
       if (outcome === 'ok') successes.count++;
       meter.operated(operation, outcome, facts);
@@ -83,6 +84,7 @@ export class StoreConnections {
   }
 }
 
+/** Registers the metrics of store operations. Returns a function that creates the recorder of these metrics for a provider. */
 export function createStoreMeters(metrics: Metrics): (provider: ClusterSpec['store']['provider']) => StoreMeter {
   const labels = { provider: STORE_PROVIDERS, operation: STORE_OPERATIONS } as const;
   const seconds = metrics.histogram({

@@ -90,8 +90,10 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
           ...taskOptions,
           ...capacity,
           handler(task, taskContext) {
+            // The task counts as one job among those that share the limits of the pod.
             const run = () => runAsPodJob(async () => await options.handler(task, taskContext), taskContext);
-            const purpose = recoveryOf(task);
+            const purpose = recoveryPurpose(task);
+            // Routine tasks have their disk I/O throttled. A recovery runs at full speed, under the disk rules for its purpose.
             return purpose === undefined ? paced(run) : workingFor(purpose, run);
           },
           hasSeveral: (what) => stores.hasSeveral(what, options.kind),
@@ -122,7 +124,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
  * Returns the `Purpose` of a task that is part of a disaster recovery, or undefined for a routine task. A flush counts as part of a
  * recovery too, because a restore begins with a flush.
  */
-function recoveryOf(task: Task): Purpose | undefined {
+function recoveryPurpose(task: Task): Purpose | undefined {
   if (task.kind === 'restore') return 'restore';
   return task.cause === 'flush' || (task.kind === 'full' && task.urgent === true) ? 'repair' : undefined;
 }
@@ -198,15 +200,16 @@ class TaskTelemetry {
         });
         return;
       case 'dead':
-        this.#countOf(event.subject, 'dead');
+        this.#countBySubject(event.subject, 'dead');
         this.#logger.error('task-dead', { subject: event.subject, attempts: event.attempts, failure: event.failure });
         return;
+      // Another worker is still running the task, so it was left to that worker.
       case 'left':
         this.#logger.info('task-left', logFields(event.task));
         return;
       case 'released':
         this.#running.delete(event.subject);
-        this.#countOf(event.subject, 'released');
+        this.#countBySubject(event.subject, 'released');
         this.#logger.info('task-released', { subject: event.subject });
         return;
       case 'bus-failed':
@@ -218,10 +221,12 @@ class TaskTelemetry {
           ...(event.subject === undefined ? {} : { subject: event.subject }),
         });
         return;
+      // A newer version of etcd-ops has written the task, and this version cannot read it.
       case 'newer':
         this.#metrics.failures.add({ code: event.error.code });
         this.#logger.error('task-newer', { subject: event.subject, error: event.error });
         return;
+      // The queue's consumer had disappeared from NATS, and is created again.
       case 'consumer-gone':
         this.#logger.warn('task-consumer-made');
         return;
@@ -243,7 +248,7 @@ class TaskTelemetry {
   }
 
   /** Updates the task counter from the subject of a queue message, because the message may not contain a readable task. */
-  #countOf(subject: string, result: Result): void {
+  #countBySubject(subject: string, result: Result): void {
     const cluster = clusterOfTask(subject);
     if (cluster !== undefined) this.#count(cluster, result);
   }

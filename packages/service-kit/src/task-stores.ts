@@ -7,6 +7,7 @@ import { WriterWait } from './writer-wait.ts';
 
 type Context = Pick<ServiceContext, 'clusters' | 'breakers' | 'clock' | 'uploadPause'>;
 
+/** The number of buckets is cached for this long. */
 const RECOUNT_MS = 1_000;
 
 /**
@@ -15,22 +16,25 @@ const RECOUNT_MS = 1_000;
  */
 export class TaskStores {
   readonly #context: Context;
-  #counted = { atMs: -Infinity, stores: 0 };
+  #bucketCount = { atMs: -Infinity, stores: 0 };
 
   constructor(context: Context) {
     this.#context = context;
   }
 
+  /** Returns the name of the bucket against whose concurrency limit the task counts. */
   nameOf(task: Task): string | undefined {
     const [store] = this.#storesOf(task);
     return store && bucketName(store);
   }
 
+  /** Returns why a task must wait, which is a pause of uploads or an open circuit breaker. Returns undefined if it may run. */
   outageOf(task: Task): Obstacle | undefined {
-    // While this daemon's uploads are paused, it runs no tasks except restores, which do not write to the store. Even a defragmentation
-    // waits, because another daemon may be active.
+    // A restore does not write to the store, so a pause of uploads never delays it.
     const pause = task.kind === 'restore' ? undefined : this.#context.uploadPause?.();
+    // This pause follows a power failure and ends by itself, so it delays every task but is not reported as a failure.
     if (pause instanceof WriterWait) return { reason: 'store', message: `${pause.message}.` };
+    // Any other pause delays the tasks that need a store. Even a defragmentation waits, because another daemon may be active.
     if (pause !== undefined && (task.kind === 'defrag' || this.#storesOf(task).length > 0)) {
       return { reason: 'store', message: `${pause.message}.`, failure: failureOf(pause) };
     }
@@ -44,6 +48,7 @@ export class TaskStores {
     return undefined;
   }
 
+  /** Returns whether a task failed because one of its stores is unreachable. It waits for the breakers' probes to decide this. */
   async confirmOutage(task: Task, error: unknown): Promise<boolean> {
     if (!isStoreOutage(error)) return false;
     const breakers = this.#storesOf(task).flatMap((spec): StoreBreaker | [] => this.#context.breakers.find(spec) ?? []);
@@ -54,15 +59,15 @@ export class TaskStores {
   hasSeveral(what: 'clusters' | 'stores', kind: Task['kind']): boolean {
     const { clusters, clock } = this.#context;
     if (what === 'clusters') return clusters.size > 1;
-    if (monotonicMs(clock) - this.#counted.atMs > RECOUNT_MS) {
+    if (monotonicMs(clock) - this.#bucketCount.atMs > RECOUNT_MS) {
       const storeOwners =
         kind === 'copy' ? clusters.all().flatMap(({ destinations = [] }) => destinations) : clusters.all();
-      this.#counted = {
+      this.#bucketCount = {
         atMs: monotonicMs(clock),
         stores: new Set(storeOwners.map(({ store }) => bucketName(store))).size,
       };
     }
-    return this.#counted.stores > 1;
+    return this.#bucketCount.stores > 1;
   }
 
   /** Returns the stores that a task needs. For the concurrency limits, the task is counted against the first store in the list. */

@@ -25,7 +25,7 @@ const LEVELS: Readonly<Record<string, LocalizedText>> = {
   error: { en: 'Error: ', zh: '错误：' },
   fatal: { en: 'Error: ', zh: '错误：' },
 };
-const REMEDY = { en: 'do: ', zh: '处理：' };
+const REMEDY_LABEL = { en: 'do: ', zh: '处理：' };
 const NAMES_MAX = 5;
 
 /** Sentences for the events that occur in every run. Any other event is shown with its message and its fields. */
@@ -64,10 +64,10 @@ const SENTENCES: Readonly<Record<string, Sentence>> = {
 export function formatForTerminal(record: LogRecord, language: Language): string {
   const { event, level, cluster, time, msg } = record;
   if (level === 'info' && ROUTINE.has(String(event))) return '';
-  const clock = new Date(String(time)).toTimeString().slice(0, 8);
-  const start = `${clock} ${LEVELS[String(level)]?.[language] ?? ''}${typeof cluster === 'string' ? `${cluster}: ` : ''}`;
+  const timeOfDay = new Date(String(time)).toTimeString().slice(0, 8);
+  const lineStart = `${timeOfDay} ${LEVELS[String(level)]?.[language] ?? ''}${typeof cluster === 'string' ? `${cluster}: ` : ''}`;
   const sentence = SENTENCES[String(event)]?.(record);
-  if (sentence !== undefined) return `${start}${sentence[language]}\n`;
+  if (sentence !== undefined) return `${lineStart}${sentence[language]}\n`;
   const facts = Object.entries(record)
     .filter(([key]) => !IDENTIFIERS.has(key) && key !== 'error')
     .map(([key, value]) => `${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
@@ -75,8 +75,9 @@ export function formatForTerminal(record: LogRecord, language: Language): string
   // messages.
   const translated = EVENTS_ZH[String(event)];
   const message = { en: String(msg), zh: translated === undefined ? String(msg) : `${translated} [${String(event)}]` };
-  const first = `${start}${message[language]}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;
-  return `${[first, ...errorLines(record['error'], language)].join('\n         ')}\n`;
+  const firstLine = `${lineStart}${message[language]}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;
+  // Further lines are indented by the width of the time.
+  return `${[firstLine, ...errorLines(record['error'], language)].join('\n         ')}\n`;
 }
 
 /** Formats an error. The stack trace is shown only for a bug, because a bug report needs it. */
@@ -84,8 +85,8 @@ function errorLines(error: unknown, language: Language): string[] {
   if (typeof error !== 'object' || error === null) return [];
   const { message, remedy, stack, cause, code } = error as LogRecord;
   const causeText = (cause as LogRecord | undefined)?.['message'];
-  const said = typeof stack === 'string' && code === undefined ? stack.split('\n') : [message, causeText];
-  const lines = [...said, typeof remedy === 'string' ? `${REMEDY[language]}${remedy}` : undefined];
+  const description = typeof stack === 'string' && code === undefined ? stack.split('\n') : [message, causeText];
+  const lines = [...description, typeof remedy === 'string' ? `${REMEDY_LABEL[language]}${remedy}` : undefined];
   return lines.filter((line) => typeof line === 'string');
 }
 

@@ -9,16 +9,21 @@ import { isShorter, type Schedules } from './compare-retentions.ts';
  */
 const ROTATION_MS = 86_400_000;
 
+/** For each kind of weakening, tests whether `spec` protects the backups less than the earlier settings `before`. */
 const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => boolean> = {
   encryption: (spec, before) => spec.encryption === undefined && before.encryption !== undefined,
   recipients: (spec, before) => spec.encryption !== undefined && lacksRecipient(spec, before),
   retention: (spec, before) => isShorter(spec.retention, before.retention, { schedules: schedulesOf(spec, before) }),
   destinations: (spec, before) =>
     (before.destinations ?? []).some((old) => {
-      const kept = [spec, ...(spec.destinations ?? [])].find(
+      // The destination may have been renamed, or have become the primary store, so it is found by its location.
+      const successor = [spec, ...(spec.destinations ?? [])].find(
         (one) => storeLocationKey(one.store) === storeLocationKey(old.store),
       );
-      return kept === undefined || isShorter(kept.retention, old.retention, { schedules: schedulesOf(spec, before) });
+      return (
+        successor === undefined ||
+        isShorter(successor.retention, old.retention, { schedules: schedulesOf(spec, before) })
+      );
     }),
 };
 
@@ -45,6 +50,7 @@ export function findWeakenings(
     };
     const earlierWeakening = activeWeakenings.find((one) => one.what === what && isWeakerThan(one.before));
     if (!isWeakerThan(record.spec)) return earlierWeakening ?? [];
+    // After a second weakening, `before` stays the original settings, so that only restoring those ends the warning.
     return { what, at: new Date(atMs).toISOString(), host, before: earlierWeakening?.before ?? record.spec! };
   });
 }

@@ -35,13 +35,14 @@ export interface NotedChange {
 /** Summarises a change of a Kubernetes object as `spec.replicas 3 -> 0, by kubectl-edit`. The text is empty if nothing is known. */
 export function changeLine({ managers = [], fields = [], moreFields = 0 }: NotedChange, language: Language): string {
   const texts = TEXTS[language];
-  const valueOf = (text: string | undefined): string => {
+  const formatValue = (text: string | undefined): string => {
     if (text === undefined) return texts.absent;
     return text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX).toWellFormed()}...` : text || '""';
   };
   const parts = fields.slice(0, FIELDS_MAX).map(({ path, before, after }) => {
-    const [old, fresh] = [valueOf(before), valueOf(after)];
-    return old === fresh ? texts.changed(path) : `${path} ${old} -> ${fresh}`;
+    const [oldText, newText] = [formatValue(before), formatValue(after)];
+    // The texts are equal if the values differ only in the part that was cut off, or were not recorded.
+    return oldText === newText ? texts.changed(path) : `${path} ${oldText} -> ${newText}`;
   });
   const names = managers.map((name) => (name === UNNAMED_SCALER ? texts.unnamedScaler : name));
   const more = fields.length - parts.length + moreFields;

@@ -9,6 +9,7 @@ const PREFIXED_COMMANDS =
   'merge mirror notify pin protect recover restore rollback service setup status ui ui-user undelete unpin usage v2 verify version';
 /** These subcommands must run directly on a host, so their only prefix is sudo. */
 const ON_HOST = /^etcd-ops (?:ensure|ui|v2)$/;
+/** These subcommands read no settings, so they need no sudo. */
 const WITHOUT_SETTINGS = /^etcd-ops (?:help|version)$/;
 
 /**
@@ -26,6 +27,7 @@ const ARGUMENTS = String.raw`(?:'[^'\n]*'|\\\n|:(?! )|[^'\n:：&\x60])*`;
 /** Matches commands and quoted texts. A quoted text is a user's name or key, and is left unchanged. */
 const COMMANDS = new RegExp(String.raw`"[^"\n]*"|(?<= )'[^'\n]*'|${BEFORE}(${PROGRAM})(?![\w-])(${ARGUMENTS})`, 'gm');
 
+/** Matches a prefix such as `docker compose -p prod run --rm cli`. The groups are the text before `run`, and the options after it. */
 const COMPOSE_CLI = /^(.*\bcompose\b.*?) run (.*)\bcli$/;
 const USES_SSH = / --ssh\b| --recovery\b|^etcd-ops recover (?:cluster|member|quorum|undo)\b/;
 /**
@@ -52,6 +54,7 @@ export function withCommandPrefix(text: string, prefix = shownPrefix()): string 
 /** Replaces each suggested command in a text. `program` is its start, such as `etcd-ops status`, and `rest` has its arguments. */
 export function replaceCommands(text: string, replace: (program: string, rest: string) => string): string {
   return text.replaceAll(COMMANDS, (found, program: string | undefined, rest: string) =>
+    // A match without a program is a quoted text.
     program === undefined ? found : replace(program, rest),
   );
 }
@@ -59,15 +62,19 @@ export function replaceCommands(text: string, replace: (program: string, rest: s
 function prefixCommand(program: string, rest: string, prefix: string): string {
   const [, compose, runOptions] = COMPOSE_CLI.exec(prefix) ?? [];
   const command = program + rest;
-  const words = command.slice('etcd-ops '.length);
-  if ((prefix === SUDO_PREFIX ? WITHOUT_SETTINGS : ON_HOST).test(program)) return command;
+  const subcommand = command.slice('etcd-ops '.length);
+  const unprefixed = prefix === SUDO_PREFIX ? WITHOUT_SETTINGS : ON_HOST;
+  if (unprefixed.test(program)) return command;
   if (compose === undefined) {
-    return program === 'nats req' || program === 'etcd-ops service' ? command : `${prefix} ${words}`;
+    // Only Compose has its own way to run `nats req` or a service.
+    return program === 'nats req' || program === 'etcd-ops service' ? command : `${prefix} ${subcommand}`;
   }
   if (program === 'nats req') return `${compose} run ${runOptions}nats-box ${command}`;
   // Without --no-deps, `docker compose up` would also apply clusters.yaml, which the user may still be editing.
   if (program === 'etcd-ops service') return `${compose} up --wait --no-deps${rest}`;
   // Use the Compose service `apply`, because only that service has the flags that name the fleet file.
-  if (words === 'apply') return `${compose} run ${runOptions}apply`;
-  return USES_SSH.test(command) ? `${compose} run ${runOptions}${SSH_OPTIONS} cli ${words}` : `${prefix} ${words}`;
+  if (subcommand === 'apply') return `${compose} run ${runOptions}apply`;
+  return USES_SSH.test(command)
+    ? `${compose} run ${runOptions}${SSH_OPTIONS} cli ${subcommand}`
+    : `${prefix} ${subcommand}`;
 }

@@ -25,7 +25,10 @@ export function accidentInWords(parts: number): LocalizedText {
 /** Names what was deleted, such as `namespace shop`, `CRD widgets.example.com` or `400 keys below /config/`. */
 export function deletionInWords(deletion: NamedDeletion): LocalizedText {
   const { release, moreDeletions: more } = deletion;
-  const { en, zh } = oneInWords(release === undefined ? deletion : { ...deletion, ...release, what: 'release' });
+  // The alarm for an uninstalled release names the release instead of the deleted objects.
+  const { en, zh } = singleDeletionInWords(
+    release === undefined ? deletion : { ...deletion, ...release, what: 'release' },
+  );
   if (more === undefined) return { en, zh };
   return {
     en: `${en}, and ${formatNumberOf(more, 'more deletion')}`,
@@ -33,7 +36,7 @@ export function deletionInWords(deletion: NamedDeletion): LocalizedText {
   };
 }
 
-function oneInWords({ what, name, namespace, keys, keysBefore, objects }: NamedDeletion): LocalizedText {
+function singleDeletionInWords({ what, name, namespace, keys, keysBefore, objects }: NamedDeletion): LocalizedText {
   if (objects !== undefined) return { en: objects.join(', '), zh: objects.join('、') };
   if (what === 'namespace') return { en: `namespace ${name}`, zh: `命名空间 ${name}` };
   if (what === 'definition') return { en: `CRD ${name}`, zh: `CRD ${name}` };
@@ -41,13 +44,14 @@ function oneInWords({ what, name, namespace, keys, keysBefore, objects }: NamedD
     return { en: `Helm release ${name} in ${namespace}`, zh: `${namespace} 中的 Helm release ${name}` };
   }
   if (what === 'key') return { en: `key ${name}`, zh: `key ${name}` };
+  // The remaining cases are `object` and `objects`.
   if (what !== 'keys') {
     return namespace === undefined
       ? { en: name, zh: name }
       : { en: `${name} in ${namespace}`, zh: `${namespace} 中的 ${name}` };
   }
-  const [count, of] = [formatCount(keys), keysBefore === undefined ? undefined : formatCount(keysBefore)];
-  const en = `${count}${of === undefined ? '' : ` of ${of}`} keys`;
-  const zh = `${count} 个 key${of === undefined ? '' : `（共 ${of} 个）`}`;
+  const [count, total] = [formatCount(keys), keysBefore === undefined ? undefined : formatCount(keysBefore)];
+  const en = `${count}${total === undefined ? '' : ` of ${total}`} keys`;
+  const zh = `${count} 个 key${total === undefined ? '' : `（共 ${total} 个）`}`;
   return name === '' ? { en, zh } : { en: `${en} below ${name}`, zh: `${name} 下的 ${zh}` };
 }

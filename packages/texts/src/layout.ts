@@ -1,5 +1,6 @@
 /** Returns a text's width on a terminal: two columns for Chinese characters, full-width marks and emoji, none for combining marks. */
 export function displayWidth(text: string): number {
+  // This is a fast path for printable ASCII.
   if (/^[ -~]*$/.test(text)) return text.length;
   let width = 0;
   for (const character of text) {
@@ -33,6 +34,7 @@ export function padDisplay(text: string, width: number): string {
 const CHINESE = '\\u2E80-\\uA4CF\\uF900-\\uFAFF\\uFF00-\\uFF60';
 /** Matches the closing punctuation that must not begin a line, so it stays with the preceding character. */
 const CLOSING = '[，。；：、！？）」]*';
+/** Matches the pieces between which a line may break: one Chinese character, one other word, or a run of spaces. */
 const PIECES = new RegExp(`[${CHINESE}]${CLOSING}|[^\\s${CHINESE}]+${CLOSING}|\\s+`, 'g');
 
 /** Wraps a text between words, and between any two Chinese characters. It never breaks a word. */
@@ -59,12 +61,13 @@ export interface TwoColumnRow {
 
 /** Formats a list of terms and their descriptions. The description of a long term begins on the next line. */
 export function twoColumns(rows: readonly TwoColumnRow[], options: { width: number; leftMax: number }): string[] {
-  const left = Math.min(options.leftMax, Math.max(...rows.map((row) => displayWidth(row.left))));
-  const indent = ' '.repeat(left + 4);
+  const leftWidth = Math.min(options.leftMax, Math.max(...rows.map((row) => displayWidth(row.left))));
+  // There are two spaces before the term, and two between the columns.
+  const indent = ' '.repeat(leftWidth + 4);
   return rows.flatMap((row) => {
-    const [first = '', ...more] = wrap(row.right, options.width - left - 4);
+    const [first = '', ...more] = wrap(row.right, options.width - leftWidth - 4);
     const rest = more.map((line) => indent + line);
-    if (displayWidth(row.left) > left) return [`  ${row.left}`, indent + first, ...rest];
-    return [`  ${padDisplay(row.left, left)}  ${first}`.trimEnd(), ...rest];
+    if (displayWidth(row.left) > leftWidth) return [`  ${row.left}`, indent + first, ...rest];
+    return [`  ${padDisplay(row.left, leftWidth)}  ${first}`.trimEnd(), ...rest];
   });
 }

@@ -25,13 +25,14 @@ export function restoreCommandWords(locationFlags: readonly string[], request: R
 
 /** Returns the flags of `etcd-ops restore` that correspond to the fields of the request. */
 export function restoreFlagWords(request: RestoreCommandRequest): string[] {
+  // These three fields stay in `options` too. They are named here only so that their flags come first.
   const { fromFile, skipHashCheck, fromVersion } = request;
   const { cluster, revision, timeline, dataDirs, initialCluster, token, toFile, ...rest } = request;
   // Drop the fields that only choose a restorer service and its output. `etcd-ops restore` has no flags for these fields.
   const { pool: _, startWithin: __, snapshotFile: ___, leaseUnknownTtlSeconds: seconds, ...options } = rest;
   const leaseUnknownTtl = typeof seconds === 'number' ? { leaseUnknownTtl: `${seconds}s` } : {};
   return [
-    ...wordsOf({
+    ...flagsToWords({
       clusterName: cluster,
       fromFile,
       skipHashCheck,
@@ -41,7 +42,7 @@ export function restoreFlagWords(request: RestoreCommandRequest): string[] {
       ...options,
       ...leaseUnknownTtl,
     }),
-    ...(toFile === undefined ? dataDirWords({ dataDirs, initialCluster, token }) : wordsOf({ toFile })),
+    ...(toFile === undefined ? dataDirWords({ dataDirs, initialCluster, token }) : flagsToWords({ toFile })),
   ];
 }
 
@@ -57,15 +58,16 @@ export function dataDirWords({
 }): string[] {
   const members =
     dataDirs.length > 1
-      ? { allMembers: true, dataDir: patternOf(dataDirs[0]!) }
+      ? { allMembers: true, dataDir: dataDirPattern(dataDirs[0]!) }
       : { name: dataDirs[0]?.member, dataDir: dataDirs[0]?.dataDir };
-  return wordsOf({ ...members, initialCluster, initialClusterToken: token });
+  return flagsToWords({ ...members, initialCluster, initialClusterToken: token });
 }
 
-function wordsOf(flags: Readonly<Record<string, Value | readonly unknown[]>>): string[] {
+function flagsToWords(flags: Readonly<Record<string, Value | readonly unknown[]>>): string[] {
   return Object.entries(flags).flatMap(([name, value]) => flagWords(name, value));
 }
 
+/** Converts a field such as `dataDir` to `--data-dir VALUE`. A list repeats the flag, and `true` needs no value. */
 function flagWords(name: string, value: Value | readonly unknown[]): string[] {
   if (typeof value === 'object') return value.flatMap((one) => flagWords(name, String(one)));
   if (value === undefined || value === false) return [];
@@ -74,7 +76,7 @@ function flagWords(name: string, value: Value | readonly unknown[]): string[] {
 }
 
 /** Returns a member's directory as a pattern in which `{name}` replaces the member name, such as `/srv/restore/{name}`. */
-function patternOf({ member, dataDir }: { member: string; dataDir: string }): string {
+function dataDirPattern({ member, dataDir }: { member: string; dataDir: string }): string {
   if (dataDir.includes('{name}')) return dataDir;
   // Replace only the last occurrence, because parent folders may contain the name too, as in /srv/prod-a/a.
   const at = dataDir.lastIndexOf(member);

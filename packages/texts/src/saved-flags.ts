@@ -19,13 +19,16 @@ const FLAGS = /'[^']*'|(?: \\\n)? +(--[\w-]+(?: (?!--|\\\n)(?:'[^']*'|\\.|[^\s'\
  */
 export function withoutSavedFlags(text: string, { cluster, flags, config }: SavedFlags): string {
   const saved = new Set(flagsIn(` ${shellLine(flags)}`));
-  const names = new Set([...saved].map(nameOf));
+  const savedNames = new Set([...saved].map(flagName));
   const clusterFlag = shellLine(['--cluster-name', cluster]);
   return replaceCommands(text, (program, rest) => {
     const given = flagsIn(rest);
-    const differs = given.some((flag) => names.has(nameOf(flag)) && !saved.has(flag));
-    if (differs || !given.includes(clusterFlag) || !given.some((flag) => saved.has(flag))) return program + rest;
+    const contradictsFile = given.some((flag) => savedNames.has(flagName(flag)) && !saved.has(flag));
+    if (contradictsFile || !given.includes(clusterFlag) || !given.some((flag) => saved.has(flag))) {
+      return program + rest;
+    }
     const shortened = rest.replaceAll(FLAGS, (found, flag: string | undefined) => {
+      // The path of the file is added after the cluster's name. `flag` is undefined for a quoted word.
       if (flag === clusterFlag && config !== undefined) return `${found} ${shellLine(['--config', config])}`;
       return flag !== undefined && saved.has(flag) ? '' : found;
     });
@@ -37,6 +40,6 @@ function flagsIn(words: string): string[] {
   return [...words.matchAll(FLAGS)].flatMap(([, flag]) => flag ?? []);
 }
 
-function nameOf(flag: string): string {
+function flagName(flag: string): string {
   return flag.split(' ', 1)[0]!;
 }

@@ -21,7 +21,8 @@ export function renderTable(
   const widths = headings.map((heading, column) =>
     Math.max(displayWidth(heading), ...rows.map((row) => displayWidth(row[column] ?? ''))),
   );
-  const numeric = headings.map(
+  // A column is numeric if every cell is a number, optionally with a unit, as in `1,234`, `1.5 MB` or `12 ms`.
+  const isNumeric = headings.map(
     (_, column) => rows.length > 0 && rows.every((row) => /^[\d.,]*( ?[kMGT]?B| ms| s| %)?$/.test(row[column] ?? '')),
   );
   const lastColumn = headings.length - 1;
@@ -30,11 +31,11 @@ export function renderTable(
   const renderRow = (cells: readonly string[]): string => {
     const aligned = cells
       .slice(0, lastColumn)
-      .map((cell, column) => align(cell, widths[column]!, numeric[column] === true));
-    const [first, ...more] = lastCell(cells[lastColumn] ?? '', {
+      .map((cell, column) => align(cell, widths[column]!, isNumeric[column] === true));
+    const [first, ...more] = layOutLastCell(cells[lastColumn] ?? '', {
       space: lastColumnSpace,
       width: widths[lastColumn]!,
-      numeric: numeric[lastColumn] === true,
+      numeric: isNumeric[lastColumn] === true,
     });
     return [
       [...aligned, first].join(GAP),
@@ -43,6 +44,7 @@ export function renderTable(
       .map((text) => text.trimEnd())
       .join('\n');
   };
+  // These are the dashed lines below the headings.
   const rules = widths.map((width) => '-'.repeat(Math.max(1, Math.min(width, RULE_MAX))));
   rules[lastColumn] = rules[lastColumn]!.slice(0, Math.max(WRAP_WIDTH_MIN, Math.min(lastColumnSpace, RULE_MAX)));
   return [renderRow(headings), rules.join(GAP), ...rows.map(renderRow)].join('\n');
@@ -52,12 +54,14 @@ function align(cell: string, width: number, numeric: boolean): string {
   return numeric ? ' '.repeat(Math.max(0, width - displayWidth(cell))) + cell : padDisplay(cell, width);
 }
 
-function lastCell(
+/** Returns the part of the last cell that stays in its row, and further lines. A line with `own` begins at the left, not in its column. */
+function layOutLastCell(
   cell: string,
   { space, width, numeric }: { space: number; width: number; numeric: boolean },
 ): [first: string, ...more: { text: string; own: boolean }[]] {
   if (displayWidth(cell) <= space) return [align(cell, numeric ? width : 0, numeric)];
   const wordWidth = Math.max(...cell.split(/\s+/).map(displayWidth));
+  // The cell moves to a line of its own if the column is too narrow for wrapping, or if it is a single word that does not fit.
   if (space < WRAP_WIDTH_MIN || (wordWidth > space && !cell.includes(' '))) return ['', { text: cell, own: true }];
   const [first = '', ...more] = wrap(cell, space);
   return [first, ...more.map((text) => ({ text, own: false }))];
@@ -71,6 +75,7 @@ export { formatBytes } from '@etcd-ops/core/remedy';
  */
 export function formatCount(count: number): string {
   const digits = String(Math.abs(count));
+  // The first group has one to three digits, and all others have three.
   let start = digits.length % 3 || 3;
   let text = digits.slice(0, start);
   for (; start < digits.length; start += 3) text += `,${digits.slice(start, start + 3)}`;

@@ -4,10 +4,10 @@ import { plainRangeZh } from './counts.ts';
 import type { Language, LocalizedText } from './language.ts';
 import { withShownTimes } from './shown-zone.ts';
 
-const objects = ({ key, others }: { key: string; others: number }): string =>
+const namedObjects = ({ key, others }: { key: string; others: number }): string =>
   others === 0 ? key : `${key} 等 ${others + 1} 个对象`;
 
-function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'moreCaptured'>): string {
+function laterBackups({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'moreCaptured'>): string {
   if (laterTimeline !== undefined) {
     return `时间线 ${laterTimeline} 的数据已到 revision ${capturedTo}，但没有可用的全量备份`;
   }
@@ -15,7 +15,7 @@ function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'m
   return `缺少 revision ${plainRangeZh(gapFirst, gapLast)}，其后的增量备份已到 ${capturedTo}`;
 }
 
-const storedConfiguration = (unpack: string[] | undefined, say: Surface): string =>
+const unpackAdvice = (unpack: string[] | undefined, say: Surface): string =>
   unpack === undefined
     ? '这些备份中没有当时的主机文件，请使用你自己保存的配置。'
     : `若持有能解密主机文件的密钥，可用 ${say.command('restore', '--files-to', 'files', ...unpack)} 解出当时的配置。`;
@@ -30,6 +30,7 @@ const howToStore = ({ hosts = [] }: { hosts?: string[] }): string =>
 
 type EndFacts = Omit<WarningFacts<'writerSilent'>, 'heard'>;
 
+/** Returns the advice on changes that have not been uploaded. It depends on whether the restore is only planned or already done. */
 function adviceOnUnstored(facts: EndFacts, say: Surface): string {
   const { stage, revision, hosts = [] } = facts;
   if (stage === undefined) return '';
@@ -41,6 +42,7 @@ function adviceOnUnstored(facts: EndFacts, say: Surface): string {
   }[stage];
 }
 
+/** Returns the first words of a warning about missing changes. Without `isCertain`, they say "may be missing". */
 function unstoredHeadline({ stage }: EndFacts, isCertain: boolean): string {
   if (stage === 'planned' || stage === 'restored') return `${isCertain ? '' : '可能'}缺少最新的变更`;
   return `最新的变更${isCertain ? '' : '可能'}不在备份中`;
@@ -54,12 +56,13 @@ const droppedHistory = ({ revision, rows, bytes }: WarningFacts<'historyCutToSiz
 
 const STILL_IN_BACKUPS = '这些历史仍在备份中，`get`、`diff` 和 `undelete` 均可读取；--keep-history all 会一并恢复。';
 
-const quotaOf = ({ quotaBytes, isQuotaAssumed }: WarningFacts<'historyOverQuota'>): string =>
+const describeQuota = ({ quotaBytes, isQuotaAssumed }: WarningFacts<'historyOverQuota'>): string =>
   `${isQuotaAssumed ? ' etcd 的默认配额' : '配额'} ${megabytes(quotaBytes)}`;
 
 const WITHOUT_LOG =
   '如果该 etcd 是被强制终止的，最后的写入只存在于预写日志（WAL）中，不在此结果中。要找回它们，请复制整个 `member` 目录（单独的 --wal-dir 放到 `member/wal`），再从其中的 `member/snap/db` 恢复。';
 
+/** The Chinese text of each warning. The English texts are in `base/warnings.ts` in core. */
 const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: Surface) => string } = {
   markedForRemoval: ({ count, key }) =>
     `所需的对象中有 ${count} 个已标记为待删除，包括 ${key}：如需保留该 revision，请用 pin 固定。`,
@@ -69,11 +72,11 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `其中 ${count} 个对象此前已标记为待删除，正在进行的垃圾回收可能仍会删除它们。请在一分钟后运行 \`list\`，确认该 revision 仍可恢复。`,
   recordNotRenewed: ({ problem }) => `目标仍保留旧的 cluster.json，其中可能有已停用的密钥：${problem}`,
   damagedNotUsed: ({ key, problem }) => `${key} 已损坏，未使用：${problem}`,
-  doubtedNotUsed: (facts) => `未使用 ${objects(facts)}：它未通过验证（${facts.reason}）。`,
+  doubtedNotUsed: (facts) => `未使用 ${namedObjects(facts)}：它未通过验证（${facts.reason}）。`,
   doubtedNeeded: (facts) =>
-    `该计划需要 ${objects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
+    `该计划需要 ${namedObjects(facts)}，但它未通过验证（${facts.reason}）。详见 \`verify --prove\`。`,
   moreCaptured: (facts) =>
-    `备份中还有更新的内容：${later(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
+    `备份中还有更新的内容：${laterBackups(facts)}${facts.unusable === '' ? '' : `：${facts.unusable}`}。`,
   clusterRunning: ({ cluster, revision }) =>
     `集群 ${cluster} 正在运行。用此恢复替换其数据，会丢弃 revision ${revision} 之后的所有写入。`,
   clusterStateUnknown: ({ cluster, revision }) =>
@@ -153,9 +156,9 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
   namespacesTerminating: ({ names }) =>
     `在此状态下，命名空间 ${names.join('、')} 处于 Terminating：Kubernetes 会继续删除它及其全部对象。--before-delete-namespace ${names[0]} 可恢复到其删除之前。`,
   encryptionKeysMissing: ({ keys, isCertain, unpack }, say) =>
-    `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}，而${isCertain ? '有 API server 缺少它' : '集群已不再使用它'}。每个 API server 的 EncryptionConfiguration 都包含它之后，Kubernetes 才能读取这些对象。${storedConfiguration(unpack, say)}`,
+    `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}，而${isCertain ? '有 API server 缺少它' : '集群已不再使用它'}。每个 API server 的 EncryptionConfiguration 都包含它之后，Kubernetes 才能读取这些对象。${unpackAdvice(unpack, say)}`,
   encryptionKeysUnchecked: ({ keys, unpack }, say) =>
-    `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}。无法确定 API server 是否仍有该密钥。${storedConfiguration(unpack, say)}`,
+    `该状态中的 Secret 或其他对象需要加密密钥 ${keys.join('、')}。无法确定 API server 是否仍有该密钥。${unpackAdvice(unpack, say)}`,
   kubernetesSearchFailed: () =>
     '未能检查该状态。若它属于 Kubernetes，则可能需要已停用的加密密钥，或含有正在删除的命名空间。',
   encryptionKeysUnread: ({ timeline, revision }, say) =>
@@ -175,9 +178,9 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `${droppedHistory(facts)}，以使数据库保持备份所示的大小：备份没有记录集群在该 revision 时压缩到了何处。${STILL_IN_BACKUPS}`,
   historyCutToQuota: (facts) => `${droppedHistory(facts)}，否则配额之内没有可供写入的空间。${STILL_IN_BACKUPS}`,
   historyOverQuota: (facts) =>
-    `数据库为 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}，etcd 将拒绝写入。请少保留一些历史（--keep-history），或用 --quota-backend-bytes=${facts.neededBytes} 启动 etcd。`,
+    `数据库为 ${megabytes(facts.bytes)}，超过了${describeQuota(facts)}，etcd 将拒绝写入。请少保留一些历史（--keep-history），或用 --quota-backend-bytes=${facts.neededBytes} 启动 etcd。`,
   liveKeysOverQuota: (facts) =>
-    `仅现存的 key 就占 ${megabytes(facts.bytes)}，超过了${quotaOf(facts)}。除非以更高的配额启动，否则 etcd 将拒绝写入：--quota-backend-bytes=${facts.neededBytes}。`,
+    `仅现存的 key 就占 ${megabytes(facts.bytes)}，超过了${describeQuota(facts)}。除非以更高的配额启动，否则 etcd 将拒绝写入：--quota-backend-bytes=${facts.neededBytes}。`,
   diskTooSmall: ({ path, neededBytes, freeBytes }) =>
     `恢复约需 ${megabytes(neededBytes)}，而 ${path} 所在的磁盘只有 ${megabytes(freeBytes)} 可用。请腾出空间，或指定其他磁盘上的目录。`,
   temporaryFilesLeft: ({ path, problem }) => `无法删除 ${path} 旁的临时文件：${problem}`,
@@ -221,19 +224,19 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>, say: 
     `对应的全量备份 ${full} ${bytes === undefined ? '不存在' : `大小不符：${bytes} 字节`}。`,
 };
 
-function chinese({ id, facts }: { id: string; facts: object }, say = PLAIN_SURFACE): string | undefined {
+function chineseText({ id, facts }: { id: string; facts: object }, say = PLAIN_SURFACE): string | undefined {
   if (!Object.hasOwn(WARNINGS_ZH, id)) return undefined;
   return (WARNINGS_ZH[id as WarningId] as (facts: object, say: Surface) => string)(facts, say);
 }
 
 export function warningTexts(warning: Warning, say = PLAIN_SURFACE): LocalizedText {
-  return { en: withShownTimes(warning.textOn(say)), zh: withShownTimes(chinese(warning, say) ?? warning.text) };
+  return { en: withShownTimes(warning.textOn(say)), zh: withShownTimes(chineseText(warning, say) ?? warning.text) };
 }
 
 /** Translates the warnings of a response. Warnings stay in English if an older service sent no ids, or a newer service sent unknown ids. */
 export function sentWarningsIn(language: Language, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {
-    const known = warningFacts[index];
-    return withShownTimes({ en: text, zh: (known && chinese(known)) ?? text }[language]);
+    const sentFacts = warningFacts[index];
+    return withShownTimes({ en: text, zh: (sentFacts && chineseText(sentFacts)) ?? text }[language]);
   });
 }

@@ -6,7 +6,7 @@ import { fillDefaults } from './read-defaults.ts';
 import { StatusError } from './refusals.ts';
 import type { ServedResource } from './served-resource.ts';
 
-const META = 'meta.k8s.io/v1';
+const META_API_VERSION = 'meta.k8s.io/v1';
 
 /**
  * Renders objects as JSON in the form that a client accepts. Each item is converted to text immediately, because the text takes less memory
@@ -22,16 +22,14 @@ export interface ObjectForm {
 
 export interface FormRequest {
   accept: string;
+  /** What a table row contains besides its cells: `Object`, `None`, or by default the object's metadata. */
   includeObject: string | null;
   nowMs: number | undefined;
   /** Collects warnings about objects that cannot be converted exactly to the requested version. */
   omissions: Omissions;
 }
 
-/**
- * Chooses between whole objects, their metadata and a table.
- * @throws StatusError if the client accepts no JSON.
- */
+/** Chooses between whole objects, their metadata and a table. Throws a StatusError if the client accepts no JSON. */
 export function chooseForm(resource: ServedResource, request: FormRequest): ObjectForm {
   const { accept, includeObject, nowMs, omissions } = request;
   const withDefaults = (object: JsonObject): JsonObject => {
@@ -45,23 +43,24 @@ export function chooseForm(resource: ServedResource, request: FormRequest): Obje
     return converted.object;
   };
   const form = acceptedForm(accept);
-  if (form === '') {
-    const list = listOf({ kind: resource.listKind, apiVersion: resource.apiVersion }, 'items');
+  const wantsWholeObjects = form === '';
+  if (wantsWholeObjects) {
+    const list = listRenderer({ kind: resource.listKind, apiVersion: resource.apiVersion }, 'items');
     return { item: (entry) => formatJson(convert(entry)), one: (item) => item, list };
   }
   if (form !== 'Table') {
-    const list = listOf({ kind: 'PartialObjectMetadataList', apiVersion: META }, 'items');
-    return { item: ({ object }) => formatJson(partial(objectIn(object['metadata']))), one: (item) => item, list };
+    const list = listRenderer({ kind: 'PartialObjectMetadataList', apiVersion: META_API_VERSION }, 'items');
+    return { item: ({ object }) => formatJson(metadataOnly(objectIn(object['metadata']))), one: (item) => item, list };
   }
   const table = resource.table();
-  const list = listOf({ kind: 'Table', apiVersion: META, columnDefinitions: table.columns }, 'rows');
+  const list = listRenderer({ kind: 'Table', apiVersion: META_API_VERSION, columnDefinitions: table.columns }, 'rows');
   return {
     item: (entry) => {
       const cells = table.cells(withDefaults(entry.object), nowMs);
       if (includeObject === 'Object') return formatJson({ cells, object: convert(entry) });
       // managedFields is dropped, because no table shows it and it makes up half of a row's size.
       const { managedFields: _, ...metadata } = objectIn(entry.object['metadata']);
-      return formatJson({ cells, object: includeObject === 'None' ? null : partial(metadata) });
+      return formatJson({ cells, object: includeObject === 'None' ? null : metadataOnly(metadata) });
     },
     one: (item, resourceVersion) => list([item], { resourceVersion }),
     list,
@@ -80,10 +79,11 @@ function acceptedForm(accept: string): string {
   throw new StatusError('NotAcceptable', 'only the following media types are accepted: application/json');
 }
 
-function partial(metadata: JsonObject): JsonObject {
-  return { kind: 'PartialObjectMetadata', apiVersion: META, metadata };
+function metadataOnly(metadata: JsonObject): JsonObject {
+  return { kind: 'PartialObjectMetadata', apiVersion: META_API_VERSION, metadata };
 }
 
-function listOf(head: object, field: string): ObjectForm['list'] {
+/** The items are already JSON text, so they are spliced in where the closing brace of `head` was. */
+function listRenderer(head: object, field: string): ObjectForm['list'] {
   return (items, metadata) => `${JSON.stringify({ ...head, metadata }).slice(0, -1)},"${field}":[${items.join(',')}]}`;
 }

@@ -23,8 +23,8 @@ export function defaultsOf(schema: JsonValue | undefined): Defaults | undefined 
   if (schema === undefined) return undefined;
   const { default: value, properties: declared, items, additionalProperties } = objectIn(schema);
   const properties = Object.entries(objectIn(declared)).flatMap(([name, inner]): Defaults['properties'] => {
-    const found = defaultsOf(inner);
-    return found === undefined ? [] : [[name, found]];
+    const innerDefaults = defaultsOf(inner);
+    return innerDefaults === undefined ? [] : [[name, innerDefaults]];
   });
   const each = defaultsOf(items ?? additionalProperties);
   return value === undefined && each === undefined && properties.length === 0 ? undefined : { value, properties, each };
@@ -34,6 +34,7 @@ export function defaultsOf(schema: JsonValue | undefined): Defaults | undefined 
 export function fillDefaults(value: JsonValue | undefined, defaults: Defaults | undefined): void {
   if (defaults === undefined || typeof value !== 'object' || value === null) return;
   for (const item of Object.values(value)) fillDefaults(item, defaults.each);
+  // For a list, this is an empty object.
   const object = objectIn(value);
   for (const [name, inner] of defaults.properties) {
     if (!(name in object) && inner.value !== undefined) object[name] = structuredClone(inner.value);

@@ -19,10 +19,7 @@ export function continueToken(path: string): string {
   return Buffer.from(path).toString('base64url');
 }
 
-/**
- * Yields the objects that a list or a watch selects.
- * @throws StatusError for a selector or a token that is not valid.
- */
+/** Yields the objects that a list or a watch selects. Throws a StatusError for an invalid selector or token. */
 export async function* selectEntries(
   objects: StoredObjects,
   { resource, namespace, query }: Collection,
@@ -35,16 +32,19 @@ export async function* selectEntries(
   if (matchesLabels === undefined) throw new StatusError('BadRequest', `unable to parse requirement: ${labelSelector}`);
 
   // If the selector requires a specific name or namespace, fewer etcd keys have to be read.
-  const required = (field: string): string | undefined =>
+  const requiredValue = (field: string): string | undefined =>
     requirements.find((one) => one.field === field && one.isEqual)?.value;
-  const scope = resource.isNamespaced ? (namespace ?? required('metadata.namespace')) : undefined;
-  const name = required('metadata.name');
-  const folder = `${resource.path}/${scope === undefined ? '' : `${scope}/`}`;
-  const prefix = resource.isNamespaced && scope === undefined ? folder : `${folder}${name ?? ''}`;
-  const after = Buffer.from(query.get('continue') ?? '', 'base64url').toString() || undefined;
-  if (after?.startsWith(prefix) === false) throw new StatusError('BadRequest', 'invalid continue token');
+  const onlyNamespace = resource.isNamespaced ? (namespace ?? requiredValue('metadata.namespace')) : undefined;
+  const name = requiredValue('metadata.name');
+  const folder = `${resource.path}/${onlyNamespace === undefined ? '' : `${onlyNamespace}/`}`;
+  // The name follows the namespace in a path, so it cannot narrow a search across all namespaces.
+  const spansNamespaces = resource.isNamespaced && onlyNamespace === undefined;
+  const prefix = spansNamespaces ? folder : `${folder}${name ?? ''}`;
+  const afterPath = Buffer.from(query.get('continue') ?? '', 'base64url').toString() || undefined;
+  if (afterPath?.startsWith(prefix) === false) throw new StatusError('BadRequest', 'invalid continue token');
 
-  for await (const entry of objects.list(prefix, after)) {
+  for await (const entry of objects.list(prefix, afterPath)) {
+    // The prefix also matches longer names, such as `web-2` for `web`.
     if (name !== undefined && !entry.path.endsWith(`/${name}`)) continue;
     if ('problem' in entry) {
       omissions.leaveOut(entry);

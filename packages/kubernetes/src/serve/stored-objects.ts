@@ -17,12 +17,12 @@ export type Entry = { path: string } & ({ object: JsonObject } | { problem: Loca
  */
 export class StoredObjects {
   readonly #moment: MomentKeys;
-  readonly #root: Buffer;
+  readonly #keyPrefix: Buffer;
   readonly #encryption: EncryptionConfig | undefined;
 
   constructor(moment: MomentKeys, registryPrefix: string, encryption?: EncryptionConfig) {
     this.#moment = moment;
-    this.#root = Buffer.from(`${registryPrefix}/`);
+    this.#keyPrefix = Buffer.from(`${registryPrefix}/`);
     this.#encryption = encryption;
   }
 
@@ -47,11 +47,12 @@ export class StoredObjects {
   }
 
   #keyOf(path: string): Buffer {
-    return Buffer.concat([this.#root, Buffer.from(path)]);
+    return Buffer.concat([this.#keyPrefix, Buffer.from(path)]);
   }
 
   #decode({ key, value, modRevision }: KeyValue): Entry {
-    const path = Buffer.from(key.buffer, key.byteOffset, key.length).toString('utf8', this.#root.length);
+    const path = Buffer.from(key.buffer, key.byteOffset, key.length).toString('utf8', this.#keyPrefix.length);
+    // A value that no key decrypts stays encrypted, and is reported below.
     const plain = readEncryption(value) === undefined ? value : (this.#encryption?.open(key, value) ?? value);
     const stored = readStoredObject(plain);
     if (stored.form === 'unreadable') {
@@ -75,7 +76,8 @@ export class StoredObjects {
   }
 
   #describeEncryption({ provider, keyName }: { provider: string; keyName: string }): LocalizedText {
-    const file = this.#encryption?.foundAt;
+    // This is undefined if the user passed the configuration, instead of etcd-ops finding it on the host.
+    const foundConfig = this.#encryption?.foundAt;
     const remedy =
       provider === 'kms'
         ? {
@@ -87,11 +89,11 @@ export class StoredObjects {
               en: 'pass the encryption key to etcd-ops with --encryption-config',
               zh: '请用 --encryption-config 向 etcd-ops 提供密钥',
             }
-          : file === undefined
+          : foundConfig === undefined
             ? { en: 'no key of --encryption-config decrypts it', zh: '--encryption-config 中没有能解密它的密钥' }
             : {
-                en: `no key of ${file} decrypts it. With --encryption-config, pass the encryption configuration file that was in use at the time of the backup`,
-                zh: `${file} 中没有能解密它的密钥，请用 --encryption-config 提供当时的文件`,
+                en: `no key of ${foundConfig} decrypts it. With --encryption-config, pass the encryption configuration file that was in use at the time of the backup`,
+                zh: `${foundConfig} 中没有能解密它的密钥，请用 --encryption-config 提供当时的文件`,
               };
     return {
       en: `is encrypted at rest (${provider}, key ${keyName}): ${remedy.en}`,

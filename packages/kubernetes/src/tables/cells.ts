@@ -66,15 +66,15 @@ export function labels(path: string): CellOf {
 /** Shows a LabelSelector in the syntax of `kubectl -l`, sorted by label. */
 export function selector(path: string): CellOf {
   return (object) => {
-    const equal = object.entries(`${path}.matchLabels`).map(([key, value]) => ({ key, shown: `${key}=${value}` }));
-    const others = object.list(`${path}.matchExpressions`).map((one) => {
+    const fromLabels = object.entries(`${path}.matchLabels`).map(([key, value]) => ({ key, shown: `${key}=${value}` }));
+    const fromExpressions = object.list(`${path}.matchExpressions`).map((one) => {
       const [key, operator] = [one.text('key'), one.text('operator')];
       if (operator === 'Exists' || operator === 'DoesNotExist') {
         return { key, shown: operator === 'Exists' ? key : `!${key}` };
       }
       return { key, shown: `${key} ${operator.toLowerCase()} (${one.texts('values').sort().join(',')})` };
     });
-    const sorted = [...equal, ...others].sort(
+    const sorted = [...fromLabels, ...fromExpressions].sort(
       (left, right) => Number(left.key > right.key) - Number(left.key < right.key),
     );
     return sorted.map(({ shown }) => shown).join(',') || NONE;

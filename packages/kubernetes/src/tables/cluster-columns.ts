@@ -18,7 +18,7 @@ import type { Fields } from './fields.ts';
 
 const ROLE_LABEL = 'node-role.kubernetes.io/';
 
-const BINDING: Columns = {
+const ROLE_BINDING: Columns = {
   Role: (binding) => `${binding.text('roleRef.kind')}/${binding.text('roleRef.name')}`,
   Age: age,
   Users: wide(subjects('User')),
@@ -96,8 +96,8 @@ export const CLUSTER_COLUMNS: Readonly<Record<string, Columns>> = {
     EmulationVersion: text('spec.emulationVersion'),
     Age: age,
   },
-  RoleBinding: BINDING,
-  ClusterRoleBinding: BINDING,
+  RoleBinding: ROLE_BINDING,
+  ClusterRoleBinding: ROLE_BINDING,
   CertificateSigningRequest: {
     Age: age,
     SignerName: text('spec.signerName', NONE),
@@ -106,7 +106,9 @@ export const CLUSTER_COLUMNS: Readonly<Record<string, Columns>> = {
       request.has('spec.expirationSeconds') ? humanDuration(request.number('spec.expirationSeconds') * 1_000) : NONE,
     Condition: (request) => {
       const decision = ['Denied', 'Approved'].find((type) => request.condition(type).has()) ?? 'Pending';
-      return `${decision}${request.condition('Failed').has() ? ',Failed' : ''}${request.text('status.certificate') && ',Issued'}`;
+      const failed = request.condition('Failed').has() ? ',Failed' : '';
+      const issued = request.text('status.certificate') && ',Issued';
+      return `${decision}${failed}${issued}`;
     },
   },
   ClusterTrustBundle: { SignerName: text('spec.signerName', NONE) },
@@ -189,11 +191,12 @@ function firstSeen(event: Fields): string {
   return event.text('firstTimestamp') || event.text('eventTime');
 }
 
-function quotaUsage(ofLimits: boolean): CellOf {
+/** Shows `name: used/hard` for either the `limits.*` resources of a quota or all its other resources. */
+function quotaUsage(isLimitColumn: boolean): CellOf {
   return (quota) =>
     quota
       .entries('status.hard')
-      .filter(([name]) => name.startsWith('limits.') === ofLimits)
+      .filter(([name]) => name.startsWith('limits.') === isLimitColumn)
       .map(([name, hard]) => `${name}: ${quota.entry('status.used', name) ?? '0'}/${hard}`)
       .join(', ');
 }

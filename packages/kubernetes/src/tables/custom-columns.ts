@@ -5,7 +5,7 @@ import { timeSince } from './durations.ts';
 import { Fields } from './fields.ts';
 import { compileJsonPath } from './json-path.ts';
 
-const AGE = new Fields({ name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' });
+const DEFAULT_COLUMN = new Fields({ name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' });
 
 /**
  * Returns the columns of one entry of `spec.versions` in a CustomResourceDefinition. Source: k8s.io/apiextensions-apiserver,
@@ -13,14 +13,14 @@ const AGE = new Fields({ name: 'Age', type: 'date', jsonPath: '.metadata.creatio
  */
 export function customColumns(version: Fields): [heading: string, column: ColumnSpec][] {
   const declared = version.list('additionalPrinterColumns');
-  return (declared.length === 0 ? [AGE] : declared).map((column) => {
-    const [type, find] = [column.text('type'), compileJsonPath(column.text('jsonPath'))];
+  return (declared.length === 0 ? [DEFAULT_COLUMN] : declared).map((column) => {
+    const [type, selectValues] = [column.text('type'), compileJsonPath(column.text('jsonPath'))];
     const spec: ColumnSpec = {
       type,
       format: column.text('format'),
       description: column.text('description'),
       priority: column.number('priority'),
-      cell: (object, nowMs) => cellOf(find(object.value() ?? null)[0], type, nowMs),
+      cell: (object, nowMs) => cellOf(selectValues(object.value() ?? null)[0], type, nowMs),
     };
     return [column.text('name'), spec];
   });
@@ -33,6 +33,7 @@ function cellOf(value: JsonValue | undefined, type: string, nowMs: number | unde
   if (type === 'boolean') return typeof value === 'boolean' ? value : null;
   if (type === 'date') {
     if (typeof value !== 'string') return null;
+    // `timeSince` handles an empty time. Any other text must begin like `2026-01-31T`.
     return value === '' || /^\d{4}-\d\d-\d\dT/.test(value) ? timeSince(value, nowMs) : '<invalid>';
   }
   if (typeof value !== 'number' && typeof value !== 'bigint') return null;

@@ -16,6 +16,7 @@ export class Fields {
     return value ?? undefined;
   }
 
+  /** Returns the fields below a path. */
   at(path: string): Fields {
     return new Fields(this.value(path));
   }
@@ -62,6 +63,7 @@ export class Fields {
     return typeof value === 'string' ? value : undefined;
   }
 
+  /** Returns the status condition of this type. If there is none, the result's `has()` is false. */
   condition(type: string): Fields {
     return this.list('status.conditions').find((one) => one.text('type') === type) ?? new Fields(undefined);
   }

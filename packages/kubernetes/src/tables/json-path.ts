@@ -4,8 +4,12 @@ import type { JsonValue } from '../objects/stored-object.ts';
 /** Returns the values that a path selects. */
 export type JsonPath = (value: JsonValue) => JsonValue[];
 
-const NAME = String.raw`(?:\\.|[^\s.,[\]$@{}])`;
-const STEP = new RegExp(String.raw`\s*(?:(\.\.)|\.(${NAME}*)|\[\?\((.*?)\)\]|\[([^\]]*)\]|(${NAME}+)|[$@])\s*`, 'y');
+const NAME_CHARACTER = String.raw`(?:\\.|[^\s.,[\]$@{}])`;
+/** Matches one step. The groups are `..`, `.field`, `[?(filter)]`, `[subscript]` and a `field` without a dot. `$` and `@` add no step. */
+const STEP = new RegExp(
+  String.raw`\s*(?:(\.\.)|\.(${NAME_CHARACTER}*)|\[\?\((.*?)\)\]|\[([^\]]*)\]|(${NAME_CHARACTER}+)|[$@])\s*`,
+  'y',
+);
 const COMPARISON = /^([^!<>=]+)(==|!=|<=?|>=?)(.+)$/;
 const QUOTED = /^(["'])(.*)\1$/s;
 
@@ -48,6 +52,7 @@ function bracketStep(content: string): JsonPath {
     const part = written.trim();
     const name = QUOTED.exec(part)?.[2];
     if (name !== undefined) return compileJsonPath(`.${name}`);
+    // For `[-1]`, the end of the slice would be 0, which must become "up to the end".
     if (/^-?\d+$/.test(part)) return (value) => listIn(value).slice(Number(part), Number(part) + 1 || undefined);
     const [from, to] = part === '*' ? [] : part.split(':').map((bound) => (bound === '' ? undefined : Number(bound)));
     return (value) => listIn(value).slice(from, to);
@@ -55,20 +60,30 @@ function bracketStep(content: string): JsonPath {
   return (value) => parts.flatMap((part) => part(value));
 }
 
+/** Compiles a filter such as `@.type=="Ready"`, which selects the matching items of a list. */
 function filterStep(filter: string): JsonPath {
   const [, left = filter, operator, right = ''] = COMPARISON.exec(filter) ?? [];
-  const [leftOf, rightOf] = [operandOf(left.trim()), operandOf(right.trim())];
+  const [selectLeft, selectRight] = [operandOf(left.trim()), operandOf(right.trim())];
   return (value) =>
     listIn(value).filter((item) => {
-      const [one] = leftOf(item);
-      if (operator === undefined || one === undefined) return one !== undefined;
-      const [other] = rightOf(item);
-      if (one === null || other === null || typeof one !== typeof other || other === undefined) return false;
-      if (one === other) return operator !== '!=' && operator.endsWith('=');
-      return operator === '!=' || operator.startsWith(one < other ? '<' : '>');
+      const [leftValue] = selectLeft(item);
+      // A filter without an operator only tests that the field exists.
+      if (operator === undefined || leftValue === undefined) return leftValue !== undefined;
+      const [rightValue] = selectRight(item);
+      if (
+        leftValue === null ||
+        rightValue === null ||
+        typeof leftValue !== typeof rightValue ||
+        rightValue === undefined
+      )
+        return false;
+      // Equal values satisfy `==`, `<=` and `>=`.
+      if (leftValue === rightValue) return operator !== '!=' && operator.endsWith('=');
+      return operator === '!=' || operator.startsWith(leftValue < rightValue ? '<' : '>');
     });
 }
 
+/** Compiles one side of a comparison: a string, a boolean, a number or a path. */
 function operandOf(text: string): JsonPath {
   const quoted = QUOTED.exec(text)?.[2];
   if (quoted !== undefined) return () => [quoted];

@@ -9,10 +9,10 @@ export const NETWORK_COLUMNS: Readonly<Record<string, Columns>> = {
     Type: text('spec.type'),
     'Cluster-IP': text('spec.clusterIP', NONE),
     'External-IP': (service) => {
-      const [type, own] = [service.text('spec.type'), service.texts('spec.externalIPs')];
+      const [type, externalIps] = [service.text('spec.type'), service.texts('spec.externalIPs')];
       if (type === 'ExternalName') return service.text('spec.externalName');
-      if (type !== 'LoadBalancer') return own.join(',') || NONE;
-      return [...balancerAddresses(service), ...own].join(',') || '<pending>';
+      if (type !== 'LoadBalancer') return externalIps.join(',') || NONE;
+      return [...balancerAddresses(service), ...externalIps].join(',') || '<pending>';
     },
     'Port(s)': (service) => service.list('spec.ports').map(describePort).join(',') || NONE,
     Age: age,
@@ -80,6 +80,7 @@ function addressesOf(subset: Fields): string[] {
 function describeHosts(ingress: Fields): string {
   const hosts = ingress.texts('spec.rules', 'host');
   const shown = hosts.filter(Boolean).slice(0, HOSTS_SHOWN_MAX);
+  // The API server cuts the list short if any rule follows the last host that it shows.
   const hasMore = hosts.slice(0, -1).filter(Boolean).length >= HOSTS_SHOWN_MAX;
   return hasMore ? `${shown.join(',')} + ${hosts.length - HOSTS_SHOWN_MAX} more...` : shown.join(',') || '*';
 }

@@ -9,7 +9,7 @@ interface PodState {
   counted: readonly Fields[];
 }
 
-const states = new WeakMap<Fields, PodState>();
+const stateCache = new WeakMap<Fields, PodState>();
 
 /** The columns that `kubectl get` shows for pods. */
 export const POD_COLUMNS: Columns = {
@@ -36,14 +36,14 @@ export const POD_COLUMNS: Columns = {
 
 /** Returns the status summary of a pod. It is cached, because three columns need it. */
 function stateOf(pod: Fields): PodState {
-  if (!states.has(pod)) states.set(pod, summarize(pod));
-  return states.get(pod)!;
+  if (!stateCache.has(pod)) stateCache.set(pod, summarize(pod));
+  return stateCache.get(pod)!;
 }
 
 /** Computes the status, readiness and restarts of a pod, as printPod in kubernetes/pkg/printers/internalversion does. */
 function summarize(pod: Fields): PodState {
-  const declared = pod.list('spec.initContainers');
-  const sidecars = declared.filter((one) => one.text('restartPolicy') === 'Always').map((one) => one.text('name'));
+  const declaredInits = pod.list('spec.initContainers');
+  const sidecars = declaredInits.filter((one) => one.text('restartPolicy') === 'Always').map((one) => one.text('name'));
   const isSidecar = (container: Fields): boolean => sidecars.includes(container.text('name'));
   const hasSucceeded = (container: Fields): boolean =>
     container.has('state.terminated') && container.number('state.terminated.exitCode') === 0;
@@ -58,12 +58,13 @@ function summarize(pod: Fields): PodState {
   const running = containers.filter((one) => reasonOf(one) === '' && one.isTrue('ready') && one.has('state.running'));
   const readySidecars = passedInits.filter((one) => isSidecar(one) && !hasSucceeded(one) && one.isTrue('ready'));
 
+  // Each of the following rules overrides the ones before it.
   const phase = pod.text('status.phase');
   let status = pod.text('status.reason') || phase;
   if (pod.condition('PodScheduled').text('reason') === 'SchedulingGated') status = 'SchedulingGated';
   if (blockingIndex !== -1) {
     const reason = reasonOf(inits[blockingIndex]!);
-    status = `Init:${reason === '' || reason === 'PodInitializing' ? `${blockingIndex}/${declared.length}` : reason}`;
+    status = `Init:${reason === '' || reason === 'PodInitializing' ? `${blockingIndex}/${declaredInits.length}` : reason}`;
   }
   status = containers.map(reasonOf).find((reason) => reason !== '') ?? status;
   if (status === 'Completed' && running.length > 0) status = pod.meets('Ready') ? 'Running' : 'NotReady';

@@ -2,7 +2,7 @@ import { age, boolean, joined, lengthOf, NAME, NONE, text, UNSET, wide, type Cel
 import type { Fields } from './fields.ts';
 
 const ACCESS_MODES = { ReadWriteOnce: 'RWO', ReadOnlyMany: 'ROX', ReadWriteMany: 'RWX', ReadWriteOncePod: 'RWOP' };
-const DEFAULT_MARKS = ['storageclass.kubernetes.io', 'storageclass.beta.kubernetes.io'];
+const ANNOTATION_DOMAINS = ['storageclass.kubernetes.io', 'storageclass.beta.kubernetes.io'];
 
 const phase: CellOf = (object) => (object.isDeleting ? 'Terminating' : object.text('status.phase') || 'Pending');
 const CLASSES: Columns = {
@@ -32,6 +32,7 @@ export const STORAGE_COLUMNS: Readonly<Record<string, Columns>> = {
   PersistentVolumeClaim: {
     Status: phase,
     Volume: text('spec.volumeName'),
+    // These two cells stay empty until the claim is bound to a volume.
     Capacity: (claim) => claim.text('spec.volumeName') && (claim.text('status.capacity.storage') || '0'),
     'Access Modes': (claim) => claim.text('spec.volumeName') && accessModes(claim.at('status')),
     ...CLASSES,
@@ -77,7 +78,7 @@ function accessModes(parent: Fields): string {
 }
 
 function isDefault(storageClass: Fields): boolean {
-  return DEFAULT_MARKS.some(
-    (mark) => storageClass.entry('metadata.annotations', `${mark}/is-default-class`) === 'true',
+  return ANNOTATION_DOMAINS.some(
+    (domain) => storageClass.entry('metadata.annotations', `${domain}/is-default-class`) === 'true',
   );
 }

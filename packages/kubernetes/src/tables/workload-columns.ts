@@ -18,11 +18,11 @@ import { timeSince } from './durations.ts';
 import type { Fields } from './fields.ts';
 import { POD_COLUMNS } from './pod-columns.ts';
 
-const containersOf = (template: string): Columns => ({
+const containerColumns = (template: string): Columns => ({
   Containers: wide(joined(`${template}.spec.containers`, 'name')),
   Images: wide(joined(`${template}.spec.containers`, 'image')),
 });
-const TEMPLATE: Columns = { ...containersOf('spec.template'), Selector: wide(selector('spec.selector')) };
+const TEMPLATE: Columns = { ...containerColumns('spec.template'), Selector: wide(selector('spec.selector')) };
 const REPLICAS: Columns = {
   Desired: integer('spec.replicas'),
   Current: integer('status.replicas'),
@@ -48,7 +48,7 @@ export const WORKLOAD_COLUMNS: Readonly<Record<string, Columns>> = {
   },
   ReplicaSet: { ...REPLICAS, ...TEMPLATE },
   ReplicationController: { ...REPLICAS, ...TEMPLATE, Selector: wide(labels('spec.selector')) },
-  StatefulSet: { Ready: readyReplicas, Age: age, ...containersOf('spec.template') },
+  StatefulSet: { Ready: readyReplicas, Age: age, ...containerColumns('spec.template') },
   DaemonSet: {
     Desired: integer('status.desiredNumberScheduled'),
     Current: integer('status.currentNumberScheduled'),
@@ -69,6 +69,7 @@ export const WORKLOAD_COLUMNS: Readonly<Record<string, Columns>> = {
     },
     Duration: (job, nowMs) => {
       const [start, end] = [job.text('status.startTime'), job.text('status.completionTime')];
+      // The cell is empty if the job has not started.
       return start && timeSince(start, end === '' ? nowMs : Date.parse(end));
     },
     Age: age,
@@ -82,7 +83,7 @@ export const WORKLOAD_COLUMNS: Readonly<Record<string, Columns>> = {
     'Last Schedule': (job, nowMs) =>
       job.has('status.lastScheduleTime') ? timeSince(job.text('status.lastScheduleTime'), nowMs) : NONE,
     Age: age,
-    ...containersOf('spec.jobTemplate.spec.template'),
+    ...containerColumns('spec.jobTemplate.spec.template'),
     Selector: wide(selector('spec.jobTemplate.spec.selector')),
   },
   HorizontalPodAutoscaler: {
@@ -108,6 +109,7 @@ export const WORKLOAD_COLUMNS: Readonly<Record<string, Columns>> = {
 function controllerOf(object: Fields): string {
   const owner = object.list('metadata.ownerReferences').find((one) => one.isTrue('controller'));
   if (owner === undefined) return NONE;
+  // This is `['apps']` for `apps/v1`, and empty for the core group's `v1`.
   const group = owner.text('apiVersion').split('/').slice(0, -1);
   return `${[owner.text('kind'), ...group].join('.').toLowerCase()}/${owner.text('name')}`;
 }
@@ -121,13 +123,14 @@ function jobStatus(job: Fields): string {
 /** Shows the current value and the target: `cpu: 35%/80%`. */
 function describeMetric(metric: Fields, status: Fields | undefined): string {
   const type = metric.text('type');
-  const source = type.charAt(0).toLowerCase() + type.slice(1);
+  // A metric of the type `ContainerResource` has its details in the field `containerResource`.
+  const details = type.charAt(0).toLowerCase() + type.slice(1);
   const isResource = type.endsWith('Resource');
-  const isAverage = metric.has(`${source}.target.averageValue`);
+  const isAverage = metric.has(`${details}.target.averageValue`);
   const field = isAverage ? 'averageValue' : isResource ? 'averageUtilization' : 'value';
   const unit = field === 'averageUtilization' ? '%' : '';
   const shown = (value: string | undefined, otherwise: string): string => (value ? `${value}${unit}` : otherwise);
-  const pair = `${shown(status?.text(`${source}.current.${field}`), UNKNOWN)}/${shown(metric.text(`${source}.target.${field}`), '<auto>')}`;
-  if (isResource) return `${metric.text(`${source}.name`)}: ${pair}`;
+  const pair = `${shown(status?.text(`${details}.current.${field}`), UNKNOWN)}/${shown(metric.text(`${details}.target.${field}`), '<auto>')}`;
+  if (isResource) return `${metric.text(`${details}.name`)}: ${pair}`;
   return isAverage && type !== 'Pods' ? `${pair} (avg)` : pair;
 }

@@ -40,15 +40,15 @@ export function loadServiceConfig<Shape extends z.ZodRawShape>(
     if (value !== '') values[key] = value;
   }
   const parsed = schema.safeParse(values);
-  if (!parsed.success) throw invalid(parsed.error, environment);
+  if (!parsed.success) throw invalidSettingsError(parsed.error, environment);
   return parsed.data;
 }
 
 /** Returns a message for each `ETCD_OPS_*` environment variable that belongs neither to this service nor to another service. */
 export function unknownVariables(environment: Environment, schema: z.ZodObject, service: string): string[] {
   const known = Object.keys(schema.shape).map(environmentName);
-  const own = `${service.replaceAll('-', '_').toUpperCase()}_`;
-  const foreign = [...FOREIGN_PREFIXES, ...SERVICE_PREFIXES.filter((prefix) => prefix !== own)].map(
+  const ownPrefix = `${service.replaceAll('-', '_').toUpperCase()}_`;
+  const foreignPrefixes = [...FOREIGN_PREFIXES, ...SERVICE_PREFIXES.filter((prefix) => prefix !== ownPrefix)].map(
     (prefix) => ENVIRONMENT_PREFIX + prefix,
   );
   return Object.keys(environment)
@@ -56,10 +56,10 @@ export function unknownVariables(environment: Environment, schema: z.ZodObject, 
       (name) =>
         name.startsWith(ENVIRONMENT_PREFIX) &&
         !known.includes(name) &&
-        !foreign.some((prefix) => name.startsWith(prefix)),
+        !foreignPrefixes.some((prefix) => name.startsWith(prefix)),
     )
     .sort()
-    .map((name) => unknownName(name, known));
+    .map((name) => describeUnknown(name, known));
 }
 
 /** Converts the name of a setting such as `deltaPeriodMs` to its environment variable, `ETCD_OPS_DELTA_PERIOD_MS`. */
@@ -67,8 +67,9 @@ export function environmentName(key: string): string {
   return ENVIRONMENT_PREFIX + key.replaceAll(/([a-z0-9])([A-Z])/g, '$1_$2').toUpperCase();
 }
 
-function invalid(error: z.ZodError, environment: Environment): EtcdOpsError {
+function invalidSettingsError(error: z.ZodError, environment: Environment): EtcdOpsError {
   const lines = error.issues.map((issue) => {
+    // An issue without a path concerns the settings as a whole.
     const key = String(issue.path[0] ?? '');
     const name = key === '' ? 'settings' : environmentName(key);
     const missing = key !== '' && (environment[name] ?? '').trim() === '';
@@ -87,7 +88,7 @@ function invalid(error: z.ZodError, environment: Environment): EtcdOpsError {
   });
 }
 
-function unknownName(name: string, known: readonly string[]): string {
+function describeUnknown(name: string, known: readonly string[]): string {
   const nearest = nearestName(name, known);
   return nearest === undefined
     ? `${name} is not a setting of this service`

@@ -13,7 +13,7 @@ export interface AccessChecksOptions {
   logger: Logger;
 }
 
-interface Checked {
+interface LastCheck {
   spec: ClusterSpec;
   atMs: number;
   /** Whether another instance was unable to serve the cluster when the check began. */
@@ -21,6 +21,7 @@ interface Checked {
   hasPassed: boolean;
   /** Whether a test returned `false`, because a resource is intentionally missing on this machine. */
   isLimited: boolean;
+  /** Why and since when this machine cannot serve the cluster, or undefined if no such failure is known. */
   unable: Instance['unable'][number] | undefined;
 }
 
@@ -38,7 +39,7 @@ const RUNNING_MAX = 8;
  */
 export class AccessChecks {
   readonly #options: AccessChecksOptions;
-  readonly #checked = new Map<string, Checked>();
+  readonly #checked = new Map<string, LastCheck>();
   readonly #suspected = new Set<string>();
   readonly #running = new Set<string>();
 
@@ -71,21 +72,24 @@ export class AccessChecks {
 
   /**
    * Runs the checks that are due. Calls may overlap, so that an unresponsive server does not delay other clusters.
-   * @param wanted The clusters that another instance cannot serve.
+   * @param unserved The clusters that another instance cannot serve.
    * @param isRoutine Whether to also check the clusters that have no known problem.
    */
-  async runDue(specs: readonly ClusterSpec[], wanted: ReadonlySet<string>, isRoutine: boolean): Promise<void> {
+  async runDue(specs: readonly ClusterSpec[], unserved: ReadonlySet<string>, isRoutine: boolean): Promise<void> {
     const names = new Set(specs.map(({ name }) => name));
+    // Forgets the clusters that have been removed.
     for (const known of [this.#checked, this.#suspected]) {
       for (const name of known.keys()) if (!names.has(name)) known.delete(name);
     }
-    const isUrgent = (name: string): boolean => wanted.has(name) || this.#suspected.has(name) || this.isUnable(name);
+    const isUrgent = (name: string): boolean => unserved.has(name) || this.#suspected.has(name) || this.isUnable(name);
     const dueMs = (spec: ClusterSpec): number => {
       const last = this.#checked.get(spec.name);
-      if (last !== undefined && !wanted.has(spec.name)) last.wasWanted = false;
+      // Once the peers can serve the cluster again, the last check must not count for their next failure.
+      if (last !== undefined && !unserved.has(spec.name)) last.wasWanted = false;
       if (!isUrgent(spec.name) && !isRoutine) return Infinity;
-      // A negative time is always due, and sorts first. Urgent clusters go before the others.
-      if (last?.spec !== spec || last.wasWanted !== wanted.has(spec.name)) return isUrgent(spec.name) ? -2 : -1;
+      // A check is due at once if there is none for this spec, or if a peer has become unable since. A negative time is always due, and
+      // sorts first. Urgent clusters go before the others.
+      if (last?.spec !== spec || last.wasWanted !== unserved.has(spec.name)) return isUrgent(spec.name) ? -2 : -1;
       const isInDoubt = this.#suspected.has(spec.name) || (isUrgent(spec.name) && !last.hasPassed);
       return (
         last.atMs + (isInDoubt ? PERIOD_MS.inDoubt : Math.max(PERIOD_MS.usual, specs.length * PERIOD_MS.perCluster))
@@ -96,7 +100,7 @@ export class AccessChecks {
       .filter((spec) => !this.#running.has(spec.name) && dueMs(spec) <= nowMs)
       .toSorted((left, right) => dueMs(left) - dueMs(right))
       .slice(0, RUNNING_MAX - this.#running.size);
-    await Promise.all(due.map((spec) => this.#run(spec, wanted.has(spec.name))));
+    await Promise.all(due.map((spec) => this.#run(spec, unserved.has(spec.name))));
   }
 
   async #run(spec: ClusterSpec, wasWanted: boolean): Promise<void> {
@@ -108,20 +112,21 @@ export class AccessChecks {
     const isLimited = results.some((result) => result.status === 'fulfilled' && result.value === false);
     const failed = results.filter((result) => result.status === 'rejected');
     this.#running.delete(cluster);
+    // A local failure is one that a file on this machine has caused, as opposed to an outage.
     const error = failed.map(({ reason }): unknown => reason).find(isLocalFailure);
     const hasPassed = failed.length === 0;
-    const before = this.#checked.get(cluster)?.unable;
+    const wasUnable = this.#checked.get(cluster)?.unable;
     // If the check failed because of an outage, keep the previous status. An outage does not show whether this machine's certificates and
     // passwords are valid.
-    let unable = hasPassed ? undefined : before;
+    let unable = hasPassed ? undefined : wasUnable;
     if (error !== undefined) {
       unable = {
         cluster,
-        since: before?.since ?? new Date(clock.now()).toISOString(),
+        since: wasUnable?.since ?? new Date(clock.now()).toISOString(),
         failure: failureOf(error),
       };
-      if (before === undefined) logger.warn('machine-unable', { cluster, error });
-    } else if (hasPassed && before !== undefined) logger.info('machine-able', { cluster });
+      if (wasUnable === undefined) logger.warn('machine-unable', { cluster, error });
+    } else if (hasPassed && wasUnable !== undefined) logger.info('machine-able', { cluster });
     this.#checked.set(cluster, { spec, atMs: monotonicMs(clock), wasWanted, hasPassed, isLimited, unable });
   }
 }

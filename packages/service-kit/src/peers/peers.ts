@@ -40,9 +40,10 @@ const RENEW_MS = 4_000;
  * The retry interval after NATS denies the write of this instance's record. It is long, because NATS logs each denial, and the permissions
  * change only with an upgrade.
  */
-const REFUSED_RENEW_MS = 600_000;
-const DEPART_MS = 1_000;
-const FAILURES_MAX = 50;
+const DENIED_RENEW_MS = 600_000;
+const DELETE_TIMEOUT_MS = 1_000;
+/** This instance's record includes the error for only this many clusters, to limit its size. */
+const DETAILED_FAILURES_MAX = 50;
 const FAILED_TASKS = { max: 2_000, keptMs: 900_000 };
 
 export class Peers {
@@ -105,10 +106,12 @@ export class Peers {
     return this.#others.some((other) => isUnable(other, cluster));
   }
 
+  /** Brings the next access check forward if a file on this machine may have caused the error. */
   noteFailure(cluster: string, error: unknown): void {
     if (isLocalFailure(error)) this.#checks.suspect(cluster);
   }
 
+  /** Records that this instance takes tasks from this queue, so that its peers can leave such tasks to it. */
   noteQueue(kind: Task['kind'], pool: string): void {
     this.#queues.push(taskDurable(kind, pool));
   }
@@ -117,6 +120,7 @@ export class Peers {
   isForOthers(task: Task): boolean {
     if (this.isAlone) return false;
     const peersYetToTry = this.#peersYetToTry(task);
+    // A task that has already failed here goes to any peer that has not tried it.
     if (this.#failedTasks.has(digestOf(task))) return peersYetToTry.length > 0;
     return this.#checks.isUnable(task.cluster) && peersYetToTry.some((other) => !isUnable(other, task.cluster));
   }
@@ -130,7 +134,7 @@ export class Peers {
     const { clock, logger } = this.#options;
     this.#checks.suspect(task.cluster);
     this.#failedTasks.set(digestOf(task), monotonicMs(clock));
-    if (!(await this.#exchange()) || this.#peersYetToTry(task).length === 0) return false;
+    if (!(await this.#syncRecords()) || this.#peersYetToTry(task).length === 0) return false;
     logger.warn('task-handed-over', { cluster: task.cluster, kind: task.kind, error });
     return true;
   }
@@ -139,18 +143,21 @@ export class Peers {
   async run(signal: AbortSignal): Promise<void> {
     const { records, specs, machine, clock } = this.#options;
     const step = async (): Promise<void> => {
-      if (!(await this.#exchange()) || this.isAlone || signal.aborted) return;
+      if (!(await this.#syncRecords()) || this.isAlone || signal.aborted) return;
       const unservedByPeers = new Set(this.#others.flatMap(({ unable }) => unable.map(({ cluster }) => cluster)));
+      // If a peer has a newer recipients file, the next check will find that this machine cannot serve the cluster.
       for (const spec of specs()) if (this.#recipients.isOutdated(spec, this.#others)) this.#checks.suspect(spec.name);
+      // Instances on one machine have the same files, so routine checks are useful only if a peer runs elsewhere.
       const hasOtherMachine = this.#others.some((other) => other.machine !== machine);
       void this.#checks.runDue(specs(), unservedByPeers, hasOtherMachine);
     };
-    const everyMs = (): number => (this.#isDeniedByNats ? REFUSED_RENEW_MS : RENEW_MS);
+    const everyMs = (): number => (this.#isDeniedByNats ? DENIED_RENEW_MS : RENEW_MS);
     // Do not wait for NATS after an abort. An unresponsive NATS must not delay the shutdown, and this instance's record expires anyway.
     await Promise.race([repeatEvery(step, { everyMs, atOnce: true, signal, clock }), whenAborted(signal)]);
-    if (!this.#isDeniedByNats) await withTimeout(records.delete(this.#key), DEPART_MS).catch(() => undefined);
+    if (!this.#isDeniedByNats) await withTimeout(records.delete(this.#key), DELETE_TIMEOUT_MS).catch(() => undefined);
   }
 
+  /** The peers at the last read. A read that is older than the lifetime of their records yields none. */
   get #others(): Instance[] {
     return monotonicMs(this.#options.clock) - this.#lastRead.atMs < OWNER_TTL_MS ? this.#lastRead.others : [];
   }
@@ -164,8 +171,9 @@ export class Peers {
    * Writes this instance's record and reads the records of its peers. Returns false if NATS fails. The service reports NATS failures
    * separately.
    */
-  async #exchange(): Promise<boolean> {
+  async #syncRecords(): Promise<boolean> {
     const { records, service, machine, clock } = this.#options;
+    // Forgets old failures, and the oldest ones if there are too many.
     for (const [digest, atMs] of this.#failedTasks) {
       const isOld = monotonicMs(clock) - atMs > FAILED_TASKS.keptMs;
       if (isOld || this.#failedTasks.size > FAILED_TASKS.max) this.#failedTasks.delete(digest);
@@ -176,7 +184,7 @@ export class Peers {
         service,
         machine,
         unable: this.#checks.unable.map((one, index) =>
-          index < FAILURES_MAX ? one : { cluster: one.cluster, since: one.since },
+          index < DETAILED_FAILURES_MAX ? one : { cluster: one.cluster, since: one.since },
         ),
         able: this.#checks.able,
         queues: this.#queues,

@@ -36,8 +36,8 @@ interface TimeOfDay {
  * @throws EtcdOpsError CONFIG_INVALID naming the invalid field.
  */
 export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
-  const normalized = withRanges(expression);
-  const matchers = variants(normalized).map((variant) => createMatcher(variant, timezone, expression));
+  const normalized = expandSteps(expression);
+  const matchers = splitByDayField(normalized).map((variant) => createMatcher(variant, timezone, expression));
   const fields = parse(normalized);
   const times: TimeOfDay = {
     seconds: fields.second.toSorted((left, right) => left - right),
@@ -46,13 +46,15 @@ export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
   };
   const wallClock = new WallClock(timezone);
   const matches = (atMs: number): boolean => matchers.some((matcher) => matcher(new Date(atMs)));
-  const search = (from: number, step: 1 | -1, accept: (tickMs: number) => boolean): number | undefined => {
+  // Walks forwards or backwards in quarters of an hour, and returns the first matching time that `accept` allows.
+  const search = (from: number, direction: 1 | -1, accept: (tickMs: number) => boolean): number | undefined => {
     const firstQuarter = Math.floor(from / QUARTER_HOUR_MS) * QUARTER_HOUR_MS;
+    // The local day that was checked last. `open` means that its date matches the schedule.
     let day: { startMs: number; open: boolean } | undefined;
     for (
       let quarter = firstQuarter;
       Math.abs(quarter - firstQuarter) <= SEARCH_HORIZON_MS;
-      quarter += step * QUARTER_HOUR_MS
+      quarter += direction * QUARTER_HOUR_MS
     ) {
       const candidates = candidatesIn(quarter, wallClock, times);
       if (candidates.length === 0) continue;
@@ -60,7 +62,7 @@ export function cronSchedule(expression: string, timezone = 'UTC'): Schedule {
       const localDay = wallClock.dayStart(quarter);
       if (day?.startMs !== localDay) day = { startMs: localDay, open: matches(candidates[0]!) };
       if (!day.open) continue;
-      for (const candidate of step === 1 ? candidates : candidates.toReversed()) {
+      for (const candidate of direction === 1 ? candidates : candidates.toReversed()) {
         if (accept(candidate) && matches(candidate)) return candidate;
       }
     }
@@ -84,23 +86,24 @@ function candidatesIn(quarterMs: number, wallClock: WallClock, times: TimeOfDay)
   return candidates;
 }
 
-function createMatcher(expression: string, timezone: string, shown: string): (date: Date) => boolean {
+function createMatcher(expression: string, timezone: string, asWritten: string): (date: Date) => boolean {
   const checked = validateDetailed(expression);
   if (!checked.valid) {
     const reasons = checked.errors.map(({ field, message }) => ({
       en: `${field}: ${message}`,
       zh: FIELDS_ZH[field] === undefined ? '应为五个或六个 cron 字段' : `“${FIELDS_ZH[field]}”字段无效`,
     }));
-    throw invalidSchedule(shown, joinTexts(reasons));
+    throw invalidSchedule(asWritten, joinTexts(reasons));
   }
   try {
     const task = createTask(expression, () => undefined, { timezone });
     const matcher = (date: Date): boolean => task.match(date);
+    // This call throws at once if the time zone is invalid.
     matcher(new Date(0));
     return matcher;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw invalidSchedule(shown, { en: reason, zh: `无法在时区 ${timezone} 中使用` });
+    throw invalidSchedule(asWritten, { en: reason, zh: `无法在时区 ${timezone} 中使用` });
   }
 }
 
@@ -108,24 +111,28 @@ function createMatcher(expression: string, timezone: string, shown: string): (da
  * Rewrites a step such as `7/20` as the range `7-59/20`. Go tools accept the short form (github.com/robfig/cron, doc.go, "Slash"), but
  * node-cron accepts only the range.
  */
-function withRanges(expression: string): string {
+function expandSteps(expression: string): string {
   const fields = expression.trim().split(/\s+/);
+  // The fields are counted from the end, because the seconds are optional.
   const maxima = FIELD_MAXIMA.slice(-fields.length);
   // If the number before the slash is too large for its field, leave the step unchanged, so that node-cron rejects it. If the step were
   // rewritten as a range, node-cron would accept the range and let it wrap around.
   const rangeOf = (first: string, last = 0): string => (Number(first) > last ? first : `${first}-${last}`);
-  return fields
-    .map((field, index) => field.replaceAll(/(?<=^|,)\w+(?=\/)/g, (first) => rangeOf(first, maxima[index])))
-    .join(' ');
+  return (
+    fields
+      // The pattern matches the value before a slash, such as the `7` of `7/20`, unless it is the end of a range.
+      .map((field, index) => field.replaceAll(/(?<=^|,)\w+(?=\/)/g, (first) => rangeOf(first, maxima[index])))
+      .join(' ')
+  );
 }
 
 /** If both "day of month" and "day of week" are restricted, returns a separate expression for each of the two fields. */
-function variants(expression: string): string[] {
+function splitByDayField(expression: string): string[] {
   const fields = expression.trim().split(/\s+/);
   const dayOfMonth = fields.length - 3;
   const dayOfWeek = fields.length - 1;
-  const restricted = (index: number): boolean => !/^[*?]/.test(fields[index] ?? '*');
-  if (fields.length < 5 || !restricted(dayOfMonth) || !restricted(dayOfWeek)) return [expression.trim()];
+  const isRestricted = (index: number): boolean => !/^[*?]/.test(fields[index] ?? '*');
+  if (fields.length < 5 || !isRestricted(dayOfMonth) || !isRestricted(dayOfWeek)) return [expression.trim()];
   return [fields.with(dayOfWeek, '*').join(' '), fields.with(dayOfMonth, '*').join(' ')];
 }
 

@@ -24,8 +24,8 @@ const NAMED: Readonly<Record<string, string>> = {
  * A cache of parsed schedules. Schedules are stateless, and most clusters of a fleet use the same few schedules, so the cache saves 8 MB
  * for a thousand clusters.
  */
-const known = new Map<string, Schedule>();
-const KNOWN_MAX = 1_000;
+const cache = new Map<string, Schedule>();
+const CACHE_SIZE_MAX = 1_000;
 
 /**
  * Parses a schedule in any of these forms: five cron fields, or six with seconds first; `@hourly`, `@daily`, `@weekly`, `@monthly` or
@@ -37,16 +37,17 @@ const KNOWN_MAX = 1_000;
  */
 export function parseSchedule(text: string, timezone = 'UTC'): Schedule {
   const key = `${timezone} ${text}`;
-  let schedule = known.get(key);
+  let schedule = cache.get(key);
   if (schedule === undefined) {
     schedule = readSchedule(text, timezone);
-    if (known.size === KNOWN_MAX) known.clear();
-    known.set(key, schedule);
+    if (cache.size === CACHE_SIZE_MAX) cache.clear();
+    cache.set(key, schedule);
   }
   return schedule;
 }
 
 function readSchedule(text: string, timezone: string): Schedule {
+  // Splits off an optional prefix such as `CRON_TZ=Asia/Shanghai`.
   const [, zone = timezone, rest = ''] = /^(?:(?:CRON_)?TZ=(\S*)\s+)?(.*)$/s.exec(text.trim()) ?? [];
   if (!isTimezone(zone)) throw invalidSchedule(text, { en: `there is no time zone ${zone}`, zh: `没有时区 ${zone}` });
   if (!rest.startsWith('@')) return cronSchedule(rest, zone);
@@ -79,7 +80,7 @@ export function scheduleProblems({
   timezone,
 }: Scheduled): { path: string[]; message: LocalizedText }[] {
   const problems: { path: string[]; message: LocalizedText }[] = [];
-  const attempt = (path: string[], parse: () => unknown): void => {
+  const check = (path: string[], parse: () => unknown): void => {
     try {
       parse();
     } catch (error) {
@@ -98,9 +99,9 @@ export function scheduleProblems({
       },
     ];
   }
-  attempt(['snapshots', 'schedule'], () => parseSchedule(snapshots.schedule, timezone));
-  if (proof.enabled) attempt(['proof', 'schedule'], () => parseSchedule(proof.schedule, timezone));
-  if (defrag.enabled) attempt(['defrag', 'schedule'], () => parseSchedule(defrag.schedule, timezone));
+  check(['snapshots', 'schedule'], () => parseSchedule(snapshots.schedule, timezone));
+  if (proof.enabled) check(['proof', 'schedule'], () => parseSchedule(proof.schedule, timezone));
+  if (defrag.enabled) check(['defrag', 'schedule'], () => parseSchedule(defrag.schedule, timezone));
   return problems;
 }
 
@@ -132,6 +133,7 @@ function parsePeriod(written: string, text: string): number {
   return periodMs;
 }
 
+/** Returns 0 for an invalid duration, which the caller then rejects as too short. */
 function durationOrZero(written: string): number {
   try {
     return parseDuration(written);

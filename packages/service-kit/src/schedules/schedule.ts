@@ -46,6 +46,7 @@ export function dueTick(schedule: Schedule, afterMs: number, atMs: number): numb
   return tick !== undefined && tick > afterMs ? tick : undefined;
 }
 
+/** The mean is taken from at most this many ticks, within about a year of whole weeks. */
 const MEAN_SAMPLE = { ticksMax: 500, spanMsMax: 364 * 86_400_000 };
 
 /**

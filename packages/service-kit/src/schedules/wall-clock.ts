@@ -10,6 +10,7 @@ const DAYS_CACHED_MAX = 4_000;
  * up once for each day, and at every call only on days when the offset changes.
  */
 export class WallClock {
+  /** This is undefined for UTC, which needs no lookup. */
   readonly #format: Intl.DateTimeFormat | undefined;
   /** The offset of each UTC day. It is undefined for a day on which the offset changes. */
   readonly #offsetsOfDays = new Map<number, number | undefined>();
@@ -35,7 +36,7 @@ export class WallClock {
     return { hour: Math.floor(inDayMs / HOUR_MS), minute: Math.floor((inDayMs % HOUR_MS) / MINUTE_MS) };
   }
 
-  /** A number that is constant within a local day and different for each day. */
+  /** Returns the number of the local day, counted from 1970. */
   dayStart(atMs: number): number {
     return Math.floor((atMs + this.#offsetMs(atMs)) / DAY_MS);
   }
@@ -45,16 +46,20 @@ export class WallClock {
     const day = Math.floor(atMs / DAY_MS);
     if (!this.#offsetsOfDays.has(day)) {
       if (this.#offsetsOfDays.size >= DAYS_CACHED_MAX) this.#offsetsOfDays.clear();
-      const offsets = [0, 6, 12, 18, 24].map((hour) => this.#askOffsetMs(this.#format!, day * DAY_MS + hour * HOUR_MS));
+      // If the offset is the same every six hours, it is taken to hold for the whole day.
+      const offsets = [0, 6, 12, 18, 24].map((hour) =>
+        this.#lookUpOffsetMs(this.#format!, day * DAY_MS + hour * HOUR_MS),
+      );
       this.#offsetsOfDays.set(day, new Set(offsets).size === 1 ? offsets[0] : undefined);
     }
-    return this.#offsetsOfDays.get(day) ?? this.#askOffsetMs(this.#format, atMs);
+    return this.#offsetsOfDays.get(day) ?? this.#lookUpOffsetMs(this.#format, atMs);
   }
 
-  #askOffsetMs(format: Intl.DateTimeFormat, atMs: number): number {
+  #lookUpOffsetMs(format: Intl.DateTimeFormat, atMs: number): number {
     const parts = new Map(format.formatToParts(atMs).map(({ type, value }) => [type, Number(value)]));
     const part = (name: Intl.DateTimeFormatPartTypes): number => parts.get(name) ?? 0;
     const wallMs = Date.UTC(part('year'), part('month') - 1, part('day'), part('hour'), part('minute'));
+    // The format has no seconds, so they are dropped from `atMs` too.
     return wallMs - Math.floor(atMs / MINUTE_MS) * MINUTE_MS;
   }
 }

@@ -47,6 +47,7 @@ interface CachedSecret {
   isTransient: boolean;
   /** Until when the files are kept, by the monotonic clock. */
   keptUntilMs?: number;
+  /** The read in progress, which concurrent callers share. */
   reading?: Promise<void> | undefined;
 }
 
@@ -122,24 +123,25 @@ export class SecretFiles implements AsyncDisposable {
    */
   async run(clusters: () => readonly ClusterSpec[], signal: AbortSignal): Promise<void> {
     const { clock = systemClock, refreshMs = REFRESH_MS, logger } = this.#options;
-    let used = new Set<string>();
+    let referenced = new Set<string>();
     const refreshAll = async (): Promise<void> => {
       const known = [...this.#cache];
       if (known.length === 0) return;
-      const usedBefore = used;
-      used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
+      const referencedBefore = referenced;
+      referenced = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
       for (const [relativePath, cached] of known) {
         if (signal.aborted) return;
-        if (usedBefore.has(relativePath) && !used.has(relativePath)) continue;
+        // A Secret that has only just lost its last reference is left alone for one more period.
+        if (referencedBefore.has(relativePath) && !referenced.has(relativePath)) continue;
         const hadFiles = cached.written !== undefined;
-        const keepsCached = cached.isTransient || monotonicMs(clock) < (cached.keptUntilMs ?? -Infinity);
+        const isKeptAnyway = cached.isTransient || monotonicMs(clock) < (cached.keptUntilMs ?? -Infinity);
         try {
-          await (used.has(relativePath) || (keepsCached && hadFiles)
-            ? this.#refresh(relativePath, cached)
-            : this.#drop(relativePath));
+          const isNeeded = referenced.has(relativePath) || (isKeptAnyway && hadFiles);
+          await (isNeeded ? this.#refresh(relativePath, cached) : this.#drop(relativePath));
         } catch (error) {
           const isKept = cached.written !== undefined;
-          if (hadFiles && used.has(relativePath)) logger.warn('secret-unreadable', { error, isKept });
+          // Only a Secret that a cluster was using is logged. If it never had files, the caller of `resolve` has received the error.
+          if (hadFiles && referenced.has(relativePath)) logger.warn('secret-unreadable', { error, isKept });
         }
         await clock.sleep(READ_PAUSE_MS, signal).catch(() => undefined);
       }
@@ -179,8 +181,10 @@ export class SecretFiles implements AsyncDisposable {
     }
     const before = cached.written;
     if (secret.version === before?.version) return;
-    const { namespace, name, key: wanted, provider = '' } = reference;
-    const values = wanted === undefined ? storeValues(provider, secret.values, `${namespace}/${name}`) : secret.values;
+    const { namespace, name, key: wantedKey, provider = '' } = reference;
+    // A reference without a key is for a store, and gets only the values that the store's provider needs.
+    const values =
+      wantedKey === undefined ? storeValues(provider, secret.values, `${namespace}/${name}`) : secret.values;
     const link = join(await this.#rootFolder(), relativePath);
     await makeDirectories(dirname(link));
     const folder = await mkdtemp(`${link}_`);
@@ -202,6 +206,7 @@ export class SecretFiles implements AsyncDisposable {
     return await readSecret((this.#api ??= api), reference);
   }
 
+  /** Removes a Secret's files and forgets it, unless a caller of `resolve` is reading it or has just written new files. */
   async #drop(relativePath: string): Promise<void> {
     const cached = this.#cache.get(relativePath);
     if (cached === undefined || cached.reading !== undefined) return;
@@ -218,6 +223,7 @@ export class SecretFiles implements AsyncDisposable {
   }
 }
 
+/** Returns `values/<namespace>/<name>` for a reference with a key, and `store<provider>/<namespace>/<name>` for a store's credentials. */
 function relativeSecretPath({ namespace, name, key, provider = '' }: SecretReference): string {
   return join(key === undefined ? `store${provider}` : 'values', namespace, name);
 }

@@ -14,7 +14,7 @@ export interface SecretReference {
 
 /**
  * Matches only names and keys that Kubernetes allows, so that a reference cannot lead outside the Secret's directory, or change the path of
- * a request to the API server.
+ * a request to the API server. The groups are the namespace, the name and the optional key.
  */
 const REFERENCE = /^secret:\/\/([a-z0-9][-a-z0-9]*)\/([a-z0-9][-.a-z0-9]*)(?:\/(\.?[-\w][-.\w]*))?$/;
 
@@ -34,13 +34,13 @@ export type SecretUse = 'etcd' | 'store' | 'identity';
 /** Returns the Secrets that a cluster refers to, grouped by purpose. */
 export function secretsOf(spec: ClusterSpec): Record<SecretUse, SecretReference[]> {
   const { tls, auth, maintenanceAuth, store, identityFile } = spec;
-  const among = (...paths: (string | undefined)[]) => paths.flatMap((path) => parseSecretPath(path ?? '') ?? []);
+  const referencesIn = (...paths: (string | undefined)[]) => paths.flatMap((path) => parseSecretPath(path ?? '') ?? []);
   return {
-    etcd: among(tls?.caFile, tls?.certFile, tls?.keyFile, auth?.passwordFile, maintenanceAuth?.passwordFile),
+    etcd: referencesIn(tls?.caFile, tls?.certFile, tls?.keyFile, auth?.passwordFile, maintenanceAuth?.passwordFile),
     store:
       store.provider === 'Local'
         ? []
-        : among(store.credentials?.directory).map((one) => ({ ...one, provider: store.provider })),
-    identity: among(identityFile),
+        : referencesIn(store.credentials?.directory).map((one) => ({ ...one, provider: store.provider })),
+    identity: referencesIn(identityFile),
   };
 }

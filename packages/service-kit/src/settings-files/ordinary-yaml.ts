@@ -1,12 +1,18 @@
 /** Space characters that YAML does not treat as spaces. They come from web pages, word processors, and Chinese and Japanese keyboards. */
 const ODD_BLANK = String.raw`\u00A0\u1680\u2000-\u200A\u202F\u205F\u3000`;
 const ZERO_WIDTH = /[\u200B-\u200D\u2060\uFEFF]/gu;
+/** Matches the indentation of a line, including the dashes of list items. */
 const INDENT = new RegExp(`^[ ${ODD_BLANK}]*(?:-[ ${ODD_BLANK}]+)*`, 'u');
+/** Matches the start of a line such as `name： value`. The groups are the key, the colon and the spaces after it. */
 const KEY = new RegExp(`^(["']?[A-Za-z][\\w.-]*["']?)[ ${ODD_BLANK}]*([:：])([ ${ODD_BLANK}]*)(?=$|\\S)`, 'u');
-const FIELD = String.raw`[\w*?-][\w*/?#-]*(?:,[\w*/?#-]+)*`;
-/** An unquoted cron schedule. In YAML, `*` begins an alias, `@` is reserved, and the commas of `0,30` end the value inside braces. */
+/** Matches one field of a cron expression, such as `0,30` or `1-5`. */
+const CRON_FIELD = String.raw`[\w*?-][\w*/?#-]*(?:,[\w*/?#-]+)*`;
+/**
+ * Matches an unquoted cron schedule, such as `schedule: 0,30 * * * *`. The groups are the key with its colon, and the value. In YAML, `*`
+ * begins an alias, `@` is reserved, and the commas of `0,30` end the value inside braces.
+ */
 const SCHEDULE = new RegExp(
-  String.raw`((?:^\s*(?:-\s+)*|[{,]\s*)["']?[\w-]*schedule["']?:[ ]+)((?:CRON_TZ=\S+ +|TZ=\S+ +)?${FIELD}(?: +${FIELD}){4,5}|@[a-z]+(?: +\w+)?)(?=\s*(?:$|#|[,}]))`,
+  String.raw`((?:^\s*(?:-\s+)*|[{,]\s*)["']?[\w-]*schedule["']?:[ ]+)((?:CRON_TZ=\S+ +|TZ=\S+ +)?${CRON_FIELD}(?: +${CRON_FIELD}){4,5}|@[a-z]+(?: +\w+)?)(?=\s*(?:$|#|[,}]))`,
   'gi',
 );
 /** Full-width characters that look like YAML punctuation. */
@@ -37,26 +43,28 @@ function ordinaryLine(line: string): string {
   const [indent = ''] = INDENT.exec(line) ?? [];
   const rest = line.slice(indent.length).replace(/^[\u200B-\u200D\u2060\uFEFF]+/u, '');
   const plainIndent = indent.replaceAll(ZERO_WIDTH, '').replaceAll(/[^ -]/gu, ' ');
-  const [found = '', key = '', colon, blanks = ''] = KEY.exec(rest) ?? [];
+  const [keyPart = '', key = '', colon, blanks = ''] = KEY.exec(rest) ?? [];
   // Text such as `http://...` or `a:b` is a value. Treat the text before a colon as a key only if the colon is full-width, or is
   // followed by an unusual space.
   const isKey = colon === '：' || (blanks !== '' && /[^ ]/u.test(blanks));
-  const plain = isKey ? `${key}: ${rest.slice(found.length)}` : rest;
+  const plain = isKey ? `${key}: ${rest.slice(keyPart.length)}` : rest;
   return `${plainIndent}${plain}`.replaceAll(SCHEDULE, '$1"$2"');
 }
 
 /** Guesses from the characters of an invalid YAML line what the mistake is. Returns undefined if the line gives no clue. */
 export function likelyMistake(line: string): { en: string; zh: string } | undefined {
-  const outside = line.replaceAll(/"[^"]*"|'[^']*'/g, '').replace(/(?:^|\s)#.*$/, '');
-  const sign = Object.keys(FULL_WIDTH).find((one) => outside.includes(one));
-  if (sign !== undefined) {
-    const plain = FULL_WIDTH[sign]!;
+  // The line without its quoted texts and its comment.
+  const syntax = line.replaceAll(/"[^"]*"|'[^']*'/g, '').replace(/(?:^|\s)#.*$/, '');
+  const character = Object.keys(FULL_WIDTH).find((one) => syntax.includes(one));
+  if (character !== undefined) {
+    const plain = FULL_WIDTH[character]!;
     return {
-      en: `the full-width character ${sign} is used where YAML needs ${plain}`,
-      zh: `此处应写半角 ${plain}，而不是全角 ${sign}`,
+      en: `the full-width character ${character} is used where YAML needs ${plain}`,
+      zh: `此处应写半角 ${plain}，而不是全角 ${character}`,
     };
   }
-  const glued = /^\s*(?:- +)*([A-Za-z]\w*):(?=[^\s/])/.exec(outside)?.[1];
-  if (glued === undefined) return undefined;
-  return { en: `a space is missing after the colon of ${glued}`, zh: `${glued} 的冒号后缺少空格` };
+  // Finds a key without a space after its colon, such as `name:prod`, but not a URL.
+  const key = /^\s*(?:- +)*([A-Za-z]\w*):(?=[^\s/])/.exec(syntax)?.[1];
+  if (key === undefined) return undefined;
+  return { en: `a space is missing after the colon of ${key}`, zh: `${key} 的冒号后缺少空格` };
 }

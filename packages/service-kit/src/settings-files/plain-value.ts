@@ -21,10 +21,7 @@ export class NoPlainValue extends Error {
  */
 const VALUES_MAX = 5_000_000;
 
-/**
- * Converts the document to data, with its aliases resolved.
- * @throws NoPlainValue for aliases that are undefined, circular, or would exceed the size limit.
- */
+/** Converts the document to data. Throws NoPlainValue for aliases that are undefined, circular, or would exceed the size limit. */
 export function plainValue(document: Document.Parsed): unknown {
   if (sizeOf(document.contents, new Map()) > VALUES_MAX) {
     throw new NoPlainValue({
@@ -32,6 +29,7 @@ export function plainValue(document: Document.Parsed): unknown {
       zh: '别名层层嵌套，展开后过大',
     });
   }
+  // -1 turns off the library's own limit.
   return document.toJS({ maxAliasCount: -1 });
 }
 

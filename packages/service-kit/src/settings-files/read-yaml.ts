@@ -45,8 +45,9 @@ export function readYaml(source: string, options: ParseOptions & DocumentOptions
     const problem = { en: `it is nested more than ${DEPTH_MAX} levels deep`, zh: `嵌套超过 ${DEPTH_MAX} 层` };
     return { document: parseDocument(''), lines, faults: [{ line: deepLine, code: 'TOO_DEEP', problem }] };
   }
-  const all = [...new Composer(options).compose(new Parser(lines.addNewLine).parse(text), true, text.length)];
-  const [document = all[0]!, second] = all.filter((one) => !isEmpty(one));
+  // The argument `true` makes the composer yield a document even for an empty text.
+  const documents = [...new Composer(options).compose(new Parser(lines.addNewLine).parse(text), true, text.length)];
+  const [document = documents[0]!, second] = documents.filter((one) => !isEmpty(one));
   if (second !== undefined && options.logLevel !== 'silent') {
     const [start, end] = second.range;
     document.errors.push(new YAMLParseError([start, end], 'MULTIPLE_DOCS', 'a second document begins here'));
@@ -69,6 +70,7 @@ function firstLineTooDeep(text: string): number | undefined {
   for (const token of new Lexer().lex(text)) {
     // Consume the parser's results. The parser is a generator, so it does no work until they are read.
     Array.from(parser.next(token));
+    // The result is the number of the line that the parser has reached.
     if (parser.stack.length > DEPTH_MAX) return text.slice(0, parser.offset - 1).split('\n').length;
   }
   return undefined;

@@ -20,18 +20,16 @@ export async function readSettingsText(
   path: string,
   { code, bytesMax, remedy, mayBeEmpty = false, openInput }: SettingsFile,
 ): Promise<string> {
-  const text = await (
-    path === '-' && openInput !== undefined ? readInput(openInput(), bytesMax) : readBounded(path, bytesMax)
-  )
-    .then(decodeYaml)
-    .catch((cause: unknown) => {
-      if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, remedy)]);
-      throw new EtcdOpsError(code, {
-        message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
-        remedy,
-        cause,
-      });
+  const reading =
+    path === '-' && openInput !== undefined ? readInput(openInput(), bytesMax) : readBounded(path, bytesMax);
+  const text = await reading.then(decodeYaml).catch((cause: unknown) => {
+    if (code === 'USAGE' || cause instanceof NotTextError) throw new UsageError([problemOf(path, cause, remedy)]);
+    throw new EtcdOpsError(code, {
+      message: { en: `The file ${path} cannot be read`, zh: `无法读取文件 ${path}` },
+      remedy,
+      cause,
     });
+  });
   // /dev/null is accepted, because it means that the user wants no settings file.
   if (mayBeEmpty || text.trim() !== '' || path === '/dev/null') return text;
   throw new UsageError([{ message: { en: `The file ${path} is empty`, zh: `文件 ${path} 是空的` }, remedy }]);
@@ -42,13 +40,16 @@ function decodeYaml(bytes: Buffer): string {
   try {
     return decodeLines(bytes);
   } catch (error) {
+    // A zero byte means that the file is not text in an ASCII-compatible encoding, so its comments cannot be found.
     if (!(error instanceof NotTextError) || bytes.includes(0)) throw error;
     // Invalid bytes become U+FFFD, which is then accepted only inside comments.
     const text = decodeLines(Buffer.from(bytes.toString('utf8')));
     let [line, previousToken] = [1, ''];
     for (const token of new Lexer().lex(text)) {
+      // The lexer emits the marker `CST.SCALAR` before the text of a scalar, which may begin with `#` too.
       const isComment = token.startsWith('#') && previousToken !== CST.SCALAR;
       const invalidAt = isComment ? -1 : token.indexOf('\uFFFD');
+      // Counts the lines of this token, up to the invalid byte if there is one.
       line += (invalidAt < 0 ? token : token.slice(0, invalidAt)).split('\n').length - 1;
       if (invalidAt >= 0) throw new NotTextError(line, error.reason);
       previousToken = token;

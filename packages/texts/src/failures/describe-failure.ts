@@ -36,8 +36,8 @@ export function failureInLanguage({ message, why, remedy }: FailureTexts, langua
 
 export function describeFailure(error: EtcdOpsError, language: Language = 'en'): FailureDescription {
   const texts = failureTexts(error);
-  const isWhyOmitted =
-    texts.why[language] === generalTexts(error.code).why[language] && explainsItself(error)[language];
+  const hasGeneralWhy = texts.why[language] === generalTexts(error.code).why[language];
+  const isWhyOmitted = hasGeneralWhy && explainsItself(error)[language];
   return { ...failureInLanguage(texts, language), ...(isWhyOmitted && { isWhyOmitted }) };
 }
 
@@ -55,10 +55,12 @@ function explainsItself({ code, facts, remedy }: EtcdOpsError): Record<Language,
  * `facts`, unless the error has its own Chinese texts.
  */
 export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureTexts {
+  // The Chinese templates. A failure of a mirror has its own, which its fact `ofMirror` selects.
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);
   const { ofCluster, machine, messageZh, whyZh } = error.facts;
   const where = machine === undefined ? '' : `在 ${machine} 上：`;
+  // The texts that the error carries itself, with commands and options formatted for `say`.
   const own = error.textsOn(say);
   return {
     message: {
@@ -66,10 +68,11 @@ export function failureTexts(error: EtcdOpsError, say = PLAIN_SURFACE): FailureT
       zh: `${where}${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderSentence(what, error.facts)}`,
     },
     why: {
-      en: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),
+      en: oneLine(innermostReason(error) ?? ERROR_CODES[error.code].cause),
+      // A system error is appended to the cause, before its final full stop.
       zh: system === undefined ? String(whyZh ?? why) : `${why.replace(/。$/, '')}：${system.zh}。`,
     },
-    remedy: { en: sentence(oneLine(own.remedy)), zh: own.remedyZh ?? renderSentence(remedy, error.facts, say) },
+    remedy: { en: withFullStop(oneLine(own.remedy)), zh: own.remedyZh ?? renderSentence(remedy, error.facts, say) },
   };
 }
 
@@ -91,7 +94,7 @@ export function failureLine(error: EtcdOpsError): LocalizedText {
 }
 
 /** Returns the message of the error's innermost cause, leaving out causes that the error's own message already contains. */
-function reasonOf(error: EtcdOpsError): string | undefined {
+function innermostReason(error: EtcdOpsError): string | undefined {
   const mainMessage = oneLine(error.message);
   const reasons: string[] = [];
   for (let cause = error.cause; cause !== undefined; cause = cause instanceof Error ? cause.cause : undefined) {
@@ -115,6 +118,6 @@ function systemReason(error: Error): LocalizedText | undefined {
   return found;
 }
 
-function sentence(text: string): string {
+function withFullStop(text: string): string {
   return /[.!?]$/.test(text) ? text : `${text}.`;
 }

@@ -5,7 +5,8 @@ import { ETCD_ZH } from './etcd-sentences-zh.ts';
 import { at, type FailureSentences } from './sentence.ts';
 import { STORE_ZH } from './store-sentences-zh.ts';
 
-const restorable = ({ ranges }: FailureFacts, say: Surface): string =>
+/** Lists the restorable revisions if the error has them, and points to the command `list`. */
+const restorableRangesHint = ({ ranges }: FailureFacts, say: Surface): string =>
   ranges === undefined || ranges === ''
     ? `用 ${say.command('list')} 查看可恢复的范围。`
     : `可恢复的 revision：${ranges}；详见 ${say.command('list')}。`;
@@ -18,6 +19,9 @@ const HOST_FILE_PROBLEMS: Readonly<Record<string, string>> = {
   changing: '一直在变化',
 };
 
+// In these tables, `what` and `remedy` may be built from the error's facts. `at` appends a key or path, if the error has one.
+
+/** Failures to find something restorable in a repository. */
 const REPOSITORY = {
   REVISION_NOT_RESTORABLE: {
     what: ({ revision, below, above, gapFirst, gapLast }) =>
@@ -31,9 +35,9 @@ const REPOSITORY = {
     remedy: (facts, say) => {
       const { heldBy, timelines } = facts;
       if (heldBy !== undefined) {
-        return `${restorable(facts, say)}时间线 ${heldBy} 有该 revision：--timeline ${heldBy}。`;
+        return `${restorableRangesHint(facts, say)}时间线 ${heldBy} 有该 revision：--timeline ${heldBy}。`;
       }
-      return `${restorable(facts, say)}${timelines === 1 ? '' : '恢复之前的 revision 属于较早的时间线，请用 --timeline 指定。'}`;
+      return `${restorableRangesHint(facts, say)}${timelines === 1 ? '' : '恢复之前的 revision 属于较早的时间线，请用 --timeline 指定。'}`;
     },
   },
   TIME_NOT_RESTORABLE: {
@@ -41,7 +45,7 @@ const REPOSITORY = {
       (beginsAt === undefined ? '' : `备份始于 ${beginsAt}，`) +
       (time === undefined ? '该时间无法恢复' : `无法恢复到 ${time} 时的状态`),
     why: '备份中没有该时间点的可恢复状态。',
-    remedy: restorable,
+    remedy: restorableRangesHint,
   },
   NEWEST_NOT_RESTORABLE: {
     what: ({ revision, timeline, capturedTo, laterTimeline, gapFirst, gapLast, key }) =>
@@ -112,6 +116,7 @@ const IN_USE: FailureSentences = {
     `若是另一个集群，请用 --cluster-name 指定单独的名称；若是同一集群，请在那个守护进程上传下一个增量备份后重试。${minutes === undefined ? '' : `若那个守护进程已停止运行，最迟 ${minutes} 分钟后会自动故障转移。`}`,
 };
 
+/** Failures that concern the state of the backups, or the target of a restore or a mirror. */
 const TARGET = {
   REPOSITORY_IN_USE: IN_USE,
   REPOSITORY_GONE: {
@@ -200,7 +205,8 @@ const TARGET = {
   },
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;
 
-const HOUSE = {
+/** Failures of etcd-ops itself and its environment: usage, NATS, keys, hosts and disks. */
+const GENERAL = {
   USAGE: { what: '用法错误', why: '命令行或配置有误。', remedy: '请更正所指的参数；--help-all 列出全部参数。' },
   CONFIG_INVALID: { what: '配置无效', why: '某个配置值缺失、未知或超出范围。', remedy: '请更正所指的设置。' },
   BACKUP_STALE: {
@@ -352,5 +358,5 @@ export const FAILURES_ZH: Readonly<Record<ErrorCode, FailureSentences>> = {
   ...STORE_ZH,
   ...TARGET,
   ...ETCD_ZH,
-  ...HOUSE,
+  ...GENERAL,
 };

@@ -2,9 +2,10 @@ import { withoutIpv4Brackets } from '@etcd-ops/core/addresses';
 import { ValueError } from '../usage-error.ts';
 
 /** Matches the separators between endpoints: ASCII and Chinese commas and semicolons, and whitespace. No address contains them. */
-const BETWEEN = /[\s,;、，；]+/u;
+const SEPARATORS = /[\s,;、，；]+/u;
 const SCHEME = /^([a-z][a-z0-9+.-]*):\/\//i;
 const HOST = String.raw`(?:\[[0-9A-Fa-f:.]+(?:%[\w.-]+)?\]|[^\s:/?#@=\\[\]"'<>|]+)`;
+/** Matches a host name, or an IPv6 address in brackets, with an optional port. The group is the port. */
 const ADDRESS = new RegExp(`^${HOST}(?::(\\d{1,5}))?$`, 'u');
 
 /** Parses the endpoints of one etcd cluster: `host:port` or `http(s)://host:port`, with any usual separator. */
@@ -12,18 +13,19 @@ export function parseEndpoints(text: string): string[] {
   // Remove the brackets of a JSON or YAML list, which an environment variable may hold. Such a list has quotes inside its brackets, unlike
   // an IPv6 address.
   const inner = /^\[\s*(["'].*["'])\s*\]$/s.exec(text)?.[1] ?? text;
-  const found = inner.split(BETWEEN).filter((part) => part !== '');
-  if (found.length === 0) {
+  const parts = inner.split(SEPARATORS).filter((part) => part !== '');
+  if (parts.length === 0) {
     throw new ValueError({
       en: 'No endpoint is given; write host:port or http(s)://host:port.',
       zh: '没有给出 endpoint；请写 host:port 或 http(s)://host:port。',
     });
   }
-  return found.map((part) => endpointOf(part.replaceAll(/^["']+|(?<!["'])["']+$/g, '')));
+  // Removes the quotes around each item. The lookbehind keeps the search fast on a long run of quotes.
+  return parts.map((part) => parseEndpoint(part.replaceAll(/^["']+|(?<!["'])["']+$/g, '')));
 }
 
-/** Converts the scheme to lower case, and removes a slash at the end. */
-function endpointOf(written: string): string {
+/** Validates one endpoint. It converts the scheme to lower case, and removes slashes at the end and brackets around an IPv4 address. */
+function parseEndpoint(written: string): string {
   const [prefix = '', scheme] = SCHEME.exec(written) ?? [];
   const protocol = scheme?.toLowerCase();
   if (written.includes('@')) {

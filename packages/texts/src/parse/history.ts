@@ -12,12 +12,14 @@ export function parseHistory(text: string): WantedHistory {
   const word = text.trim().toLowerCase();
   if (word === 'cluster' || word === 'all' || word === 'none') return { kind: word };
   try {
+    // Matches a number of revisions, such as `5000`, `5,000` or `5 000 revs`.
     const count = /^([\d,_]+(?: +[\d,_]+)*)\s*(?:revs?|revisions?)?$/.exec(word)?.[1];
     const wanted: WantedHistory =
       count === undefined
         ? { kind: 'duration', ms: parseDuration(text.trim()) }
         : { kind: 'revisions', count: parseCount(count) };
-    return ('ms' in wanted ? wanted.ms : wanted.count) === 0 ? { kind: 'none' } : wanted;
+    const amount = 'ms' in wanted ? wanted.ms : wanted.count;
+    return amount === 0 ? { kind: 'none' } : wanted;
   } catch (error) {
     if (!(error instanceof ValueError)) throw error;
     throw new ValueError({

@@ -31,6 +31,7 @@ const CLOUD_HOSTS: readonly (readonly [RegExp, RemoteProviderName])[] = [
   [/\.blob\.core\./i, 'ABS'],
   [/\.googleapis\.com\b/i, 'GCS'],
 ];
+/** Splits a URL into its scheme, the slashes after the colon, and the rest. */
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):(\/*)(.*)$/is;
 /**
  * Matches the URL schemes of unsupported stores. Only these known schemes are refused, so that a folder may still have a name such as
@@ -61,8 +62,9 @@ const MAYBE_OTHER_HOST =
  */
 export function parseLocation(text: string, provider: StoreProvider | undefined, directory = '.'): BucketLocation {
   refuseControl(text);
-  const plain = inOrdinaryWidth(text);
+  const plain = withAsciiPunctuation(text);
   const isLocal = provider === undefined || provider === 'Local';
+  // The text has no proper scheme, but looks like a remote location: a scheme with a typo, a secret, or the address of a server or host.
   const isMistyped =
     !hasScheme(text) &&
     (hasScheme(plain) ||
@@ -74,10 +76,14 @@ export function parseLocation(text: string, provider: StoreProvider | undefined,
     return { provider: 'Local', bucket: text, mistakenFor: text };
   }
   if (SECRET.test(plain)) throw credentialsInLocation();
+  // A `file:` URL is a local path, whose characters must stay as they were typed.
   if (hasScheme(plain)) return parseLocationUrl(/^file:/i.test(text) ? text : plain, provider);
-  if (provider === 'ABS' && azureAccount(plain.split('/', 1)[0]!) !== undefined) return bucketOf(provider, plain);
+  // For Azure, a location may begin with the host name of the storage account.
+  if (provider === 'ABS' && azureAccount(plain.split('/', 1)[0]!) !== undefined) {
+    return parseBucketPath(provider, plain);
+  }
   if (isMistyped) throw OTHER_HOST.test(plain) ? otherHost(text) : notABucket(plain, isLocal ? text : undefined);
-  if (!isLocal) return bucketOf(provider, plain);
+  if (!isLocal) return parseBucketPath(provider, plain);
   const mayBeRemotePath = MAYBE_OTHER_HOST.test(plain);
   return { provider: 'Local', bucket: parsePath(text), ...(mayBeRemotePath ? { mistakenFor: text } : {}) };
 }
@@ -97,7 +103,8 @@ interface RemoteSettings {
 export function intendedBucket(text: string, settings: RemoteSettings): string | undefined {
   const { endpoint, region, account, credentials } = settings;
   if ((endpoint ?? region ?? account ?? credentials) === undefined) return undefined;
-  if (!/^[a-z\d][\w.-]*(?:\/|$)/i.test(text)) return undefined;
+  const isPlainName = /^[a-z\d][\w.-]*(?:\/|$)/i.test(text);
+  if (!isPlainName) return undefined;
   const host = typeof endpoint === 'string' ? endpoint : '';
   const provider = CLOUD_HOSTS.find(([pattern]) => pattern.test(host))?.[1] ?? (account === undefined ? 'S3' : 'ABS');
   return `${schemeOf(provider)}${text}`;
@@ -129,8 +136,11 @@ export function describeMistakenFolder(
   return { message, remedy, whole: { en: `${message.en} ${remedy.en}`, zh: `${message.zh}${remedy.zh}` } };
 }
 
-/** Converts full-width punctuation to ASCII. Chinese keyboards type `s3：//` or `s3：、、`, and a full stop as `。`. */
-function inOrdinaryWidth(text: string): string {
+/**
+ * Converts full-width punctuation and dashes to ASCII, removes invisible characters, and repairs a mistyped scheme. Chinese keyboards type
+ * `s3：//` or `s3：、、`, and a full stop as `。`.
+ */
+function withAsciiPunctuation(text: string): string {
   return text
     .normalize('NFKC')
     .replaceAll(/[\u00AD\u200B-\u200F\u2060\uFEFF]/g, '')
@@ -140,6 +150,7 @@ function inOrdinaryWidth(text: string): string {
     .replace(MISTYPED_SCHEME, (written, scheme: string) => (hasScheme(`${scheme}:`) ? `${scheme}://` : written));
 }
 
+/** Returns whether a text begins with a known scheme, supported or not, or with any scheme followed by `//`. */
 function hasScheme(text: string): boolean {
   const [, written = '', slashes = ''] = URL_PARTS.exec(text) ?? [];
   const scheme = written.toLowerCase();
@@ -151,19 +162,22 @@ function parseLocationUrl(url: string, provider: StoreProvider | undefined): Buc
   const scheme = written.toLowerCase();
   const implied = providerOfScheme(scheme);
   if (implied === undefined) throw /^https?$/.test(scheme) ? notABucket(rest) : unsupportedScheme(scheme, url);
-  if (implied === 'Local' && (provider ?? implied) === implied) return { provider: 'Local', bucket: parsePath(url) };
+  const agreesWithProvider = (provider ?? implied) === implied;
+  if (implied === 'Local' && agreesWithProvider) return { provider: 'Local', bucket: parsePath(url) };
   if (implied === 'Local' || (provider ?? implied) !== implied) throw contradiction(url, implied, provider!);
-  return bucketOf(implied, rest);
+  return parseBucketPath(implied, rest);
 }
 
 function providerOfScheme(scheme: string): StoreProvider | undefined {
   return scheme === 'file' ? 'Local' : REMOTE_PROVIDER_NAMES.find((name) => providerOf(name).schemes.includes(scheme));
 }
 
-function bucketOf(provider: RemoteProviderName, path: string): BucketLocation {
+/** Parses `bucket/folder`. For Azure, the host name of the storage account may come first. */
+function parseBucketPath(provider: RemoteProviderName, path: string): BucketLocation {
   if (/[?#@]/.test(path)) throw credentialsInLocation();
   const parts = path.split('/').filter((part) => part !== '');
   const azure = provider === 'ABS' ? azureAccount(parts[0] ?? '') : undefined;
+  // The pattern matches a first part with a port, such as `host:9000`.
   if (azure === undefined && (isStoreAddress(path) || /^[^/]*:\d/.test(path))) throw notABucket(path);
   const [bucket, ...folders] = azure === undefined ? parts : parts.slice(1);
   if (bucket === undefined) {
@@ -189,22 +203,22 @@ function notABucket(address: string, folder?: string): ValueError {
   if (/[?#@]/.test(address)) return credentialsInLocation();
   const intended = intendedLocation(address);
   const forms = REMOTE_PROVIDER_NAMES.map((name) => `${schemeOf(name)}bucket/folder`);
-  const write =
+  const suggestion =
     intended === undefined
       ? {
           en: `${forms.join(' or ')}, and the address as the endpoint of the store`,
           zh: `${forms.join(' 或 ')}，并把地址写为存储的 endpoint`,
         }
       : { en: intended, zh: intended };
-  const local = folder === undefined ? { en: '', zh: '' } : forFolder(folder);
+  const local = folder === undefined ? { en: '', zh: '' } : localFolderHint(folder);
   return new ValueError({
-    en: `This is the address of a storage server, but a bucket is needed: write ${write.en}.${local.en}`,
-    zh: `这是对象存储的地址，而此处需要 bucket：请写 ${write.zh}。${local.zh}`,
+    en: `This is the address of a storage server, but a bucket is needed: write ${suggestion.en}.${local.en}`,
+    zh: `这是对象存储的地址，而此处需要 bucket：请写 ${suggestion.zh}。${local.zh}`,
   });
 }
 
 function otherHost(text: string): ValueError {
-  const local = forFolder(text);
+  const local = localFolderHint(text);
   return new ValueError({
     en: `This is a folder on another host. Mount the folder on this host, and use the mount point as the location.${local.en}`,
     zh: `这是另一台主机上的目录；请先挂载，再给出挂载点。${local.zh}`,
@@ -213,7 +227,7 @@ function otherHost(text: string): ValueError {
 
 function unsupportedScheme(scheme: string, text: string): ValueError {
   const schemes = REMOTE_PROVIDER_NAMES.map(schemeOf);
-  const local = forFolder(text);
+  const local = localFolderHint(text);
   if (/^(?:r2|b2|minio|cos|obs)$/.test(scheme)) {
     return new ValueError({
       en: `${scheme}:// is S3-compatible: write s3://BUCKET, and give the address of the storage server with --store-endpoint.${local.en}`,
@@ -226,7 +240,7 @@ function unsupportedScheme(scheme: string, text: string): ValueError {
   });
 }
 
-function forFolder(text: string): LocalizedText {
+function localFolderHint(text: string): LocalizedText {
   return { en: ` For a folder with exactly that name, write ./${text}.`, zh: `若目录名确实如此，请写 ./${text}。` };
 }
 

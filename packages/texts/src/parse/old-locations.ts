@@ -5,6 +5,7 @@ import type { LocalizedText } from '../language.ts';
 
 /** Returns whether a folder is a repository of etcd-ops, or of another tool whose backups etcd-ops can read. */
 export function isRepository(path: string): boolean {
+  // These are the names of the folders at the top of a repository, in each tool's layout.
   return namesIn(path).some((name) => /^(?:t\d{8}|Backup-\d{8}|v2)$/.test(name));
 }
 
@@ -36,21 +37,22 @@ export interface OldLocation {
 export function oldBucket(written: string, now: string | undefined, directory = '.'): OldLocation | undefined {
   const old = resolve(directory, written);
   if (old === now || !containsRepositories(old)) return undefined;
+  // With `./` in front, this version also takes the text as a literal folder name.
   const typed = written.startsWith('/') ? written : `./${written}`;
   return {
     message: {
-      en: `${shown(written)} no longer means the folder ${visibleShellWord(old)}, as it did in earlier versions of etcd-ops, but that folder contains backups`,
-      zh: `${shown(written)} 不再表示目录 ${visibleShellWord(old)}，而该目录中存有备份`,
+      en: `${quoteIfUnprintable(written)} no longer means the folder ${visibleShellWord(old)}, as it did in earlier versions of etcd-ops, but that folder contains backups`,
+      zh: `${quoteIfUnprintable(written)} 不再表示目录 ${visibleShellWord(old)}，而该目录中存有备份`,
     },
-    remedy: remedyForOldBucket(old, isPlain(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
+    remedy: remedyForOldBucket(old, isTypeable(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
   };
 }
 
 /** Detects backups under a cluster name with surrounding blanks, quotes or line ends, which earlier versions kept as part of the name. */
 export function oldRepository(old: string, now: string): OldLocation | undefined {
   if (old === now || !isRepository(old)) return undefined;
-  const isFree = !isRepository(now);
-  const command = isFree ? `mv ${visibleShellWord(old)} ${visibleShellWord(now)}` : undefined;
+  const isNewPathFree = !isRepository(now);
+  const command = isNewPathFree ? `mv ${visibleShellWord(old)} ${visibleShellWord(now)}` : undefined;
   const folder = relative(join(old, '..'), old);
   return {
     message: {
@@ -65,23 +67,26 @@ export function oldRepository(old: string, now: string): OldLocation | undefined
 }
 
 function remedyForOldBucket(old: string, flag: string | undefined): LocalizedText {
-  const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`)}`;
+  // The new name is the old one without its trailing spaces, quotes and control characters.
+  const newName = `${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`;
+  const renameCommand = `mv ${visibleShellWord(old)} ${visibleShellWord(newName)}`;
   if (flag === undefined) {
     return {
-      en: `Give the backup folder a name without special characters, and pass the new name to --bucket. To rename the folder, run: ${aside}.`,
-      zh: `请将该目录改为普通名称后使用：${aside}。`,
+      en: `Give the backup folder a name without special characters, and pass the new name to --bucket. To rename the folder, run: ${renameCommand}.`,
+      zh: `请将该目录改为普通名称后使用：${renameCommand}。`,
     };
   }
   return {
-    en: `To keep using the existing backups, pass ${flag}. To start new backups in the location that you specified, rename the existing folder first: ${aside}.`,
-    zh: `请用 ${flag} 使用这些备份。若要在新位置重新开始，请先改名：${aside}。`,
+    en: `To keep using the existing backups, pass ${flag}. To start new backups in the location that you specified, rename the existing folder first: ${renameCommand}.`,
+    zh: `请用 ${flag} 使用这些备份。若要在新位置重新开始，请先改名：${renameCommand}。`,
   };
 }
 
-function isPlain(text: string): boolean {
+/** Returns false for a text with control characters or a space at its end, which cannot be passed to `--bucket` any more. */
+function isTypeable(text: string): boolean {
   return !/\p{Cc}|\s$/u.test(text);
 }
 
-function shown(text: string): string {
+function quoteIfUnprintable(text: string): string {
   return /\p{Cc}/u.test(text) ? visibleShellWord(text) : text;
 }

@@ -11,6 +11,7 @@ const UNEXPANDED = /^(?:~[A-Za-z_][\w.-]*|\$\{?[A-Za-z_]\w*\}?)(?=\/|$)/;
 
 /** Parses a path on this host as users write it. */
 export function parsePath(text: string): string {
+  // Converts the scheme to lower case.
   const path = text.replace(/^file:/i, () => 'file:');
   refuseControl(path);
   if (path === '') throw new ValueError({ en: 'The path must not be empty.', zh: '不能为空。' });
@@ -20,6 +21,7 @@ export function parsePath(text: string): string {
   }
   if (HOME.test(path)) return join(homedir(), path.replace(HOME, '.'));
   const unexpanded = UNEXPANDED.exec(path)?.[0];
+  // A path that exists is accepted, because its name really begins with these characters.
   if (unexpanded === undefined || existsSync(path)) return path;
   throw new ValueError({
     en: `${unexpanded} is not expanded by etcd-ops. Write the full path. If you mean a folder with exactly that name, write ./${path}.`,
@@ -27,6 +29,7 @@ export function parsePath(text: string): string {
   });
 }
 
+/** Throws a ValueError if the text contains a control character. */
 export function refuseControl(text: string): void {
   const found = /\p{Cc}/u.exec(text)?.[0];
   if (found === undefined) return;
@@ -39,6 +42,7 @@ export function refuseControl(text: string): void {
 
 function pathOfUrl(url: string): string {
   try {
+    // The short form `file:/path` is accepted too.
     return fileURLToPath(url.startsWith('file://') ? url : url.replace('file:', 'file://'));
   } catch {
     throw new ValueError({

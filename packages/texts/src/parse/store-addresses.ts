@@ -14,13 +14,14 @@ const STORE_DOMAINS =
  * Matches a private server: a host with a port, or a name such as `minio.example.com` followed by a path. An address with etcd's port does
  * not match, because a script may name its backup folders after etcd endpoints.
  */
-const OWN_SERVER =
+const PRIVATE_SERVER =
   /^(?:(?:[\w-]+(?:\.[\w-]+)+|localhost|\[[\da-f:]+\]):(?!2379)\d{2,5}(?:\/|$)|(?:s3|minio|oss|rgw)[\w-]*(?:\.[\w-]+){2,}\/.)/i;
 /** The resource names that users may copy from the AWS and Alibaba Cloud consoles. */
 const RESOURCE_NAMES: readonly (readonly [RegExp, string])[] = [
   [/^arn:aws[\w-]*:s3:::(.+?)(?:\/\*)?$/i, 's3://'],
   [/^acs:oss:[^:]*:[^:]*:(.+?)(?:\/\*)?$/i, 'oss://'],
 ];
+/** Matches a host such as `account.blob.core.windows.net`. The groups are the account and the domain of the Azure cloud. */
 const AZURE_HOST = /^([a-z0-9]{3,24})\.blob\.core\.(windows\.net|chinacloudapi\.cn|usgovcloudapi\.net)$/;
 
 /**
@@ -28,9 +29,9 @@ const AZURE_HOST = /^([a-z0-9]{3,24})\.blob\.core\.(windows\.net|chinacloudapi\.
  * the endpoint.
  */
 export function azureAccount(host: string): { account: string; endpoint?: string } | undefined {
-  const [name, account, domain] = AZURE_HOST.exec(host.toLowerCase()) ?? [];
+  const [lowerHost, account, domain] = AZURE_HOST.exec(host.toLowerCase()) ?? [];
   if (account === undefined) return undefined;
-  return domain === 'windows.net' ? { account } : { account, endpoint: `https://${name}` };
+  return domain === 'windows.net' ? { account } : { account, endpoint: `https://${lowerHost}` };
 }
 
 /** Converts a cloud address or resource name into a location such as `s3://backups`. Returns undefined if the location is unclear. */
@@ -43,8 +44,9 @@ export function intendedLocation(address: string): string | undefined {
   const host = written.toLowerCase();
   if (azureAccount(host) !== undefined) return `az://${host}/${folders.join('/') || '<container>'}`;
   for (const [pattern, scheme] of CLOUD_HOSTS) {
-    const [found, bucket] = pattern.exec(host) ?? [];
-    if (found !== undefined) return `${scheme}${[bucket ?? [], folders].flat().join('/') || '<bucket>'}`;
+    const [match, bucket] = pattern.exec(host) ?? [];
+    // Without a bucket in the host name, the first part of the path is the bucket.
+    if (match !== undefined) return `${scheme}${[bucket ?? [], folders].flat().join('/') || '<bucket>'}`;
   }
   return undefined;
 }
@@ -57,5 +59,5 @@ export function isStoreAddress(text: string): boolean {
 
 /** Returns whether a text looks like the address of a private server. A bucket may have such a name, but a folder is unlikely to. */
 export function isServerAddress(text: string): boolean {
-  return OWN_SERVER.test(text);
+  return PRIVATE_SERVER.test(text);
 }

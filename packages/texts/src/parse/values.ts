@@ -25,6 +25,7 @@ export function parseDuration(text: string): number {
   refuseCapitalM(text);
   // Take a fast path for simple durations, because the defaults of flags are parsed at every start.
   const plain = /^\d+[a-z]+$/.test(text) ? text : plainDuration(text);
+  // `parseSpan` would accept a negative ISO duration such as `-PT1H`.
   const span = plain.startsWith('-') ? undefined : parseSpan(plain);
   if (span === undefined) {
     throw new ValueError({
@@ -57,6 +58,7 @@ export function parseBytes(text: string): number {
 
 /** Parses `184467`, or `184,467` as in our tables. */
 export function parseCount(text: string): number {
+  // Thousands separators are removed if they are all the same, and each is followed by three digits.
   const digits = /^\d{1,3}(?:([,_ ])\d{3})(?:\1\d{3})*$/.test(text) ? text.replaceAll(/[,_ ]/g, '') : text;
   if (!/^\d+$/.test(digits)) throw new ValueError({ en: 'A whole number is needed.', zh: '需要一个非负整数。' });
   if (!Number.isSafeInteger(Number(digits))) {
@@ -98,8 +100,9 @@ export function parseClusterName(text: string): string {
 
 /** Parses a comma-separated list. Chinese commas are separators too, unless they may be part of a Chinese name. */
 export function parseList(text: string): string[] {
+  const isAsciiExceptCommas = /^[ -~\s，、]*$/.test(text);
   return text
-    .split(/^[ -~\s，、]*$/.test(text) ? /[,，、]/ : ',')
+    .split(isAsciiExceptCommas ? /[,，、]/ : ',')
     .map((part) => part.trim())
     .filter((part) => part !== '');
 }

@@ -16,6 +16,7 @@ export function summarizePolicy({ heldUntil, ...settings }: ShownRetention): Loc
       zh: '按指数规则稀疏保留全量备份',
     },
     ...Object.entries(describeSettings(settings)).map(([rule, value]) => describeKeepRule(rule, value)),
+    // `with-base` keeps the deltas of every kept full snapshot.
     deltaRetention === 'with-base' && { en: 'every revision since then', zh: '此后的每个 revision' },
     windowMs > 0 && { en: `every revision of the last ${window}`, zh: `最近 ${window} 内的每个 revision` },
   ].filter((rule) => rule !== false);
@@ -47,6 +48,7 @@ export function describePolicy(settings: PolicySettings): string {
           }
         : { en: 'Only the deltas after the newest full snapshot are kept', zh: '只有最新的全量备份保留其增量备份' };
   const name = policyNameOf(settings);
+  // `ownText` picks the language of this process.
   return ownText({
     en: `Policy ${name}${rules.length === 0 ? '' : `: ${rules.map(({ en }) => en).join(', ')}`} (time zone ${timeZone}).${hasWindow ? ` Every point in time of the last ${window} stays restorable.` : ''} ${deltas.en}.`,
     zh: `策略 ${name}${rules.length === 0 ? '' : `：${rules.map(({ zh }) => zh).join('、')}`}（时区 ${timeZone}）。${hasWindow ? `最近 ${window} 内的任意时间点都可恢复。` : ''}${deltas.zh}。`,
@@ -78,6 +80,7 @@ function describeKeepRule(name: string, value: number): LocalizedText {
     };
   }
   const period = PERIODS[name];
+  // The remaining rules without a period are `maxBackups` and `keepLast`.
   if (period === undefined) {
     return {
       en: value === 1 ? 'the newest full snapshot' : `the newest ${value} full snapshots`,

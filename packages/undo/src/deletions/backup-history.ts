@@ -49,8 +49,10 @@ export class BackupHistory implements AsyncDisposable {
   readonly newest: Revision;
   readonly #store: ObjectStore;
   readonly #options: BackupHistoryOptions;
+  /** The segments of the history, newest first. Each covers the revisions above `after`, up to `to`. */
   readonly #plans: readonly SegmentPlan[];
   readonly #times = new Map<TimelineInventory, RevisionTimes>();
+  /** The one full snapshot that is open. */
   #openFull: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
 
   /**
@@ -73,6 +75,7 @@ export class BackupHistory implements AsyncDisposable {
     this.newest = Math.max(...chains(this.timeline).map(({ to }) => to));
     this.#store = store;
     this.#options = options;
+    // Each timeline contributes only the range of revisions that belongs to the lineage.
     this.#plans = this.lineage.stretches.toReversed().flatMap(({ timeline, after, to }) =>
       planSegments(timeline)
         .map((plan) => ({ ...plan, after: Math.max(plan.after, after), to: Math.min(plan.to, to) }))
@@ -92,7 +95,7 @@ export class BackupHistory implements AsyncDisposable {
   segments(): HistorySegment[] {
     const { identities, signal } = this.#options;
     const reader: SegmentReader = {
-      fullRows: async (full, after) => rowsAbove(await this.#open(full), after),
+      fullRows: async (full, after) => rowsAbove(await this.#openFullFile(full), after),
       fetchDeltas: (deltas) => fetchDeltas({ store: this.#store, deltas, identities, signal }),
       preload: async (objects) => await this.#store.preload?.(objects, signal),
       signal,
@@ -118,7 +121,8 @@ export class BackupHistory implements AsyncDisposable {
     const full = this.timeline.fulls.at(-1)!;
     const prefixes = new Set<string>();
     const span = { range: prefixRange(Buffer.from('/')), after: 0, to: Infinity, signal: this.#options.signal };
-    await visitRows(rowsAbove(await this.#open(full), 0), span, ({ key, isTombstone, put }) => {
+    await visitRows(rowsAbove(await this.#openFullFile(full), 0), span, ({ key, isTombstone, put }) => {
+      // The group of `NAMESPACE_KEY` is the part before `/namespaces/`. The cheaper `includes` skips most keys.
       const prefix = isTombstone || !key.includes('/namespaces/') ? undefined : NAMESPACE_KEY.exec(key)?.[1];
       if (prefix !== undefined && !prefixes.has(prefix) && isStoredNamespace(put().value)) prefixes.add(prefix);
     });
@@ -143,22 +147,30 @@ export class BackupHistory implements AsyncDisposable {
         if (askedAt >= (recordsByLease.get(id)?.askedAtRevision ?? 0)) recordsByLease.set(id, record);
       }
     };
-    const { leases: stored } = this.lineage.inventory.timelines.find(({ timeline }) => timeline === full.timeline)!;
-    const objects = stored?.filter((one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity));
+    // 1. Read the lease objects.
+    const { leases: leaseObjects } = this.lineage.inventory.timelines.find(
+      ({ timeline }) => timeline === full.timeline,
+    )!;
+    const objects = leaseObjects?.filter(
+      (one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity),
+    );
     keepNewestRecords((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
-    // Read one more delta, because a lease's TTL may be recorded in the delta after the put that first used the lease.
+    // 2. Read the deltas, newest first. One more is included, because a TTL may be recorded in the delta after the lease's first put.
     const deltas = plan?.deltas.filter((_, index, all) => index === 0 || all[index - 1]!.first <= revision) ?? [];
     for await (const { entry, found } of leasesOfDeltas(this.#store, deltas.toReversed(), this.#options)) {
+      // Once every lease has a record that is newer than this delta, no older delta can change the result.
       const isSettled =
         recordsByLease.size === leases.size &&
         [...recordsByLease.values()].every((one) => one.askedAtRevision > entry.last);
       if (isSettled) break;
+      // `found` is the delta's records, or the error from reading them. A damaged or missing delta is skipped.
       if (!isEtcdOpsError(found)) keepNewestRecords(found);
       else if (!isUnusable(found)) throw found;
     }
     const ttls = new Map([...recordsByLease].map(([id, { grantedTtlSeconds }]) => [id, grantedTtlSeconds]));
+    // 3. Take the remaining TTLs from the full snapshot, unless it is newer than the revision.
     if (ttls.size === leases.size || full.revision > revision) return ttls;
-    for (const [id, { ttlSeconds }] of readLeases(await this.#open(full))) {
+    for (const [id, { ttlSeconds }] of readLeases(await this.#openFullFile(full))) {
       if (leases.has(id) && !ttls.has(id)) ttls.set(id, ttlSeconds);
     }
     return ttls;
@@ -170,7 +182,7 @@ export class BackupHistory implements AsyncDisposable {
     await openFull?.opened.disposeAsync();
   }
 
-  async #open(full: FullEntry): Promise<BoltFile> {
+  async #openFullFile(full: FullEntry): Promise<BoltFile> {
     if (this.#openFull?.key === full.key) return this.#openFull.file;
     await this[Symbol.asyncDispose]();
     await using opened = new AsyncDisposableStack();

@@ -33,7 +33,7 @@ const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
 const LEARN_INTERVAL = 64;
 const REMEMBERED_MAX = 500_000;
 /** Beyond `eventsMax`, only a sample of the tombstones is kept. The sampling interval doubles after this many samples. */
-const SAMPLES_A_STEP = 512;
+const SAMPLES_PER_DOUBLING = 512;
 
 export interface ScannerOptions {
   /**
@@ -70,9 +70,11 @@ export class ChangeScanner {
   readonly #queues: QueueFolders | undefined;
   #events: KeyEvent[] = [];
   #queueTombstones: KeyEvent[] = [];
+  /** For each sampled key, how many tombstones after it were skipped. */
   #omitted = new Map<string, number>();
   /** The most recent tombstone that was kept as a sample, how many were `skipped` since, and how many to skip in all (`skips`). */
   #sample = { key: '', skipped: 0, skips: 0 };
+  /** A growing buffer with `CREATION_BYTES` for each created key: its 64-bit hash, and the low 32 bits of its revision. */
   #creations = new DataView(new ArrayBuffer(0));
   #creationBytes = 0;
   #sampleCount = 0;
@@ -91,8 +93,10 @@ export class ChangeScanner {
     for (let row = fromRow; row < toRow; row++) {
       const isTombstone = block.isTombstone(row);
       const end = offsets[row + 1]!;
+      // A row is its revision, followed by a protobuf KeyValue. `find` sets `key.start` and `key.end` to the etcd key in that message.
       key.find(data, offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES), end);
       if (key.start === key.end) continue;
+      // A tombstone belongs to a work queue, or is kept. Beyond the limit, it is skipped or sampled, unless it is of a namespace or CRD.
       if (!isTombstone) this.#addPut(block, row, end);
       else if (this.#isQueueTombstone(block, row)) {
         this.#queueTombstones.push({ revision: block.main(row), key: this.#keyText(data) });
@@ -112,6 +116,7 @@ export class ChangeScanner {
     const timesByRevision = new Map<Revision, RevisionTime>();
     let previous: RevisionTime | undefined;
     for (const { revision } of events.concat(queueTombstones)) {
+      // A remembered write can be older than `first`, and gets no time.
       const time = revision < first || timesByRevision.has(revision) ? undefined : timeAmong(times, revision);
       if (time === undefined) continue;
       // Revisions that were received together have equal times. They share one time object, to save memory.
@@ -121,6 +126,7 @@ export class ChangeScanner {
       timesByRevision.set(revision, previous);
     }
     const creations = Buffer.from(this.#creations.buffer.slice(0, this.#creationBytes));
+    // Closes the last sample, and resets the scanner for the next call.
     this.#endSample('', 0);
     const omitted = events.length < this.#eventsMax ? undefined : this.#omitted;
     this.#events = [];
@@ -149,13 +155,14 @@ export class ChangeScanner {
    */
   #isQueueTombstone(block: RowBlock, row: number): boolean {
     if (this.#queues === undefined || this.#queueTombstones.length >= 2 * this.#eventsMax) return false;
-    const isOnlyTombstone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
+    const isOnlyTombstone =
+      !isTombstoneInSameRevision(block, row, row - 1) && !isTombstoneInSameRevision(block, row, row + 1);
     return isOnlyTombstone && this.#queues.deleted(block.data, this.#key);
   }
 
   #addTombstone(revision: Revision, key: string): void {
-    const before = this.#remembered?.get(key);
-    if (before !== undefined) this.#events.push(before);
+    const rememberedWrite = this.#remembered?.get(key);
+    if (rememberedWrite !== undefined) this.#events.push(rememberedWrite);
     this.#remembered?.delete(key);
     if (this.#marked.size > 0) this.#marked.delete(key);
     this.#events.push({ revision, key });
@@ -163,9 +170,10 @@ export class ChangeScanner {
 
   #addSample(revision: Revision, key: string): void {
     this.#addTombstone(revision, key);
-    this.#endSample(key, 2 ** Math.floor(this.#sampleCount++ / SAMPLES_A_STEP));
+    this.#endSample(key, 2 ** Math.floor(this.#sampleCount++ / SAMPLES_PER_DOUBLING));
   }
 
+  /** Records how many tombstones the current sample stands for, and begins the next sample. */
   #endSample(next: string, skips: number): void {
     const { key, skipped } = this.#sample;
     if (skipped > 0) this.#omitted.set(key, (this.#omitted.get(key) ?? 0) + skipped);
@@ -179,22 +187,24 @@ export class ChangeScanner {
     let isLeased = false;
     let form: ObjectForm | undefined;
     let isMarked = false;
+    // Walks the protobuf fields after the key. Each is a tag and a varint, which for the value is its length. The lease comes last.
     while (at < end && !isLeased) {
       const tag = data[at++]!;
-      let number = 0;
+      let varint = 0;
       for (let scale = 1; at < end; scale *= 128) {
         const byte = data[at++]!;
-        number += (byte & 0x7f) * scale;
+        varint += (byte & 0x7f) * scale;
         if (byte < 0x80) break;
       }
-      if (tag === VERSION) isCreation = number === 1;
+      if (tag === VERSION) isCreation = varint === 1;
       else if (tag === LEASE) isLeased = true;
       else if (tag === VALUE) {
-        form = objectFormOf(data, at, at + number);
-        isMarked = form !== undefined && mayBeMarked(data, at, at + number, form);
-        at += number;
+        form = objectFormOf(data, at, at + varint);
+        isMarked = form !== undefined && mayBeMarked(data, at, at + varint, form);
+        at += varint;
       }
     }
+    // A plain key, which holds no Kubernetes object.
     if (form === undefined) {
       if (isCreation) this.#addCreation(data, block.main(row));
       // Do not count a key with a lease as an entry of a work queue. When such a key is removed, only the running cluster can show whether
@@ -209,6 +219,7 @@ export class ChangeScanner {
     // Kubernetes objects with leases are events and heartbeats, which need no further tracking.
     if (isLeased) return;
     if (isCreation) this.#addCreation(data, block.main(row));
+    // Any update of a Helm release record may set the status `uninstalling`.
     else isMarked ||= form !== 'encrypted' && namesReleaseRecord(data, this.#key.start, this.#key.end);
     if (form === 'encrypted') {
       // The deletionTimestamp of an encrypted namespace or CRD cannot be read, so any write after its creation may have set it.
@@ -224,6 +235,7 @@ export class ChangeScanner {
    */
   #addVolumeWrite(block: RowBlock, row: number): void {
     const write = writeOf(scanKeyValue(block.value(row)));
+    // A write without a readable lifecycle goes to `#addMark` too, which drops it.
     if (write.lifecycle?.isBeingDeleted !== false) return this.#addMark(block, row, false);
     if (this.#events.length >= this.#eventsMax) return;
     const key = this.#keyText(block.data);
@@ -231,6 +243,7 @@ export class ChangeScanner {
     this.#events.push({ revision: block.main(row), key, write });
   }
 
+  /** Records a write that began a deletion. With `isHidden`, the value is encrypted, so the write is only a candidate. */
   #addMark(block: RowBlock, row: number, isHidden: boolean): void {
     const key = this.#keyText(block.data);
     const isNamespaceOrCrd = namesContainer(block.data, this.#key.start, this.#key.end);
@@ -244,6 +257,7 @@ export class ChangeScanner {
     this.#events.push({ revision: block.main(row), key, write, ...(isHidden && { hiddenBytes: pair.value.length }) });
   }
 
+  /** Remembers a relevant write of a key. An irrelevant write makes the key's remembered write outdated, so that one is forgotten. */
   #remember(block: RowBlock, row: number, isRelevant: boolean): void {
     const remembered = this.#remembered!;
     if (!isRelevant && remembered.size === 0) return;
@@ -270,7 +284,8 @@ export class ChangeScanner {
   }
 }
 
-function isTombstoneBeside(block: RowBlock, row: number, other: number): boolean {
+/** Returns whether the row `other` is a tombstone of the same revision as `row`. */
+function isTombstoneInSameRevision(block: RowBlock, row: number, other: number): boolean {
   return other >= 0 && other < block.rowCount && block.isTombstone(other) && block.main(other) === block.main(row);
 }
 

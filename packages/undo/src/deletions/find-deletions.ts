@@ -62,6 +62,7 @@ export async function findDeletions(
   const definitions = new HiddenDefinitions();
   let unresolvedCrdKeys: string[] = [];
   for (const segment of [...(later === undefined ? [] : [later]), ...history.segments()]) {
+    // Besides the targets, the segment is searched for the keys whose deletion may have begun before the segments read so far.
     const causes = new Set(
       [...searchesByTarget.values()].flatMap(({ openCause }) => openCause ?? []).concat(unresolvedCrdKeys),
     );
@@ -77,15 +78,18 @@ export async function findDeletions(
       searchesByTarget = await groupByTarget([...removals.values()], grouping);
     }
     const searches = [...searchesByTarget.values()];
+    // The search is complete if each target has a deliberate deletion, and the revision before it lies in the segments read so far.
     const isComplete =
       unresolvedCrdKeys.length === 0 &&
       searchesByTarget.size >= scope.targetCount &&
       searches.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
+    // For such a deletion, the cause need not be searched for any more.
     for (const one of searches) if (one.newest.revision >= segment.after) one.openCause = undefined;
     // The deletion may have begun in the preceding segment, so read that segment too. This is not needed if the search has already found a
     // separate, earlier deletion.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
-    if (isComplete && (isPlainKey || wasComplete || searches.every(({ earlier }) => earlier.length > 0))) break;
+    const hasEarlierDeletions = searches.every(({ earlier }) => earlier.length > 0);
+    if (isComplete && (isPlainKey || wasComplete || hasEarlierDeletions)) break;
     wasComplete = isComplete;
   }
   return searchesByTarget;
@@ -127,14 +131,14 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
   const causes = new RemovalCauses(removals, registryPrefixes);
   const byTarget = new Map<string, CausedRemoval[]>();
   const dependents = new Map<Removal, Removal[]>();
-  const others: CausedRemoval[] = [];
+  const unselected: CausedRemoval[] = [];
   for (const removal of removals) {
     const chain = causes.chainOf(removal);
     const target = targetOf(removal.key);
     const caused = { removal, root: chain.at(-1) ?? removal };
     if (target !== undefined) append(byTarget, target, caused);
     else {
-      others.push(caused);
+      unselected.push(caused);
       // A Helm release's record is a Secret. The release's objects do not count as its dependents, because selecting Secrets would then
       // also select workloads.
       for (const cause of chain) if (!isReleaseRecord(cause)) append(dependents, cause, removal);
@@ -142,10 +146,10 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
   }
   const searchesByTarget = new Map<string, TargetSearch>();
   for (const [target, own] of byTarget) {
-    const one = await buildDeletions(groupIntoBatches(own), grouping, (removal) => dependents.get(removal) ?? []);
-    const hidden = await hiddenDependents(one.newest, { own, others, timeOf: grouping.timeOf });
-    if (hidden.length > 0) one.newest.hiddenDependents = hidden;
-    searchesByTarget.set(target, one);
+    const search = await buildDeletions(groupIntoBatches(own), grouping, (removal) => dependents.get(removal) ?? []);
+    const hidden = await hiddenDependents(search.newest, { own, others: unselected, timeOf: grouping.timeOf });
+    if (hidden.length > 0) search.newest.hiddenDependents = hidden;
+    searchesByTarget.set(target, search);
   }
   return searchesByTarget;
 }
@@ -161,6 +165,7 @@ async function buildDeletions(
 ): Promise<TargetSearch> {
   const [deliberate, expired]: [DeletionBatch[], DeletionBatch[]] = [[], []];
   for (const batch of all) {
+    // Keys that the user named always count. Otherwise a batch counts unless its lease has expired, or controllers removed all of it.
     const lease = endedLease(batch);
     if (scope.isNamed) deliberate.push(batch);
     else if (lease !== undefined) ((await isLeaseLive(lease)) ? deliberate : expired).push(batch);
@@ -175,12 +180,13 @@ async function buildDeletions(
     // A script that deletes keys in a loop may have begun with leased keys, which look as if they had expired. Those keys are included in
     // the deletion if they were removed just before the other keys.
     const [from, to] = [batches[next]?.revision ?? 0, builder.first.revision];
-    for (const batch of isRoutine ? [] : between(expired, from, to)) if (!(await builder.tryPrepend(batch))) break;
+    const expiredJustBefore = isRoutine ? [] : between(expired, from, to);
+    for (const batch of expiredJustBefore) if (!(await builder.tryPrepend(batch))) break;
     deletions.push(await builder.finish(dependentsOf));
   }
   const [newest, ...earlier] = deletions as [Deletion, ...Deletion[]];
-  const since = isRoutine ? [] : between(expired, newest.lastRevision, Infinity);
-  const expiredSince = since.reduce((sum, { removals }) => sum + removals.length, 0);
+  const expiredLater = isRoutine ? [] : between(expired, newest.lastRevision, Infinity);
+  const expiredSince = expiredLater.reduce((sum, { removals }) => sum + removals.length, 0);
   return { newest, earlier, expiredSince, isRoutine, openCause: newest.firstKey };
 }
 

@@ -20,14 +20,16 @@ export type AccidentParts = readonly [ListedDeletion, ...ListedDeletion[]];
  * script, which a user wants to undo together. Each deletion is a *part* of exactly one accident, and most accidents have one part.
  */
 export function groupAccidents(deletions: readonly ListedDeletion[]): AccidentParts[] {
-  const chains = chainsOf(deletions);
-  const chainedParts = new Set(chains.flat());
+  const allSeries = findSeries(deletions);
+  const partsInSeries = new Set(allSeries.flat());
+  // A deletion outside any series is an accident of its own.
   const accidents = deletions.flatMap((one): [ListedDeletion, ...ListedDeletion[]][] =>
-    chainedParts.has(one) ? [] : [[one]],
+    partsInSeries.has(one) ? [] : [[one]],
   );
-  for (const chain of chains) {
-    accidents.push([chain[0]!]);
-    for (const part of chain.slice(1)) {
+  // A series is cut into several accidents wherever it exceeds `ACCIDENT_REACH_MS`.
+  for (const series of allSeries) {
+    accidents.push([series[0]!]);
+    for (const part of series.slice(1)) {
       if (isWithinReach(accidents.at(-1)![0], part)) accidents.at(-1)!.push(part);
       else accidents.push([part]);
     }
@@ -37,8 +39,8 @@ export function groupAccidents(deletions: readonly ListedDeletion[]): AccidentPa
 
 /** Returns the accident that includes the deletion `part`. */
 export function accidentAround(part: ListedDeletion, deletions: readonly ListedDeletion[]): AccidentParts {
-  const chain = chainsOf(deletions, part).find((one) => one.includes(part)) ?? [];
-  const [first = part, ...rest] = chain.filter((one) => isWithinReach(part, one));
+  const series = findSeries(deletions, part).find((one) => one.includes(part)) ?? [];
+  const [first = part, ...rest] = series.filter((one) => isWithinReach(part, one));
   return [first, ...rest];
 }
 
@@ -65,6 +67,7 @@ export function joinParts(parts: AccidentParts): ListedDeletion {
     lastRevision: parts.reduce((last, { lastRevision }) => Math.max(last, lastRevision), 0),
     endMs: parts.reduce((last, { endMs = 0 }) => Math.max(last, endMs), first.time!.ms),
     removals,
+    // Each key is restored as it was before the first part. A key that was written later is restored as it was before its own removal.
     members: removals.map(({ removal: { key, written }, root }) => ({
       key,
       revision: written > first.revision ? root.began - 1 : first.revision,
@@ -80,22 +83,23 @@ function isWithinReach(one: ListedDeletion, other: ListedDeletion): boolean {
  * Groups deliberate deletions into series, in which each deletion follows the previous one within `ACCIDENT_GAP_MS`.
  * @param named A deletion that the user selected by its ID. It is included even if it looks like routine cleanup.
  */
-function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion): ListedDeletion[][] {
+function findSeries(deletions: readonly ListedDeletion[], named?: ListedDeletion): ListedDeletion[][] {
+  // `closeMs` is undefined if the time of a deletion is not known precisely.
   const timed = deletions
     .filter(({ isRoutine, time }) => !isRoutine && closeMs(time) !== undefined)
     .toSorted((left, right) => left.revision - right.revision);
   const consumed = consumedFromQueues(timed);
   const commands = timed.filter((one) => one === named || !(consumed.has(one) || isHousekeeping(one)));
-  const chains: ListedDeletion[][] = [];
-  for (const own of Map.groupBy(commands, (one) => `${one.timeline} ${scopeOfDeletion(one)}`).values()) {
+  const allSeries: ListedDeletion[][] = [];
+  for (const group of Map.groupBy(commands, (one) => `${one.timeline} ${scopeOfDeletion(one)}`).values()) {
     let endMs = -Infinity;
-    for (const part of own) {
-      if (part.time!.ms - endMs > ACCIDENT_GAP_MS) chains.push([]);
-      chains.at(-1)!.push(part);
+    for (const part of group) {
+      if (part.time!.ms - endMs > ACCIDENT_GAP_MS) allSeries.push([]);
+      allSeries.at(-1)!.push(part);
       endMs = Math.max(endMs, part.endMs ?? part.time!.ms);
     }
   }
-  return chains;
+  return allSeries;
 }
 
 /**
@@ -118,20 +122,23 @@ function isHousekeeping({ removals }: ListedDeletion): boolean {
  */
 function consumedFromQueues(deletions: readonly ListedDeletion[]): Set<ListedDeletion> {
   const consumed = new Set<ListedDeletion>();
-  const plain = deletions.filter((one) => scopeOfDeletion(one) === '' && !isRange(one));
-  for (const own of Map.groupBy(plain, ({ area }) => area).values()) {
-    const follows = own.map((one, index) => index > 0 && isNextGeneration(own[index - 1]!, one));
-    for (let index = 2; index < own.length; index++) {
-      if (follows[index - 1]! && follows[index]!) for (const one of own.slice(index - 2, index + 1)) consumed.add(one);
+  const plain = deletions.filter((one) => scopeOfDeletion(one) === '' && !isRangeDelete(one));
+  for (const group of Map.groupBy(plain, ({ area }) => area).values()) {
+    const follows = group.map((one, index) => index > 0 && isNextGeneration(group[index - 1]!, one));
+    for (let index = 2; index < group.length; index++) {
+      if (follows[index - 1]! && follows[index]!) {
+        for (const one of group.slice(index - 2, index + 1)) consumed.add(one);
+      }
     }
   }
   return consumed;
 }
 
-function isRange({ kind, removals }: ListedDeletion): boolean {
+function isRangeDelete({ kind, removals }: ListedDeletion): boolean {
   return kind === 'transaction' && removals.length > 1;
 }
 
+/** Returns whether a deletion follows `earlier` soon, and at least half of its keys were created after `earlier`. */
 function isNextGeneration(earlier: ListedDeletion, { time, removals }: ListedDeletion): boolean {
   const newer = removals.filter(({ removal }) => removal.created > earlier.revision).length;
   return time!.ms - (earlier.endMs ?? earlier.time!.ms) <= QUEUE_GAP_MS && newer * 2 >= removals.length;

@@ -58,6 +58,7 @@ export class DeletionBuilder {
   /** The batches of removed keys in this deletion, newest first. */
   readonly #batches: DeletionBatch[] = [];
   readonly #keys = new Set<string>();
+  /** The newest revisions at which a root cause in this deletion was created, and last written. */
   #lastCreated = 0;
   #lastWritten = 0;
   #isGuessed = false;
@@ -96,14 +97,14 @@ export class DeletionBuilder {
     const dependents = new Map<string, DeletedKey>();
     let lastRevision = 0;
     // Each key is restored as it was before its deletion began, without the changes that controllers made during finalization.
-    const deleted = ({ key, written }: Removal, root: Removal): DeletedKey => ({
+    const toDeletedKey = ({ key, written }: Removal, root: Removal): DeletedKey => ({
       key,
       revision: written > revision ? root.began - 1 : revision,
     });
     for (const { removals } of this.#batches) {
       for (const { removal, root } of removals) {
-        members.push(deleted(removal, root));
-        for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, deleted(dependent, root));
+        members.push(toDeletedKey(removal, root));
+        for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, toDeletedKey(dependent, root));
         lastRevision = Math.max(lastRevision, removal.ended ?? removal.began);
       }
     }
@@ -124,7 +125,8 @@ export class DeletionBuilder {
   #kind(): Deletion['kind'] {
     if (this.#batches.every((batch) => endedLease(batch) !== undefined)) return 'lease';
     if (this.#batches.length > 1) return 'series';
-    return rootCount(this.first) === 1 && this.first.removals[0]!.root.object !== undefined ? 'object' : 'transaction';
+    const isOneObject = rootCount(this.first) === 1 && this.first.removals[0]!.root.object !== undefined;
+    return isOneObject ? 'object' : 'transaction';
   }
 
   /**
@@ -171,6 +173,7 @@ export class DeletionBuilder {
  */
 function isCloseInTime(earlier: RevisionTime | undefined, later: RevisionTime | undefined): boolean | undefined {
   if (later === undefined || earlier === undefined) return undefined;
+  // A revision was written between `earliestMs` and `ms`, and `isClose` means that this interval is short.
   if ((later.earliestMs ?? 0) - earlier.ms > DELETION_GAP_MS) return false;
   return later.isClose && earlier.isClose ? true : undefined;
 }

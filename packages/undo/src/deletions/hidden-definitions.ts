@@ -16,7 +16,7 @@ export const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
  * server retries and writes the status at least every 1,000 seconds.
  */
 const PAUSE_MS_MAX = 20 * 60_000;
-const FOLDER = `/${DEFINITIONS_PATH}/`;
+const CRD_FOLDER = `/${DEFINITIONS_PATH}/`;
 
 /**
  * Infers which write set the deletionTimestamp of an encrypted CRD. Only a version from before that write can be restored, because
@@ -28,7 +28,7 @@ export class HiddenDefinitions {
   readonly #sizes = new Map<string, Map<Revision, number>>();
 
   note({ key, revision, isTombstone, put }: HistoryRow): void {
-    if (isTombstone || !key.includes(FOLDER)) return;
+    if (isTombstone || !key.includes(CRD_FOLDER)) return;
     this.#sizes.set(key, (this.#sizes.get(key) ?? new Map<Revision, number>()).set(revision, put().value.length));
   }
 
@@ -40,9 +40,11 @@ export class HiddenDefinitions {
     const unresolvedKeys: string[] = [];
     for (const removal of removals) {
       const { key, object, began, ended } = removal;
+      // Skips all but encrypted CRDs, which have no readable uid, whose removal so far consists only of the tombstone.
       if (object?.location.kind !== 'CustomResourceDefinition' || object.uid !== undefined || began !== ended) continue;
       const mark = await this.#findMark(removal, timeOf);
       if (mark === 'older') unresolvedKeys.push(key);
+      // The write before the mark is not known, which `written` shows as 0.
       else if (mark !== undefined) [removal.began, removal.written] = [mark, 0];
     }
     return unresolvedKeys;
@@ -50,6 +52,7 @@ export class HiddenDefinitions {
 
   /** Returns the revision that set the deletionTimestamp, undefined if none did, or `older` if earlier revisions must be read. */
   async #findMark({ key, created, began }: Removal, timeOf: TimeOf): Promise<Revision | 'older' | undefined> {
+    // The writes of this life of the CRD, newest first. Below, NaN stands for an unknown size, and makes every comparison false.
     const writes = [...(this.#sizes.get(key) ?? [])]
       .filter(([revision]) => created <= revision && revision < began)
       .toSorted(([left], [right]) => right - left);
@@ -57,6 +60,7 @@ export class HiddenDefinitions {
     for (const [index, [revision, bytes]] of writes.entries()) {
       const pauseMs =
         ((await timeOf(nextWrite.revision))?.earliestMs ?? 0) - ((await timeOf(revision))?.ms ?? Infinity);
+      // After a long pause, or at the CRD's creation, no earlier write can belong to the deletion.
       if (pauseMs > PAUSE_MS_MAX || revision === created) return undefined;
       const [growth, nextWriteGrowth] = [bytes - (writes[index + 1]?.[1] ?? NaN), nextWrite.bytes - bytes];
       const isFollowedByController =

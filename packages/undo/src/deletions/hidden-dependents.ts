@@ -14,19 +14,21 @@ export async function hiddenDependents(
   { revision, lastRevision }: Deletion,
   { own, others, timeOf }: { own: readonly CausedRemoval[]; others: readonly CausedRemoval[]; timeOf: TimeOf },
 ): Promise<DeletedKey[]> {
-  const members = own.filter(({ root }) => root.began > revision).map(({ removal }) => removal);
+  const deleted = own.filter(({ root }) => root.began > revision).map(({ removal }) => removal);
   const namespaces = new Set(
-    members.flatMap(({ object }) => (object === undefined ? [] : [object.location.namespace])),
+    deleted.flatMap(({ object }) => (object === undefined ? [] : [object.location.namespace])),
   );
+  // A candidate existed before the deletion, and was removed after it began. A cluster-scoped owner can have dependents in any namespace.
   const candidates = others.filter(({ root: { object, began, created } }) => {
     if (object === undefined || object.isRoutine || began <= revision || created > revision) return false;
     const { namespace } = object.location;
     return namespace !== undefined && (namespaces.has(namespace) || namespaces.has(undefined));
   });
-  if (!members.some(isEncrypted) && !candidates.some(({ root }) => isEncrypted(root))) return [];
+  if (!deleted.some(isEncrypted) && !candidates.some(({ root }) => isEncrypted(root))) return [];
   const deletionEndTime = await timeOf(lastRevision);
   const hidden: DeletedKey[] = [];
   for (const { removal, root } of candidates) {
+    // A readable object without owners cannot have been garbage-collected.
     if (!isEncrypted(root) && root.object!.ownerUids.length === 0) continue;
     const rootTime = await timeOf(root.began);
     const isLate =
@@ -36,6 +38,7 @@ export async function hiddenDependents(
   return hidden;
 }
 
+/** An object's uid is unknown only if its value is encrypted. */
 function isEncrypted({ object }: Removal): boolean {
   return object !== undefined && object.uid === undefined;
 }

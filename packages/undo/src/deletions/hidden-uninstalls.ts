@@ -34,6 +34,7 @@ export interface HiddenUninstalls {
 export async function beforeHiddenUninstalls(deletion: Deletion, context: UninstallContext): Promise<HiddenUninstalls> {
   const found: HiddenUninstalls = { older: [], doubtful: [] };
   const { keys } = context;
+  // A deleted namespace takes the release records with it, without any `helm uninstall`.
   if (keys.get(deletion.firstKey)?.location?.kind === 'Namespace') return found;
   const records = deletion.members.flatMap(({ key }) => {
     const saved = keys.get(key);
@@ -41,6 +42,7 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
     const record = releaseRecordOf(saved.location);
     return record === undefined ? [] : [{ ...record, saved }];
   });
+  // A later entry of a map replaces an earlier one, so the newest record of each release remains.
   const newestByRelease = new Map(
     records.toSorted((left, right) => left.revision - right.revision).map(({ release, saved }) => [release, saved]),
   );
@@ -66,22 +68,25 @@ async function findUnmarkedRevision(
 ): Promise<number | undefined> {
   let laterMs = time?.isClose === true ? time.ms : undefined;
   let uninstallWrites = 0;
+  // The versions come newest first. A version without a put is an earlier deletion of the record.
   for await (const { put } of context.moment.versions(record.key)) {
     if (put === undefined) return undefined;
     if (put.modRevision > revision) continue;
     const writtenMs = (await context.timeOf(put.modRevision))?.ms;
     const pauseMs = laterMs === undefined || writtenMs === undefined ? undefined : laterMs - writtenMs;
-    const isOfInstall = put.version <= INSTALL_WRITES;
-    if (pauseMs !== undefined && pauseMs <= DELETION_GAP_MS && !(isOfInstall && uninstallWrites > 0)) {
+    const isInstallWrite = put.version <= INSTALL_WRITES;
+    // A write shortly before the next one belongs to the uninstall. Once such a write is found, the installation's writes do not.
+    if (pauseMs !== undefined && pauseMs <= DELETION_GAP_MS && !(isInstallWrite && uninstallWrites > 0)) {
       uninstallWrites++;
       laterMs = writtenMs;
       continue;
     }
+    // No uninstall pauses for this long, so this write came before it.
     if (pauseMs !== undefined && pauseMs > UNINSTALL_MS_MAX) return put.modRevision;
     if (await mayHaveHookAfter(put, record, context)) return undefined;
     // If Helm did not set the status `uninstalling` just before it deleted the record, Helm may have set that status much earlier, at the
     // start of a long `helm uninstall --wait`.
-    return uninstallWrites > 0 || isOfInstall ? put.modRevision : undefined;
+    return uninstallWrites > 0 || isInstallWrite ? put.modRevision : undefined;
   }
   return undefined;
 }
@@ -100,6 +105,7 @@ async function mayHaveHookAfter(
     for await (const { createRevision, value } of moment.range(prefixRange(Buffer.from(prefix)))) {
       if (createRevision < modRevision) continue;
       const stored = readStoredObject(value);
+      // An encrypted Job or Pod cannot be told from a hook.
       if (stored.form === 'encrypted' || isDeleteHook(stored)) return true;
     }
   }

@@ -3,7 +3,7 @@ import { locateObject, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kub
 /** Maximum number of folders in an API server's prefix. Most have one or two, such as `/registry` or `/tenants/a`. */
 const DEPTH_MAX = 4;
 const LEARNED_MAX = 1_000;
-const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
+const DEFAULT_PREFIXES = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
 
 /**
  * Tracks the registries of an etcd: the prefixes, such as `/registry`, below which Kubernetes API servers store objects. A non-default
@@ -23,10 +23,13 @@ export class KnownRegistries {
     return [...this.#learned];
   }
 
+  /** Returns the registry that a key is in, or undefined for a plain key. */
   of(key: string): string | undefined {
     const folder = key.slice(0, key.lastIndexOf('/') + 1);
     if (this.#last?.folder !== folder) {
-      const registry = prefixesOf(folder).find((prefix) => this.#learned.has(prefix) || USUAL.includes(prefix));
+      const registry = prefixesOf(folder).find(
+        (prefix) => this.#learned.has(prefix) || DEFAULT_PREFIXES.includes(prefix),
+      );
       this.#last = { folder, registry };
     }
     return this.#last.registry;
@@ -34,12 +37,14 @@ export class KnownRegistries {
 
   /** Records the API server's key prefix that a key begins with. @param key A key whose value is a Kubernetes object. */
   learn(key: string): void {
+    // An unknown prefix is the first one after which the rest of the key names a built-in kind.
     const prefix = this.of(key) ?? prefixesOf(key).find((one) => locateObject(key, one)?.kind !== undefined);
     if (prefix !== undefined && this.#learned.size < LEARNED_MAX) this.#learned.add(prefix);
     this.#last = undefined;
   }
 }
 
+/** Returns the leading folders of a key, such as `/a` and `/a/b` for `/a/b/c`. */
 function prefixesOf(key: string): string[] {
   const prefixes: string[] = [];
   if (!key.startsWith('/')) return prefixes;

@@ -69,11 +69,13 @@ export async function stateInPlan(
   const fromRevision = (earlier ?? full).revision + 1;
   const deltas = plan.deltas.filter(({ last }) => last >= fromRevision);
   let bytes = 0;
+  // Takes the newest deltas that fit into the limit, and always at least one.
   const newest = deltas.toReversed().filter((delta, index) => (bytes += delta.bytes) <= bytesMax || index === 0);
   const isLocalFile = isStoredPlain(full) && store.localPath?.(full.key) !== undefined;
   const readsFull = earlier === undefined && (isLocalFile || full.manifest.plainBytes <= bytesMax);
   await using fetched = readsFull ? await fileOfFull(store, full, options) : undefined;
   using file = fetched && BoltFile.open(fetched.path);
+  // The state is complete only if it starts from a complete state or the full snapshot, and no delta was left out.
   const isWhole = (earlier?.state.isWhole ?? readsFull) && newest.length === deltas.length;
   // If the full snapshot has no Kubernetes objects, the cluster does not run Kubernetes. An empty snapshot is an exception, because it may
   // have been taken before Kubernetes wrote its first object.
@@ -109,15 +111,17 @@ async function replay(
  */
 function wantedRows(file: BoltFile, withForms: boolean): Iterable<RowBlock> {
   const key = new UserKey();
-  const encrypted = new Set<string>();
+  const encryptedKeys = new Set<string>();
   const isWanted = (bytes: Buffer, start: number, end: number): boolean => {
     key.find(bytes, start, end);
+    // Wanted are Secrets, and every row of a key from its first encrypted value on. Such a value begins with `k8s:enc:`.
     if (withForms) {
       const head = bytes.toString('latin1', key.start, Math.min(end, key.end + VALUE_HEAD_BYTES));
       const name = head.slice(0, key.end - key.start);
-      if (head.includes('k8s:enc:', name.length)) encrypted.add(name);
-      if (encrypted.has(name) || name.includes('/secrets/')) return true;
+      if (head.includes('k8s:enc:', name.length)) encryptedKeys.add(name);
+      if (encryptedKeys.has(name) || name.includes('/secrets/')) return true;
     }
+    // Namespaces are wanted too. Goes back to the key's last slash, and tests whether `/namespaces/` ends there.
     let nameStart = key.end;
     while (nameStart > key.start && bytes[nameStart - 1] !== NAMESPACES[0]) nameStart--;
     const from = nameStart - NAMESPACES.length;
@@ -126,6 +130,7 @@ function wantedRows(file: BoltFile, withForms: boolean): Iterable<RowBlock> {
   return rowsAbove(file, 0, { isWanted });
 }
 
+/** Returns whether the first rows of a database contain a Namespace object. The start of a value is enough to recognise one. */
 function beginsWithObjects(file: BoltFile): boolean {
   const [block] = rowsAbove(file, 0, { blockBytes: PROBED_BYTES });
   if (block === undefined) return false;

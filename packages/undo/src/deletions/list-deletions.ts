@@ -38,12 +38,13 @@ export async function listDeletions(
   const deletions: ListedDeletion[] = [];
   for (const [area, batches] of Map.groupBy(groupIntoBatches(removals), areaOf)) {
     for (let next = 0; next < batches.length;) {
-      const from = next;
+      const newestBatch = next;
       const builder = new DeletionBuilder(batches[next++]!, timeOf);
       while (next < batches.length && builder.tryPrependSync(batches[next]!, times)) next++;
       const deletion = await builder.finish(() => []);
+      // The batches are sorted newest first, and the removals are listed oldest first.
       const own: SummaryRemoval[] = [];
-      for (let index = next - 1; index >= from; index--) {
+      for (let index = next - 1; index >= newestBatch; index--) {
         for (const one of batches[index]!.removals) own.push(one as SummaryRemoval);
       }
       deletions.push({
@@ -53,13 +54,14 @@ export async function listDeletions(
         removals: own,
         area,
         isRoutine: isRoutineBatch(builder.first),
-        endMs: endOf(times.get(batches[from]!.revision), times.get(deletion.lastRevision)),
+        endMs: endOf(times.get(batches[newestBatch]!.revision), times.get(deletion.lastRevision)),
       });
     }
   }
   return deletions.toSorted((left, right) => right.revision - left.revision);
 }
 
+/** Returns when a deletion ended: at its last removal, but at most `FINALIZING_MS` after its last batch began. */
 function endOf(lastBatch: RevisionTime | undefined, lastRemoval: RevisionTime | undefined): number | undefined {
   const [batchMs, removedMs] = [closeMs(lastBatch), closeMs(lastRemoval)];
   return batchMs === undefined ? removedMs : Math.min(removedMs ?? batchMs, batchMs + FINALIZING_MS);
@@ -74,6 +76,7 @@ export function isContainer(location: ObjectLocation | undefined): boolean {
   return location?.kind === 'Namespace' || location?.kind === 'CustomResourceDefinition';
 }
 
+/** Returns the name of a batch's area. Routine batches never share an area with commands, and each namespace or CRD has its own. */
 function areaOf(batch: DeletionBatch): string {
   const { root, registry } = batch.removals[0] as SummaryRemoval;
   const mode = isRoutineBatch(batch) ? 'routine' : 'command';
@@ -124,7 +127,8 @@ export function deletionWithId(
   timeline: number,
 ): ListedDeletion | undefined {
   const revision = revisionOfId(id) ?? 0;
-  const isNamed = ({ removal: { began, ended = Infinity, key } }: SummaryRemoval): boolean =>
+  // An alarm builds its id from the first key that it reported, and from a revision within that key's removal.
+  const matchesId = ({ removal: { began, ended = Infinity, key } }: SummaryRemoval): boolean =>
     began <= revision && revision <= ended && deletionId(timeline, revision, key) === id;
-  return deletions.find((one) => one.id === id) ?? deletions.find(({ removals }) => removals.some(isNamed));
+  return deletions.find((one) => one.id === id) ?? deletions.find(({ removals }) => removals.some(matchesId));
 }

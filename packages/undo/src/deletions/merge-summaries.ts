@@ -27,15 +27,17 @@ export async function mergeSummaries(
   options: Span & PutSummaryOptions & OpenDeltaOptions,
 ): Promise<number> {
   const { first, last, timeline, recipients } = options;
-  const within = outermostSummaries(all, timeline).filter(
+  // Encrypted summaries are merged only if there are recipients to encrypt the result for.
+  const candidates = outermostSummaries(all, timeline).filter(
     (entry) => first <= entry.last && entry.last <= last && (recipients !== undefined || !entry.isEncrypted),
   );
   let created = 0;
-  for (const run of runsOf(within).filter(({ length }) => length > 1)) {
+  for (const group of adjacentGroups(candidates).filter(({ length }) => length > 1)) {
     let summaries: ChangeSummary[];
     try {
-      summaries = await fetchAll(run, (entry, signal) => readSummary(store, entry, { ...options, signal }), options);
+      summaries = await fetchAll(group, (entry, signal) => readSummary(store, entry, { ...options, signal }), options);
     } catch (error) {
+      // A group with a damaged or missing summary stays as it is.
       if (isUnusable(error)) continue;
       throw error;
     }
@@ -45,17 +47,18 @@ export async function mergeSummaries(
   return created;
 }
 
-function runsOf(entries: readonly SummaryEntry[]): SummaryEntry[][] {
-  const runs: SummaryEntry[][] = [];
+/** Splits the summaries into groups without gaps in their revisions, each within `JOINED_BYTES_MAX`. */
+function adjacentGroups(entries: readonly SummaryEntry[]): SummaryEntry[][] {
+  const groups: SummaryEntry[][] = [];
   let bytes = 0;
   for (const entry of entries) {
-    const run = runs.at(-1);
+    const group = groups.at(-1);
     bytes += entry.bytes;
-    if (run !== undefined && entry.first <= run.at(-1)!.last + 1 && bytes <= JOINED_BYTES_MAX) run.push(entry);
+    if (group !== undefined && entry.first <= group.at(-1)!.last + 1 && bytes <= JOINED_BYTES_MAX) group.push(entry);
     else {
-      runs.push([entry]);
+      groups.push([entry]);
       bytes = entry.bytes;
     }
   }
-  return runs;
+  return groups;
 }

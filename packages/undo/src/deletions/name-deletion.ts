@@ -17,6 +17,7 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
   const roots = [...new Set(removals.map(({ root }) => root))];
   const objects = roots.flatMap(({ object }) => object?.location ?? []);
   const [first] = objects;
+  // If any root cause is not a Kubernetes object, the deletion is named after its keys.
   if (first === undefined || objects.length < roots.length) {
     const keys = roots.map(({ key }) => key);
     return keys.length === 1
@@ -30,6 +31,7 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
       : {}),
     registryPrefix: latin1KeyText(removals[0]!.registry!),
   };
+  // The release of each root cause that is a Helm release record, and undefined for any other. A release is `<namespace>/<name>`.
   const releases = new Set(
     roots.map(({ object }) => (object!.location.name.startsWith('sh.helm.release.') ? object!.release : undefined)),
   );
@@ -40,6 +42,7 @@ export function nameDeletion({ removals }: ListedDeletion): DeletionName {
     return { what: 'release', name: latin1KeyText(release.slice(release.indexOf('/') + 1)), ...scope };
   }
   if (objects.length > 1) {
+    // Several objects are named by their kinds, most frequent first. Without a name, a description is `kind/`, so the slash is cut off.
     const kinds = Map.groupBy(objects, (object) => describeLocation({ ...object, name: '' }).slice(0, -1));
     const names = [...kinds]
       .toSorted(([, left], [, right]) => right.length - left.length)

@@ -3,13 +3,14 @@ import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
 /** Builds the error for a search that found no deletion. */
 export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): EtcdOpsError {
+  // `older` is an earlier timeline that the search did not cover, if there is one.
   const [{ timeline }, older] = [lineage.timeline, timelineLeftOut(lineage)];
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
   // Keep these error codes, because scripts rely on the resulting exit codes. A search for Kubernetes objects fails with USAGE, unless the
   // user selected exactly one kind of object.
   const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';
   const key = words.keys?.length === 1 ? words.keys[0] : undefined;
-  const overwritten = (say: Surface): LocalizedText => {
+  const rollbackHint = (say: Surface): LocalizedText => {
     const command = key === undefined ? '`etcd-ops rollback`' : say.command('rollback', key, '--last-change');
     return {
       en: `If a value was overwritten, ${command} restores the earlier value.`,
@@ -20,7 +21,7 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
     ...(older === undefined
       ? []
       : [`If the deletion happened before the cluster was restored, add ${say.option('timeline', older)}.`]),
-    overwritten(say).en,
+    rollbackHint(say).en,
     isByKey
       ? 'Check the spelling: keys are compared byte by byte. Write a binary key as `etcdctl get --hex` prints it.'
       : 'Check the spelling.',
@@ -35,7 +36,7 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
     },
     remedy: (say) => ({
       en: remedy(say).join(' '),
-      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}${overwritten(say).zh}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；${say.command('list')} 可显示备份的范围。`,
+      zh: `${older === undefined ? '' : `若删除发生在集群恢复之前，请加上 --timeline ${older}。`}${rollbackHint(say).zh}请检查拼写。若要回到更早的状态，请用 --time 或 --revision 指定；${say.command('list')} 可显示备份的范围。`,
     }),
   });
 }

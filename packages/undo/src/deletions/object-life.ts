@@ -25,15 +25,15 @@ export interface ObjectLife extends ObjectLifecycle {
   isDisposable?: boolean | undefined;
 }
 
-const HELM = Buffer.from('helm.');
+const HELM_TEXT = Buffer.from('helm.');
 /**
  * Strings that identify an object of a Helm release. They occur in the annotations of its objects and hooks, and in the type of its release
  * records. Pods do not match, because they have only the label `helm.sh/chart`.
  */
-const OF_HELM = ['helm.sh/release', 'helm.sh/hook', 'sh.helm.release.v1.'].map((text) => Buffer.from(text));
+const RELEASE_TEXTS = ['helm.sh/release', 'helm.sh/hook', 'sh.helm.release.v1.'].map((text) => Buffer.from(text));
 const AUTOMANAGED = 'kube-aggregator.kubernetes.io/automanaged';
 const FINISHED_PHASES = ['Succeeded', 'Failed'];
-const OF_DISPOSABLE = [AUTOMANAGED, ...FINISHED_PHASES].map((text) => Buffer.from(text));
+const DISPOSABLE_TEXTS = [AUTOMANAGED, ...FINISHED_PHASES].map((text) => Buffer.from(text));
 
 /**
  * Reads the deletion-related metadata (`ObjectLife`) of a stored value. Returns undefined if the value is encrypted or unreadable. The
@@ -43,9 +43,10 @@ export function readObjectLife(value: Uint8Array): ObjectLife | undefined {
   const bytes = withoutCompression(value);
   const lifecycle = readLifecycle(bytes);
   if (lifecycle === undefined) return undefined;
-  const mayBeDisposable = !lifecycle.hasController && OF_DISPOSABLE.some((part) => bytes.includes(part));
+  const mayBeDisposable = !lifecycle.hasController && DISPOSABLE_TEXTS.some((part) => bytes.includes(part));
   if (mayBeDisposable && isDisposable(readStoredObject(bytes))) return { ...lifecycle, isDisposable: true };
-  if (!bytes.includes(HELM) || !OF_HELM.some((part) => bytes.includes(part))) return lifecycle;
+  // Every text of a release contains `helm.`, so this single search rules out most objects quickly.
+  if (!bytes.includes(HELM_TEXT) || !RELEASE_TEXTS.some((part) => bytes.includes(part))) return lifecycle;
   const stored = readStoredObject(bytes);
   const isBeingDeleted = lifecycle.isBeingDeleted || isUninstalling(stored);
   return { ...lifecycle, isBeingDeleted, releaseName: releaseNameOf(stored), isHook: isDeleteHook(stored) };

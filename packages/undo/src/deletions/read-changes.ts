@@ -73,6 +73,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     if ((eventCount += summary.events.length) > EVENTS_MAX) throw tooMany();
     summaries.push(summary);
   };
+  // 1. Read the summaries. `orError` returns a failure as a value, so that a damaged summary can be skipped.
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
   const read = (entry: SummaryEntry, prefetchSignal: AbortSignal) =>
     orError(() => readSummary(store, entry, { identities, signal: prefetchSignal }));
@@ -82,10 +83,12 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     if (!isEtcdOpsError(found)) add(found);
     else if (!isUnusable(found)) throw found;
   }
-  const runs = new DeltaCoverage(timeline.deltas).runs.map(({ from, to }) => ({ first: from, last: to }));
+  // 2. Find the revisions that are in neither a summary nor a delta, and read them from full snapshots where possible.
+  const deltaSpans = new DeltaCoverage(timeline.deltas).runs.map(({ from, to }) => ({ first: from, last: to }));
   const unsummarized = without(span, summaries.toSorted(byFirst));
-  let unread: UnreadSpan[] = unsummarized.flatMap((one) => without(one, runs));
+  let unread: UnreadSpan[] = unsummarized.flatMap((one) => without(one, deltaSpans));
   for (const full of options.fulls) {
+    // A full snapshot has the changes since the last compaction. Revision 1 is the empty database.
     const covered = { first: Math.max(1, full.manifest.compactRevision) + 1, last: full.revision };
     try {
       for (const one of unread.filter((other) => covered.first <= covered.last && overlaps(other, covered))) {
@@ -97,7 +100,10 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
       if (!isUnusable(asDamageOf(full.key, error))) throw error;
     }
   }
-  const parts = unsummarized.flatMap((one) => runs.flatMap((run) => partsOf(timeline.deltas, one, run)));
+  // 3. Scan the deltas for the other revisions without a summary.
+  const parts = unsummarized.flatMap((one) =>
+    deltaSpans.flatMap((deltaSpan) => partsOf(timeline.deltas, one, deltaSpan)),
+  );
   const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
   const scanner = new ChangeScanner({ remembers: true });
   const skip = ({ first, last, delta }: Part): void => {
@@ -105,6 +111,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     scanner.take(first, last, []);
     unread.push({ first, last, damaged: delta.key });
   };
+  // `fetchDeltas` yields each delta in order, or calls `onDamaged` for it. Either way, the index advances by one.
   let partIndex = 0;
   const [deltas, onDamaged] = [parts.map(({ delta }) => delta), (): void => skip(parts[partIndex++]!)];
   for await (const { entry, reader } of fetchDeltas({ store, deltas, identities, signal, onBytes, onDamaged })) {
@@ -119,15 +126,17 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   return { summaries: summaries.toSorted(byFirst), unread: unread.toSorted(byFirst), deltaBytes };
 }
 
+/** The revisions that are read from one delta. */
 interface Part extends Span {
   delta: DeltaEntry;
   /** The time at which the revision before the delta was captured, or 0 if that is unknown. */
   beforeMs: number;
 }
 
-function partsOf(deltas: readonly DeltaEntry[], span: Span, run: Span): Part[] {
-  if (!overlaps(span, run)) return [];
-  const [first, last] = [Math.max(span.first, run.first), Math.min(span.last, run.last)];
+/** Chooses the deltas for the revisions that are in both spans, and gives each revision to only one of them. */
+function partsOf(deltas: readonly DeltaEntry[], span: Span, deltaSpan: Span): Part[] {
+  if (!overlaps(span, deltaSpan)) return [];
+  const [first, last] = [Math.max(span.first, deltaSpan.first), Math.min(span.last, deltaSpan.last)];
   const chosen = chooseDeltas(deltas, first - 1, last) ?? [];
   return chosen.map((delta, index) => {
     const before = chosen[index - 1] ?? deltas.findLast((one) => one.last < delta.first);

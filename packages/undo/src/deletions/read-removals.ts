@@ -50,6 +50,7 @@ export async function readRemovals(
   const tombstones: Removal[] = [];
   // If the user specified each key, and none is a Kubernetes object, the tombstones are enough and the second pass is skipped.
   const needsLives = !scope.isNamed || registryPrefixes.length > 0;
+  // The first pass. `others` are deleted objects outside the selection, which may be causes or dependents.
   const selected = new Set<string>();
   const others = new Map<string, ObjectLocation>();
   const isInRegistry = (key: string): boolean => registryPrefixes.some((prefix) => key.startsWith(`${prefix}/`));
@@ -66,6 +67,7 @@ export async function readRemovals(
     } else if (needsLives) selected.add(key);
     else tombstones.push({ key, began: revision, ended: revision, created: 0, written: 0, lease: 0n });
   });
+  // The second pass.
   if (selected.size === 0 && causes.size === 0) return tombstones;
   const keys = withRelated(selected, others, registryPrefixes);
   for (const key of causes) keys.add(key);
@@ -116,11 +118,13 @@ export function containerKeys(
 ): string[] {
   return registryPrefixes.flatMap((prefix) => [
     ...(namespace === undefined ? [] : [`${prefix}/namespaces/${namespace}`]),
+    // Only built-in resources have a `kind`, so an object without one is a custom resource.
     ...(kind === undefined ? [`${prefix}/apiextensions.k8s.io/customresourcedefinitions/${plural}.${group}`] : []),
   ]);
 }
 
 export function isTransient({ plural, group, kind }: ObjectLocation): boolean {
+  // A custom resource with such a name does not count. It has a group and no `kind`.
   return (kind !== undefined || group === '') && TRANSIENT.has(plural);
 }
 
@@ -191,12 +195,14 @@ export class Lives {
     });
   }
 
+  /** Records a tombstone. One at or before `after` only ends the key's life, because it belongs to an earlier segment. */
   remove(key: string, revision: Revision): void {
     const known = this.#lives.get(key);
     this.#lives.delete(key);
-    if (revision > this.#after) this.#end(key, known, revision);
+    if (revision > this.#after) this.#addRemoval(key, known, revision);
   }
 
+  /** Records a put. `read` gets the key's location, which is undefined for a plain key, and returns the details of the write. */
   write(key: string, revision: Revision, read: (location: ObjectLocation | undefined) => LifeWrite): void {
     const known = this.#lives.get(key);
     const location = known === undefined ? locateIn(key, this.#registryPrefixes) : known.location;
@@ -204,11 +210,13 @@ export class Lives {
     const life = known ?? { created, written: 0, marked: undefined, lease, location, lifecycle: undefined };
     this.#lives.set(key, life);
     if (location?.kind === 'Namespace') {
+      // If the namespace has just been created, what was recorded for an earlier namespace of this name is dropped.
       this.#namespaceWrites.set(location.name, {
         ...(known && this.#namespaceWrites.get(location.name)),
         last: revision,
       });
     }
+    // The first write with a mark begins the removal. Later writes, such as those of finalizers, change nothing.
     if (location !== undefined && isMarked) {
       life.marked ??= revision;
       life.lifecycle ??= lifecycle;
@@ -223,21 +231,22 @@ export class Lives {
 
   /** Records and returns the removal of an object whose pending deletion was cancelled, so that the deletion is still listed. */
   cancel(key: string): Removal {
-    this.#end(key, this.#lives.get(key), undefined);
+    this.#addRemoval(key, this.#lives.get(key), undefined);
     this.#lives.delete(key);
     return this.#removals.at(-1)!;
   }
 
   /** Returns all removals, including those of objects that still wait for finalizers. Call it after all changes have been added. */
   removals(): Removal[] {
-    for (const [key, life] of this.#lives) if (life.marked !== undefined) this.#end(key, life, undefined);
+    for (const [key, life] of this.#lives) if (life.marked !== undefined) this.#addRemoval(key, life, undefined);
     return this.#removals;
   }
 
-  #end(key: string, life: Life | undefined, ended: Revision | undefined): void {
+  #addRemoval(key: string, life: Life | undefined, ended: Revision | undefined): void {
     const { created = 0, written = 0, lease = 0n, marked } = life ?? {};
     const object = life && removedObject(life);
     const { kind, name = '', namespace = '' } = object?.location ?? {};
+    // The deletion of the default service account shows that its namespace is being emptied.
     if (isDefaultAccount(object?.location)) {
       const writes = this.#namespaceWrites.get(namespace);
       if (writes !== undefined) writes.beforeEmptied = writes.last;
@@ -262,6 +271,7 @@ function removedObject({ location, lifecycle }: Life): RemovedObject | undefined
   const object = { location, uid, ownerUids, isRoutine: isDisposable || isRoutineObject(location, hasController) };
   const record = releaseRecordOf(location);
   if (record !== undefined) return { ...object, release: record.release };
+  // An object without a uid is encrypted, so its release is unknown.
   if (releaseName === undefined) return { ...object, fitsAnyRelease: uid === undefined };
   return { ...object, release: `${location.namespace}/${releaseName}`, fitsAnyRelease: isHook };
 }

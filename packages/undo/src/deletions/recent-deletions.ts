@@ -60,10 +60,7 @@ export interface LocatedDeletion {
   neighbours: readonly ListedDeletion[];
 }
 
-/**
- * Lists the deletions that began at or after a time.
- * @throws EtcdOpsError as `readChanges`.
- */
+/** Lists the deletions that began at or after a time. @throws EtcdOpsError as `readChanges`. */
 export async function deletionsSince(
   store: ObjectStore,
   inventory: Inventory,
@@ -71,12 +68,17 @@ export async function deletionsSince(
 ): Promise<RecentDeletions & { accidents: AccidentParts[] }> {
   const { sinceMs } = options;
   const stretches = stretchesOf(options.timeline);
-  const span = { first: firstAmong(stretches, sinceMs - LOOK_BACK_MS), last: newestOf(stretches.at(-1)!.timeline) };
+  // Accidents are built from everything that was read, so that they include the parts before `sinceMs`.
+  const span = {
+    first: firstRevisionInLineage(stretches, sinceMs - LOOK_BACK_MS),
+    last: newestRevision(stretches.at(-1)!.timeline),
+  };
   const found = await readDeletions(store, inventory, span, options);
-  const first = firstAmong(stretches, sinceMs);
+  const first = firstRevisionInLineage(stretches, sinceMs);
   return {
     ...found,
     accidents: groupAccidents(found.deletions),
+    // A deletion without a time is judged by its revision, which is the last one before it began.
     deletions: found.deletions.filter(({ time, revision }) => (time ? time.ms >= sinceMs : revision >= first - 1)),
     unread: found.unread.filter(({ last }) => last >= first),
   };
@@ -94,9 +96,10 @@ export async function findDeletionById(
 ): Promise<LocatedDeletion | undefined> {
   const revision = revisionOfId(id);
   if (revision === undefined) return undefined;
-  const wanted = inventory.timelines.filter(({ timeline }) => timeline <= (options.timeline ?? timeline));
+  const candidates = inventory.timelines.filter(({ timeline }) => timeline <= (options.timeline ?? timeline));
+  // Routine deletions are searched last, because that needs all deltas instead of the summaries.
   for (const withRoutine of [false, true]) {
-    for (const timeline of wanted.toReversed()) {
+    for (const timeline of candidates.toReversed()) {
       const choose = (deletions: readonly ListedDeletion[]) => deletionWithId(deletions, id, timeline.timeline);
       const found = await findAround(store, inventory, { revision, choose }, { ...options, timeline, withRoutine });
       if (found !== undefined) return found;
@@ -134,8 +137,9 @@ async function findAround(
   options: RecentOptions & { timeline: TimelineInventory },
 ): Promise<LocatedDeletion | undefined> {
   const { timeline } = options;
-  const newest = newestOf(timeline);
+  const newest = newestRevision(timeline);
   if (revision > newest + 1) return undefined;
+  // The times of the backups that contain the revision.
   const observedTimes = [
     ...timeline.deltas.flatMap(({ first, last, lastObservedMs }) =>
       first <= revision && revision <= last ? [lastObservedMs] : [],
@@ -148,17 +152,18 @@ async function findAround(
   // If garbage collection has deleted the deltas before this revision, start at the revision itself. This happens when the state before the
   // deletion is kept only because it is pinned. The deletion is then known only from its summary.
   const first =
-    observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, observedMs - LOOK_BACK_MS));
+    observedTimes.length === 0 ? revision : Math.min(revision, firstRevisionSince(timeline, observedMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
-    const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, observedMs + ms) - 1);
+    const lastWithin = (ms: number): Revision => Math.max(revision, firstRevisionSince(timeline, observedMs + ms) - 1);
     const last = observedTimes.length === 0 ? revision : lastWithin(aheadMs);
     const { deletions, unread } = await readDeletions(store, inventory, { first, last }, options);
     const deletion = choose(deletions);
     if (deletion === undefined) return undefined;
+    // A deletion that reaches into the second half of the period may continue beyond it, so the period is doubled.
     if (deletion.lastRevision > lastWithin(aheadMs / 2) && observedTimes.length > 0 && last < newest) continue;
     const accident = accidentAround(deletion, deletions);
     const endMs = accident.reduce((end, part) => Math.max(end, part.endMs ?? 0), 0);
-    const firstAfterAccident = firstAfter(timeline, endMs + ACCIDENT_GAP_MS);
+    const firstAfterAccident = firstRevisionSince(timeline, endMs + ACCIDENT_GAP_MS);
     const isCutOff =
       observedTimes.length === 0 || unread.some((span) => span.last > revision && span.first <= firstAfterAccident);
     return { deletion, timeline: timeline.timeline, accident, isCutOff, neighbours: deletions };
@@ -172,6 +177,7 @@ async function readDeletions(
   options: RecentOptions,
 ): Promise<RecentDeletions> {
   const stretches = stretchesOf(options.timeline);
+  // `raisesOf` returns the restores that continued a timeline with a bumped revision.
   const restores = stretches.flatMap(({ timeline }) => raisesOf(timeline).map(({ origin }) => origin));
   const { summaries, unread, deltaBytes } = await readStretches(store, span, {
     ...options,
@@ -202,10 +208,10 @@ async function readDeletions(
   // Treat a removal as routine if it is in the deltas but not in the summaries. The summaries show more reliably what is routine, because
   // they were built with the leases and owners from the running cluster.
   const deliberateIds = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
-  const rest = removalsOf(fromDeltas.summaries, registries, restores).filter(
+  const routineRemovals = removalsOf(fromDeltas.summaries, registries, restores).filter(
     (one) => !removalIds(one).some((name) => deliberateIds.has(name)),
   );
-  const routine = (await listByTimeline(rest, fromDeltas.summaries)).map((deletion) => ({
+  const routine = (await listByTimeline(routineRemovals, fromDeltas.summaries)).map((deletion) => ({
     ...deletion,
     isRoutine: true,
   }));
@@ -233,6 +239,7 @@ async function readStretches(
     // Ignore a summary that extends beyond the revision to which the cluster was restored. It lists deletions that the restore has undone.
     const summaries = options.summaries?.filter(({ last }) => last <= to);
     const read = await readChanges(store, own, { ...options, timeline, summaries, fulls: restoredFulls(timeline) });
+    // The revisions that were skipped by the restore that began this timeline, and by the restores within it.
     const skipped = [forkOriginOf(timeline) ?? [], raisesOf(timeline).map(({ origin }) => origin)]
       .flat()
       .flatMap(({ revision, startsAt }) => (startsAt > revision ? [{ first: revision + 1, last: startsAt }] : []));
@@ -250,6 +257,7 @@ async function readStretches(
 
 /** Returns the first full snapshot after each restore. */
 function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] {
+  // Every timeline but the first begins with a restore. `raisesOf` returns the restores within a timeline.
   return [...timeline.fulls.slice(0, timeline.timeline > 1 ? 1 : 0), ...raisesOf(timeline).map(({ full }) => full)];
 }
 
@@ -257,18 +265,19 @@ function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] 
  * Returns the first revision that may have been captured at or after `timeMs`, for a cluster with several timelines. It searches the newest
  * timeline that had begun by that time.
  */
-function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
+function firstRevisionInLineage(stretches: readonly Stretch[], timeMs: number): Revision {
   const begun = stretches.findLast(({ timeline }) => (timeline.fulls[0]?.createdAtMs ?? Infinity) < timeMs);
   const { timeline, to } = begun ?? stretches[0]!;
-  return Math.min(firstAfter(timeline, timeMs), to + 1);
+  return Math.min(firstRevisionSince(timeline, timeMs), to + 1);
 }
 
+/** Returns two ids for a removal, because two sources may agree on only its start or only its end. */
 function removalIds({ removal: { key, began, ended = began } }: SummaryRemoval): string[] {
   return [`${began} ${key}`, `${ended} ${key}`];
 }
 
 /** Returns the first revision that may have been captured at or after a time. */
-function firstAfter({ deltas, fulls }: TimelineInventory, timeMs: number): Revision {
+function firstRevisionSince({ deltas, fulls }: TimelineInventory, timeMs: number): Revision {
   let first = Math.min(deltas[0]?.first ?? Infinity, (fulls[0]?.revision ?? Infinity) + 1);
   for (const { last, lastObservedMs } of deltas) {
     if (lastObservedMs > 0 && lastObservedMs < timeMs) first = Math.max(first, last + 1);
@@ -277,6 +286,6 @@ function firstAfter({ deltas, fulls }: TimelineInventory, timeMs: number): Revis
   return first;
 }
 
-function newestOf({ deltas, fulls }: TimelineInventory): Revision {
+function newestRevision({ deltas, fulls }: TimelineInventory): Revision {
   return deltas.reduce((newest, { last }) => Math.max(newest, last), fulls.at(-1)?.revision ?? 0);
 }

@@ -8,16 +8,17 @@ import { containerKeys } from './read-removals.ts';
  */
 export class RemovalCauses {
   readonly #registryPrefixes: readonly string[];
-  readonly #containers: Map<string, Removal[]>;
-  readonly #owners: Map<string | undefined, Removal[]>;
+  readonly #byKey: Map<string, Removal[]>;
+  readonly #byUid: Map<string | undefined, Removal[]>;
+  /** The removals of Helm release records, by namespace. */
   readonly #releaseRecords: Map<string | undefined, Removal[]>;
-  readonly #known = new Map<Removal, Removal | undefined>();
+  readonly #causeCache = new Map<Removal, Removal | undefined>();
 
   constructor(removals: readonly Removal[], registryPrefixes: readonly string[]) {
     const objects = removals.filter(({ object }) => object !== undefined);
     this.#registryPrefixes = registryPrefixes;
-    this.#containers = Map.groupBy(objects, ({ key }) => key);
-    this.#owners = Map.groupBy(objects, ({ object }) => object?.uid);
+    this.#byKey = Map.groupBy(objects, ({ key }) => key);
+    this.#byUid = Map.groupBy(objects, ({ object }) => object?.uid);
     this.#releaseRecords = Map.groupBy(objects.filter(isReleaseRecord), ({ object }) => object?.location.namespace);
   }
 
@@ -30,10 +31,10 @@ export class RemovalCauses {
 
   #causeOf(removal: Removal): Removal | undefined {
     if (removal.object === undefined) return undefined;
-    if (!this.#known.has(removal)) {
-      this.#known.set(removal, this.#containerOf(removal) ?? this.#ownerOf(removal) ?? this.#uninstallOf(removal));
+    if (!this.#causeCache.has(removal)) {
+      this.#causeCache.set(removal, this.#containerOf(removal) ?? this.#ownerOf(removal) ?? this.#uninstallOf(removal));
     }
-    return this.#known.get(removal);
+    return this.#causeCache.get(removal);
   }
 
   /**
@@ -42,7 +43,7 @@ export class RemovalCauses {
    */
   #containerOf({ object, began }: Removal): Removal | undefined {
     return containerKeys(object!.location, this.#registryPrefixes)
-      .flatMap((key) => this.#containers.get(key) ?? [])
+      .flatMap((key) => this.#byKey.get(key) ?? [])
       .find((container) => container.began < began && began < (container.ended ?? Infinity));
   }
 
@@ -67,9 +68,10 @@ export class RemovalCauses {
    */
   #ownerOf({ object, began, created }: Removal): Removal | undefined {
     const owners = object!.ownerUids.map((uid) =>
-      this.#owners.get(uid)?.find((owner) => created < owner.began && owner.began < began),
+      this.#byUid.get(uid)?.find((owner) => created < owner.began && owner.began < began),
     );
     if (!owners.every((owner) => owner !== undefined)) return undefined;
+    // The owner that was removed last is the cause.
     return owners.toSorted((left, right) => right.began - left.began)[0];
   }
 }

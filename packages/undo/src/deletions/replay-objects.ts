@@ -16,6 +16,7 @@ export interface KubernetesState {
   isWhole: boolean;
 }
 
+/** Matches a key such as `/registry/secrets/shop/tls`. */
 const SECRET_KEY = /^\/[^/]+\/secrets\/[^/]+\/[^/]+$/;
 
 /** Updates a `KubernetesState` with the puts and deletes up to the revision `to`. */
@@ -28,11 +29,13 @@ export async function replayObjects(
   const { terminating, forms } = state;
   const span = { range: prefixRange(Buffer.from('/')), after: 0, to, signal };
   await visitRows(rows, span, ({ key, revision, isTombstone, put }) => {
+    // Each row replaces what is known about its key.
     terminating.delete(key);
     forms.delete(key);
     if (isTombstone) return;
     const { value } = put();
     state.hasObjects ||= isStoredNamespace(value.subarray(0, 256));
+    // The second group of `NAMESPACE_KEY` is the namespace's name. The cheaper `includes` skips most keys.
     const name = key.includes('/namespaces/') ? NAMESPACE_KEY.exec(key)?.[2] : undefined;
     if (name !== undefined && isStoredNamespace(value) && hasDeletionTimestamp(value)) terminating.set(key, name);
     const form = encryptionOf(value);

@@ -31,6 +31,7 @@ export async function findRestorePoint(
     ...objects,
   };
   await using history = await BackupHistory.open(store, inventory, { ...options, timeline });
+  // Unless the user has given the key prefixes of the API servers, they are detected in the backups.
   const registryPrefixes = await settleRegistries(words, () => history.registries());
   const selected = resolveSelection({ ...words, registryPrefixes });
   if (selected === undefined || [key, prefix, namespace].includes('')) {
@@ -44,6 +45,7 @@ export async function findRestorePoint(
   const scope = scopeOf(selected);
   const segmentCounts: { segment: HistorySegment; counts: KeyCounts }[] = [];
   const creations: Revision[] = [];
+  // While the history is read, this notes when named keys were created. For a prefix or namespace, it counts the keys instead.
   const observe: FindOptions['observe'] = (segment) => {
     if (scope.isNamed) {
       return {
@@ -61,6 +63,7 @@ export async function findRestorePoint(
   if (found.length === 0) throw noDeletion(words, history.lineage);
   const revision = commonRevision(found);
   const lastRevision = Math.max(...found.map((one) => one.lastRevision));
+  // Each segment has its own counts. The segments are sorted newest first, so this finds the one that contains `inSegmentOf`.
   const countAt = (wanted: Revision, inSegmentOf: Revision): number =>
     (segmentCounts.find(({ segment }) => segment.after < inSegmentOf) ?? segmentCounts.at(-1))?.counts.at(wanted) ?? 0;
   const [recreatedAt] = creations.filter((one) => one > lastRevision).toSorted((left, right) => left - right);
@@ -103,7 +106,8 @@ function commonRevision(deletions: readonly Deletion[]): Revision {
  * key.
  */
 class KeyCounts {
-  readonly #states = new KeyTable();
+  /** For the hash of each key, 1 if the key exists and 0 if it has been deleted. */
+  readonly #exists = new KeyTable();
   readonly #hash = new KeyHash();
   readonly #revisions: Revision[] = [];
   readonly #counts: number[] = [];
@@ -111,10 +115,10 @@ class KeyCounts {
   /** Adds one put or delete. The changes must be added in revision order. */
   add({ key, revision, isTombstone }: HistoryRow): void {
     this.#hash.update(Buffer.from(key, 'latin1'), 0, key.length);
-    const slot = this.#states.find(this.#hash);
-    const existed = slot !== -1 && this.#states.value(slot) === 1;
-    if (slot === -1) this.#states.insert(this.#hash, isTombstone ? 0 : 1);
-    else this.#states.set(slot, isTombstone ? 0 : 1);
+    const slot = this.#exists.find(this.#hash);
+    const existed = slot !== -1 && this.#exists.value(slot) === 1;
+    if (slot === -1) this.#exists.insert(this.#hash, isTombstone ? 0 : 1);
+    else this.#exists.set(slot, isTombstone ? 0 : 1);
     // The count changes only if an existing key is deleted, or a missing key is created.
     if (existed !== isTombstone) return;
     this.#revisions.push(revision);

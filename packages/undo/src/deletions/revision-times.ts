@@ -44,6 +44,7 @@ async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promis
  * followed by the times recorded in that delta.
  */
 export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
+  // Finds the first recorded time that covers the revision. Entry 0 is from before the delta, so it is skipped.
   const index = firstIndex(times.length, (at) => at > 0 && times[at]!.revision >= revision);
   const [before, observed] = [times[index - 1], times[index]];
   if (before === undefined || observed === undefined) return undefined;
@@ -85,12 +86,15 @@ export class RevisionTimes {
     const { deltas } = this.#timeline;
     const delta = deltas.findLast(containsRevision);
     if (delta === undefined) return [];
-    const own = await unlessDamaged(async () => (await openStoredDelta(this.#store, delta, this.#options)).times());
+    const recorded = await unlessDamaged(async () =>
+      (await openStoredDelta(this.#store, delta, this.#options)).times(),
+    );
     const observedMs = deltas.findLast(({ last }) => last < delta.first)?.lastObservedMs ?? 0;
-    this.#last = { delta, times: [{ revision: delta.first - 1, observedMs }, ...own] };
+    this.#last = { delta, times: [{ revision: delta.first - 1, observedMs }, ...recorded] };
     return this.#last.times;
   }
 
+  /** Returns the time of the first full snapshot that includes the revision. The write may have been much earlier. */
   #timeOfFull(revision: Revision): RevisionTime | undefined {
     const full = this.#timeline.fulls.find((one) => one.revision >= revision);
     const ms = full === undefined ? 0 : reachedMsOf(full);

@@ -39,6 +39,8 @@ export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const newestRestorableBelow = (limit: Revision): Revision =>
     Math.max(0, ...allChains.map(({ to }) => (to < limit ? to : 0)));
   const plans: SegmentPlan[] = [];
+  // Plans backwards from the newest revision, and stops at revision 1, the empty database. Each step reads the revisions up to `to` from
+  // deltas, or else from the history inside a full snapshot. If neither has them, it skips the gap.
   for (let unplannedEnd = newestRestorableBelow(Infinity); unplannedEnd > 1;) {
     const to = unplannedEnd;
     const chainWithDeltas = allChains.findLast((chain) => chain.full.revision < to && to <= chain.to);
@@ -78,12 +80,14 @@ export function storedSegments(plans: readonly SegmentPlan[], reader: SegmentRea
   const fetched = new Set<SegmentPlan>();
   const preloadFrom = async (index: number): Promise<void> => {
     if (fetched.has(plans[index]!)) return;
+    // The caller is reading towards newer revisions if an older segment has already been fetched. Prefetching follows that direction.
     const isTowardsNewer = plans.slice(index).some((plan) => fetched.has(plan));
     const ahead = (isTowardsNewer ? plans.slice(0, index + 1).toReversed() : plans.slice(index)).slice(
       0,
       fetched.size || 1,
     );
     for (const plan of ahead) fetched.add(plan);
+    // A single segment is about to be read anyway.
     if (ahead.length === 1) return;
     await reader.preload(
       ahead.flatMap<FullEntry | DeltaEntry>(({ full, deltas }) => (deltas.length === 0 ? full : deltas)),
@@ -99,19 +103,19 @@ function storedSegment(
 ): HistorySegment {
   const read = async (from: Revision, range: KeyRange, visit: VisitRow): Promise<void> => {
     await preload();
-    let reached = from;
+    let visitedUpTo = from;
     const scan = async (objectKey: string, last: Revision, open: () => Promise<Blocks>): Promise<void> => {
-      if (last <= reached) return;
+      if (last <= visitedUpTo) return;
       try {
-        await visitRows(await open(), { range, after: reached, to: last, signal: reader.signal }, visit);
+        await visitRows(await open(), { range, after: visitedUpTo, to: last, signal: reader.signal }, visit);
       } catch (error) {
         throw asDamageOf(objectKey, error);
       }
-      reached = last;
+      visitedUpTo = last;
     };
-    await scan(full.key, Math.min(full.revision, to), () => reader.fullRows(full, reached));
+    await scan(full.key, Math.min(full.revision, to), () => reader.fullRows(full, visitedUpTo));
     for await (const { entry, reader: delta } of reader.fetchDeltas(deltas)) {
-      const span = { fromRevision: reached + 1, toRevision: Math.min(entry.last, to), signal: reader.signal };
+      const span = { fromRevision: visitedUpTo + 1, toRevision: Math.min(entry.last, to), signal: reader.signal };
       await scan(entry.key, span.toRevision, async () => delta.rowBlocks(span));
     }
   };
@@ -119,6 +123,7 @@ function storedSegment(
     after,
     to,
     changes: (range, visit) => read(after, range, visit),
+    // Reading from revision 0 visits the whole full snapshot, which has the earlier puts of every key.
     lives: (range, _keys, visit) => read(0, range, visit),
   };
 }
@@ -130,14 +135,15 @@ interface RowSpan {
   signal: AbortSignal | undefined;
 }
 
+/** Calls `visit` for each row in the key range whose revision is above `after` and up to `to`. A row's value is decoded only on demand. */
 export async function visitRows(blocks: Blocks, { range, after, to, signal }: RowSpan, visit: VisitRow): Promise<void> {
   const matches = keyMatcher(range);
   const key = new UserKey();
   const yielder = new Yielder({ signal });
   for await (const block of blocks) {
     const { data, offsets } = block;
-    const last = block.firstRowAbove(to);
-    for (let row = block.firstRowAbove(after); row < last; row++) {
+    const endRow = block.firstRowAbove(to);
+    for (let row = block.firstRowAbove(after); row < endRow; row++) {
       const isTombstone = block.isTombstone(row);
       const start = offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
       const end = offsets[row + 1]!;
@@ -150,7 +156,8 @@ export async function visitRows(blocks: Blocks, { range, after, to, signal }: Ro
         put: () => scanKeyValue(data.subarray(start, end)),
       });
     }
-    if (last < block.rowCount) return;
+    // The block contains a row above `to`, so no later block is needed.
+    if (endRow < block.rowCount) return;
     await yielder.tick(block.bytes.length);
   }
 }

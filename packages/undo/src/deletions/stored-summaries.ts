@@ -19,6 +19,7 @@ import { CREATION_BYTES, emptySummary, isEmptySummary, type ChangeSummary, type 
 /** The first bytes of a stored summary. docs/internals/FORMAT.md describes the format under "Summary of deletions". */
 const MAGIC = Buffer.from('\x89EOS\r\n\x1a\n', 'latin1');
 const VERSION = 1;
+/** The header has `MAGIC`, the version at offset 8, and the length of the gzipped JSON document at offset 12. */
 const HEADER_BYTES = 16;
 const SHA256_BYTES = 32;
 /** The size limit for a stored summary, and for its JSON document after decompression. */
@@ -92,7 +93,9 @@ export async function readSummary(
   entry: SummaryEntry,
   { identities, signal }: OpenDeltaOptions,
 ): Promise<ChangeSummary> {
+  // The object's name already says that it is empty, so it is not downloaded.
   if (entry.isEmpty) return emptySummary(entry.first, entry.last);
+  // `blaming` attributes any damage to this object.
   return await blaming(entry.key, async () => {
     const stored = await store.get(entry.key, { bytesMax: BYTES_MAX, ...(signal && { signal }) });
     return decodeSummary(entry.isEncrypted ? await decryptBuffer(entry.key, stored, identities) : stored, entry);
@@ -103,6 +106,7 @@ async function encodeSummary(summary: ChangeSummary, timeline: number): Promise<
   const { first, last, events, times, creations, registries } = summary;
   const tombstones = new Map<number, string[]>();
   for (const { revision, key, write } of events) {
+    // Groups the tombstones by revision. `push` is skipped, and yields undefined, if the revision has no list yet.
     if (write === undefined && tombstones.get(revision)?.push(key) === undefined) tombstones.set(revision, [key]);
   }
   const document: SummaryDocument = {
@@ -136,11 +140,13 @@ function decodeSummary(bytes: Buffer, name: SummaryEntry): ChangeSummary {
     throw damaged('its SHA-256 checksum does not match');
   }
   if (body.readUInt32LE(8) !== VERSION) throw damaged(`its version ${body.readUInt32LE(8)} is unknown`);
-  const end = HEADER_BYTES + body.readUInt32LE(12);
-  if (end > body.length || (body.length - end) % CREATION_BYTES !== 0) {
+  const documentEnd = HEADER_BYTES + body.readUInt32LE(12);
+  if (documentEnd > body.length || (body.length - documentEnd) % CREATION_BYTES !== 0) {
     throw damaged('the lengths in its header do not match its size');
   }
-  const { timeline, first, last, registries, tombstones, writes, times } = documentOf(body.subarray(HEADER_BYTES, end));
+  const { timeline, first, last, registries, tombstones, writes, times } = parseDocument(
+    body.subarray(HEADER_BYTES, documentEnd),
+  );
   if (timeline !== name.timeline || first !== name.first || last !== name.last) {
     throw damaged('its content belongs to another object name');
   }
@@ -157,12 +163,12 @@ function decodeSummary(bytes: Buffer, name: SummaryEntry): ChangeSummary {
     last,
     events,
     times: new Map(times.map(([revision, ms, earliestMs, isClose]) => [revision, { ms, earliestMs, isClose }])),
-    creations: body.subarray(end),
+    creations: body.subarray(documentEnd),
     registries,
   };
 }
 
-function documentOf(packed: Buffer): SummaryDocument {
+function parseDocument(packed: Buffer): SummaryDocument {
   try {
     return documentSchema().parse(JSON.parse(gunzipSync(packed, { maxOutputLength: BYTES_MAX }).toString()));
   } catch {

@@ -32,10 +32,11 @@ export function removalsOf(
     events.map(({ key }) => key),
     summaries,
   );
+  // Each registry is replayed separately. The plain keys form one more group.
   return [...Map.groupBy(events, ({ key }) => registries.of(key))].flatMap(([registry, own]) => {
     const prefixes = registry === undefined ? [] : [registry];
     const { removals, cancelled } = followLives(own, prefixes);
-    for (const removal of removals) complete(removal, creations.get(removal.key) ?? []);
+    for (const removal of removals) fillInUnknowns(removal, creations.get(removal.key) ?? []);
     const causes = new RemovalCauses(removals, prefixes);
     return removals.map((removal) => ({
       removal,
@@ -46,6 +47,7 @@ export function removalsOf(
   });
 }
 
+/** Returns the revision at which a removed key existed again, either through a restore or through a later creation that still stands. */
 function recreationOf(
   removal: Removal,
   creations: readonly Revision[],
@@ -60,6 +62,7 @@ function recreationOf(
   );
 }
 
+/** Sorts events by revision. Within a revision a mark comes first, so that it wins over another record of the same write. */
 function byRevision(left: KeyEvent, right: KeyEvent): number {
   return left.revision - right.revision || Number(isMark(right)) - Number(isMark(left));
 }
@@ -92,20 +95,20 @@ function followLives(
     }));
   for (const event of events) {
     const { key, revision } = event;
-    const before = lastEventByKey.get(key);
+    const previous = lastEventByKey.get(key);
     // Skip an event that was already processed. Summaries may overlap, so the same event can occur twice.
-    if (before?.revision === revision) continue;
+    if (previous?.revision === revision) continue;
     // An unreadable write is skipped, so that it does not seem to remove a deletionTimestamp.
-    if (before !== undefined && isMark(before) && event.write !== undefined && !event.write.lifecycle) continue;
+    if (previous !== undefined && isMark(previous) && event.write !== undefined && !event.write.lifecycle) continue;
     lastEventByKey.set(key, event);
-    const isMarkRemoved = before !== undefined && isMark(before) && event.write !== undefined && !isMark(event);
+    const isMarkRemoved = previous !== undefined && isMark(previous) && event.write !== undefined && !isMark(event);
     if (isMarkRemoved && VOLUME_KINDS.has(locateIn(key, registryPrefixes)?.kind ?? '')) {
       cancelled.set(lives.cancel(key), revision);
     }
     if (event.write !== undefined) write(key, revision, event.write);
     else {
       // A placeholder write is added, because without any write an object would be treated as a plain key.
-      if (before?.write === undefined && registryPrefixes.length > 0) write(key, 0, UNKNOWN_WRITE);
+      if (previous?.write === undefined && registryPrefixes.length > 0) write(key, 0, UNKNOWN_WRITE);
       lives.remove(key, revision);
     }
   }
@@ -113,9 +116,10 @@ function followLives(
 }
 
 /** Fills in the creation revision of a removed key whose earlier writes are unknown, and guesses whether its removal was routine. */
-function complete(removal: Removal, creations: readonly Revision[]): void {
+function fillInUnknowns(removal: Removal, creations: readonly Revision[]): void {
   const { object, began } = removal;
   removal.created ||= creations.findLast((revision) => revision < began) ?? 0;
+  // Only an object without a uid, whose value was never read, needs a guess.
   if (object === undefined || object.uid !== undefined || object.isRoutine) return;
   if (isForeign(object.location)) removal.object = undefined;
   // The object's owners are unknown, so guess: nearly all Pods and ReplicaSets have a controller, whereas Jobs are often created by users.

@@ -52,6 +52,7 @@ export function compareVersions(saved: SavedObject, current: LiveKey, circumstan
   // An object with a `role` was not selected by the user, and is only related to a selected object. Such objects, and objects that are
   // being deleted, are compared as in an undelete.
   if (saved.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(saved, current, options);
+  // One of the values cannot be decoded.
   if (!('object' in saved.stored && 'object' in live.stored)) {
     const isEncrypted = saved.stored.form === 'encrypted' || live.stored.form === 'encrypted';
     return isEncrypted && !isPlainData(saved.location)
@@ -60,13 +61,16 @@ export function compareVersions(saved: SavedObject, current: LiveKey, circumstan
   }
   const [old, now] = [saved.stored.object, live.stored.object];
   const isRecreated = factsOf(old).uid !== factsOf(now).uid;
+  // A node that has registered again is compared as in an undelete.
   if (isRecreated && saved.location.kind === 'Node') return compareWithLive(saved, current, options);
+  // `movedAddresses` returns a reason to leave the object alone if the recreated object has other addresses.
   const moved = isRecreated ? movedAddresses(saved.location.kind ?? '', old, now) : undefined;
   if (moved !== undefined) return moved;
   const takesOwners = takesOldOwners(saved, { old, now }, { orphans: options.orphans, removedUids });
   if (!takesOwners && hasSameContent(old, now, withStatus)) return 'present';
   const refusal = whyNotRevertible(saved.location.kind ?? '', { old, now, isRecreated });
   if (refusal !== undefined) return refusal;
+  // `replaceContent` takes the content and these parts from the backup. It fails if the API versions or formats differ.
   const parts: OldPart[] = ['managedFields'];
   if (takesOwners) parts.push('ownerReferences');
   if (withStatus) parts.push('status');
@@ -81,9 +85,10 @@ export function takesOldOwners(
   { orphans, removedUids }: { orphans: boolean; removedUids: ReadonlySet<string> },
 ): boolean {
   const { uid, owners } = factsOf(now);
+  // An object without owners keeps that state if the user wants orphans, or if a controller will adopt it.
   const mayLackOwners = owners.length === 0 && (orphans || adopterOf(saved) !== undefined);
-  const isSame = factsOf(old).uid === uid;
-  const hasOtherOwners = isSame && !mayLackOwners && !isDeepStrictEqual(ownerNamesOf(old), ownerNamesOf(now));
+  const isSameObject = factsOf(old).uid === uid;
+  const hasOtherOwners = isSameObject && !mayLackOwners && !isDeepStrictEqual(ownerNamesOf(old), ownerNamesOf(now));
   return hasOtherOwners || owners.some((owner) => removedUids.has(owner.uid));
 }
 
@@ -99,6 +104,7 @@ function whyNotRevertible(
   if (kind === 'CustomResourceDefinition' && losesStoredVersion(old, now)) {
     return { reason: 'immutable', detail: 'status.storedVersions' };
   }
+  // `detail` is the field that prevents the revert, if there is one.
   const detail = isRecreated ? obstacleOf(kind, old, now) : SET_ONCE[kind]?.find(differs);
   return detail === undefined ? undefined : { reason: isRecreated ? 'identity' : 'immutable', detail };
 }

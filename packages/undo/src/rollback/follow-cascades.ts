@@ -52,10 +52,11 @@ export async function followCascades(removals: readonly Removal[], scope: Scope)
       for (const [name, today] of page) {
         const object = locateIn(name, registryPrefixes);
         if (object === undefined || isBeingDeleted(openValue(name, today.value, encryption).stored)) continue;
+        // An object without causes survives the rollback. `goesWith` names one of the causes for the user.
         const causes = await search.causesAbove(name, today, new Set([name]));
-        const [first] = causes;
-        if (first === undefined) continue;
-        const [key, goesWith] = [Buffer.from(name, 'latin1'), Buffer.from(first, 'latin1')];
+        const [firstCause] = causes;
+        if (firstCause === undefined) continue;
+        const [key, goesWith] = [Buffer.from(name, 'latin1'), Buffer.from(firstCause, 'latin1')];
         cascades.push({ key, object, today, guard: guardOf(object), goesWith, causes: new Set(causes) });
       }
     }
@@ -69,13 +70,15 @@ export async function followCascades(removals: readonly Removal[], scope: Scope)
  */
 function prefixesToSearch(removals: readonly Removal[], roots: readonly string[]): string[] {
   const objects = removals.flatMap(({ object }) => object ?? []);
-  return [...Map.groupBy(objects, (object) => rootOf(object, roots))].flatMap(([root, ofRoot]) => {
-    const namespaces = new Set(ofRoot.map(({ namespace }) => namespace));
+  return [...Map.groupBy(objects, (object) => rootOf(object, roots))].flatMap(([root, objectsInRoot]) => {
+    const namespaces = new Set(objectsInRoot.map(({ namespace }) => namespace));
+    // A cluster-scoped object can own anything.
     if (namespaces.has(undefined)) return GUARDED_PATHS.map((path) => `${root}/${path}/`);
     return [...namespaces].map((namespace) => `${root}/${CLAIMS_PATH}/${namespace}/`);
   });
 }
 
+/** Follows the owner references of live objects upwards, to the objects that the rollback deletes. */
 class CauseSearch {
   readonly #removed: ReadonlySet<string>;
   readonly #scope: Scope;
@@ -101,7 +104,8 @@ class CauseSearch {
     const owners = 'object' in stored && !reverted.has(name) ? factsOf(stored.object).owners : [];
     const causes: string[] = [];
     for (const owner of owners) {
-      const [key, value] = (await this.#find(owner, location)) ?? [];
+      const [key, value] = (await this.#findOwner(owner, location)) ?? [];
+      // An owner that no longer exists does not keep the object alive.
       if (key === undefined || value === undefined) continue;
       const above = path.has(key) ? [] : await this.causesAbove(key, value, new Set([...path, key]));
       const ownerCauses = this.#removed.has(key) ? [key, ...above] : above;
@@ -112,13 +116,14 @@ class CauseSearch {
     return [...containers, ...causes];
   }
 
-  async #find(owner: OwnerReference, dependent: ObjectLocation): Promise<[string, LiveKey] | undefined> {
+  async #findOwner(owner: OwnerReference, dependent: ObjectLocation): Promise<[string, LiveKey] | undefined> {
     if (this.#owners.has(owner.uid)) return this.#owners.get(owner.uid);
     const { store, registryPrefixes, encryption } = this.#scope;
     const root = rootOf(dependent, registryPrefixes.map(normalPrefix));
     const keys = await findOwnerKeys(owner, dependent.namespace, { root, store, pluralsByGroup: this.#pluralsByGroup });
     const found = [...(await store.read(keys.map((key) => Buffer.from(key, 'latin1'))))].find(([key, { value }]) => {
       const { stored } = openValue(key, value, encryption);
+      // An encrypted object has no readable uid, so it is assumed to be the owner.
       return !('object' in stored) || factsOf(stored.object).uid === owner.uid;
     });
     this.#owners.set(owner.uid, found);

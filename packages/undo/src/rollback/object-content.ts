@@ -38,6 +38,7 @@ export function ownerNamesOf(object: JsonObject): string[] {
 export function hasOwnStatus(location: ObjectLocation, definition: StoredObject | undefined): boolean {
   if (!isCustom(location) || definition === undefined || !('object' in definition)) return false;
   const spec = objectIn(definition.object['spec']);
+  // The subresource can be declared for the whole CRD, or for each version.
   const levels = [spec, ...listIn(spec['versions']).map(objectIn)];
   return levels.every((level) => fieldAt(level, 'subresources', 'status') === undefined);
 }

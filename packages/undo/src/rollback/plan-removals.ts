@@ -12,7 +12,7 @@ import { isMadeWithNamespace } from '../undelete/write-order.ts';
 import { isPlainData } from './object-content.ts';
 import type { Guarded, Removal } from './rollback-types.ts';
 
-const GUARDS: Readonly<Record<string, Guarded | undefined>> = {
+const CONFIRMATIONS: Readonly<Record<string, Guarded | undefined>> = {
   PersistentVolumeClaim: 'claims',
   PersistentVolume: 'volumes',
   Namespace: 'namespaces',
@@ -23,7 +23,7 @@ const IMMORTAL_NAMESPACES = new Set(['default', 'kube-system', 'kube-public']);
 
 /** Returns which extra confirmation, if any, the user must give before a rollback deletes this kind of object. */
 export function guardOf({ kind = '' }: ObjectLocation): Guarded | undefined {
-  return GUARDS[kind];
+  return CONFIRMATIONS[kind];
 }
 
 /** An object of the running cluster that did not exist at the revision to which the rollback returns. */
@@ -50,6 +50,7 @@ export function judgeNewObjects(
   for (const one of objects) {
     const { key, location: object, stored, today } = one;
     const generatedReason = generated.reasonOf(one) ?? (isMadeWithNamespace(object) ? 'generated' : undefined);
+    // Objects that Kubernetes generates are left alone, unless `options.generated` includes them.
     const reason = (options.generated ? undefined : generatedReason) ?? reasonToStay(one, options);
     if (reason !== undefined) {
       leftOut.push({ key, object, reason });
@@ -68,8 +69,10 @@ export function judgeNewObjects(
   return { removals, leftOut };
 }
 
+/** Returns why a new object must not be deleted, or undefined if it may be. */
 function reasonToStay({ location, stored }: NewObject, { isRelease }: RemovalOptions): LeftOutReason | undefined {
   if (location.kind === 'Namespace' && IMMORTAL_NAMESPACES.has(location.name)) return 'protected';
+  // The finalizers of an encrypted object cannot be read, so only Secrets and ConfigMaps are deleted.
   if (stored.form === 'encrypted') return isPlainData(location) ? undefined : 'encrypted';
   // A value may be unreadable because this version of etcd-ops does not know its kind or compression. Such a value may still be a
   // Kubernetes object with finalizers. A value that is unreadable for any other reason is not a Kubernetes object.

@@ -60,12 +60,14 @@ class RollbackPlanner {
     // Do not restore an object that was already being deleted at the target point in time.
     const saved = this.#input.saved.filter(({ stored }) => stored === undefined || !isBeingDeleted(stored));
     const [oldObjects, newObjects]: [SavedObject[], NewObject[]] = [[], []];
+    // The keys that existed at the target point in time. A plain key has no `location`, and is planned at once.
     for (const one of saved) {
       const today = selected.get(nameOfKey(one.key));
-      if (this.#isUntouched(one, today?.value.equals(one.value) === true)) continue;
+      if (this.#excludeIfUntouchable(one, today?.value.equals(one.value) === true)) continue;
       if (one.location === undefined) this.#planOldKey(one, today);
       else oldObjects.push(one);
     }
+    // The keys that have been created since.
     const existed = new Set(saved.map(({ key }) => nameOfKey(key)));
     for (const [name, today] of selected) {
       if (existed.has(name)) continue;
@@ -74,7 +76,7 @@ class RollbackPlanner {
         options.registryPrefixes,
         options.encryption,
       );
-      if (this.#isUntouched(one, false)) continue;
+      if (this.#excludeIfUntouchable(one, /* isEqual */ false)) continue;
       if (one.location === undefined) this.#planNewKey(one.key, today);
       else newObjects.push({ ...one, today });
     }
@@ -85,7 +87,11 @@ class RollbackPlanner {
     return this.#plan;
   }
 
-  #isUntouched({ key, location, role }: DecodedKey, isEqual: boolean): boolean {
+  /**
+   * Returns whether a rollback must leave this key alone, and records it in the plan. `isEqual` says whether its value is unchanged. A key
+   * with a `role` was not selected by the user, and is not reported as left out.
+   */
+  #excludeIfUntouchable({ key, location, role }: DecodedKey, isEqual: boolean): boolean {
     const reason = untouchedReason(nameOfKey(key), location, this.#input.options.isNamed && role === undefined);
     if (reason === undefined) return false;
     if (isEqual) this.#plan.present.push(key);
@@ -95,16 +101,22 @@ class RollbackPlanner {
 
   #planOldKey({ key, value, lease }: SavedKey, today: LiveKey | undefined): void {
     const hasLease = [lease, today?.lease ?? 0n].map((one) => one !== 0n);
+    // A key is unchanged if it has the same value, and has a lease either in both states or in neither.
     if (today?.value.equals(value) === true && hasLease[0] === hasLease[1]) this.#plan.present.push(key);
     else if (!this.#excludeIfLeased(key, lease, today?.lease)) {
-      this.#plan.steps.push({ ...stepOf(key, today), action: today === undefined ? 'create' : 'revert', value, lease });
+      this.#plan.steps.push({
+        ...deletionStep(key, today),
+        action: today === undefined ? 'create' : 'revert',
+        value,
+        lease,
+      });
     }
   }
 
   #planNewKey(key: Buffer, today: LiveKey): void {
     if (this.#excludeIfLeased(key, 0n, today.lease)) return;
     this.#plan.removals.push({ key, object: undefined, today });
-    this.#plan.steps.push(stepOf(key, today));
+    this.#plan.steps.push(deletionStep(key, today));
   }
 
   /**
@@ -114,6 +126,7 @@ class RollbackPlanner {
    */
   #excludeIfLeased(key: Buffer, pastLease: bigint, liveLease = 0n): boolean {
     const { leasedKeys } = this.#input.options;
+    // Unless the user has chosen how to treat leased keys, only a key with a new lease that etcd-ops did not grant is excluded.
     const hasOtherLease =
       leasedKeys === undefined && liveLease !== 0n && liveLease !== pastLease && !isOwnLease(liveLease);
     const isExcluded = hasOtherLease || (leasedKeys === 'leave-out' && (pastLease !== 0n || liveLease !== 0n));
@@ -130,6 +143,7 @@ class RollbackPlanner {
         removed.has(nameOfKey(key)) && 'object' in stored ? [factsOf(stored.object).uid] : [],
       ),
     );
+    // Plans the creations and reverts. `findings` are the plan's remaining fields, such as `claims`.
     const {
       steps: wanted,
       present,
@@ -142,18 +156,20 @@ class RollbackPlanner {
     plan.present = plan.present.concat(present);
     plan.leftOut = plan.leftOut.concat(leftOut, judged.leftOut);
     const removals = await this.#withCascades(judged.removals, new Set(writes.map(({ key }) => nameOfKey(key))));
+    // The deletions come in a stage after all writes. Objects that Kubernetes deletes itself, or is already deleting, need no step.
     const stage = (writes.at(-1)?.stage ?? -1) + 1;
     const deletions = removals
       .filter(({ goesWith, isPending }) => goesWith === undefined && isPending !== true)
       // Delete workloads first, so that their controllers do not recreate the deleted PersistentVolumeClaims.
       .toSorted((left, right) => byNeed(right, left))
       .map((one) => ({
-        ...stepOf(one.key, one.today),
+        ...deletionStep(one.key, one.today),
         object: one.object,
         value: deletionValue(one, options.encryption, nowMs),
         stage,
       }));
     plan.steps = plan.steps.concat(writes, deletions);
+    // The claims that are lost by scaling down are listed too, so that the user confirms them.
     const listed = new Set(removals.map(({ key }) => nameOfKey(key)));
     plan.removals = plan.removals.concat(
       removals,
@@ -161,10 +177,12 @@ class RollbackPlanner {
     );
   }
 
+  /** Plans the creations and reverts as an undelete that overwrites, but compares existing objects with `compareVersions`. */
   async #planWrites(saved: readonly SavedObject[], removedUids: ReadonlySet<string>): Promise<PlannedWrites> {
     const { store, moment, options } = this.#input;
     const { live, evidence } = await gatherEvidence(saved, { ...options, store, moment });
     const definitions = new Map<string, StoredObject | undefined>();
+    // Returns whether the object's status is reverted too. The decoded CRDs are cached in `definitions`.
     const withStatus = ({ location }: Pick<SavedObject, 'location'>): boolean => {
       const key = definitionKeyOf(location) ?? '';
       const value = live.get(key)?.value;
@@ -231,12 +249,14 @@ class RollbackPlanner {
     for (const { key, object } of wanted.filter(isKept)) {
       for (const container of containersOf(object!, registryPrefixes)) spared.set(container, nameOfKey(key));
     }
+    // Drops the spared keys from the plan.
     const removals = new Map<string, Removal>();
     for (const one of wanted) {
       const name = nameOfKey(one.key);
       if (!spared.has(name)) removals.set(name, one);
       else this.#plan.leftOut.push({ key: one.key, object: one.object, reason: 'kept', detail: spared.get(name) });
     }
+    // An object whose namespace or CRD is deleted too goes with that one.
     for (const [name, one] of removals) {
       const container = containersOf(locateIn(name, registryPrefixes)!, registryPrefixes).find((key) =>
         removals.has(key),
@@ -249,6 +269,7 @@ class RollbackPlanner {
         goesWith: Buffer.from(container, 'latin1'),
       });
     }
+    // Adds the cascading deletions whose cause is still in the plan.
     for (const { causes, ...one } of cascades) {
       const cause = [...causes].find((key) => removals.has(key));
       if (cause === undefined || removals.has(nameOfKey(one.key))) continue;
@@ -259,7 +280,7 @@ class RollbackPlanner {
 }
 
 /** Returns the rollback step that deletes a key. */
-function stepOf(key: Buffer, today: LiveKey | undefined): RollbackStep {
+function deletionStep(key: Buffer, today: LiveKey | undefined): RollbackStep {
   return {
     action: 'delete',
     key,

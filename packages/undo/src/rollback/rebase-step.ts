@@ -19,23 +19,25 @@ export function rebaseStep(
   { encryption, nowMs }: Pick<UndeleteOptions, 'encryption'> & { nowMs: number },
 ): RollbackStep | 'done' | undefined {
   const { key, object, withStatus = false } = step;
+  // Only a change of an existing, readable Kubernetes object can be adapted.
   if (object === undefined || step.today === undefined) return undefined;
   const open = (value: Buffer) => ({ value, ...openValue(key, value, encryption) });
   const [planned, live] = [open(step.today.value), open(today.value)];
   if (!('object' in planned.stored && 'object' in live.stored)) return undefined;
-  const [then, now] = [factsOf(planned.stored.object), factsOf(live.stored.object)];
-  if (then.uid !== now.uid) return undefined;
+  const [atPlanning, now] = [factsOf(planned.stored.object), factsOf(live.stored.object)];
+  if (atPlanning.uid !== now.uid) return undefined;
   if (now.isBeingDeleted) return step.action === 'delete' ? 'done' : undefined;
-  const isSame = hasSameContent(planned.stored.object, live.stored.object, withStatus);
+  const isSameContent = hasSameContent(planned.stored.object, live.stored.object, withStatus);
   if (
-    !isSame ||
-    !isDeepStrictEqual(then.owners, now.owners) ||
+    !isSameContent ||
+    !isDeepStrictEqual(atPlanning.owners, now.owners) ||
     !hasSameSpec(planned.stored.object, live.stored.object)
   ) {
     return undefined;
   }
   const rebased = { ...step, expectedModRevision: today.modRevision };
   if (step.action === 'delete') return { ...rebased, value: deletionValue({ key, object, today }, encryption, nowMs) };
+  // Applies the planned content to the current object, and encrypts the result with the key that the plan chose.
   const wanted = open(step.value!);
   const parts: OldPart[] = ['managedFields', 'ownerReferences', ...(withStatus ? (['status'] as const) : [])];
   const plain = replaceContent(plainValue(live), plainValue(wanted), parts);

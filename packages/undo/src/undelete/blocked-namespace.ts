@@ -11,13 +11,14 @@ import {
 const BLOCKERS_MAX = 20;
 const MESSAGE_LENGTH_MAX = 400;
 /** The namespace controller removes this finalizer when the namespace is empty. */
-const OWN_FINALIZER = 'kubernetes';
+const CONTROLLER_FINALIZER = 'kubernetes';
 /**
  * The namespace conditions and messages that report what blocks a deletion. Source:
  * pkg/controller/namespace/deletion/status_condition_utils.go in Kubernetes.
  */
 const CONTENT_REMAINING = 'NamespaceContentRemaining';
 const FINALIZERS_REMAINING = 'NamespaceFinalizersRemaining';
+/** Matches a part of such a message, as in `widgets.example.com has 3 resource instances`. The groups are the plural and the API group. */
 const REMAINING_KIND = /(?<![a-z0-9.-])([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resource instances/g;
 
 export type StoredKind = Pick<ObjectLocation, 'plural' | 'group' | 'kindPrefix'>;
@@ -52,20 +53,27 @@ export async function findBlockers(
     conditions.flatMap(({ type, status, message }) => (status === 'True' ? [[textIn(type), textIn(message)]] : [])),
   );
   const kinds = conditions.length === 0 ? likelyKinds : kindsIn(activeConditions.get(CONTENT_REMAINING) ?? '', root);
-  const own = [...finalizersIn(namespace, 'metadata'), ...finalizersIn(namespace, 'spec')];
-  const holders = [{ key: `${root}/namespaces/${name}`, finalizers: own.filter((one) => one !== OWN_FINALIZER) }];
+  const namespaceFinalizers = [...finalizersIn(namespace, 'metadata'), ...finalizersIn(namespace, 'spec')];
+  const holders = [
+    {
+      key: `${root}/namespaces/${name}`,
+      finalizers: namespaceFinalizers.filter((one) => one !== CONTROLLER_FINALIZER),
+    },
+  ];
   for (const kind of kinds) {
     for (const [key, object] of await list(kind)) holders.push({ key, finalizers: finalizersIn(object, 'metadata') });
   }
-  const blocked = holders.filter(({ finalizers }) => finalizers.length > 0);
-  if (blocked.some((one) => one !== holders[0])) {
+  const withFinalizers = holders.filter(({ finalizers }) => finalizers.length > 0);
+  // If objects inside the namespace explain the wait, the controller's messages about remaining content add nothing.
+  const hasBlockingObjects = withFinalizers.some((one) => one !== holders[0]);
+  if (hasBlockingObjects) {
     for (const type of [CONTENT_REMAINING, FINALIZERS_REMAINING]) activeConditions.delete(type);
   }
   const sinceMs = Date.parse(textIn(fieldAt(namespace, 'metadata', 'deletionTimestamp')));
   return {
     name,
     ...(Number.isNaN(sinceMs) ? {} : { since: new Date(sinceMs).toISOString() }),
-    holders: blocked.slice(0, BLOCKERS_MAX),
+    holders: withFinalizers.slice(0, BLOCKERS_MAX),
     ...(activeConditions.size > 0 && {
       message: [...activeConditions.values()].join('; ').slice(0, MESSAGE_LENGTH_MAX),
     }),
@@ -88,6 +96,7 @@ export function namespaceOf({ kind, name, namespace }: ObjectLocation): string |
   return kind === 'Namespace' ? name : namespace;
 }
 
+/** Returns the kinds that the controller's message names, each with its key prefix in etcd. */
 function kindsIn(message: string, root: string): StoredKind[] {
   return [...message.matchAll(REMAINING_KIND)].map(([, plural = '', group = '']) => {
     const builtIn = resourceNamed(plural);

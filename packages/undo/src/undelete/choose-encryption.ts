@@ -3,7 +3,7 @@ import { encryptionOf, hasKeyName, PLAIN, type ClusterEvidence, type LiveForms }
 import type { SavedObject } from './decode-key.ts';
 import type { UndeleteOptions } from './undelete-types.ts';
 
-const NAMED_KEY = 'encryption-key=';
+const NAMED_KEY_RISK = 'encryption-key=';
 
 /**
  * How a restored object is encrypted at rest. It is encrypted with the given key, stored unencrypted (`plain`), or written with its
@@ -25,17 +25,21 @@ export function chooseSealing(
   const formsOfKind = evidence.formsByKind.get(saved.location.kindPrefix);
   // If no object of this kind exists, use the objects of another kind that falls under the same encryption rule.
   const live = formsOfKind ?? evidence.standInsByKind.get(saved.location.kindPrefix);
+  // With the API server's keys and a readable object, the object can be encrypted anew.
   if (encryption !== undefined && saved.stored.form !== 'encrypted') {
     const sealing = configuredSealing(saved, live, encryption);
     if (sealing !== undefined) return sealing;
   }
+  // Otherwise the object keeps its form from the backup. A plain value is readable unless all existing objects are encrypted.
   const form = encryptionOf(saved.value);
   // `unchanged` lists the encryption keys (by provider and name) that are known to hold the same secret as when the backup was taken.
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
   // `--accept encryption-key` without a key name applies only if the cluster has no objects of this kind. If such objects exist and none of
   // them is encrypted with the same key as the backed-up object, that key has probably been retired.
   const isAccepted =
-    accept.some((risk) => risk.startsWith(NAMED_KEY) && hasKeyName(saved.value, risk.slice(NAMED_KEY.length))) ||
+    accept.some(
+      (risk) => risk.startsWith(NAMED_KEY_RISK) && hasKeyName(saved.value, risk.slice(NAMED_KEY_RISK.length)),
+    ) ||
     (accept.includes('encryption-key') && formsOfKind === undefined);
   if (!isReadable && !isAccepted) return undefined;
   return form === PLAIN ? PLAIN : (saved.decrypted?.key ?? 'as-it-is');
@@ -53,9 +57,11 @@ function configuredSealing(
   // The provider with which the EncryptionConfiguration writes this kind. Only the API server can encrypt with KMS.
   const writer = encryption.writerOf(saved.location);
   if (live === undefined) return unprovenSealing(saved, encryption);
+  // Uses the configured provider if existing objects confirm it.
   if (writer === PLAIN ? live.encryptions.has(PLAIN) : writer !== 'kms' && live.keys.has(writer)) {
     return writer as Sealing;
   }
+  // Otherwise uses the key that encrypted the most recently written object. `live.keys` maps each key to its newest revision.
   const [newest] = [...live.keys].toSorted(([, left], [, right]) => right - left);
   if (newest !== undefined) return newest[0];
   const plainRevision = live.encryptions.get(PLAIN);
@@ -70,6 +76,7 @@ function configuredSealing(
 function unprovenSealing(saved: SavedObject, encryption: EncryptionConfig): Sealing | undefined {
   const writer = encryption.writerOf(saved.location);
   if (writer === 'kms') return undefined;
+  // A configuration that the user passed, and so has no `foundAt`, is trusted.
   if (writer === PLAIN || encryption.foundAt === undefined) return writer;
   // Use the key that encrypted the object in the backup. The API server once had that key, and the EncryptionConfiguration still contains
   // it. The newest key in an automatically detected configuration is less safe, because the API server may not have loaded that key yet.
@@ -83,7 +90,8 @@ export function seal(
   sealing: Sealing,
   encryption: EncryptionConfig | undefined,
 ): Buffer {
+  // For `as-it-is`, the caller's `plain` is the original ciphertext.
   if (typeof sealing === 'string') return plain;
-  const isSame = saved.decrypted?.key === sealing && saved.decrypted.plain.equals(plain);
-  return isSame ? saved.value : encryption!.encrypt(sealing, saved.key, plain);
+  const isUnchanged = saved.decrypted?.key === sealing && saved.decrypted.plain.equals(plain);
+  return isUnchanged ? saved.value : encryption!.encrypt(sealing, saved.key, plain);
 }

@@ -31,7 +31,7 @@ export function judgeClaim(claim: SavedObject, volume: StoredObject | 'returning
     key: claim.key,
     object: claim.location,
     volume: name === '' ? undefined : name,
-    data: dataOf(claim, volume),
+    data: predictClaimData(claim, volume),
   };
 }
 
@@ -39,21 +39,21 @@ export function judgeClaim(claim: SavedObject, volume: StoredObject | 'returning
  * Predicts what Kubernetes does with a restored PersistentVolumeClaim and its volume. The logic follows syncBoundClaim and syncVolume in
  * kubernetes/pkg/controller/volume/persistentvolume/pv_controller.go.
  */
-function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimData {
+function predictClaimData(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimData {
   if (!('object' in claim.stored)) return 'unknown';
   if (volumeNameOf(claim) === '') return 'unbound';
   if (volume === undefined) return 'gone';
   if (volume === 'returning' || !('object' in volume)) return 'unknown';
   const claimRef = objectIn(fieldAt(volume.object, 'spec', 'claimRef'));
   const { name, namespace } = claim.location;
+  // Without a uid, the volume is free or reserved by name. With a uid, it is bound to exactly that claim.
   const isOurs =
     textIn(claimRef['uid']) === ''
       ? textIn(claimRef['name']) === '' || (claimRef['name'] === name && claimRef['namespace'] === namespace)
       : claimRef['uid'] === factsOf(claim.stored.object).uid;
   if (!isOurs) return 'taken';
-  return factsOf(volume.object).isBeingDeleted || (isReleased(volume.object) && !isRetained(volume))
-    ? 'deleting'
-    : 'kept';
+  const isBeingReclaimed = factsOf(volume.object).isBeingDeleted || (isReleased(volume.object) && !isRetained(volume));
+  return isBeingReclaimed ? 'deleting' : 'kept';
 }
 
 /** Returns true for a PersistentVolume that is kept when its claim is deleted. */

@@ -15,23 +15,25 @@ interface Search extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'
  * https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents
  */
 export async function findDependentRanges(owners: readonly SavedObject[], search: Search): Promise<KeyRange[]> {
-  const gone = new Set(owners.flatMap(({ stored }) => ('object' in stored ? [factsOf(stored.object).uid] : [])));
-  if (gone.size === 0) return [];
-  let others = await ownedObjects(new Set(owners.map(({ location }) => location.namespace)), search);
+  const goneUids = new Set(owners.flatMap(({ stored }) => ('object' in stored ? [factsOf(stored.object).uid] : [])));
+  if (goneUids.size === 0) return [];
+  let candidates = await ownedObjects(new Set(owners.map(({ location }) => location.namespace)), search);
   const dependents: KeyRange[] = [];
+  // Each round finds the objects whose owners are all gone, which may in turn leave further objects without owners.
   for (;;) {
-    const { going = [], staying = [] } = Object.groupBy(others, ({ ownerUids }) =>
-      ownerUids.every((uid) => gone.has(uid)) ? 'going' : 'staying',
+    const { going = [], staying = [] } = Object.groupBy(candidates, ({ ownerUids }) =>
+      ownerUids.every((uid) => goneUids.has(uid)) ? 'going' : 'staying',
     );
     if (going.length === 0) return dependents;
     for (const { key, uid } of going) {
-      gone.add(uid);
+      goneUids.add(uid);
       dependents.push({ from: key, to: keyAfter(key) });
     }
-    others = staying;
+    candidates = staying;
   }
 }
 
+/** Reads the objects that have owners, in these namespaces. `undefined` among them stands for a cluster-scoped owner, and selects all. */
 async function ownedObjects(
   namespaces: ReadonlySet<string | undefined>,
   { moment, known, registryPrefixes, encryption }: Search,

@@ -12,7 +12,7 @@ const PAST_BYTES_MAX = 1024 ** 3;
  * Measured values for estimating memory use. Each key adds a fixed number of bytes, and a decoded object takes a multiple of its stored
  * size.
  */
-const KEY_MEMORY = 300;
+const MEMORY_BYTES_PER_KEY = 300;
 const OBJECT_MEMORY_FACTOR = 3;
 
 /** Read access to the keys of a cluster at one revision of its backups. */
@@ -62,13 +62,14 @@ export async function collectKeys(
   const add = async (found: KeyValue, role?: KeyRole): Promise<void> => {
     const one = decode(found);
     // Count the uncompressed size, because a compressed object is kept in memory and written back uncompressed.
+    // `stored` is undefined for a plain key.
     const valueBytes = (one.stored === undefined ? one.value : plainValue(one)).length;
     bytes += found.key.length + valueBytes;
-    if (bytes > PAST_BYTES_MAX) throw tooMuch();
+    if (bytes > PAST_BYTES_MAX) throw tooLargeError();
     const valueMemory = valueBytes * (one.stored === undefined ? 1 : OBJECT_MEMORY_FACTOR);
-    memory?.take(KEY_MEMORY + found.key.length + valueMemory);
+    memory?.take(MEMORY_BYTES_PER_KEY + found.key.length + valueMemory);
     const keepsThisVersion = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
-    const version = keepsThisVersion ? one : await beforeDeletion(one, moment, decode);
+    const version = keepsThisVersion ? one : await versionBeforeDeletion(one, moment, decode);
     saved.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
   };
   for (const range of ranges) {
@@ -90,7 +91,7 @@ export async function collectKeys(
  * Returns the version of an object from before its deletion began. An object that was waiting for finalizers would be deleted again as soon
  * as it is restored.
  */
-async function beforeDeletion(
+async function versionBeforeDeletion(
   saved: DecodedKey,
   moment: ReadableMoment,
   read: (found: KeyValue) => DecodedKey,
@@ -109,7 +110,7 @@ function hasDeletionBegun({ stored }: DecodedKey): boolean {
   return stored !== undefined && (isBeingDeleted(stored) || isUninstalling(stored));
 }
 
-function tooMuch(): EtcdOpsError {
+function tooLargeError(): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: {
       en: `The selected keys are together larger than ${PAST_BYTES_MAX / 1024 ** 3} GiB`,

@@ -50,12 +50,14 @@ export async function* relatedKeys(
   const { moment } = collecting;
   const roots = collecting.registryPrefixes.map(normalPrefix);
   const namespaces = new Set(selected.flatMap(({ location }) => location.namespace ?? []));
+  // The namespaces and volumes are collected here, and read at the end.
   const rolesByKey = new Map<string, KeyRole>();
   for (const root of roots) for (const name of namespaces) rolesByKey.set(`${root}/namespaces/${name}`, 'implied');
+  // `resourcesPrefixOf` returns the key prefix of a CRD's custom resources, and undefined for any other object.
   for (const prefix of selected.flatMap(({ location }) => resourcesPrefixOf(location) ?? [])) {
     for await (const found of moment.range(prefixRange(Buffer.from(prefix, 'latin1')))) yield [found, 'implied'];
   }
-  for await (const found of partsOfReleases(selected, roots, collecting)) yield [found, 'outside'];
+  for await (const found of clusterScopedPartsOfReleases(selected, roots, collecting)) yield [found, 'outside'];
   const claims: SavedObject[] = [];
   for (const key of collecting.withClaims ? claimsOfWorkloads(selected) : []) {
     const found = await moment.get(Buffer.from(key, 'latin1'));
@@ -79,7 +81,8 @@ function claimsOfWorkloads(selected: readonly SavedObject[]): Set<string> {
   );
 }
 
-async function* partsOfReleases(
+/** Yields the cluster-scoped objects of the Helm releases whose records are selected. */
+async function* clusterScopedPartsOfReleases(
   selected: readonly SavedObject[],
   roots: readonly string[],
   { moment, read }: Collecting,
@@ -94,6 +97,7 @@ async function* partsOfReleases(
         if (stored === undefined || !('object' in stored)) continue;
         if (releases.has(releaseOf(stored.object) ?? '')) yield found;
         const resources = resourcesPrefixOf(location);
+        // The custom resources of a cluster-scoped CRD may belong to the release too, so the running loop gets their prefix.
         if (resources !== undefined && fieldAt(stored.object, 'spec', 'scope') === 'Cluster') prefixes.push(resources);
       }
     }

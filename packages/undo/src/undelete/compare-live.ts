@@ -56,6 +56,7 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
   const old = 'object' in saved.stored ? saved.stored.object : undefined;
   const now = 'object' in live.stored ? live.stored.object : undefined;
   const areReadable = old !== undefined && now !== undefined;
+  // Without readable uids, a key that was created after the backed-up write must be a new object.
   const isRecreated = areReadable
     ? factsOf(old).uid !== factsOf(now).uid
     : (current.createRevision ?? 0) > saved.modRevision;
@@ -67,6 +68,7 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
     return canCancelDeletion && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
   }
   if (saved.role !== undefined) return 'present';
+  // A node that has registered again gets only its old labels and taints. `withNodeSettings` returns undefined if it has them.
   if (areReadable && isRecreated && kind === 'Node') {
     const node = withNodeSettings(now, old);
     if (node === undefined) return 'present';
@@ -76,7 +78,8 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
   if (moved !== undefined) return moved;
   if (areReadable && hasSameContent(saved, { old, now, isRecreated, options })) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
-  if (!isRecreated) return overwrites ? { plain: plainValue(saved) } : { reason: changeOf(saved, live.stored) };
+  // From here on, the content differs. The same object is overwritten as a whole, and a recreated one only gets the old content.
+  if (!isRecreated) return overwrites ? { plain: plainValue(saved) } : { reason: changeReason(saved, live.stored) };
   if (!areReadable) return { reason: 'identity', detail: 'encrypted' };
   const obstacle = obstacleOf(kind, old, now);
   const plain = obstacle === undefined ? replaceContent(plainValue(live), plainValue(saved)) : undefined;
@@ -88,7 +91,7 @@ export function compareWithLive(saved: SavedObject, current: LiveKey, options: U
  * Returns the reason to report for an object that has changed since the backup. For a Helm release record with the status `uninstalled`,
  * the reason says that the release was uninstalled.
  */
-function changeOf({ location }: SavedObject, live: StoredObject): LeftOutCause['reason'] {
+function changeReason({ location }: SavedObject, live: StoredObject): LeftOutCause['reason'] {
   if (releaseRecordOf(location) === undefined) return 'changed';
   if (live.form === 'encrypted') return 'release-unknown';
   return isUninstalling(live) || isUninstalled(live) ? 'uninstalled' : 'changed';
@@ -107,6 +110,7 @@ export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): 
 /** If an object was deleted and created again, returns the field that prevents overwriting the new object with the old content. */
 export function obstacleOf(kind: string, old: JsonObject, now: JsonObject): string | undefined {
   if (BOUND_KINDS.has(kind)) return 'spec';
+  // A service account token is valid only for the object for which it was issued.
   if (kind === 'Secret' && old['type'] === TOKEN_SECRET) return 'data.token';
   // Do not overwrite an immutable ConfigMap or Secret. Kubelets do not watch those objects, so running pods would not see the change.
   if ((kind === 'Secret' || kind === 'ConfigMap') && now['immutable'] === true) return 'immutable';
@@ -127,10 +131,11 @@ interface Versions {
  */
 function hasSameContent(saved: SavedObject, { old, now, isRecreated, options }: Versions): boolean {
   if (!isDeepStrictEqual(cleanManifest(old), cleanManifest(now))) return false;
+  // A recreated object may have new owners and its own status, so its content alone decides.
   if (isRecreated) return true;
   // For custom resources, compare the status too. It may hold data that exists nowhere else, and that no controller would recreate.
-  const hasOwnStatus = options.overwrite && isCustom(saved.location);
-  if (hasOwnStatus && !isDeepStrictEqual(old['status'], now['status'])) return false;
+  const comparesStatus = options.overwrite && isCustom(saved.location);
+  if (comparesStatus && !isDeepStrictEqual(old['status'], now['status'])) return false;
   const [owners, liveOwners] = [old, now].map((object) => objectIn(object['metadata'])['ownerReferences']);
   const mayLackOwners = options.orphans || adopterOf(saved) !== undefined;
   return isDeepStrictEqual(owners, liveOwners) || (mayLackOwners && liveOwners === undefined);

@@ -52,7 +52,7 @@ export class Containers {
       const { stored } = openValue(key, value, encryption);
       const isTerminating = isBeingDeleted(stored);
       if (location.kind === 'Namespace') (isTerminating ? this.#terminating : this.#namespaces).add(location.name);
-      else this.#definitions.set(key, isTerminating ? 'terminating' : readDefinition(stored, false));
+      else this.#definitions.set(key, isTerminating ? 'terminating' : readDefinition(stored, /* isNew */ false));
     }
   }
 
@@ -69,7 +69,7 @@ export class Containers {
   add({ saved: { key, location }, stored }: { saved: SavedObject; stored: StoredObject }): void {
     if (location.kind === 'Namespace') this.#namespaces.add(location.name);
     if (location.kind === 'CustomResourceDefinition') {
-      this.#definitions.set(nameOfKey(key), readDefinition(stored, true));
+      this.#definitions.set(nameOfKey(key), readDefinition(stored, /* isNew */ true));
     }
   }
 
@@ -88,6 +88,7 @@ export class Containers {
     const definition = key === undefined ? undefined : this.#definitions.get(key);
     if (definition === 'terminating') return { reason: 'terminating', detail: `${plural}.${group}` };
     if (definition !== undefined) return definition;
+    // Built-in kinds, and kinds that an extension API server serves, need no CRD.
     if (key === undefined || extensionGroups.has(group)) return { versions: undefined, isNew: false };
     return { reason: 'no-definition', detail: `${plural}.${group}` };
   }

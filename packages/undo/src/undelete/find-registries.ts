@@ -28,17 +28,21 @@ export async function settleRegistries(
   // The default prefix is not treated as the user's choice, because the command line and older clients send it even if the user specified
   // nothing.
   if (given.join() !== REGISTRY_PREFIX) return given;
+  // The selected keys or prefix. The list is empty if objects are selected by namespace, kind or name.
   const paths = [...(words.keys ?? []), ...(words.prefix === undefined ? [] : [words.prefix])].map((text) =>
     nameOfKey(keyBytes(text)),
   );
+  // A prefix may reach into a registry if it is empty or begins with a slash.
   const mayBeInOtherRegistry = (path: string): boolean =>
     !path.startsWith(`${REGISTRY_PREFIX}/`) &&
     (words.prefix === undefined ? looksLikeObject(path) : /^(\/|$)/.test(path));
   if (paths.length > 0 && !paths.some(mayBeInOtherRegistry)) return given;
+  // One Kubernetes cluster can have several prefixes, as OpenShift does.
   const clusters = (await find()).map(prefixesOfCluster);
   const touches = (root: string): boolean =>
     paths.some((path) => path.startsWith(`${root}/`) || `${root}/`.startsWith(path));
   const matching = paths.length === 0 ? clusters : clusters.filter((roots) => roots.some(touches));
+  // Objects are looked for in `/registry` if it exists. Otherwise their cluster must be the only one, whereas keys may span several.
   if (matching.length === 0 || (paths.length === 0 && matching.flat().includes(REGISTRY_PREFIX))) return given;
   if (matching.length === 1 || paths.length > 0) return matching.flat();
   throw new EtcdOpsError('USAGE', {
@@ -53,6 +57,7 @@ export async function settleRegistries(
   });
 }
 
+/** Returns whether a key names a built-in or custom object, with any of its leading folders as the registry prefix. */
 function looksLikeObject(key: string): boolean {
   const names = key.split('/', DEPTH_MAX + 1);
   return names.some((_, index) => {
@@ -65,6 +70,7 @@ function looksLikeObject(key: string): boolean {
 export async function findRegistries(moment: Pick<Moment, 'get' | 'keys'>): Promise<string[]> {
   const found: string[] = [];
   const folders = [{ path: '', depth: 0 }];
+  // This is a breadth-first search. The loop also visits the folders that it appends.
   for (const { path, depth } of folders) {
     if (await hasNamespace(moment, path)) found.push(path);
     else if (depth < DEPTH_MAX) {
@@ -83,6 +89,7 @@ async function hasNamespace(moment: Pick<Moment, 'get' | 'keys'>, path: string):
   return false;
 }
 
+/** Lists the direct subfolders of a path, and reads at most `keysMax` keys. */
 async function foldersBelow(moment: Pick<Moment, 'keys'>, path: string, keysMax: number): Promise<string[]> {
   const folders: string[] = [];
   const { to, from: first } = prefixRange(Buffer.from(`${path}/`, 'latin1'));

@@ -51,16 +51,18 @@ export async function gatherEvidence(
   const scope = { store, roots, encryption, moment };
   const objects = saved
     .filter((one) => one.location !== undefined)
+    // Only the objects that may be restored need evidence. Those with other roles are merely read or reported.
     .filter(({ role }) => role === undefined || role === 'implied' || role === 'outside');
   const needed = new Set(objects.flatMap((one) => neededKeys(one, roots)));
+  // The saved keys are read anyway.
   if (needed.size > 0) for (const { key } of saved) needed.delete(nameOfKey(key));
   const live = await store.read([...saved.map(({ key }) => key), ...keysOf(needed)]);
   return {
     live,
     evidence: {
-      ownerUids: await readOwners(objects, live, scope),
+      ownerUids: await readLiveOwnerUids(objects, live, scope),
       ...(await gatherForms(objects, scope)),
-      ...(await readServed(objects, scope)),
+      ...(await readServedVersions(objects, scope)),
       ...(await readAddresses(objects, scope)),
     },
   };
@@ -83,7 +85,7 @@ function neededKeys(object: SavedObject, roots: readonly string[]): string[] {
  * Reads which API versions the cluster serves. An API server keeps an APIService for each version that it serves (`v1.apps`, `v1.`
  * for the core group).
  */
-async function readServed(
+async function readServedVersions(
   objects: readonly SavedObject[],
   { store, roots, encryption }: Scope,
 ): Promise<Pick<ClusterEvidence, 'servedVersions' | 'extensionGroups'>> {
@@ -98,6 +100,7 @@ async function readServed(
       if (customGroups.has(group)) groupsByKey.set(key, group);
     }
   }
+  // An APIService that names a Service belongs to an extension API server, whose resources have no CRD.
   const extensionGroups = new Set<string>();
   for (const [key, { value }] of await store.read(keysOf(groupsByKey.keys()))) {
     const { stored } = openValue(key, value, encryption);
@@ -107,7 +110,8 @@ async function readServed(
   return { servedVersions, extensionGroups };
 }
 
-async function readOwners(
+/** Returns the uids of the objects' owners that exist in the cluster and are not being deleted. */
+async function readLiveOwnerUids(
   objects: readonly SavedObject[],
   live: ReadonlyMap<string, LiveKey>,
   scope: Scope,
@@ -167,6 +171,7 @@ async function findPaths(
   { root, store, pluralsByGroup }: OwnerSearch,
 ): Promise<readonly string[]> {
   const { group } = splitApiVersion(apiVersion);
+  // `pluralsOf` guesses the possible plurals of a kind.
   const builtIn = resourceNamed(pluralsOf(kind).at(-1)!);
   if (builtIn?.groups.includes(group) === true) return [builtIn.path];
   const definitions = `${root}/${DEFINITIONS_PATH}/`;
@@ -176,6 +181,7 @@ async function findPaths(
     plurals = names.filter((name) => name.endsWith(`.${group}`)).map((name) => name.slice(0, -group.length - 1));
     pluralsByGroup.set(root + group, plurals);
   }
+  // If no CRD of the group has one of the guessed plurals, all of them are candidates.
   const guessed = plurals.filter((plural) => pluralsOf(kind).includes(plural));
   return (guessed.length > 0 ? guessed : plurals).map((plural) => `${group}/${plural}`);
 }
@@ -193,6 +199,7 @@ async function readAddresses(
     for await (const page of store.scan(Buffer.from(kindPrefix))) {
       for (const [key, { value }] of page) {
         const { stored } = openValue(key, value, encryption);
+        // An encrypted Service hides its addresses. They cannot conflict if the Service is the same as in the backup.
         if (stored.form === 'encrypted') hasHiddenAddresses ||= !(await isUnchangedSinceMoment(key, value, scope));
         if (!('object' in stored)) continue;
         const { clusterIps, nodePorts } = addressesOf(stored.object);

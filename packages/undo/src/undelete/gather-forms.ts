@@ -26,14 +26,14 @@ export async function gatherForms(
   const formsByKind = new Map<string, LiveForms>();
   const withoutObjects: SavedObject[] = [];
   for (const [kindPrefix, ofKind] of Map.groupBy(objects, ({ location }) => location.kindPrefix)) {
-    const forms = await readForms(kindPrefix, { wanted: wantedOf(ofKind, scope, true), scope });
+    const forms = await readForms(kindPrefix, { wanted: wantedForms(ofKind, scope, /* withVersions */ true), scope });
     if (forms.encryptions.size > 0) formsByKind.set(kindPrefix, forms);
     else for (const one of ofKind) withoutObjects.push(one);
   }
   const standInsByKind = new Map<string, LiveForms>();
   for (const [standIn, others] of Map.groupBy(withoutObjects, (one) => standInOf(one, scope))) {
     if (standIn === undefined) continue;
-    const forms = await readForms(standIn, { wanted: wantedOf(others, scope, false), scope });
+    const forms = await readForms(standIn, { wanted: wantedForms(others, scope, /* withVersions */ false), scope });
     if (forms.encryptions.size > 0) for (const { location } of others) standInsByKind.set(location.kindPrefix, forms);
   }
   return { formsByKind, standInsByKind };
@@ -53,6 +53,7 @@ function standInOf({ location }: SavedObject, { roots, encryption }: Scope): str
   return alike === undefined ? undefined : `${root}/${alike}/`;
 }
 
+/** An example location for each stand-in kind, with which its encryption rule can be looked up. */
 const STAND_INS = Object.fromEntries(
   ['namespaces', 'clusterroles', 'secrets'].map((path) => [path, locateObject(`/${path}/any`, '')!]),
 );
@@ -65,9 +66,11 @@ interface Wanted {
   apiVersions: Set<string>;
 }
 
-function wantedOf(objects: readonly SavedObject[], { encryption }: Scope, withVersions: boolean): Wanted {
+/** Returns the forms in which these objects would be written, and which existing objects should therefore confirm. */
+function wantedForms(objects: readonly SavedObject[], { encryption }: Scope, withVersions: boolean): Wanted {
   const wanted: Wanted = { encryptions: new Set(), keys: new Set(), apiVersions: new Set() };
   for (const { location, stored, value } of objects) {
+    // `writerOf` returns the configured encryption key as an object, or else `plain` or `kms`.
     const writer = stored.form === 'encrypted' ? undefined : encryption?.writerOf(location);
     if (typeof writer === 'object') wanted.keys.add(writer);
     else wanted.encryptions.add(writer === PLAIN ? PLAIN : encryptionOf(value));
@@ -88,7 +91,7 @@ async function readForms(kindPrefix: string, { wanted, scope }: { wanted: Wanted
       const form = encryptionOf(value);
       keepHighest(encryptions, form, modRevision);
       const needsProof = wanted.encryptions.has(form) && !unchanged.has(form);
-      if (needsProof && (await provesSecret(key, value, scope))) unchanged.add(form);
+      if (needsProof && (await provesKeyUnchanged(key, value, scope))) unchanged.add(form);
       const { stored, decrypted } = openValue(key, value, scope.encryption);
       if (decrypted !== undefined) keepHighest(keys, decrypted.key, modRevision);
       if (stored.form !== 'encrypted' && stored.apiVersion !== undefined) apiVersions.add(stored.apiVersion);
@@ -113,7 +116,7 @@ function keepHighest<Key>(revisions: Map<Key, number>, key: Key, revision: numbe
  * ciphertext as the backup, the old key must still be configured. Otherwise the API server could not list that kind. For KMS v2, an equal
  * key ID is enough, because key IDs are unique.
  */
-async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<boolean> {
+async function provesKeyUnchanged(key: string, value: Buffer, scope: Scope): Promise<boolean> {
   const encryption = readEncryption(value);
   return (
     encryption === undefined || encryption.keyId !== undefined || (await isUnchangedSinceMoment(key, value, scope))
@@ -123,6 +126,6 @@ async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<b
 /** Returns true if an existing key has the same value as in the backup. */
 export async function isUnchangedSinceMoment(key: string, value: Buffer, { moment }: Scope): Promise<boolean> {
   if (moment === undefined) return true;
-  const then = await moment.get(Buffer.from(key, 'latin1'));
-  return then !== undefined && value.equals(then.value);
+  const backedUp = await moment.get(Buffer.from(key, 'latin1'));
+  return backedUp !== undefined && value.equals(backedUp.value);
 }

@@ -47,10 +47,13 @@ export class GeneratedObjects {
 
   /** Guesses whether an encrypted object has a controller, by checking whether its name has the form `<owner>-<suffix>`. */
   #isNamedAfterOwner({ location: { kind = '', namespace, name } }: SavedObject): boolean {
+    // The suffix is a number, or a random string from the alphabet that Kubernetes uses for generated names.
     const owner = /^(.+)-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5,10})$/.exec(name)?.[1];
     if (owner === undefined) return false;
     this.#names ??= new Set(this.#saved.map(({ location: one }) => `${one?.kind}/${one?.namespace}/${one?.name}`));
-    return NAMED_AFTER[kind]?.some((maker) => this.#names!.has(`${maker}/${namespace}/${owner}`)) === true;
+    return (
+      NAMED_AFTER[kind]?.some((controllerKind) => this.#names!.has(`${controllerKind}/${namespace}/${owner}`)) === true
+    );
   }
 }
 
@@ -58,23 +61,24 @@ export class GeneratedObjects {
 function isMadeByController({ location, stored }: SavedObject): boolean {
   if (!('object' in stored)) return false;
   const { owners, labels } = factsOf(stored.object);
-  const maker = owners.find(({ isController }) => isController)?.kind;
+  const controllerKind = owners.find(({ isController }) => isController)?.kind;
   switch (location.kind) {
     case 'ControllerRevision':
     case 'ReplicaSet':
-      return maker !== undefined;
+      return controllerKind !== undefined;
     case 'Pod':
-      return maker !== undefined || isDeleteHook(stored);
+      return controllerKind !== undefined || isDeleteHook(stored);
     case 'Job':
-      return maker === 'CronJob' || isDeleteHook(stored);
+      return controllerKind === 'CronJob' || isDeleteHook(stored);
     case 'ResourceClaim':
-      return maker === 'Pod';
+      return controllerKind === 'Pod';
     case 'APIService':
       return 'kube-aggregator.kubernetes.io/automanaged' in labels;
     case 'EndpointSlice':
       return textIn(labels['endpointslice.kubernetes.io/managed-by']).endsWith('controller.k8s.io');
     case 'Endpoints':
       return (
+        // An Endpoints object with this label or annotation was written by the endpoints controller.
         'endpoints.kubernetes.io/managed-by' in labels ||
         'endpoints.kubernetes.io/last-change-trigger-time' in
           objectIn(fieldAt(stored.object, 'metadata', 'annotations'))

@@ -42,6 +42,7 @@ function canServerDecode(
   apiVersion: string,
   { evidence, versions }: Circumstances,
 ): boolean {
+  // A custom resource needs its version in the CRD. A built-in kind's version must be served, in use, or older than a served one.
   if (versions !== undefined) return versions === 'unknown' || versions.includes(apiVersion);
   if (ALWAYS_DECODED.has(apiVersion) || evidence.servedVersions.has(apiVersion)) return true;
   if (evidence.formsByKind.get(location.kindPrefix)?.apiVersions.has(apiVersion) === true) return true;
@@ -60,6 +61,7 @@ function isLaterVersion(served: string, stored: string): boolean {
   return newer.group === older.group && high !== undefined && low !== undefined && high > low;
 }
 
+/** Ranks versions so that `v1beta1` < `v1beta2` < `v1` < `v2beta1`. Returns undefined for an alpha or unknown version. */
 function rankOf(version: string): number | undefined {
   const [, major, stage, minor] = VERSION.exec(version) ?? [];
   if (major === undefined || stage === 'alpha') return undefined;
@@ -67,6 +69,7 @@ function rankOf(version: string): number | undefined {
 }
 
 function addressRisk({ location, stored }: SavedObject, { evidence }: Circumstances): LeftOutCause | undefined {
+  // Some existing Services are encrypted, so their addresses cannot be checked.
   if (evidence.hasHiddenAddresses) return { reason: 'address-unknown' };
   if (!('object' in stored)) return undefined;
   const { clusterIps, nodePorts } = addressesOf(stored.object);

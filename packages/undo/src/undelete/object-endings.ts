@@ -14,9 +14,9 @@ import type { DecodedKey, Ending, SavedObject } from './decode-key.ts';
 /** Returns whether a Job or Pod has finished. If it were restored without its status, it would run again. */
 export function isFinished(kind: string | undefined, object: JsonObject): boolean {
   if (kind === 'Pod') return ['Succeeded', 'Failed'].includes(textIn(fieldAt(object, 'status', 'phase')));
-  const ends = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
+  const finalConditions = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
   const conditions = kind === 'Job' ? listIn(fieldAt(object, 'status', 'conditions')).map(objectIn) : [];
-  return conditions.some(({ type, status }) => status === 'True' && ends.includes(textIn(type)));
+  return conditions.some(({ type, status }) => status === 'True' && finalConditions.includes(textIn(type)));
 }
 
 /**
@@ -24,6 +24,7 @@ export function isFinished(kind: string | undefined, object: JsonObject): boolea
  * pod, which may have `finished`, and for a volume, whose disk may have been `erased`. A pod that is always restarted never finishes.
  */
 export function hasEnding(one: DecodedKey): one is SavedObject {
+  // An object with the role `context` is only read, and never restored.
   if (one.location === undefined || one.role === 'context' || !('object' in one.stored)) return false;
   const [{ kind }, { object }] = [one.location, one.stored];
   if (kind === 'PersistentVolume') return true;
@@ -43,6 +44,7 @@ export function endingOf(
   if (!('object' in later)) return before;
   const { object } = later;
   if (kind === 'PersistentVolume') {
+    // For a volume, only the latest version counts, because it may have been bound again or switched to Retain.
     return isReleased(object) && erasingPolicyOf(object) === 'Delete' ? 'erased' : undefined;
   }
   // A pod that is being deleted does not count as finished, because the kubelet also sets the phase Succeeded or Failed when it stops such

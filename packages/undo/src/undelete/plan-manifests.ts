@@ -72,6 +72,7 @@ export function planManifests(
   const plan: ManifestPlan = { manifests: [], sources: [], omitted: [], caveats: [] };
   const byKey = new Map(saved.map((one) => [nameOfKey(one.key), one]));
   const generatedObjects = new GeneratedObjects(saved);
+  // `byNeed` sorts objects before those that need them.
   const sorted = saved.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
   for (const { one, key, object } of sorted) {
     if (one.location === undefined) {
@@ -81,6 +82,7 @@ export function planManifests(
     // A PersistentVolume that the user did not select needs a manifest only if the volume was retained. The manifest lets the restored
     // claim bind to the volume again.
     if (one.role === 'context' && !isRetained(one.stored)) continue;
+    // An object with a `role` was not selected itself, so the option `generated` does not apply to it.
     const isGeneratedRequested = generated && one.role === undefined;
     const comesWithNamespace = isPublishedCa(one.location) || (!keepsDefaultAccount && isBareDefaultAccount(one));
     const isGenerated = !isGeneratedRequested && (generatedObjects.reasonOf(one) !== undefined || comesWithNamespace);
@@ -103,6 +105,7 @@ type Finding<Reason> = Pick<ManifestNote<Reason>, 'reason' | 'detail'>;
 
 function omissionOf(saved: SavedObject): Finding<ManifestOmission> | undefined {
   const { stored, value, role } = saved;
+  // `suspected` is an encrypted object that may have been deleted as a dependent.
   if (role === 'suspected') return { reason: 'encrypted' };
   if (stored.form === 'encrypted') return { reason: 'encrypted', detail: encryptionOf(value) };
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };
@@ -117,8 +120,8 @@ function omissionOf(saved: SavedObject): Finding<ManifestOmission> | undefined {
 function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   if (!isDefaultAccount(location) || !('object' in stored)) return false;
   const { apiVersion: _version, kind: _kind, metadata, ...settings } = cleanManifest(stored.object);
-  const { name: _name, namespace: _namespace, ...marks } = objectIn(metadata);
-  return Object.keys({ ...settings, ...marks }).length === 0;
+  const { name: _name, namespace: _namespace, ...otherMetadata } = objectIn(metadata);
+  return Object.keys({ ...settings, ...otherMetadata }).length === 0;
 }
 
 /** Removes `volumeName` from a PersistentVolumeClaim whose volume was deleted with it. The claim would otherwise stay Pending for ever. */
@@ -130,7 +133,9 @@ function adjustClaim(
   if (volumeKeyOf(claim) === undefined) return [];
   const detail = textIn(fieldAt(manifest, 'spec', 'volumeName'));
   if (volume?.stored !== undefined) {
+    // If the volume is encrypted, nothing is known, so the claim stays as it is.
     if (!('object' in volume.stored)) return [];
+    // The volume will exist if it was retained, or if the user selected it too.
     if (isRetained(volume.stored) || volume.role === undefined) return [{ reason: 'volume-retained', detail }];
   }
   delete objectIn(manifest['spec'])['volumeName'];
@@ -145,6 +150,7 @@ function caveatsOf({ stored, location }: SavedObject, manifest: JsonObject): Fin
   const field = hasUnknown ? UNKNOWN_FIELD.exec(formatJson(manifest))?.[1] : undefined;
   if (field !== undefined) caveats.push({ reason: 'unknown-field', detail: field });
   const apiVersion = textIn(manifest['apiVersion']);
+  // Only built-in kinds have a `kind` in their location. A custom resource's beta version is not a sign of age.
   if (location.kind !== undefined && /alpha|beta/.test(apiVersion)) {
     caveats.push({ reason: 'old-version', detail: apiVersion });
   }

@@ -77,6 +77,8 @@ export function planUndelete(input: PlanInput): UndeletePlan {
     const ownerlessBefore = ownerless.size;
     const plan: UndeletePlan = new Planner({ ...input, live: volumes.live }, ownerless, { skipsTerminating }).plan();
     if (ownerless.size !== ownerlessBefore) continue;
+    // If namespaces are terminating, the undelete normally waits for them. But if it also writes to other namespaces, it plans once more
+    // without the terminating ones.
     if (skipsTerminating) return volumes.complete({ ...plan, skipsTerminating });
     const [objects, terminating] = [plan.steps.map(({ object }) => object), plan.terminatingNamespaces];
     skipsTerminating = terminating.length > 0 && reachesBeyond(objects, terminating);
@@ -86,6 +88,7 @@ export function planUndelete(input: PlanInput): UndeletePlan {
 
 class Planner {
   readonly #input: PlanInput;
+  /** The namespaces and CRDs whose owners are gone. The set is shared between the planning attempts. */
   readonly #ownerless: Set<SavedObject>;
   readonly #containers: Containers;
   readonly #generated: GeneratedObjects;
@@ -102,19 +105,22 @@ class Planner {
     const { saved, evidence, options } = this.#input;
     const objects: SavedObject[] = [];
     for (const one of saved) {
-      if (one.location === undefined) this.#planKey(one);
+      if (one.location === undefined) this.#planPlainKey(one);
       else if (one.role !== 'context') objects.push(one);
     }
     const namespacesAndCrdsFirst = [
       ...objects.filter(isNamespaceOrCrd),
       ...objects.filter((one) => !isNamespaceOrCrd(one)),
     ];
+    // 1. Judge each object on its own.
     const wanted = this.#withHistory(namespacesAndCrdsFirst.flatMap((one) => this.#consider(one) ?? []));
+    // 2. Find the objects whose owners exist or are restored too (`returning`), and their stages.
     const resolve = () => resolveOwners(wanted, { evidence, orphans: options.orphans });
     let { returning, leftOut } = resolve();
     for (let delays = 0; delays < DELAYS_MAX && delayBehindOwners(returning); delays++) {
       ({ returning, leftOut } = resolve());
     }
+    // 3. Report the others. Rollout history and the dependents of finished Jobs get a more helpful reason than their missing owner.
     const finishedUids = new Set(objects.filter(isOver).map(({ stored }) => factsIn(stored)?.uid));
     for (const { candidate, ...refusal } of leftOut) {
       if (isNamespaceOrCrd(candidate.saved)) this.#ownerless.add(candidate.saved);
@@ -122,21 +128,22 @@ class Planner {
       else if (factsIn(candidate.stored)?.owners.every(({ uid }) => finishedUids.has(uid))) refusal.reason = 'finished';
       this.#leaveOut(candidate.saved, refusal.reason === 'generated' ? { reason: 'generated' } : refusal);
     }
-    const created = createdUids(returning.map(({ candidate }) => candidate));
-    for (const one of returning) this.#plan.steps.push(this.#stepOf(one, created));
+    // 4. Build the steps.
+    const created = createdWorkloadUids(returning.map(({ candidate }) => candidate));
+    for (const one of returning) this.#plan.steps.push(this.#objectStep(one, created));
     putInOrder(this.#plan.steps);
-    this.#plan.claims = this.#claimsOf(objects);
+    this.#plan.claims = this.#judgeClaims(objects);
     this.#plan.terminatingNamespaces = this.#containers.terminatingNamespaces();
     return this.#plan;
   }
 
-  #planKey(saved: SavedKey): void {
+  #planPlainKey(saved: SavedKey): void {
     const { live, options } = this.#input;
     const today = live.get(nameOfKey(saved.key));
     if (today?.value.equals(saved.value) === true) this.#plan.present.push(saved.key);
     else if (today !== undefined && !options.overwrite) this.#leaveOut(saved, { reason: 'changed' });
     else if (saved.lease !== 0n && options.leasedKeys === 'leave-out') this.#leaveOut(saved, { reason: 'lease' });
-    else this.#plan.steps.push(stepOf(saved, today));
+    else this.#plan.steps.push(plainStep(saved, today));
   }
 
   #leaveOut({ key, location }: DecodedKey, refusal: LeftOutCause): void {
@@ -168,19 +175,23 @@ class Planner {
     return undefined;
   }
 
+  /** Runs the checks for one object. Their order decides which reason is reported if several apply. */
   #judge(saved: SavedObject, today: LiveKey | undefined): Wanted | LeftOutCause | 'present' {
     const { evidence, options, compare = compareWithLive } = this.#input;
     const isSame = today !== undefined && withoutCompression(today.value).equals(withoutCompression(saved.value));
     if (isSame && !isBeingDeleted(saved.stored)) return 'present';
     const skipReason = this.#reasonToSkip(saved, today);
     if (skipReason !== undefined) return { reason: skipReason };
+    // The user selected this very object by its name.
     const isNamed = options.namesEach === true && saved.role === undefined;
     if (today === undefined && !isNamed && isOver(saved)) return { reason: 'finished' };
     if (isLostSnapshot(saved, this.#input)) return { reason: 'snapshot' };
+    // `inOneVersion` brings a custom resource and its live version to the same API version, so that they can be compared.
     const comparison =
       today === undefined
         ? { plain: plainValue(saved) }
         : compare(...inOneVersion(saved, today, { live: this.#input.live, encryption: options.encryption }), options);
+    // A claim that needs no write otherwise may still have to lose the owner that a scale-down gave it (`reprieveClaim`).
     const compared =
       typeof comparison === 'object' && 'plain' in comparison
         ? comparison
@@ -211,10 +222,12 @@ class Planner {
     return { saved, today, sealing, isGenerated, location, plain, stored, earliest };
   }
 
+  /** Returns why an internal or generated object is skipped, or undefined if the object goes on to the other checks. */
   #reasonToSkip(saved: SavedObject, today: LiveKey | undefined): LeftOutCause['reason'] | undefined {
     const { location } = saved;
     const internal = internalReason(location);
     if (internal !== undefined || this.#includesGenerated(saved)) return internal;
+    // Missing rollout history is decided later, in `#withHistory`. The CA's ConfigMap is restored only if it is missing.
     if (today === undefined) return isHistory(location) ? undefined : this.#generated.reasonOf(saved);
     return isPublishedCa(location) ? 'generated' : this.#generated.reasonOf(saved);
   }
@@ -233,7 +246,7 @@ class Planner {
    * because the workload's controller would otherwise create replacements for them.
    */
   #withHistory(wanted: readonly Wanted[]): Wanted[] {
-    const created = createdUids(wanted);
+    const created = createdWorkloadUids(wanted);
     const hasEncryptedWorkloads = wanted.some(isNewEncryptedWorkload);
     const kept = wanted.filter((one) => {
       if (!this.#isUnrequestedHistory(one)) return true;
@@ -259,7 +272,7 @@ class Planner {
    * object after the owner would not work either, because the owner's controller would already have created a replacement with the same
    * name.
    */
-  #stepOf({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
+  #objectStep({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
     const { saved, today, sealing, isGenerated, location } = candidate;
     const isAdopted = today === undefined && created.has(adopterOf(saved) ?? '');
     const value = seal(
@@ -270,12 +283,14 @@ class Planner {
     );
     const sortFields = {
       stage: isAdopted ? 0 : stage,
+      // Encrypted objects are ordered by their creation, because their owners are unknown.
       ...(saved.stored.form === 'encrypted' && { created: saved.createRevision }),
     };
-    return { ...stepOf(saved, today), ...sortFields, value, object: location, isOrphaned, isGenerated };
+    return { ...plainStep(saved, today), ...sortFields, value, object: location, isOrphaned, isGenerated };
   }
 
-  #claimsOf(objects: readonly SavedObject[]): ClaimVolume[] {
+  /** Reports what has happened to the data of each claim that is not simply present. */
+  #judgeClaims(objects: readonly SavedObject[]): ClaimVolume[] {
     const claims = objects.filter(({ location }) => location.kind === 'PersistentVolumeClaim');
     if (claims.length === 0) return [];
     const { live, options } = this.#input;
@@ -305,7 +320,7 @@ function isNewEncryptedWorkload({ stored, location, today }: Wanted): boolean {
   return stored.form === 'encrypted' && today === undefined && WORKLOADS.has(location.kind);
 }
 
-function createdUids(wanted: readonly Wanted[]): Set<string> {
+function createdWorkloadUids(wanted: readonly Wanted[]): Set<string> {
   return new Set(
     wanted.flatMap(({ today, stored, location }) =>
       today === undefined && 'object' in stored && WORKLOADS.has(location.kind) ? [factsOf(stored.object).uid] : [],
@@ -313,7 +328,7 @@ function createdUids(wanted: readonly Wanted[]): Set<string> {
   );
 }
 
-function stepOf({ key, value, lease }: SavedKey, today: LiveKey | undefined): UndeleteStep {
+function plainStep({ key, value, lease }: SavedKey, today: LiveKey | undefined): UndeleteStep {
   return {
     action: today === undefined ? 'create' : 'revert',
     key,

@@ -37,7 +37,7 @@ import {
 import { snapshotContentKeyOf } from './volume-snapshots.ts';
 
 /** The workload kinds. After such a workload is deleted, its pods keep using their PersistentVolumeClaims until they have stopped. */
-const POD_MAKERS = new Set<string | undefined>(['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod']);
+const WORKLOAD_KINDS = new Set<string | undefined>(['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod']);
 
 interface Compared {
   saved: readonly DecodedKey[];
@@ -53,7 +53,9 @@ interface Compared {
  * @param isClaimGoing True if the claim is gone or is being deleted, or if its namespace is being deleted.
  */
 export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<KeptVolume, 'key' | 'claim'> | undefined {
+  // `former` is the policy that etcd-ops replaced with Retain. `policy` is the current one, if it erases the disk.
   const [former, policy] = [formerPolicyOf(volume), erasingPolicyOf(volume)];
+  // "Kept late" means that the volume had already been released when it was switched, so its disk may be gone.
   if (former !== undefined) return { policy: former, state: 'kept', ...(wasKeptLate(volume) && { wasReleased: true }) };
   if (policy === undefined || !isClaimGoing) return undefined;
   return { policy, state: 'endangered', ...(isReleased(volume) && { wasReleased: true }) };
@@ -61,6 +63,7 @@ export function judgeVolume(volume: JsonObject, isClaimGoing: boolean): Omit<Kep
 
 /** Returns true for the PersistentVolumeClaim of an ephemeral volume, whose data is meant to be deleted with its pod. */
 export function isScratchClaim(claim: JsonObject): boolean {
+  // A pod also owns a claim that a StatefulSet's scale-down has given to it, which `condemningPodOf` detects.
   return (
     factsOf(claim).owners.some(({ kind, isController }) => kind === 'Pod' && isController) &&
     condemningPodOf(claim) === undefined
@@ -121,7 +124,7 @@ export function withAwaitedClaims(
   created: readonly ObjectLocation[],
 ): PendingDeletion[] {
   const namespacesWithNewWorkloads = new Set(
-    created.flatMap(({ kind, namespace }) => (POD_MAKERS.has(kind) ? (namespace ?? []) : [])),
+    created.flatMap(({ kind, namespace }) => (WORKLOAD_KINDS.has(kind) ? (namespace ?? []) : [])),
   );
   return pending.map((one) =>
     one.action === 'leave' && namespacesWithNewWorkloads.has(one.object.namespace ?? '')
@@ -152,8 +155,9 @@ export class VolumePlanner {
     for (const one of input.saved) {
       if (one.location === undefined || !('object' in one.stored)) continue;
       if (isVolume(one.location)) this.#considerVolume(one, one.stored.object);
+      // A VolumeSnapshot and its content are treated like a claim and its volume.
       const isClaim = one.location.kind === 'PersistentVolumeClaim' || snapshotContentKeyOf(one) !== undefined;
-      if (isClaim && isWanted(one)) this.#considerClaim(one, one.stored.object);
+      if (isClaim && isToBeRestored(one)) this.#considerClaim(one, one.stored.object);
     }
     this.live = this.#edited.size === 0 ? input.live : new Map([...input.live, ...this.#edited]);
   }
@@ -163,7 +167,9 @@ export class VolumePlanner {
    * deletions.
    */
   complete(plan: UndeletePlan): UndeletePlan {
-    const steps = plan.steps.map((step) => (step.object && isVolume(step.object) ? this.#asKept(step) : step));
+    const steps = plan.steps.map((step) =>
+      step.object && isVolume(step.object) ? this.#withRetainPolicy(step) : step,
+    );
     const created = steps.flatMap(({ action, object }) => (action === 'create' ? (object ?? []) : []));
     const pendingDeletions = withAwaitedClaims([...this.#pending.values()], created);
     const volumes = [...this.#volumes.values()];
@@ -171,84 +177,93 @@ export class VolumePlanner {
     return { ...plan, steps, claims, volumes, pendingDeletions, replacedClaims: this.#replaced };
   }
 
+  /** Notes a pending deletion of the claim, and whether its volume is in danger. `old` is the claim in the backup. */
   #considerClaim(claim: SavedObject, old: JsonObject): void {
     const { uid, owners } = factsOf(old);
-    const key = volumeKeyOf(claim) ?? snapshotContentKeyOf(claim) ?? '';
-    const volume = this.#objectAt(key);
-    const [name, { kind, namespace }] = [nameOfKey(claim.key), claim.location];
+    const volumeKey = volumeKeyOf(claim) ?? snapshotContentKeyOf(claim) ?? '';
+    const volume = this.#liveObjectAt(volumeKey);
+    const [claimKey, { kind, namespace }] = [nameOfKey(claim.key), claim.location];
     const root = rootOf(claim.location, this.#input.options.registryPrefixes.map(normalPrefix));
-    const current = this.#objectAt(name);
-    const namespaceObject = this.#objectAt(`${root}/namespaces/${namespace}`);
+    const current = this.#liveObjectAt(claimKey);
+    const namespaceObject = this.#liveObjectAt(`${root}/namespaces/${namespace}`);
     const isNamespaceTerminating = namespaceObject !== undefined && factsOf(namespaceObject).isBeingDeleted;
     if (isScratchClaim(old)) return;
     // A claim's deletion cannot be cancelled while its namespace is being deleted, because the namespace controller would delete the claim
     // again.
     const isClaimInLiveNamespace = kind === 'PersistentVolumeClaim' && !isNamespaceTerminating;
     if (isClaimInLiveNamespace) this.#notePending(claim, old);
-    const location = locateIn(key, this.#input.options.registryPrefixes);
+    const location = locateIn(volumeKey, this.#input.options.registryPrefixes);
     const boundClaim = volume && location && claimOf(volume, location);
-    if (volume === undefined || boundClaim?.key !== name) return;
-    if (isClaimInLiveNamespace) this.#replaced.push(...replacementOf(name, old, current));
+    // The rest applies only if the volume exists and still refers to this claim.
+    if (volume === undefined || boundClaim?.key !== claimKey) return;
+    if (isClaimInLiveNamespace) this.#replaced.push(...replacementOf(claimKey, old, current));
     const now = current && factsOf(current);
     const hasLostOwner =
       owners.length > 0 && now?.owners.some((one) => this.#input.evidence.ownerUids.has(one.uid)) === false;
-    const isGoing =
+    // The backed-up claim is gone, has been replaced, or will be deleted by Kubernetes.
+    const isClaimGoing =
       now === undefined ||
       now.uid !== uid ||
       now.isBeingDeleted ||
       isCondemnedSince(old, current!) ||
       isNamespaceTerminating ||
       (hasLostOwner && now.owners.length > 0);
-    const verdict = judgeVolume(volume, isGoing && boundClaim.uid === uid);
-    if (verdict !== undefined) this.#volumes.set(key, { key, claim: name, ...verdict });
+    const verdict = judgeVolume(volume, isClaimGoing && boundClaim.uid === uid);
+    if (verdict !== undefined) this.#volumes.set(volumeKey, { key: volumeKey, claim: claimKey, ...verdict });
   }
 
+  /** Notes a pending deletion of the volume, and a switch to Retain that an earlier run has left in place. */
   #considerVolume(saved: SavedObject, old: JsonObject): void {
     const key = nameOfKey(saved.key);
-    const current = this.#objectAt(key);
+    const current = this.#liveObjectAt(key);
     if (current === undefined) return;
     // Do not cancel the deletion of a released volume, because its provisioner may already have erased the disk.
     const isErased = wasKeptLate(current) || (isReleased(current) && erasingPolicyOf(current) !== undefined);
     if (!isErased && saved.location.kind === 'PersistentVolume') this.#notePending(saved, old);
     const [former, claim] = [formerPolicyOf(current), claimOf(current, saved.location)];
     if (former === undefined || claim === undefined) return;
-    if (isWanted(saved)) this.#volumes.set(key, { key, claim: claim.key, ...judgeVolume(current, false)! });
+    if (isToBeRestored(saved)) this.#volumes.set(key, { key, claim: claim.key, ...judgeVolume(current, false)! });
+    // The plan sees the volume with its original policy, so that the switch does not count as a change since the backup.
     if (formerPolicyOf(old) === undefined) {
-      this.#edit(key, (plain) => withPolicies(plain, returning(former)));
+      this.#editView(key, (plain) => withPolicies(plain, returning(former)));
     }
   }
 
+  /** If this same object is being deleted, decides whether the deletion is cancelled. */
   #notePending({ key: bytes, location: object }: SavedObject, old: JsonObject): void {
     const { options, evidence, saved } = this.#input;
     const key = nameOfKey(bytes);
-    const current = this.#objectAt(key);
+    const current = this.#liveObjectAt(key);
     const now = current && factsOf(current);
     if (now === undefined || !now.isBeingDeleted || now.uid !== factsOf(old).uid) return;
     this.#savedUids ??= new Set(
       saved.flatMap((one) =>
-        isWanted(one) && one.stored !== undefined && 'object' in one.stored ? factsOf(one.stored.object).uid : [],
+        isToBeRestored(one) && one.stored !== undefined && 'object' in one.stored ? factsOf(one.stored.object).uid : [],
       ),
     );
     const hasOwner = now.owners.some(({ uid }) => evidence.ownerUids.has(uid) || this.#savedUids!.has(uid));
     const [lostOwnerReference] = hasOwner ? [] : now.owners;
+    // Without an owner, the garbage collector would delete the object again, unless `orphans` allows removing the reference.
     const cancels = options.cancelDeletion === true && (lostOwnerReference === undefined || options.orphans);
     const lostOwner = lostOwnerReference && `${lostOwnerReference.kind} ${lostOwnerReference.name}`;
     this.#pending.set(key, { key, object, action: cancels ? 'cancel' : 'leave', ...(lostOwner && { lostOwner }) });
-    if (cancels) this.#edit(key, withoutDeletion);
+    if (cancels) this.#editView(key, withoutDeletion);
   }
 
   /**
    * Changes a planned write of a PersistentVolume so that the volume gets the reclaim policy Retain. With the original policy, Kubernetes
    * could see the restored volume before its claim is restored, and would then release and erase the volume.
    */
-  #asKept(step: UndeleteStep): UndeleteStep {
+  #withRetainPolicy(step: UndeleteStep): UndeleteStep {
     const { saved, options } = this.#input;
     const key = nameOfKey(step.key);
     const { stored } = openValue(key, step.value, options.encryption);
     if (!('object' in stored)) return step;
     const claim = claimOf(stored.object, step.object!);
     const policy = erasingPolicyOf(stored.object) ?? formerPolicyOf(stored.object);
+    // The volume is safe if its policy erases nothing, or if it is not bound to a particular claim.
     if (policy === undefined || claim === undefined || claim.uid === '') return step;
+    // A volume that is not yet known is protected only if it is being created, and its disk has not been erased.
     if (!this.#volumes.has(key)) {
       const hasDisk = saved.every(
         (one) => one.key !== step.key || one.location === undefined || one.ending !== 'erased',
@@ -256,17 +271,19 @@ export class VolumePlanner {
       if (step.action !== 'create' || !hasDisk) return step;
       this.#volumes.set(key, { key, claim: claim.key, policy, state: 'kept' });
     }
+    // `keeping` returns the policy Retain, together with a record of the original policy.
     const policies = keeping(policy, this.#volumes.get(key)!.wasReleased);
     return { ...step, value: editValue(step, options.encryption, (plain) => withPolicies(plain, policies)) };
   }
 
-  #objectAt(key: string): JsonObject | undefined {
+  #liveObjectAt(key: string): JsonObject | undefined {
     const current = this.#input.live.get(key);
     const stored = current && openValue(key, current.value, this.#input.options.encryption).stored;
     return stored !== undefined && 'object' in stored ? stored.object : undefined;
   }
 
-  #edit(name: string, edit: (plain: Buffer) => Buffer): void {
+  /** Changes an object in the view `live`. Nothing is written to the cluster. */
+  #editView(name: string, edit: (plain: Buffer) => Buffer): void {
     const current = this.#edited.get(name) ?? this.#input.live.get(name)!;
     const value = editValue(
       { key: Buffer.from(name, 'latin1'), value: current.value },
@@ -278,6 +295,6 @@ export class VolumePlanner {
 }
 
 /** True for a key that is to be restored, and false for one that was read only for information. */
-function isWanted({ role }: DecodedKey): boolean {
+function isToBeRestored({ role }: DecodedKey): boolean {
   return role === undefined || role === 'implied' || role === 'outside';
 }

@@ -28,7 +28,7 @@ export interface PortableObject {
   ownerReferences: JsonObject[];
 }
 
-const OMISSIONS: Readonly<Record<ManifestOmission, LeftOutReason>> = {
+const REASON_BY_OMISSION: Readonly<Record<ManifestOmission, LeftOutReason>> = {
   generated: 'generated',
   finished: 'finished',
   snapshot: 'snapshot',
@@ -46,13 +46,14 @@ export function portableObjects(
   { generated, toNamespace }: { generated: boolean; toNamespace?: string | undefined },
 ): { objects: PortableObject[]; leftOut: LeftOutKey[] } {
   const { manifests, sources, omitted } = planManifests(
+    // Objects with the role `context`, such as the volume of a claim, were read only for information.
     saved.filter(({ role }) => role !== 'context'),
     { generated, keepsDefaultAccount: true, keepsSnapshots: toNamespace === undefined },
   );
   const leftOut = omitted.map(({ key, object, reason }): LeftOutKey => ({
     key,
     object,
-    reason: object?.kind === 'Event' ? 'event' : OMISSIONS[reason],
+    reason: object?.kind === 'Event' ? 'event' : REASON_BY_OMISSION[reason],
   }));
   const all = manifests.map((manifest, index): PortableObject => {
     const source = sources[index] as PortableObject['source'];
@@ -66,19 +67,20 @@ export function portableObjects(
     };
   });
   if (toNamespace === undefined) return { objects: all, leftOut };
-  const from = onlyNamespace(saved, toNamespace);
+  const from = sourceNamespace(saved, toNamespace);
   const objects: PortableObject[] = [];
   for (const one of all) {
     const { key, location } = one;
     const isInside = location.namespace === from || (location.kind === 'Namespace' && location.name === from);
     // Helm release records are not copied, because `helm uninstall` of the copy would delete the original objects.
-    if (isInside && releaseRecordOf(location) === undefined) objects.push(renamed(one, from, toNamespace));
+    if (isInside && releaseRecordOf(location) === undefined) objects.push(moveToNamespace(one, from, toNamespace));
     else leftOut.push({ key, object: location, reason: 'not-copied' });
   }
   return { objects, leftOut };
 }
 
-function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
+/** Returns the namespace of the objects. Throws unless there is exactly one, and it differs from `to`. */
+function sourceNamespace(saved: readonly DecodedKey[], to: string): string {
   const names = [
     ...new Set(
       saved.flatMap(({ location }) => location?.namespace ?? (location?.kind === 'Namespace' ? location.name : [])),
@@ -100,9 +102,9 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
 
 /**
  * Adapts an object to another namespace. The original may still exist, so the copy does not get the original's volume, IP address or node
- * port, which only one object can use.
+ * port, which only one object can use. The manifest is changed in place.
  */
-function renamed(one: PortableObject, from: string, to: string): PortableObject {
+function moveToNamespace(one: PortableObject, from: string, to: string): PortableObject {
   const { manifest } = one;
   const [metadata, spec] = [objectIn(manifest['metadata']), objectIn(manifest['spec'])];
   const { kind, kindPrefix, name } = one.location;
@@ -112,6 +114,7 @@ function renamed(one: PortableObject, from: string, to: string): PortableObject 
   if (annotations['meta.helm.sh/release-namespace'] === from) annotations['meta.helm.sh/release-namespace'] = to;
   if (kind === 'PersistentVolumeClaim') delete spec['volumeName'];
   if (kind === 'Service') {
+    // `None` marks a headless Service, and is not an address.
     if (spec['clusterIP'] !== 'None') for (const field of ['clusterIP', 'clusterIPs']) delete spec[field];
     for (const field of ['healthCheckNodePort', 'loadBalancerIP', 'externalIPs']) delete spec[field];
     for (const port of listIn(spec['ports'])) delete objectIn(port)['nodePort'];

@@ -20,7 +20,7 @@ import { nameOfKey, type ClaimVolume, type LeftOutKey, type UndeleteOptions } fr
 /** Maximum number of folders in an API server's prefix; see `findRegistries`. */
 const DEPTH_MAX = 4;
 /** The kinds for which the API server fills in a token, a selector or a phase at creation. */
-const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
+const KINDS_NEEDING_API_SERVER = new Set<string | undefined>(['Pod', 'Job']);
 
 /** Keys from a backup, renamed so that an undelete writes them as copies. The undelete is planned from the renamed keys. */
 export interface Relocated {
@@ -52,8 +52,10 @@ export async function belowPrefix(
 ): Promise<Relocated> {
   const relocated = { keys: [] as DecodedKey[], leftOut: [] as LeftOutKey[] };
   const originals = new Set(saved.map(({ key }) => nameOfKey(key)));
+  // Keys with a `role` are only related to the selection, and are not copied.
   for (const one of saved.filter(({ role }) => role === undefined)) {
     const rest = one.key.subarray(from.length);
+    // If whole keys are put below a prefix that ends with a slash (0x2f), a doubled slash is avoided.
     const hasTwoSlashes = from.length === 0 && to.at(-1) === 0x2f && rest[0] === 0x2f;
     const key = Buffer.concat([to, rest.subarray(Number(hasTwoSlashes))]);
     if (originals.has(nameOfKey(key)) || isProtectedKey(nameOfKey(key))) throw nameCollision(key);
@@ -84,6 +86,7 @@ async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStor
     const folders = nameOfKey(key).split('/').slice(0, -1);
     for (let depth = 1; folders[0] === '' && depth <= Math.min(folders.length, DEPTH_MAX + 1); depth++) {
       const root = folders.slice(0, depth).join('/');
+      // OpenShift's second prefix has no namespaces of its own, so its first prefix is checked instead.
       registryKeys.set((root === OPENSHIFT_PREFIXES[1] ? OPENSHIFT_PREFIXES[0] : root) + REGISTRY_WITNESS, key);
     }
   }
@@ -134,9 +137,10 @@ export function intoNamespace(
       leftOut.push({ key: source.key, object: source.location, reason: 'needs-api' });
       continue;
     }
-    const plain = storedForm(one, to, nowMs);
+    const plain = encodeCopy(one, to, nowMs);
     const value = source.decrypted === undefined ? plain : encryption!.encrypt(source.decrypted.key, key, plain);
     const copy = decodeKey({ key, value, modRevision: source.modRevision, lease: 0n }, registryPrefixes, encryption);
+    // With the role `implied`, the namespace is created only if it is missing.
     keys.push(location.kind === 'Namespace' ? { ...copy, role: 'implied' } : copy);
     if (location.kind === 'PersistentVolumeClaim') {
       claims.push({ key, object: location, volume: oldVolumeOf(one), data: 'empty' });
@@ -146,12 +150,13 @@ export function intoNamespace(
 }
 
 function needsApiServer({ location: { kind }, manifest }: PortableObject): boolean {
-  if (kind !== 'Service') return COMPLETED_KINDS.has(kind);
+  if (kind !== 'Service') return KINDS_NEEDING_API_SERVER.has(kind);
   // Only the API server can allocate a service IP.
   return fieldAt(manifest, 'spec', 'clusterIP') !== 'None' && fieldAt(manifest, 'spec', 'type') !== 'ExternalName';
 }
 
-function storedForm(one: PortableObject, to: string, nowMs: number): Buffer {
+/** Fills in the fields that an API server would set at creation, and returns the object as JSON. */
+function encodeCopy(one: PortableObject, to: string, nowMs: number): Buffer {
   const { manifest, ownerReferences, location, source } = one;
   const metadata = objectIn(manifest['metadata']);
   metadata['uid'] = uidOfCopy(oldUidOf(one), to);
@@ -174,5 +179,6 @@ function storedForm(one: PortableObject, to: string, nowMs: number): Buffer {
  */
 function uidOfCopy(uid: string, namespace: string): string {
   const digits = createHash('sha256').update(`${uid} ${namespace}`).digest('hex');
+  // Formats the hash as a UUID. The two 8s replace the digits for its version and its variant.
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');
 }

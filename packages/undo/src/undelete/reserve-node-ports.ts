@@ -43,11 +43,12 @@ async function markPorts(key: Buffer, ports: readonly number[], { store, encrypt
   if (table === undefined) return true;
   const { stored, decrypted } = openValue(key, table.value, encryption);
   if (stored.form !== 'protobuf') return true;
+  // `range` is a text such as `30000-32767`. The `0x0` keeps an empty bitmap a valid number.
   const [first = 0, last = 0] = textIn(stored.object['range']).split('-').map(Number);
-  const used = BigInt(`0x0${Buffer.from(textIn(stored.object['data']), 'base64').toString('hex')}`);
+  const usedBits = BigInt(`0x0${Buffer.from(textIn(stored.object['data']), 'base64').toString('hex')}`);
   const inRange = ports.filter((port) => port >= first && port <= last);
-  const marked = inRange.reduce((bits, port) => bits | (1n << BigInt(port - first)), used);
-  if (marked === used) return true;
+  const marked = inRange.reduce((bits, port) => bits | (1n << BigInt(port - first)), usedBits);
+  if (marked === usedBits) return true;
   const digits = marked.toString(16);
   const data = Buffer.from(digits.length % 2 === 0 ? digits : `0${digits}`, 'hex');
   const plain = withBytesField(plainValue({ value: table.value, decrypted }), DATA_FIELD, data);

@@ -57,17 +57,19 @@ export function resolveOwners<One extends Candidate>(
 ): ResolvedOwners<One> {
   const nodes = buildOwnerGraph(candidates);
   const result: ResolvedOwners<One> = { returning: [], leftOut: [] };
+  // This is a topological sort. An object is decided once all its owners are, and the loop also visits the nodes that it appends.
   const ready = nodes.filter(({ undecided }) => undecided === 0);
   for (const node of ready) {
     const { candidate, owners, above } = node;
-    const stages = above.flatMap(({ stage }) => stage ?? []);
-    const [first] = owners;
+    // An owner that is left out has no stage.
+    const ownerStages = above.flatMap(({ stage }) => stage ?? []);
+    const [firstOwner] = owners;
     const isOrphaned =
-      first !== undefined && stages.length === 0 && !owners.some(({ uid }) => evidence.ownerUids.has(uid));
+      firstOwner !== undefined && ownerStages.length === 0 && !owners.some(({ uid }) => evidence.ownerUids.has(uid));
     if (isOrphaned && !orphans) {
-      result.leftOut.push({ candidate, reason: 'no-owner', detail: `${first.kind} ${first.name}` });
+      result.leftOut.push({ candidate, reason: 'no-owner', detail: `${firstOwner.kind} ${firstOwner.name}` });
     } else {
-      node.stage = Math.max(candidate.earliest, ...stages.map((stage) => stage + 1));
+      node.stage = Math.max(candidate.earliest, ...ownerStages.map((stage) => stage + 1));
       const plain = isOrphaned ? removeOwnerReferences(candidate.plain)! : candidate.plain;
       result.returning.push({ candidate, plain, isOrphaned, stage: node.stage });
     }
@@ -75,10 +77,8 @@ export function resolveOwners<One extends Candidate>(
   }
   // The remaining objects own each other in a cycle, or depend on such a cycle. They are all restored together, after everything else.
   const cycle = nodes.filter(({ undecided }) => undecided > 0).map(({ candidate }) => candidate);
-  const stage = cycle.reduce(
-    (lowest, { earliest }) => Math.max(lowest, earliest),
-    result.returning.reduce((highest, one) => Math.max(highest, one.stage), -1) + 1,
-  );
+  const afterAllOthers = result.returning.reduce((highest, one) => Math.max(highest, one.stage), -1) + 1;
+  const stage = cycle.reduce((lowest, { earliest }) => Math.max(lowest, earliest), afterAllOthers);
   for (const candidate of cycle) {
     result.returning.push({ candidate, plain: candidate.plain, isOrphaned: false, stage });
   }
@@ -92,7 +92,7 @@ function buildOwnerGraph<One extends Candidate>(candidates: readonly One[]): Own
   });
   const byIdentity = Map.groupBy(nodes, ({ candidate }) => identityOf(candidate));
   for (const node of nodes) {
-    const identities = node.owners.flatMap((owner) => identitiesOf(owner, node.candidate.location));
+    const identities = node.owners.flatMap((owner) => possibleIdentities(owner, node.candidate.location));
     node.above = identities.flatMap((identity) => byIdentity.get(identity) ?? []);
     node.undecided = node.above.length;
     for (const owner of node.above) owner.below.push(node);
@@ -108,7 +108,8 @@ function identityOf({ stored, location: { kind, group, namespace = '', name } }:
   return 'object' in stored ? factsOf(stored.object).uid : `${kind ?? group}/${namespace}/${name}`;
 }
 
-function identitiesOf({ uid, kind, apiVersion, name }: OwnerReference, { namespace }: ObjectLocation): string[] {
+/** Returns every id that `identityOf` may have given to this owner. */
+function possibleIdentities({ uid, kind, apiVersion, name }: OwnerReference, { namespace }: ObjectLocation): string[] {
   const scopes = namespace === undefined ? [''] : [namespace, ''];
   const { group } = splitApiVersion(apiVersion);
   return [uid, ...[kind, group].flatMap((type) => scopes.map((scope) => `${type}/${scope}/${name}`))];

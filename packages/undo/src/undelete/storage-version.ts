@@ -20,29 +20,30 @@ export function inOneVersion(
   current: LiveKey,
   { live, encryption }: { live: ReadonlyMap<string, LiveKey> } & Pick<UndeleteOptions, 'encryption'>,
 ): [SavedObject, LiveKey] {
-  const objectIn = (key: Buffer | string, one: LiveKey | undefined): JsonObject | undefined => {
+  const decodeLive = (key: Buffer | string, one: LiveKey | undefined): JsonObject | undefined => {
     const stored = one && openValue(key, one.value, encryption).stored;
     return stored !== undefined && 'object' in stored ? stored.object : undefined;
   };
-  const savedAs = (object: JsonObject): [SavedObject, LiveKey] => {
+  const withSavedObject = (object: JsonObject): [SavedObject, LiveKey] => {
     const value = jsonValue(object);
     return [{ ...saved, value, decrypted: undefined, stored: readStoredObject(value) }, current];
   };
   const definitionKey = definitionKeyOf(saved.location);
+  // No conversion is needed or possible unless both are readable custom resources with different versions, and their CRD is readable.
   if (definitionKey === undefined || !('object' in saved.stored)) return [saved, current];
   const { object: old, apiVersion: oldVersion } = saved.stored;
-  const now = objectIn(saved.key, current);
+  const now = decodeLive(saved.key, current);
   if (now === undefined || now['apiVersion'] === oldVersion) return [saved, current];
-  const definition = objectIn(definitionKey, live.get(definitionKey));
+  const definition = decodeLive(definitionKey, live.get(definitionKey));
   if (definition === undefined) return [saved, current];
   if (fieldAt(definition, 'spec', 'conversion', 'strategy') !== 'Webhook') {
-    return savedAs({ ...old, apiVersion: now['apiVersion']! });
+    return withSavedObject({ ...old, apiVersion: now['apiVersion']! });
   }
   // If the uid and the generation are unchanged, the spec is unchanged too, because any change outside the metadata and the status
   // increments the generation.
   const generationOf = (object: JsonObject): unknown => fieldAt(object, 'metadata', 'generation');
   if (factsOf(old).uid === factsOf(now).uid && generationOf(old) === generationOf(now)) {
-    return savedAs({ ...now, metadata: old['metadata']! });
+    return withSavedObject({ ...now, metadata: old['metadata']! });
   }
   // Write the resource in its old API version only if the CRD still lists that version in `storedVersions`. A version that is not in the
   // list may be removed from the CRD at any time.
@@ -51,5 +52,6 @@ export function inOneVersion(
   // Use the status from the backup, because the status of the existing resource has the fields of the newer API version.
   const { status: _status, ...content } = now;
   const status = old['status'] === undefined ? {} : { status: old['status'] };
+  // The live object is relabelled with the old version, so that the backed-up content can be written over it.
   return [saved, { ...current, value: jsonValue({ ...content, ...status, apiVersion: oldVersion }) }];
 }

@@ -11,6 +11,7 @@ export function snapshotContentKeyOf({
 }: SavedObject): string | undefined {
   if (group !== GROUP || plural !== 'volumesnapshots' || !('object' in stored)) return undefined;
   const name = volumeNameOf(stored.object);
+  // Turns the prefix `.../volumesnapshots/` into `.../volumesnapshotcontents/`.
   return name === '' ? undefined : `${kindPrefix.slice(0, -'s/'.length)}contents/${name}`;
 }
 
@@ -35,14 +36,16 @@ interface Sides {
  * snapshot. Source: external-snapshotter, pkg/common-controller/snapshot_controller.go.
  */
 export function isLostSnapshot(one: SavedObject, { saved, live, options }: Sides): boolean {
-  const key = isErasingContent(one) ? nameOfKey(one.key) : snapshotContentKeyOf(one);
-  if (key === undefined) return false;
-  const content = live.get(key);
-  if (content !== undefined) return isBeingDeleted(openValue(key, content.value, options.encryption).stored);
-  const returningContent = saved.find((other) => other.location?.group === GROUP && nameOfKey(other.key) === key);
-  return returningContent?.location === undefined || isErasingContent(returningContent);
+  const contentKey = isErasingContent(one) ? nameOfKey(one.key) : snapshotContentKeyOf(one);
+  if (contentKey === undefined) return false;
+  const content = live.get(contentKey);
+  if (content !== undefined) return isBeingDeleted(openValue(contentKey, content.value, options.encryption).stored);
+  // The content is gone from the cluster. Its data survives only if the backup has the content, with a policy that retains the data.
+  const savedContent = saved.find((other) => other.location?.group === GROUP && nameOfKey(other.key) === contentKey);
+  return savedContent?.location === undefined || isErasingContent(savedContent);
 }
 
+/** Returns true for a VolumeSnapshotContent whose data is deleted together with the object. */
 function isErasingContent({ location: { group, plural }, stored }: SavedObject): boolean {
   if (group !== GROUP || plural !== 'volumesnapshotcontents' || !('object' in stored)) return false;
   return fieldAt(stored.object, 'spec', 'deletionPolicy') === 'Delete';

@@ -58,12 +58,14 @@ export function namespaceOfInitialObject(object: ObjectLocation | undefined): st
   return object !== undefined && isMadeWithNamespace(object) ? object.namespace : undefined;
 }
 
+/** First come CRDs, namespaces and their initial objects, then the other objects of `FIRST_KINDS`, and then everything else. */
 function rankOf({ object }: Sortable): number {
   const rank = FIRST_KINDS.indexOf(object?.kind ?? '');
   if (object === undefined || rank === -1) return 2 * FIRST_KINDS.length;
   return isNamespaceOrCrd({ location: object }) || isMadeWithNamespace(object) ? rank : FIRST_KINDS.length + rank;
 }
 
+/** Returns true for the objects that controllers create in every new namespace. */
 export function isMadeWithNamespace(location: ObjectLocation): boolean {
   return isPublishedCa(location) || isDefaultAccount(location);
 }
@@ -100,12 +102,12 @@ export function earliestEncrypted(location: ObjectLocation): number {
 export function delayBehindOwners(returning: readonly Returning<Candidate & { saved: SavedKey }>[]): boolean {
   const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.saved.createRevision ?? 0;
   const tiered = returning.filter(({ stage }) => stage >= TIER);
-  const highest = new Map<string, number>();
+  const highestReadableStage = new Map<string, number>();
   let hasMoved = false;
   for (const { candidate, stage } of tiered.toSorted((left, right) => createdOf(left) - createdOf(right))) {
     const tierAndNamespace = `${Math.floor(stage / TIER)} ${candidate.location.namespace}`;
-    const ownerStage = highest.get(tierAndNamespace) ?? 0;
-    if (candidate.stored.form !== 'encrypted') highest.set(tierAndNamespace, Math.max(ownerStage, stage));
+    const ownerStage = highestReadableStage.get(tierAndNamespace) ?? 0;
+    if (candidate.stored.form !== 'encrypted') highestReadableStage.set(tierAndNamespace, Math.max(ownerStage, stage));
     else if (ownerStage >= stage) [candidate.earliest, hasMoved] = [ownerStage + 1, true];
   }
   return hasMoved;
@@ -114,9 +116,9 @@ export function delayBehindOwners(returning: readonly Returning<Candidate & { sa
 /** Sorts steps, and numbers their stages from 0 without gaps. */
 export function putInOrder(steps: (Sortable & { stage: number })[]): void {
   steps.sort((left, right) => left.stage - right.stage || byNeed(left, right));
-  let [previousStage, number] = [steps[0]?.stage, 0];
+  let [previousStage, stageNumber] = [steps[0]?.stage, 0];
   for (const step of steps) {
-    if (step.stage !== previousStage) [previousStage, number] = [step.stage, number + 1];
-    step.stage = number;
+    if (step.stage !== previousStage) [previousStage, stageNumber] = [step.stage, stageNumber + 1];
+    step.stage = stageNumber;
   }
 }

@@ -67,6 +67,7 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   const { clock = systemClock, signal } = options;
   const report: WriteReport = { written: 0, changedMeanwhile: [], leases: new Map() };
   const writer = new StepWriter(options, report);
+  // `pace` adapts the size and number of concurrent transactions, and the pauses between them, to etcd's response times.
   const pace = new WritePace();
   // The transactions in progress. A failed transaction stays in this set, so that its error is thrown when the set is next awaited.
   const inFlight = new Set<Promise<void>>();
@@ -77,17 +78,18 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   try {
     for (const batch of batchesOf(steps, pace)) {
       if (signal?.aborted === true) throw cancelled(signal.reason);
-      const next = batch[0]!.stage;
-      if (next > stage) {
+      const batchStage = batch[0]!.stage;
+      if (batchStage > stage) {
         await Promise.all(inFlight);
         await clock.sleep(STAGE_PAUSE_MS, signal);
-        if ((await options.beforeStage?.(next, report.changedMeanwhile)) === 'stop') break;
+        if ((await options.beforeStage?.(batchStage, report.changedMeanwhile)) === 'stop') break;
       } else {
         while (inFlight.size >= pace.atOnce) await Promise.race(inFlight);
         if (pace.restMs > 0) await clock.sleep(pace.restMs, signal);
+        // This throws if an earlier transaction has failed.
         await Promise.all(failed);
       }
-      stage = next;
+      stage = batchStage;
       const beganMs = performance.now();
       const writing: Promise<void> = writer.write(batch).then(() => {
         pace.answered(performance.now() - beganMs);
@@ -119,8 +121,8 @@ function* batchesOf(
     // Write a Namespace in the same transaction as its default ServiceAccount and CA ConfigMap. Otherwise controllers would create new ones
     // first.
     const namespace = namespaceOfInitialObject(step.object);
-    const isAttached = namespace !== undefined && namespace === namespaceOfInitialObject(batch.at(-1)?.object);
-    if (batch.length > 0 && ((isFull && !isAttached) || step.stage !== batch[0]!.stage)) {
+    const belongsWithPrevious = namespace !== undefined && namespace === namespaceOfInitialObject(batch.at(-1)?.object);
+    if (batch.length > 0 && ((isFull && !belongsWithPrevious) || step.stage !== batch[0]!.stage)) {
       yield batch;
       batch = [];
       bytes = 0;
@@ -136,6 +138,7 @@ class StepWriter {
   readonly #report: WriteReport;
   /** The lease grants, by old lease id, because several transactions may need the same lease at once. */
   readonly #grants = new Map<bigint, Promise<bigint>>();
+  /** How often each key has been found changed by another client. */
   readonly #rebases = new Map<string, number>();
 
   constructor(options: WriteOptions, report: WriteReport) {
@@ -147,8 +150,9 @@ class StepWriter {
   async write(batch: readonly WriteStep[]): Promise<void> {
     const { signal, clock = systemClock } = this.#options;
     const outcome = await retry(() => this.#put(batch), { signal, clock, deadlineMs: RETRY_DEADLINE_MS });
-    if (outcome === 'done') return this.#count(batch);
+    if (outcome === 'done') return this.#countWritten(batch);
     if (outcome === 'conflict') return await this.#writeRest(batch);
+    // The transaction is too large for etcd, so it is split in half.
     if (batch.length === 1) throw tooLarge(batch[0]!);
     const half = Math.ceil(batch.length / 2);
     await this.write(batch.slice(0, half));
@@ -156,17 +160,17 @@ class StepWriter {
   }
 
   async #put(batch: readonly WriteStep[]): Promise<'done' | 'conflict' | 'too-large'> {
-    const puts = await this.#putsOf(batch);
+    const puts = await this.#withNewLeases(batch);
     const outcome = await this.#options.store.putAll(puts);
     if (outcome !== 'no-lease') return outcome;
-    // Another transaction may have replaced the lease already.
+    // A lease has expired. Forget the batch's leases, unless another transaction has replaced them already. The retry grants new ones.
     for (const [index, { lease }] of batch.entries()) {
       if (this.#report.leases.get(lease) === puts[index]!.lease) this.#forgetLease(lease);
     }
     throw new EtcdOpsError('ETCD_FAILED', { message: 'A lease expired before its keys were written' });
   }
 
-  async #putsOf(batch: readonly WriteStep[]): Promise<ConditionalPut[]> {
+  async #withNewLeases(batch: readonly WriteStep[]): Promise<ConditionalPut[]> {
     const puts: ConditionalPut[] = [];
     for (const { key, value, expectedModRevision, lease } of batch) {
       puts.push({ key, value, expectedModRevision, lease: await this.#newLease(lease) });
@@ -174,6 +178,7 @@ class StepWriter {
     return puts;
   }
 
+  /** Returns the lease that replaces an old one, and grants it at first use. 0 means no lease. */
   async #newLease(old: bigint): Promise<bigint> {
     if (old === 0n) return 0n;
     let grant = this.#grants.get(old);
@@ -216,12 +221,15 @@ class StepWriter {
       else if (next === 'done') done.push(step);
       else rest.push(next);
     }
-    this.#count(done);
+    this.#countWritten(done);
     if (rest.length > 0) await this.write(rest);
   }
 
+  /** Returns the step to write again, `done` if the key needs no write, or undefined if another client's change must stay. */
   #afterConflict(step: WriteStep, current: LiveKey | undefined): WriteStep | 'done' | undefined {
+    // This key is unchanged, so another key has caused the conflict.
     if ((current?.modRevision ?? 0) === step.expectedModRevision) return step;
+    // The key has been deleted, which is fine if the step was to delete it.
     if (current === undefined) return step.value === undefined || step.isDeletion === true ? 'done' : undefined;
     if (step.value?.equals(current.value) === true) return 'done';
     const name = nameOfKey(step.key);
@@ -230,7 +238,7 @@ class StepWriter {
     return count < REBASES_MAX ? this.#options.rebase?.(step.key, current) : undefined;
   }
 
-  #count(batch: readonly WriteStep[]): void {
+  #countWritten(batch: readonly WriteStep[]): void {
     this.#report.written += batch.length;
     const bytes = batch.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     this.#options.onProgress?.(this.#report.written, bytes);

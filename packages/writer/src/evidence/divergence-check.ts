@@ -54,9 +54,12 @@ export class DivergenceCheck {
   isDue({ seenAt, headRevision }: Pick<WriterRecord, 'seenAt' | 'headRevision'>): boolean {
     if (this.#lastComparison === undefined) return true;
     const { end, verdict, polls } = this.#lastComparison;
+    // A suspected divergence is checked at every poll.
     if (end?.rows === 'other' && verdict === 'unknown') return true;
+    // If nothing has been written since the last backed-up revision, a comparison would see the same as before.
     const isIdle = end?.rows !== 'other' && end?.revision === (headRevision ?? this.#series?.now.revision);
-    return this.#lastComparison.seenAt !== seenAt && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
+    const hasNewReport = this.#lastComparison.seenAt !== seenAt;
+    return hasNewReport && !isIdle && (verdict !== 'same' || polls >= RECHECK_POLLS);
   }
 
   /**
@@ -71,6 +74,7 @@ export class DivergenceCheck {
     // If the local etcd was restored with a revision bump, its history is compacted, so its changes cannot be compared with the backups.
     // Compare the revisions instead: if the active daemon's etcd stays behind the local etcd, the two have diverged.
     if (end?.rows === 'unknown' && headRevision < this.#series.first.revision) end = { ...end, rows: 'other' };
+    // The first comparison of a series records the timeline. A later timeline therefore began while the series was running.
     const isOfNewTimeline = end !== undefined && end.timeline > (this.#series.timeline ??= end.timeline);
     // A matching old change does not show that the local etcd is the one being backed up, because a clone also has all changes from before
     // it was cloned. The verdict `same` needs a matching change that was made while this check was sampling the local etcd.
@@ -79,6 +83,7 @@ export class DivergenceCheck {
       end?.rows === 'other' &&
       this.#lastComparison?.end?.rows === 'other' &&
       this.#lastComparison.end.timeline === end.timeline;
+    // The evidence for a divergence must be gathered without interruption.
     if (!stillDiffers) this.#suspicion = { answers: new Set(), ends: new Set() };
     const { answers, ends } = this.#suspicion;
     // Ignore the time 0, which a daemon reports if it has not reached etcd since it started.

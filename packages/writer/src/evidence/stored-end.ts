@@ -41,6 +41,7 @@ export async function compareStoredEnd(
     return await compareStoredEnd(store, spec, { member: (await etcd.chooseForWatch({ signal })).member, signal });
   }
   const end = await repositoryHead(store, spec.name, { signal });
+  // A timeline has begun after the last backup, so there is nothing to compare with.
   if (end === undefined || end.timeline < end.newestTimeline) return undefined;
   const { timeline, revision } = end;
   // Use a linearizable read. After it, a member of the backed-up cluster has applied every change that is in the backups.

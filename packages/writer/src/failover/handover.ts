@@ -40,7 +40,7 @@ export class Handover {
    * When this host became unable to capture changes, by the store's clock. The estimate is the modification time of the newest standby
    * record that was in the store when the fault was noticed.
    */
-  #sinceMs: number | undefined;
+  #faultSinceMs: number | undefined;
 
   constructor(options: HandoverHost & { writers: WriterPoll }, find: FindLack) {
     this.#options = options;
@@ -52,7 +52,7 @@ export class Handover {
    * than the reserved disk space, it counts as less suited only if it has already handed over the active role once.
    */
   async findBetterStandby({ hasYielded }: { hasYielded: boolean }): Promise<string | undefined> {
-    const [capable] = await this.#readCapableStandbys(false);
+    const [capable] = await this.#readCapableStandbys(/* isWatching */ false);
     return this.lack === 'reserve' && !hasYielded ? undefined : capable?.host;
   }
 
@@ -62,26 +62,28 @@ export class Handover {
    * after the fault began, that it can capture changes.
    */
   async findSuccessor({ isWatching }: { isWatching: boolean }): Promise<string | undefined> {
-    const [sinceMs, previousLack] = [this.#sinceMs, this.lack];
+    const [sinceMs, previousLack] = [this.#faultSinceMs, this.lack];
     const capable = await this.#readCapableStandbys(isWatching);
     if (sinceMs === undefined || this.lack !== previousLack) return undefined;
     return capable.find(({ modifiedAtMs }) => this.lack !== 'etcd' || modifiedAtMs > sinceMs)?.host;
   }
 
+  /** Tests this host, and updates `lack`. If it has a fault, returns the other standbys that have recently reported being better off. */
   async #readCapableStandbys(isWatching: boolean): Promise<{ host: string; modifiedAtMs: number }[]> {
     const { cluster, writers } = this.#options;
     this.lack = await this.#findLack(this.#options, isWatching);
     if (this.lack === undefined) {
-      this.#sinceMs = undefined;
+      this.#faultSinceMs = undefined;
       return [];
     }
     const signal = AbortSignal.any([this.#options.signal, responseTimeout(TIMEOUT_MS)]);
     const records = await readStandbys(await writers.openStore(), cluster.name, { signal });
-    this.#sinceMs ??= Math.max(0, ...records.map(({ modifiedAtMs }) => modifiedAtMs));
+    this.#faultSinceMs ??= Math.max(0, ...records.map(({ modifiedAtMs }) => modifiedAtMs));
     return records.filter(
       ({ host, canCapture, isInReserve, modifiedAtMs, ttlMs }) =>
         host !== hostname() &&
         canCapture === true &&
+        // A standby that is short of disk space too is no better.
         !(isInReserve === true && this.lack === 'reserve') &&
         writers.storeNowMs - modifiedAtMs < FRESH_SHARE * ttlMs,
     );

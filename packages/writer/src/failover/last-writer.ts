@@ -44,7 +44,7 @@ const TIMEOUT_MS = { first: 3_000, later: 20_000 };
  * Extra time that is added to the overall timeout, so that a failing request can report its own error first. The overall timeout is needed
  * because opening the store cannot be cancelled.
  */
-const OPENING_MS = 1_000;
+const OPEN_STORE_GRACE_MS = 1_000;
 
 /** Finds out whether this host is the one that most recently wrote to the repository. The check works while etcd is down. */
 export class LastWriterCheck {
@@ -61,7 +61,7 @@ export class LastWriterCheck {
   /** Returns which host wrote last. Once the result is `other`, the store is not queried again. */
   async read(): Promise<LastWriter> {
     if (this.#lastResult !== 'other') {
-      this.#lastResult = (await this.#mayBeThisHost()) ? await this.#askStore() : 'other';
+      this.#lastResult = (await this.#mayBeThisHost()) ? await this.#checkStore() : 'other';
     }
     return this.#lastResult;
   }
@@ -93,12 +93,13 @@ export class LastWriterCheck {
     return state === undefined || state.wrote !== undefined;
   }
 
-  async #askStore(): Promise<LastWriter> {
+  async #checkStore(): Promise<LastWriter> {
     const { cluster, writers, signal } = this.#options;
     const timeoutMs = this.#lastResult === undefined ? TIMEOUT_MS.first : TIMEOUT_MS.later;
     try {
       const listing = writers.list(AbortSignal.any([signal, responseTimeout(timeoutMs)]));
-      const entries = await answerWithin(listing, timeoutMs + OPENING_MS);
+      const entries = await answerWithin(listing, timeoutMs + OPEN_STORE_GRACE_MS);
+      // `answerWithin` returns undefined after the timeout.
       if (entries !== undefined) return await this.#compareRecords(entries);
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: `The backup store of ${cluster.name} does not respond` });
     } catch (thrown) {
@@ -114,9 +115,11 @@ export class LastWriterCheck {
     const { cluster, writers, own, clock, signal } = this.#options;
     const ownEntry = entries.find(({ writer }) => writer === own);
     this.#ownEntry = ownEntry;
+    // A daemon that only `claims` the lease has not written anything yet.
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     if (ownEntry === undefined || writers.active(others) !== undefined) return 'other';
     if (others.some(({ modifiedAtMs }) => modifiedAtMs > ownEntry.modifiedAtMs)) return 'other';
+    // The record has this daemon's id but another host's name. Either the host was renamed, or it is a clone.
     const isRenamed = ownEntry.record.host !== hostname();
     if (!isRenamed && hasEnded(ownEntry)) return 'this';
     // A daemon that has not renewed its lease may have crashed, or the store may be rejecting writes. Test a write to find out which. If
@@ -128,6 +131,7 @@ export class LastWriterCheck {
         AbortSignal.any([signal, responseTimeout(TIMEOUT_MS.later)]),
       );
     }
+    // After an outage of the store, the other process may just not have been able to renew the record yet.
     if (!writers.mayBeSilenced(ownEntry.record, { mayHaveRestarted: isRenamed })) return 'this';
     this.doubt = new WriterWait();
     return 'unconfirmed';
@@ -137,6 +141,7 @@ export class LastWriterCheck {
 /** Returns whether no other process can renew this writer record, because it is marked as ended or was written by this process. */
 function hasEnded(entry: WriterEntry): boolean {
   const { process } = entry.record;
+  // Judged at the time of its own write, a record is not live only if it is marked as ended.
   return (
     !isLiveWriter(entry, entry.modifiedAtMs) || (process !== undefined && isDeepStrictEqual(process, ownProcess()))
   );

@@ -79,21 +79,26 @@ export class TakeoverCheck {
     // This host is no longer fenced, so discard the samples that suggested that its etcd had diverged.
     if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
     this.#wasFenced = isFenced;
+    // 1. Sample the local etcd. This must come before the writer records are read.
     await using etcd = await this.#connect();
     const chosen = await etcd.chooseForWatch({ signal }).catch(() => undefined);
     this.#divergence.note(chosen?.head);
     if (chosen !== undefined) writers.noteHead(chosen.head);
+    // 2. Find the other daemon that is active, or else the one that wrote last. A daemon that only `claims` the lease does not count.
     let entries = await writers.read({ signal });
+    // This host's own record may hide another daemon's, so all records are listed.
     if (writers.active(entries)?.writer === own) entries = await writers.list(signal);
     const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
     const active = writers.active(others);
     const lastWriter = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
+    // 3. Review the fence: while a daemon is active, whenever a comparison is due, and otherwise before this host could take over.
     if (chosen && lastWriter && (active === undefined ? !isFenced : this.#divergence.isDue(lastWriter.record))) {
       await this.#reviewFence(lastWriter.record, chosen.member, { isActive: active !== undefined });
     }
     const refusal = await fenceFiles.readRefusal();
     this.#wasFenced = isFenced || refusal !== undefined;
     if (refusal !== undefined) throw refusal;
+    // 4. Refuse if another cluster is being backed up, and wait if the last writer may still come back.
     const clusterId = etcd.clusterId.toString(16);
     if (active !== undefined && active.record.clusterId !== clusterId) {
       const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
@@ -121,7 +126,9 @@ export class TakeoverCheck {
    */
   async #waitAfterOutage(record: WriterRecord): Promise<string | undefined> {
     const [{ cluster, writers, signal }, { host, state }] = [this.#options, record];
+    // The last writer was an earlier daemon on this host, which has stopped.
     if (state === 'ended' && host === hostname()) return undefined;
+    // If this host cannot write to the store either, it must not take over.
     const probeResult = await orError(async () => await probeWriting(await writers.openStore(), cluster.name, signal));
     writers.refusal = isEtcdOpsError(probeResult) ? probeResult : undefined;
     if (writers.refusal !== undefined) throw writers.refusal;
@@ -163,6 +170,7 @@ export class TakeoverCheck {
     if (direct instanceof EtcdCluster) return direct;
     try {
       const endpoints = await findReachableEndpoints(await readAccessWithRecord(cluster));
+      // No other member was found, so the error of the direct attempt is thrown.
       if (endpoints === cluster.endpoints && direct !== undefined) throw direct;
       this.#checksEndpoints = endpoints !== cluster.endpoints;
       return await connect(endpoints);
@@ -180,10 +188,12 @@ export class TakeoverCheck {
     const { cluster, writers, fenceFiles: files, signal } = this.#options;
     const store = await writers.openStore();
     const end = await compareStoredEnd(store, cluster, { member, signal });
+    // If the local etcd differs, the configured endpoints may lead to a member that is no longer in the cluster.
     this.#checksEndpoints ||= end?.rows === 'other';
     const history = this.#divergence.judge(record, end);
     const fencing = await files.readFencing();
     const state = fenceStateOf(fencing);
+    // The active daemon is on the timeline that was compared, and seems to use another etcd than this host.
     const hasOtherEtcd = isActive && record.timeline === end?.timeline && isPossibleOriginal(record);
     const rule = findFenceRule('file', state, {
       rows: end?.rows,
@@ -192,6 +202,7 @@ export class TakeoverCheck {
       isDisplacedByOtherEtcd: hasOtherEtcd && wasDisplaced(await files.readState(), record),
     });
     if (rule === undefined) return;
+    // Once this host is unfenced, it no longer waits for a possible original.
     if (rule.to === 'free') this.#waitsForOriginalUntilMs = -Infinity;
     const divergence = { host: record.host, isProven: true, clusterId: end?.clusterId };
     const content = { at: new Date().toISOString(), ...fencing, ...divergence };

@@ -4,7 +4,9 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from './zones.ts';
 
 /** Matches hours, minutes, and optionally seconds with a fraction, but not after a plus or minus sign, which begins a UTC offset. */
 const WITH_COLONS = /(?<![\d+:.-])(\d\d?):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?![\d:])/;
+/** Matches `14点`, `2点半` (half past two) or `14点03分20秒`. */
 const CHINESE = /(?<!\d)(\d\d?) ?[点时][钟整]?(?: ?(\d\d?|半)(?!\d) ?分?(?: ?(\d\d?) ?秒)?)?/;
+/** Matches an hour without minutes, as in `3pm`, `3 o'clock` or `3 in the morning`. */
 const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock|in the ))/;
 
 /**
@@ -27,7 +29,7 @@ export function takeClock(phrase: Phrase): number | undefined {
   });
 }
 
-/** Returns the hour from 0 to 23. */
+/** Consumes words such as `pm` or `上午` (morning), and converts the hour to the 24-hour clock. */
 function takeHalfOfDay(phrase: Phrase, hour: number): number {
   const isEvening = phrase.take(/晚上|傍晚|\b(?:in the )?evening\b/) !== undefined;
   const isMorning = phrase.take(/凌晨|早上|早晨|上午|\b(?:in the )?morning\b/) !== undefined;
@@ -35,6 +37,7 @@ function takeHalfOfDay(phrase: Phrase, hour: number): number {
   const isAm = phrase.take(/\ba\.?m\b\.?/) !== undefined || isMorning;
   const isPm = phrase.take(/\bp\.?m\b\.?/) !== undefined || isAfternoon || isEvening;
   if (isAm && isPm) throw notATime();
+  // 中午 means "around noon", so its hours 1 and 2 are in the afternoon.
   if (!isAm && !isPm && phrase.take(/中午/) !== undefined) return hour <= 2 ? hour + 12 : hour;
   if (isAm) {
     if (hour > 12) throw notATime();

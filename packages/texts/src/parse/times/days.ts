@@ -25,6 +25,7 @@ const DAY = String.raw`(?<!\d)(\d\d?)(?!\d)(?:st|nd|rd|th|\.)?`;
 const DAY_MONTH_YEAR = new RegExp(String.raw`${DAY}[-/]${MONTH}[-/](\d{4}):?`);
 const DAY_MONTH = new RegExp(`${DAY} *(?:of )?${MONTH}`);
 const MONTH_DAY = new RegExp(String.raw`\b${MONTH} *${DAY}`);
+/** Matches a weekday. The first group is `last`, 上 (of last week), or 本 or 这 (of this week). */
 const WEEKDAY = new RegExp(
   `(last|上个?|本|这个?)? ?\\b(${WEEKDAYS.map((name) => `${name}|${name.slice(0, 3)}`).join('|')}|tues|thurs?)\\b\\.?`,
 );
@@ -48,15 +49,17 @@ export function takeJoinedDate(phrase: Phrase): CalendarDate | undefined {
   if (chinese !== undefined) return dateOf(chinese[0], chinese[1], chinese[2]);
   const named = phrase.take(DAY_MONTH_YEAR);
   if (named !== undefined) return dateOf(named[2], monthNumber(named[1]!), named[0]);
+  // What remains is a date with the year last, such as `20.11.2026`, or without a year, such as `11/20`.
   // In some countries, two numbers joined by a dot, such as `14.05`, are a time of day. A date with dots must therefore include a year.
-  const [first, sign, second, year] =
+  const [first, separator, second, year] =
     phrase.take(/(?<![\d:.])(\d\d?)([-/.])(\d\d?)\2(\d{4})(?!\d)/) ??
     phrase.take(/(?<![\d:./-])(\d\d?)([-/])(\d\d?)(?![\d:./-])/) ??
     [];
   if (first === undefined || second === undefined) return undefined;
+  // Day and month can be told apart only if one of the numbers is above 12, or both are equal.
   if (Number(first) > 12) return dateOf(year, second, first);
   if (Number(second) > 12 || Number(first) === Number(second)) return dateOf(year, first, second);
-  const written = `${first}${sign}${second}`;
+  const written = `${first}${separator}${second}`;
   throw new TimeError({
     en: `${written} is ambiguous: either number can be the month. Write the year first, as in 2026-11-20.`,
     zh: `${written} 有歧义：两个数字都可能是月份。请把年份写在最前，如 2026-11-20。`,
@@ -81,11 +84,11 @@ export function takeDaysFromToday(phrase: Phrase): number | undefined {
 }
 
 export function takeWeekday(phrase: Phrase): Weekday | undefined {
-  const [before, name] = phrase.take(WEEKDAY) ?? [];
+  const [qualifier, name] = phrase.take(WEEKDAY) ?? [];
   if (name === undefined) return undefined;
   const index = WEEKDAYS.findIndex((weekday) => weekday.startsWith(name));
-  if (before === undefined || before === 'last') return { index, which: before ?? 'any' };
-  return { index, which: before.startsWith('上') ? 'week-before' : 'this-week' };
+  if (qualifier === undefined || qualifier === 'last') return { index, which: qualifier ?? 'any' };
+  return { index, which: qualifier.startsWith('上') ? 'week-before' : 'this-week' };
 }
 
 /** Returns the days that a weekday can mean, as midnights of UTC, earliest first. */
@@ -94,6 +97,7 @@ export function daysOfWeekday({ index, which }: Weekday, todayMs: number): numbe
   const latestMs = todayMs - ((today - index + 7) % 7) * DAY_MS;
   if (which === 'any') return [latestMs - 7 * DAY_MS, latestMs, latestMs + 7 * DAY_MS];
   if (which === 'last') return [latestMs === todayMs ? latestMs - 7 * DAY_MS : latestMs];
+  // `(day + 6) % 7` counts the days since Monday.
   const inThisWeekMs = todayMs + (((index + 6) % 7) - ((today + 6) % 7)) * DAY_MS;
   return [which === 'this-week' ? inThisWeekMs : inThisWeekMs - 7 * DAY_MS];
 }

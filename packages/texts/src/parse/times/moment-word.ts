@@ -18,9 +18,11 @@ export type MomentWord =
       unixTime?: TypedTime;
     };
 
+/** Matches `184467` or `184,467`, optionally with a timeline, as in `184467@2` or `184467@t2`. */
 const REVISION = /^(\d+|\d{1,3}(?:,\d{3})+)(?:@t?(\d{1,8}))?$/;
 const PIN_NAME = /^\p{L}[\p{L}\p{M}\p{N}._-]*$/u;
 const PIN_NAME_LENGTH_MAX = 63;
+/** Matches the id of a pin: eight hex digits, optionally after a timestamp in milliseconds. */
 const PIN_ID = /^(?:\d{13}-)?[0-9a-f]{8}$/i;
 /** The earliest plausible Unix time. No backup of etcd 3 is older. */
 const UNIX_MS_MIN = Date.UTC(2016, 0, 1);
@@ -36,6 +38,7 @@ export function parseMomentWord(typed: string, context: TimeContext): MomentWord
   if (lower === 'live' || lower === 'latest') return { kind: lower };
   const [, digits, timeline] = REVISION.exec(word) ?? [];
   const revision = Number(digits?.replaceAll(',', ''));
+  // Without a match, `revision` is NaN.
   if (!Number.isSafeInteger(revision)) return timeOrPin(word, context);
   if (timeline !== undefined) return { kind: 'revision', revision, timeline: Number(timeline) };
   const unixTime = plausibleTime(word, context);
@@ -46,6 +49,7 @@ function timeOrPin(word: string, context: TimeContext): MomentWord {
   try {
     return { kind: 'time', ...parseTime(word, context) };
   } catch (error) {
+    // A text that looks like a mistyped time is reported as such, instead of being taken as a pin's name.
     const isPin = error instanceof TimeError && (PIN_ID.test(word) || (!error.isTimeLike && isName(word)));
     if (isPin) return { kind: 'snapshot', key: word };
     throw error;
@@ -87,6 +91,7 @@ export function withNewestRevision(word: MomentWord, newestRevision: number): Mo
   return revision > newestRevision ? { kind: 'time', ...unixTime } : { kind: 'revision', revision };
 }
 
+/** Reads a number as a Unix time, if it has at least 10 digits and lies between 2016 and a day from now. */
 function plausibleTime(digits: string, context: TimeContext): TypedTime | undefined {
   if (!/^\d{10,}$/.test(digits)) return undefined;
   try {

@@ -52,6 +52,7 @@ export function parseTime(typed: string, context: TimeContext): TypedTime {
   const zone = context.zone === undefined ? LOCAL_ZONE : namedZone(context.zone);
   const timeMs = parseUnix(text) ?? parseRelative(text, context);
   const time = timeMs === undefined ? parseCalendar(text, zone, context) : { timeMs, zone, isAbsolute: false };
+  // A time outside the years 1970 to 9999 is accepted only if it was written out in full.
   if (!(time.timeMs >= 0 && time.timeMs < YEAR_10000_MS) && !time.isAbsolute) throw notATime();
   return time;
 }
@@ -65,15 +66,16 @@ export function describeTime({ timeMs, zone }: Pick<TypedTime, 'timeMs' | 'zone'
 }
 
 function parseUnix(text: string): number | undefined {
-  const [, seconds, fraction, finer] = UNIX.exec(text) ?? [];
+  const [, seconds, fraction, subsecondDigits] = UNIX.exec(text) ?? [];
   if (seconds === undefined) return undefined;
+  // Ten digits such as `2026112014` could also be a date followed by an hour.
   if (/^20[2-9]\d(?:0[1-9]|1[0-2])[0-3]\d[0-2]\d$/.test(text)) {
     throw new TimeError({
       en: `${text} is ambiguous: it can be a date with an hour, or Unix seconds. For a date, use hyphens. For Unix seconds, write @${text}.`,
       zh: `${text} 有歧义：可能是日期加小时，也可能是 Unix 秒数。请用连字符书写日期，或写 @${text}。`,
     });
   }
-  return Number(seconds) * 1_000 + Number((fraction ?? finer ?? '').padEnd(3, '0').slice(0, 3));
+  return Number(seconds) * 1_000 + Number((fraction ?? subsecondDigits ?? '').padEnd(3, '0').slice(0, 3));
 }
 
 function parseRelative(text: string, { nowMs, direction }: TimeContext): number | undefined {
@@ -81,34 +83,39 @@ function parseRelative(text: string, { nowMs, direction }: TimeContext): number 
 }
 
 function parseCalendar(text: string, local: Zone, { nowMs, direction }: TimeContext): TypedTime {
-  const phrase = new Phrase(expanded(text));
-  const named = takeZoneName(phrase);
+  // Each step removes its words from the phrase, so the order matters. `end` throws if any word is left.
+  const phrase = new Phrase(expandShorthands(text));
+  const ianaZone = takeZoneName(phrase);
   const joinedDate = takeJoinedDate(phrase);
   const daysFromToday = joinedDate === undefined ? takeDaysFromToday(phrase) : undefined;
   const clockMs = takeClock(phrase);
-  const offset = (clockMs === undefined ? undefined : takeOffset(phrase)) ?? takeAbbreviation(phrase, named, local);
+  const offset = (clockMs === undefined ? undefined : takeOffset(phrase)) ?? takeAbbreviation(phrase, ianaZone, local);
   const date = joinedDate ?? (daysFromToday === undefined ? takeNamedDate(phrase) : undefined);
   const weekday = takeWeekday(phrase);
   phrase.end();
   if ((date ?? daysFromToday ?? weekday ?? clockMs) === undefined) throw notATime();
 
-  const zone = offset ?? named ?? local;
+  const zone = offset ?? ianaZone ?? local;
   const wallNowMs = nowMs + zone.offsetMs(nowMs);
   const todayMs = Math.floor(wallNowMs / DAY_MS) * DAY_MS;
+  // Lists the days that the text can mean, and picks the nearest one. A time alone can mean yesterday, today or tomorrow.
   let days = [todayMs - DAY_MS, todayMs, todayMs + DAY_MS];
   if (date !== undefined) days = daysOfDate(date, todayMs);
   else if (daysFromToday !== undefined) days = [todayMs + daysFromToday * DAY_MS];
   else if (weekday !== undefined) days = daysOfWeekday(weekday, todayMs);
-  const dayMs = nearest(days, wallNowMs - (clockMs ?? 0), direction);
-  if (weekday !== undefined && new Date(dayMs).getUTCDay() !== weekday.index) throw otherWeekday(dayMs);
+  const dayMs = nearestDay(days, wallNowMs - (clockMs ?? 0), direction);
+  if (weekday !== undefined && new Date(dayMs).getUTCDay() !== weekday.index) throw weekdayMismatch(dayMs);
 
   const timeMs = instantOf(dayMs + (clockMs ?? 0), zone);
-  if (named !== undefined && named.offsetMs(timeMs) !== zone.offsetMs(timeMs)) throw otherOffset(named, timeMs);
-  return { timeMs, zone: named ?? zone, isAbsolute: date?.year !== undefined && zone !== local };
+  // If the text has both a zone name and an offset, they must agree.
+  if (ianaZone !== undefined && ianaZone.offsetMs(timeMs) !== zone.offsetMs(timeMs)) {
+    throw offsetMismatch(ianaZone, timeMs);
+  }
+  return { timeMs, zone: ianaZone ?? zone, isAbsolute: date?.year !== undefined && zone !== local };
 }
 
-/** Expands the words that combine two parts of a time, such as `昨晚` (yesterday evening). */
-function expanded(text: string): string {
+/** Expands compact dates such as `20261120T1403`, and words that combine two parts of a time, such as `昨晚` (yesterday evening). */
+function expandShorthands(text: string): string {
   return text
     .replace(COMPACT, (...[, year, month, day, hour, minute, second = '00']: (string | undefined)[]) =>
       hour === undefined ? `${year}-${month}-${day}` : `${year}-${month}-${day} ${hour}:${minute}:${second}`,
@@ -125,12 +132,12 @@ function expanded(text: string): string {
  * Picks one day from a list in ascending order. For the direction `past`, it picks the last day up to `limitMs`. For `future`, it picks the
  * first day after `limitMs`.
  */
-function nearest(days: readonly number[], limitMs: number, direction: TimeContext['direction']): number {
+function nearestDay(days: readonly number[], limitMs: number, direction: TimeContext['direction']): number {
   if (direction === 'future') return days.find((dayMs) => dayMs > limitMs) ?? days.at(-1)!;
   return days.findLast((dayMs) => dayMs <= limitMs) ?? days[0]!;
 }
 
-function otherWeekday(dayMs: number): TimeError {
+function weekdayMismatch(dayMs: number): TimeError {
   const day = formatWall(dayMs).slice(0, 10);
   return new TimeError({
     en: `${day} falls on another day of the week than the one that you wrote; correct the date, or leave the weekday out.`,
@@ -138,7 +145,7 @@ function otherWeekday(dayMs: number): TimeError {
   });
 }
 
-function otherOffset(zone: Zone, timeMs: number): TimeError {
+function offsetMismatch(zone: Zone, timeMs: number): TimeError {
   const offset = formatOffset(zone.offsetMs(timeMs));
   return new TimeError({
     en: `${zone.name()} has the offset ${offset} at that time, which differs from the offset that you wrote. Give either the time zone or the offset.`,

@@ -25,19 +25,20 @@ const UNITS: readonly (readonly [RegExp, Span])[] = [
 const PART = /(?<!\d)(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
 /** Matches an ISO 8601 duration without months. In that format, M means minutes only after the T. */
 const ISO_DURATION = /^-?p(?=\d|t\d)(\d+w)?(\d+d)?(?:t(\d+h)?(\d+m)?(\d+s)?)?$/i;
+/** These match a span with its direction, such as `now-1h`, `1h ago` or `in 3 days`. The one group that matches is the span. */
 const PAST = /^(?:now ?)?- ?(.+)$|^(.+?) ?(?:ago|earlier|[以之]?前)$/;
 const FUTURE = /^(?:(?:now ?)?\+ ?|in )(.+)$|^(.+?) ?(?:from now|later|[以之]?后)$/;
 
 /**
  * Parses a time that is relative to now: `10m`, `1h30m`, `-10m`, `now-1h`, `half an hour ago`, `10分钟前`, `in 3 days`.
- * @param sign Whether a text without a direction, such as `10m`, means the past (-1) or the future (1).
+ * @param defaultDirection Whether a text without a direction, such as `10m`, means the past (-1) or the future (1).
  * @returns undefined for any other text.
  */
-export function parseFromNow(text: string, nowMs: number, sign: 1 | -1): number | undefined {
+export function parseFromNow(text: string, nowMs: number, defaultDirection: 1 | -1): number | undefined {
   const [past, future] = [PAST, FUTURE].map((pattern) => pattern.exec(text)?.slice(1).join(''));
   const span = parseSpan(past ?? future ?? text);
   if (span === undefined) return undefined;
-  const direction = past === undefined ? (future === undefined ? sign : 1) : -1;
+  const direction = past === undefined ? (future === undefined ? defaultDirection : 1) : -1;
   return Math.round(addMonths(nowMs, direction * span.months) + direction * span.ms);
 }
 
@@ -52,6 +53,7 @@ export function refuseCapitalM(typed: string): void {
 
 /** Parses a length of time that `plainWords` has normalised. */
 export function parseSpan(written: string): Span | undefined {
+  // Rewrites other notations as numbers with units: `PT1H30M`, `half an hour`, `a day`, `1个半` (one and a half) and `半` (half).
   const text = written
     .replace(ISO_DURATION, '$1$2$3$4$5')
     .replace(/\bhalf (?:an? )?(?=[a-z])/, '0.5 ')
@@ -59,6 +61,7 @@ export function parseSpan(written: string): Span | undefined {
     .replace(/(?<!\d)(\d+) ?个半/, '$1.5个')
     .replace(/^半/, '0.5');
   const parts = [...text.matchAll(PART)];
+  // Besides numbers with units, the text may contain only spaces, commas and `and`.
   if (parts.length === 0 || text.replaceAll(PART, '').replaceAll(/\band\b|[ ,]/g, '') !== '') return undefined;
   const sum = { ms: 0, months: 0 };
   for (const [, count, word] of parts) {
@@ -68,6 +71,7 @@ export function parseSpan(written: string): Span | undefined {
     sum.ms += Number(count) * unit.ms;
     sum.months += Number(count) * unit.months;
   }
+  // A fraction of a month has no fixed length.
   return Number.isInteger(sum.months) ? sum : undefined;
 }
 
@@ -76,6 +80,7 @@ function addMonths(timeMs: number, months: number): number {
   const time = new Date(timeMs);
   const day = time.getUTCDate();
   time.setUTCMonth(time.getUTCMonth() + months);
+  // If the day has overflowed into the next month, day 0 of that month is the last day of the intended one.
   if (time.getUTCDate() !== day) time.setUTCDate(0);
   return time.getTime();
 }

@@ -75,12 +75,14 @@ const AMBIGUOUS_LOCALLY: Readonly<Record<string, readonly string[]>> = {
 
 const AREAS =
   'africa|america|antarctica|arctic|asia|atlantic|australia|brazil|canada|chile|etc|europe|indian|mexico|pacific|us';
+/** Matches a zone name such as `asia/shanghai`, also in brackets or after `tz=`. The text is already in lower case. */
 const IANA_NAME = new RegExp(
   String.raw`(?:\btz=)?[[(]?\b((?:${AREAS})(?:/[a-z][\w+-]*)+|prc|japan|singapore|hongkong|israel)\b[\])]?`,
 );
 const ABBREVIATION = new RegExp(
   String.raw`\(?(?<![a-z])(${[...Object.keys(ABBREVIATIONS), ...Object.keys(AMBIGUOUS)].join('|')})(?![a-z])\)?`,
 );
+/** Matches an offset such as `+08:00`, `-0500` or `utc+8`. The groups are the sign, the hours and the minutes. */
 const OFFSET = /\(?(?:utc|gmt)? ?([+-])(\d\d?)(?::?(\d\d))?(?![\d:])\)?/;
 const OFFSET_HOURS_MAX = 14;
 
@@ -143,14 +145,15 @@ export function takeOffset(phrase: Phrase): Zone | undefined {
 export function takeAbbreviation(phrase: Phrase, named: Zone | undefined, local: Zone): Zone | undefined {
   const [word] = phrase.take(ABBREVIATION) ?? [];
   if (word === undefined) return undefined;
-  const locally = AMBIGUOUS_LOCALLY[word];
-  const zones = locally !== undefined && locally[0] === (named ?? local).name() ? locally : AMBIGUOUS[word];
-  if (zones === undefined) return fixedZone(ABBREVIATIONS[word]! * HOUR_MS);
+  const localCandidates = AMBIGUOUS_LOCALLY[word];
+  const ambiguousZones =
+    localCandidates !== undefined && localCandidates[0] === (named ?? local).name() ? localCandidates : AMBIGUOUS[word];
+  if (ambiguousZones === undefined) return fixedZone(ABBREVIATIONS[word]! * HOUR_MS);
   if (named !== undefined) return undefined;
   const upper = word.toUpperCase();
   throw new TimeError({
-    en: `${upper} is ambiguous: it is used in ${zones.join(', ')}. Replace the abbreviation with one of these time zones, or with an offset like +08:00.`,
-    zh: `${upper} 有歧义：${zones.join('、')} 都使用该缩写。请改写为其中之一，或 +08:00 这样的偏移。`,
+    en: `${upper} is ambiguous: it is used in ${ambiguousZones.join(', ')}. Replace the abbreviation with one of these time zones, or with an offset like +08:00.`,
+    zh: `${upper} 有歧义：${ambiguousZones.join('、')} 都使用该缩写。请改写为其中之一，或 +08:00 这样的偏移。`,
   });
 }
 
@@ -159,7 +162,8 @@ export function takeAbbreviation(phrase: Phrase, named: Zone | undefined, local:
  * @throws TimeError if a daylight saving change skips or repeats that time.
  */
 export function instantOf(wallMs: number, zone: Zone): number {
-  const offsets = [...new Set([-DAY_MS, DAY_MS].map((awayMs) => zone.offsetMs(wallMs + awayMs)))];
+  // Takes the offsets of a day earlier and a day later, which differ if the clocks change in between, and keeps those that fit this time.
+  const offsets = [...new Set([-DAY_MS, DAY_MS].map((shiftMs) => zone.offsetMs(wallMs + shiftMs)))];
   const fitting = offsets.filter((offsetMs) => zone.offsetMs(wallMs - offsetMs) === offsetMs);
   if (fitting.length === 1) return wallMs - fitting[0]!;
   const [wall, name] = [formatWall(wallMs), zone.name()];
