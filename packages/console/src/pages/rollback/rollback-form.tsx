@@ -37,7 +37,7 @@ interface RollbackFormProps {
  * deletion or keep the objects.
  */
 export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
-  const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
+  const [texts, undeleteTexts] = [useRollbackTexts(), useUndeleteTexts()];
   const { cluster } = route;
   const { counts, confirm, terminating = [] } = plan;
   const { keep = [] } = request;
@@ -45,7 +45,7 @@ export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }:
   // A checkbox approves deleting exactly the objects listed beside it. It is cleared if that list changes when the rollback is planned
   // again.
   const [ticked, setTicked] = useState<readonly string[]>([]);
-  const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
+  const approvalId = (risky: RollbackSummary['confirm'][number]): string => JSON.stringify(risky);
   const { writeState, error, isBusy, write, forget } = useWriting<RollbackBody>(route, '/rollback');
   const compare = (): void => {
     forget();
@@ -55,7 +55,10 @@ export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }:
   };
   if (writeState?.state === 'done') return <Done route={route} writeState={writeState} onCompare={compare} />;
   const total = counts.create + counts.revert + counts.delete;
-  const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
+  // The user must type the cluster's name, unless no key changes, and approve each risky kind.
+  const isConfirmed =
+    (typed === cluster || total === 0) && confirm.every((risky) => ticked.includes(approvalId(risky)));
+  // Even without changes, there may be an interrupted rollback to continue, or volumes to handle.
   const hasWork = total > 0 || plan.continues || plan.volumes !== undefined;
   const canWrite = isConfirmed && !isBusy && !isOld && !mustWait(plan) && hasWork;
   const submit = (): void => {
@@ -63,22 +66,25 @@ export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }:
   };
   return (
     <Form className="undelete-form" onSubmit={submit}>
-      {confirm.map((one) => (
-        <div key={one.kind}>
+      {confirm.map((risky) => (
+        <div key={risky.kind}>
           <label className="overwrite">
             <input
               type="checkbox"
-              checked={ticked.includes(tickOf(one))}
+              checked={ticked.includes(approvalId(risky))}
               onChange={({ target }) =>
-                setTicked(target.checked ? [...ticked, tickOf(one)] : ticked.filter((tick) => tick !== tickOf(one)))
+                setTicked(
+                  target.checked ? [...ticked, approvalId(risky)] : ticked.filter((tick) => tick !== approvalId(risky)),
+                )
               }
             />
             <span>
-              <strong>{texts.allow(texts.guarded[one.kind])}</strong>
-              {one.examples.join(', ') + (one.keys > one.examples.length ? ` + ${one.keys - one.examples.length}` : '')}
+              <strong>{texts.allow(texts.guarded[risky.kind])}</strong>
+              {risky.examples.join(', ') +
+                (risky.keys > risky.examples.length ? ` + ${risky.keys - risky.examples.length}` : '')}
             </span>
           </label>
-          <button type="button" className="button" onClick={() => onKeep([...keep, one.kind])}>
+          <button type="button" className="button" onClick={() => onKeep([...keep, risky.kind])}>
             {texts.keep}
           </button>
         </div>
@@ -99,17 +105,17 @@ export function RollbackForm({ route, plan, request, isOld, onKeep, onCompare }:
         {writeState?.state === 'opening' && <p>{texts.pinning}</p>}
         {writeState?.state === 'writing' && (
           <>
-            <p>{shared.writing(writeState.written, writeState.keys)}</p>
+            <p>{undeleteTexts.writing(writeState.written, writeState.keys)}</p>
             <progress value={writeState.written} max={writeState.keys} aria-label={texts.deed} />
           </>
         )}
-        {isBusy && <p className="soft small">{shared.goesOn}</p>}
+        {isBusy && <p className="soft small">{undeleteTexts.goesOn}</p>}
       </div>
       {error !== undefined && <Failure error={error} />}
-      {error !== undefined && !(error instanceof ApiProblem) && <p>{shared.lost}</p>}
+      {error !== undefined && !(error instanceof ApiProblem) && <p>{undeleteTexts.lost}</p>}
       {(error !== undefined || terminating.length > 0) && (
         <button type="button" className="button" onClick={compare}>
-          {shared.compareAgain}
+          {undeleteTexts.compareAgain}
         </button>
       )}
       {!isBusy && <p className="soft small">{texts.how}</p>}
@@ -126,7 +132,7 @@ function Done({
   writeState: UndeleteDone;
   onCompare: () => void;
 }): ReactNode {
-  const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
+  const [texts, undeleteTexts] = [useRollbackTexts(), useUndeleteTexts()];
   const { verified = 0, missing = 0, changedMeanwhile, vanished = [], remaining = [], undo } = writeState;
   const linesOf = (keys: readonly string[]): string[] => keys.map((key) => readableKey(key));
   return (
@@ -135,9 +141,9 @@ function Done({
         {missing === 0 && <Icon sign="check" />}
         <strong>{texts.done(verified)}</strong>
       </p>
-      {missing > 0 && <p className="plan-warning">{shared.missing(missing)}</p>}
-      <KeyList title={shared.meanwhile(changedMeanwhile.length)} lines={linesOf(changedMeanwhile)} />
-      <KeyList title={shared.vanished(vanished.length)} lines={linesOf(vanished.map(({ key }) => key))} />
+      {missing > 0 && <p className="plan-warning">{undeleteTexts.missing(missing)}</p>}
+      <KeyList title={undeleteTexts.meanwhile(changedMeanwhile.length)} lines={linesOf(changedMeanwhile)} />
+      <KeyList title={undeleteTexts.vanished(vanished.length)} lines={linesOf(vanished.map(({ key }) => key))} />
       <KeyList title={texts.remaining(remaining.length)} lines={linesOf(remaining)} />
       {undo !== undefined && (
         <>
@@ -149,7 +155,7 @@ function Done({
         </>
       )}
       <button type="button" className="button" onClick={onCompare}>
-        {shared.compareAgain}
+        {undeleteTexts.compareAgain}
       </button>
     </div>
   );

@@ -43,6 +43,7 @@ interface RollbackProps {
 export function RollbackPage(props: RollbackProps): ReactNode {
   const { route } = props;
   const select = route.select === undefined ? undefined : selectionOf(route.select);
+  // The `key` resets the form's state when the URL changes.
   if (select !== undefined && (route.at !== undefined || 'key' in select)) {
     return <RollbackPlan key={`${route.at} ${route.select}`} {...props} select={select} />;
   }
@@ -51,7 +52,7 @@ export function RollbackPage(props: RollbackProps): ReactNode {
 
 function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { select: Selection }): ReactNode {
   const [common, undeleteTexts, texts] = [useTexts(), useUndeleteTexts(), useRollbackTexts()];
-  const nameOf = useMomentName();
+  const momentName = useMomentName();
   const { cluster } = route;
   const isLastChange = route.at === undefined;
   const now = useNow(timeline);
@@ -67,6 +68,7 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
     keep,
     ...(isLastChange && { lastChange: true }),
     ...(release !== '' && { release }),
+    // Keys with a lease are normally rolled back too.
     ...(leavesLeased && { leasedKeys: 'leave-out' }),
   };
   const {
@@ -96,7 +98,7 @@ function RollbackPlan({ route, timeline, moment, select }: RollbackProps & { sel
         </h1>
         {isLastChange
           ? plan !== undefined && <p className="soft">{texts.lastWhy(plan.revision)}</p>
-          : moment !== undefined && <p className="soft">{texts.to(nameOf(moment))}</p>}
+          : moment !== undefined && <p className="soft">{texts.to(momentName(moment))}</p>}
         {at === undefined && <NothingRestorable />}
         {'namespace' in select && select.kinds === undefined && (
           <Field
@@ -165,7 +167,7 @@ function Changes({ plan: { counts, changes, equal } }: { plan: RollbackSummary }
   return (
     <>
       {actions.map((action) => {
-        const shown = changes.filter((one) => one.action === action);
+        const shown = changes.filter((change) => change.action === action);
         return (
           <section key={action} className={`changes ${action}`}>
             <h2>{`${texts.actions[action]}: ${counts[action].toLocaleString(language)}`}</h2>
@@ -189,6 +191,7 @@ function Changes({ plan: { counts, changes, equal } }: { plan: RollbackSummary }
   );
 }
 
+/** Shows a diff, in which `-` marks the current value and `+` the value to restore. */
 function Diff({ lines }: { lines: readonly string[] }): ReactNode {
   return (
     <pre>

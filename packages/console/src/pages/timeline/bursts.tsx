@@ -26,6 +26,7 @@ export function BurstNumbers(props: {
   isBack: (burst: Burst) => boolean;
 }): ReactNode {
   const { view, bursts, isBack } = props;
+  // Numbers that would overlap are merged into one range.
   return groupMarks(view, numbered(view, bursts), NUMBERS_PX / useChartWidth()).map(({ share, items }) => (
     <i
       key={items[0]!.number}
@@ -57,19 +58,19 @@ export function Bursts(props: {
     <ul className="bursts">
       {shown.map(({ burst, timeMs, number }) => {
         const { deletes, seconds, namespace, under, before } = burst;
-        const what = namespace === undefined ? readableKey(under) : texts.ofNamespace(namespace);
-        const where = [what, shortTime(timeMs, language)].filter((words) => words !== '').join(texts.comma);
+        const subject = namespace === undefined ? readableKey(under) : texts.ofNamespace(namespace);
+        const description = [subject, shortTime(timeMs, language)].filter((words) => words !== '').join(texts.comma);
         const choose = (): void => onChoose(`${before.revision}@${before.timeline}`);
         return (
-          <li key={`${before.timeline}/${before.revision}/${what}`}>
+          <li key={`${before.timeline}/${before.revision}/${subject}`}>
             <i className={isBack(burst) ? 'burst-number back' : 'burst-number'}>{number}</i>
-            <button type="button" title={where} onClick={choose}>
+            <button type="button" title={description} onClick={choose}>
               {isShownAbove(burst) ? (
                 <u>{texts.chooseBefore}</u>
               ) : (
                 <>
                   <strong className={isBack(burst) ? 'back' : undefined}>{texts.burst(deletes, seconds)}</strong>
-                  <span>{where}</span>
+                  <span>{description}</span>
                 </>
               )}
             </button>
@@ -80,7 +81,7 @@ export function Bursts(props: {
                 <a
                   className="button"
                   href={hrefOf(burstRoute(cluster, 'undelete', burst))}
-                  aria-label={`${texts.undeleteShort}: ${where}`}
+                  aria-label={`${texts.undeleteShort}: ${description}`}
                 >
                   {texts.undeleteShort}
                 </a>

@@ -36,7 +36,9 @@ interface ChartProps {
   moment: Moment | undefined;
   /** The actions that select a point in time. */
   choice: Choice;
+  /** Zooms in for -1, and out for 1. */
   zoom: (by: number) => void;
+  /** Called with the time at which the user clicked. */
   onTime: (timeMs: number) => void;
   onSeeKeys: () => void;
 }
@@ -58,6 +60,7 @@ export function Chart(props: ChartProps): ReactNode {
     const { left, width } = currentTarget.getBoundingClientRect();
     return view.fromMs + Math.min(1, Math.max(0, (clientX - left) / width)) * (view.toMs - view.fromMs);
   };
+  // Where the pointer was pressed. The press becomes a drag only after `DRAG_PX_MIN`.
   const pressed = useRef<{ x: number; timeMs: number }>(undefined);
   const [draggedFromMs, setDraggedFromMs] = useState<number>();
   const onMove = (event: PointerEvent): void => {
@@ -66,6 +69,7 @@ export function Chart(props: ChartProps): ReactNode {
     if (from !== undefined && Math.abs(event.clientX - from.x) >= DRAG_PX_MIN) setDraggedFromMs(from.timeMs);
   };
   const onPress = (event: PointerEvent): void => {
+    // Only the primary button starts a click or a drag.
     if (event.button !== 0) return;
     pressed.current = { x: event.clientX, timeMs: timeAt(event) };
     event.currentTarget.setPointerCapture(event.pointerId);
@@ -82,11 +86,12 @@ export function Chart(props: ChartProps): ReactNode {
     else onDrag(viewBetween(from.timeMs, timeAt(event)));
     endDrag();
   };
-  const length = view.toMs - view.fromMs;
+  const viewMs = view.toMs - view.fromMs;
+  // Axis labels show the date in a view of more than a day, and seconds (`hh:mm:ss`) in a view of less than four minutes.
   const markName = (timeMs: number): string =>
-    length > 86_400_000
+    viewMs > 86_400_000
       ? dayTime(timeMs, language)
-      : length < 4 * MINUTE_MS
+      : viewMs < 4 * MINUTE_MS
         ? typedTime(timeMs).slice(-8)
         : clockTime(timeMs);
   const chosenMs = moment?.time === undefined ? undefined : Date.parse(moment.time);
@@ -127,13 +132,13 @@ export function Chart(props: ChartProps): ReactNode {
           {outagesOf(timeline, storedMs)
             .filter(({ fromMs, toMs }) => toMs > view.fromMs && fromMs < view.toMs)
             .map((outage) => (
-              <i key={outage.fromMs} className="outage" style={between(view, outage)}>
+              <i key={outage.fromMs} className="outage" style={horizontalSpan(view, outage)}>
                 <span>{texts.notStored}</span>
               </i>
             ))}
           <Lanes isBack={isBack} view={view} timeline={timeline} activity={activity} storedMs={storedMs} />
           {draggedFromMs !== undefined && hoverMs !== undefined && (
-            <i className="dragged" style={between(view, viewBetween(draggedFromMs, hoverMs))} />
+            <i className="dragged" style={horizontalSpan(view, viewBetween(draggedFromMs, hoverMs))} />
           )}
           {hoverMs !== undefined && (
             <Hover view={view} activity={hoverMs <= storedMs ? activity : undefined} timeMs={hoverMs} />
@@ -154,7 +159,7 @@ export function Chart(props: ChartProps): ReactNode {
           cluster={props.cluster}
           view={view}
           bursts={activity?.bursts ?? []}
-          isShownAbove={(burst) => !isBack(burst) && isAmong(props.alarms, burst)}
+          isShownAbove={(burst) => !isBack(burst) && hasAlarm(props.alarms, burst)}
           isBack={isBack}
           onChoose={props.choice.byId}
         />
@@ -170,7 +175,7 @@ export function Chart(props: ChartProps): ReactNode {
   );
 }
 
-function between(view: View, { fromMs, toMs }: View): { left: string; right: string } {
+function horizontalSpan(view: View, { fromMs, toMs }: View): { left: string; right: string } {
   return { left: percentOf(view, fromMs), right: `calc(100% - ${percentOf(view, toMs)})` };
 }
 
@@ -192,17 +197,18 @@ function Hover({ view, activity, timeMs }: { view: View; activity: Activity | un
   );
 }
 
+/** Handles the chart's keyboard shortcuts. */
 function onKey(event: KeyboardEvent, { timeline, activity, moment, choice, zoom, onSeeKeys, view }: ChartProps): void {
   const shownMs = moment?.time === undefined ? view.toMs : Date.parse(moment.time);
-  const visit = (points: readonly { timeMs: number; at: string }[], isBackwards: boolean): void => {
+  const jumpToNext = (points: readonly { timeMs: number; at: string }[], isBackwards: boolean): void => {
     const next = isBackwards
       ? points.findLast(({ timeMs }) => timeMs < shownMs)
       : points.find(({ timeMs }) => timeMs > shownMs);
     if (next !== undefined) choice.byId(next.at);
   };
-  const fulls = timeline.fulls.map(({ time, revision, timeline: of }) => ({
+  const fulls = timeline.fulls.map(({ time, revision, timeline: timelineNumber }) => ({
     timeMs: Date.parse(time ?? ''),
-    at: `${revision}@${of}`,
+    at: `${revision}@${timelineNumber}`,
   }));
   const events = eventsOf(timeline, activity?.bursts ?? []);
   const [first] = timeline.ranges;
@@ -210,10 +216,10 @@ function onKey(event: KeyboardEvent, { timeline, activity, moment, choice, zoom,
   const actions: Record<string, () => void> = {
     ArrowLeft: () => (event.shiftKey ? choice.byTime(shownMs - MINUTE_MS) : choice.step(-1)),
     ArrowRight: () => (event.shiftKey ? choice.byTime(shownMs + MINUTE_MS) : choice.step(1)),
-    PageUp: () => visit(fulls, true),
-    PageDown: () => visit(fulls, false),
-    '[': () => visit(events, true),
-    ']': () => visit(events, false),
+    PageUp: () => jumpToNext(fulls, true),
+    PageDown: () => jumpToNext(fulls, false),
+    '[': () => jumpToNext(events, true),
+    ']': () => jumpToNext(events, false),
     '+': () => zoom(-1),
     '-': () => zoom(1),
     Home: () => first !== undefined && choice.byId(`${first.from}@${first.timeline}`),
@@ -221,11 +227,13 @@ function onKey(event: KeyboardEvent, { timeline, activity, moment, choice, zoom,
     Enter: onSeeKeys,
   };
   const action = actions[event.key];
+  // Ignore keys that were pressed in an element inside the chart.
   if (action === undefined || event.target !== event.currentTarget) return;
   event.preventDefault();
   action();
 }
 
+/** The four lanes of the chart: writes, deletions, the restorable ranges and the full snapshots. */
 function Lanes({
   view,
   timeline,
@@ -274,9 +282,9 @@ function Lanes({
       </div>
       <div className="lane kept">
         <b>{texts.everyChange}</b>
-        {timeline.ranges.map(({ fromTime, toTime, from, timeline: of }, index, { length }) => (
+        {timeline.ranges.map(({ fromTime, toTime, from, timeline: timelineNumber }, index, { length }) => (
           <Span
-            key={`${of}/${from}`}
+            key={`${timelineNumber}/${from}`}
             view={view}
             from={fromTime}
             to={index === length - 1 ? new Date(storedMs).toISOString() : toTime}
@@ -288,6 +296,7 @@ function Lanes({
   );
 }
 
+/** A bar between two times. Nothing is drawn if a time is unknown, or if the bar is outside the view. */
 export function Span({ view, from, to }: { view: View; from: string | undefined; to: string | undefined }): ReactNode {
   if (from === undefined || to === undefined) return null;
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];
@@ -296,6 +305,6 @@ export function Span({ view, from, to }: { view: View; from: string | undefined;
   return <i className="span" style={{ left, width: `calc(${percentOf(view, toMs)} - ${left})` }} />;
 }
 
-function isAmong(states: ChartProps['alarms'], { before }: Burst): boolean {
+function hasAlarm(states: ChartProps['alarms'], { before }: Burst): boolean {
   return states.some(({ timeline, revision }) => timeline === before.timeline && revision === before.revision);
 }

@@ -19,14 +19,16 @@ export function FindLoss({
   timeline: Timeline;
 }): ReactNode {
   const texts = useTexts();
+  // The range is computed once, so that a refreshed timeline does not restart the search.
   const [view] = useState(() => {
     const toMs = Date.parse(lost ?? '') || Date.now();
-    const fulls = timeline.fulls.map(({ time }) => Date.parse(time ?? '')).filter((timeMs) => timeMs <= toMs);
-    return { fromMs: fulls.at(-2) ?? toMs - DAY_MS, toMs };
+    const fullTimesMs = timeline.fulls.map(({ time }) => Date.parse(time ?? '')).filter((timeMs) => timeMs <= toMs);
+    return { fromMs: fullTimesMs.at(-2) ?? toMs - DAY_MS, toMs };
   });
   const { data, error, refetch } = useActivity(cluster, view, { timeline: undefined, enabled: true });
   useEffect(() => {
     if (data === undefined) return;
+    // The bursts are sorted by size. `adjust` replaces the current URL.
     const [largest] = data.bursts;
     adjust(largest === undefined ? { page: 'timeline', cluster } : burstRoute(cluster, 'keys', largest));
   }, [cluster, data]);

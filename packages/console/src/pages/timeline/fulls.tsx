@@ -18,7 +18,7 @@ export function Fulls({ view, fulls }: { view: View; fulls: Timeline['fulls'] })
     .map((full) => ({ ...full, timeMs: Date.parse(full.time ?? '') }))
     .filter(({ timeMs }) => isInView(view, timeMs));
   const groups = groupMarks(view, shown, MARK_PX / width);
-  const hasWords = labelledMarks(
+  const hasLabel = labelledMarks(
     groups.map(({ share }) => share),
     LABEL_PX / width,
   );
@@ -28,17 +28,17 @@ export function Fulls({ view, fulls }: { view: View; fulls: Timeline['fulls'] })
       {groups.map(({ share, items }, index) => {
         const { timeMs, bytes } = items.at(-1)!;
         const tested = items.filter(({ isProven }) => isProven).length;
-        const one = tested > 0 ? `${formatBytes(bytes)}, ${texts.proven}` : formatBytes(bytes);
-        const words = items.length === 1 ? one : texts.severalFulls(items.length, tested);
+        const singleLabel = tested > 0 ? `${formatBytes(bytes)}, ${texts.proven}` : formatBytes(bytes);
+        const label = items.length === 1 ? singleLabel : texts.severalFulls(items.length, tested);
         return (
           <span
             key={timeMs}
             className={share > LATE_SHARE ? 'full end' : 'full'}
             style={{ left: `${share * 100}%` }}
-            title={words}
+            title={label}
           >
             <span className={tested > 0 ? 'box tested' : 'box'}>{tested > 0 && <Icon sign="check" />}</span>
-            {hasWords[index] === true && <small>{words}</small>}
+            {hasLabel[index] === true && <small>{label}</small>}
           </span>
         );
       })}

@@ -37,16 +37,18 @@ interface PanelProps {
 export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, hasMain }: PanelProps): ReactNode {
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
-  const nameOf = useMomentName();
+  const momentName = useMomentName();
   /** Whether the backups have timestamps. A snapshot file has none. */
   const hasTimes = timeline.newest?.time !== undefined;
   const source = useClusters().data?.find(({ name }) => name === route.cluster)?.source;
+  // Only backups in a store can be restored here, and only a fleet can pin them.
   const canRestore = source === 'fleet' || source === 'repository';
   const burst = bursts.find(({ before }) => `${before.revision}@${before.timeline}` === moment?.id);
   // A cluster that is down has no current keys to show.
   const newestWhileDown = isDown && route.at === undefined ? timeline.newest : undefined;
   const at = newestWhileDown === undefined ? route.at : `${newestWhileDown.revision}@${newestWhileDown.timeline}`;
   const shown = moment ?? newestWhileDown;
+  // At the point just before a burst, the key browser opens on the deleted keys.
   const keysRoute =
     burst === undefined ? { ...route, page: 'keys' as const, at } : burstRoute(route.cluster, 'keys', burst);
   return (
@@ -75,7 +77,7 @@ export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, h
         </a>
       )}
       <a className={hasMain ? 'button main past' : 'button'} href={hrefOf(keysRoute)}>
-        {shown === undefined ? texts.seeKeysNow : texts.seeKeysAt(nameOf(shown))}
+        {shown === undefined ? texts.seeKeysNow : texts.seeKeysAt(momentName(shown))}
       </a>
     </section>
   );
@@ -84,11 +86,12 @@ export function MomentPanel({ route, timeline, moment, choice, bursts, isDown, h
 /** Offers the points in time just before and just after a gap in the backups, because nothing inside a gap can be restored. */
 function GapEdges({ timeline, choice }: Pick<PanelProps, 'timeline' | 'choice'>): ReactNode {
   const texts = useTexts();
-  const nameOf = useMomentName();
+  const momentName = useMomentName();
   const { error, wantedRevision = 0 } = choice;
   const gap = timeline.gaps.find(
     ({ after, before }) => after.revision < wantedRevision && wantedRevision < (before?.revision ?? Infinity),
   );
+  // The edges are offered only after the server has refused a revision inside a gap.
   if (error === null || gap === undefined) return null;
   return (
     <p className="edges">
@@ -100,7 +103,7 @@ function GapEdges({ timeline, choice }: Pick<PanelProps, 'timeline' | 'choice'>)
             className="button"
             onClick={() => choice.byId(`${edge.revision}@${edge.timeline}`)}
           >
-            {texts.take(nameOf(edge))}
+            {texts.take(momentName(edge))}
           </button>
         ),
       )}
@@ -147,21 +150,22 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
   const { moment, choice, hasTimes } = props;
   const texts = useTexts();
   const { language } = usePreferences();
-  const shown = typedMoment(moment);
-  const [typed, setTyped] = useState(shown);
-  useEffect(() => setTyped(shown), [shown]);
-  /** What was typed for the latest request. */
-  const [asked, setAsked] = useState<string>();
+  const chosenText = typedMoment(moment);
+  const [typed, setTyped] = useState(chosenText);
+  useEffect(() => setTyped(chosenText), [chosenText]);
+  /** The text of the latest request. */
+  const [submitted, setSubmitted] = useState<string>();
   // `15m ago` counts back from the current time, not from the newest backup, which may be hours old in an idle cluster.
   const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: moment?.revision });
-  const isWrong = typed.trim() !== '' && typed !== shown && words === undefined;
+  const isUnparsable = typed.trim() !== '' && typed !== chosenText && words === undefined;
   const submit = (): void => {
     if (words === undefined) return;
-    setAsked(typed);
+    setSubmitted(typed);
     choice.byWords(words);
   };
   const { error } = choice;
-  const isEdited = typed !== shown && (error === null || typed !== asked);
+  // The server's refusal is shown only until the user edits the refused text.
+  const isEdited = typed !== chosenText && (error === null || typed !== submitted);
   const isRefused = error !== null && !isEdited;
   return (
     <Form className="moment-field" onSubmit={submit}>
@@ -175,7 +179,7 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
           value={typed}
           autoComplete="off"
           spellCheck={false}
-          aria-invalid={isWrong || isRefused}
+          aria-invalid={isUnparsable || isRefused}
           aria-describedby="moment-hint"
           onChange={({ target }) => setTyped(target.value)}
         />
@@ -183,9 +187,9 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
           <Icon sign="right" />
         </button>
       </div>
-      <p id="moment-hint" aria-live="polite" className={isWrong || isRefused ? 'wrong' : 'quiet'}>
+      <p id="moment-hint" aria-live="polite" className={isUnparsable || isRefused ? 'wrong' : 'quiet'}>
         {isRefused && <Prose text={refusalOf(error, texts)} />}
-        {isWrong && (cause ?? texts.notUnderstood)}
+        {isUnparsable && (cause ?? texts.notUnderstood)}
         {isEdited && words !== undefined && `${describeTypedMoment(words, texts, language)} ↵`}
         {!isEdited && error === null && (hasTimes ? texts.momentHint : texts.revisionHint)}
       </p>

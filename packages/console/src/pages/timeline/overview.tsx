@@ -9,7 +9,8 @@ import { Span } from './chart.tsx';
 import { useChartWidth } from './use-chart-width.ts';
 import { groupMarks, percentOf, type View } from './view.ts';
 
-const STEPS = 200;
+/** The number of positions of the slider. */
+const SLIDER_STEPS = 200;
 const ICON_PX = 18;
 /** How many of the most recent gaps in the backups get a label. A cluster that was often unreachable has hundreds of gaps. */
 const GAPS_NAMED = 2;
@@ -28,24 +29,27 @@ export function Overview(props: {
 }): ReactNode {
   const { cluster, timeline, view, onShow, onChoose } = props;
   const texts = useTexts();
-  const signs = signsOf(timeline, texts, usePinLabel(cluster, timeline));
+  const signs = listSigns(timeline, texts, usePinLabel(cluster, timeline));
   const { language } = usePreferences();
   const times = [...timeline.ranges.map(({ fromTime }) => fromTime), ...timeline.fulls.map(({ time }) => time)];
   const firstMs = Math.min(...times.flatMap((time) => (time === undefined ? [] : [Date.parse(time)])));
   const lastMs = Date.parse(timeline.newest?.time ?? '');
+  // The span is at least 1 ms long, which avoids a division by zero.
   const whole = { fromMs: firstMs, toMs: Math.max(lastMs, firstMs + 1) };
   const middleMs = Math.min(Math.max((view.fromMs + view.toMs) / 2, firstMs), lastMs);
   const leavingMs = timeline.fulls.flatMap(({ time, isLeaving }) =>
     isLeaving === true && time !== undefined ? [Date.parse(time)] : [],
   );
-  const timed = signs.flatMap(([sign, , { time }]) => (time === undefined ? [] : { sign, timeMs: Date.parse(time) }));
-  const marks = groupMarks(whole, timed, ICON_PX / useChartWidth());
+  const timedSigns = signs.flatMap(([sign, , { time }]) =>
+    time === undefined ? [] : { sign, timeMs: Date.parse(time) },
+  );
+  const marks = groupMarks(whole, timedSigns, ICON_PX / useChartWidth());
   return (
     <div className="overview">
       <div className="lane">
         <b>{texts.whole}</b>
-        {timeline.ranges.map(({ fromTime, toTime, from, timeline: of }) => (
-          <Span key={`${of}/${from}`} view={whole} from={fromTime} to={toTime} />
+        {timeline.ranges.map(({ fromTime, toTime, from, timeline: timelineNumber }) => (
+          <Span key={`${timelineNumber}/${from}`} view={whole} from={fromTime} to={toTime} />
         ))}
         {leavingMs.length > 0 && (
           <i
@@ -77,9 +81,9 @@ export function Overview(props: {
           aria-label={texts.overview}
           aria-valuetext={dayTime(middleMs, language)}
           min={0}
-          max={STEPS}
-          value={Math.round(((middleMs - firstMs) / (whole.toMs - firstMs)) * STEPS)}
-          onChange={({ target }) => onShow(firstMs + (Number(target.value) / STEPS) * (whole.toMs - firstMs))}
+          max={SLIDER_STEPS}
+          value={Math.round(((middleMs - firstMs) / (whole.toMs - firstMs)) * SLIDER_STEPS)}
+          onChange={({ target }) => onShow(firstMs + (Number(target.value) / SLIDER_STEPS) * (whole.toMs - firstMs))}
         />
       </div>
       <Signs signs={signs} whole={whole} onChoose={onChoose} isLeaving={leavingMs.length > 0} />
@@ -101,12 +105,12 @@ function Signs(props: {
     <p className="signs">
       <span>{texts.backupsSince(dayTime(whole.fromMs, language))}</span>
       {isLeaving && <em>{texts.leaving}</em>}
-      {signs.map(([sign, words, { time, revision, timeline: of }]) => (
+      {signs.map(([sign, words, { time, revision, timeline: timelineNumber }]) => (
         <button
-          key={`${sign}/${of}/${revision}/${words}`}
+          key={`${sign}/${timelineNumber}/${revision}/${words}`}
           type="button"
           className="sign"
-          onClick={() => onChoose(`${revision}@${of}`)}
+          onClick={() => onChoose(`${revision}@${timelineNumber}`)}
         >
           <Icon sign={sign} />
           {time !== undefined && <span className="quiet">{shortTime(Date.parse(time), language)}</span>}
@@ -119,7 +123,8 @@ function Signs(props: {
   );
 }
 
-function signsOf({ pins, forks, gaps }: Timeline, texts: Texts, pinLabel: PinLabel): [Sign, string, Point][] {
+/** Returns the icon, the label and the point in time of each pin, fork and recent gap, oldest first. */
+function listSigns({ pins, forks, gaps }: Timeline, texts: Texts, pinLabel: PinLabel): [Sign, string, Point][] {
   const signs = [
     ...pins.map((pin): [Sign, string, Point] => ['flag', pinLabel(pin), pin]),
     ...forks.map((fork): [Sign, string, Point] => ['fork', texts.fork, fork]),

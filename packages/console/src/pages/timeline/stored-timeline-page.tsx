@@ -29,18 +29,20 @@ export function StoredTimelinePage(props: {
   const isRepository = useClusters().data?.find(({ name }) => name === cluster)?.source === 'repository';
   const verdictState = useVerdict(cluster, isRepository);
   const { verdict, isAsking } = verdictState;
-  const writer = useWriterNote(verdict);
+  const writerNote = useWriterNote(verdict);
   const timelineQuery = useTimeline(cluster);
+  // If both report the same problem, the console's own finding is shown.
   const otherProblems = (verdict?.problems ?? []).filter(({ id }) => members.problems.every((own) => own.id !== id));
   const problems = [...members.problems, ...otherProblems].toSorted(criticalFirst);
   const isStoreReported = problems.some(({ id }) => id === 'store-unreadable');
+  // A critical problem takes the place of the headline.
   const leads = problems[0]?.severity === 'critical';
   return (
     <main className="page">
       {!leads && isRepository && <StatusVerdict {...verdictState} warnings={problems.length} />}
       {!leads && !isRepository && (timeline ? <FileHeadline timeline={timeline} /> : <h1>{common.firstPage}</h1>)}
       <Problems cluster={cluster} problems={problems} leads={leads} />
-      {leads && writer !== undefined && <p className="soft">{writer}</p>}
+      {leads && writerNote !== undefined && <p className="soft">{writerNote}</p>}
       {timelineQuery.error !== null && !isAsking && !isStoreReported && (
         <Failure error={timelineQuery.error} onRetry={() => void timelineQuery.refetch()} />
       )}

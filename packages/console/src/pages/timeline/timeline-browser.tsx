@@ -40,6 +40,7 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
   const { language } = usePreferences();
   const newestMs = Date.parse(timeline.newest?.time ?? '');
   const hasTimes = !Number.isNaN(newestMs);
+  // `storedMs` is the time up to which the backups are complete. It is NaN without timestamps, as for a snapshot file.
   const storedMs = Math.max(newestMs, Date.parse(restorableTo ?? '') || 0);
   const nowMs = Math.max(Date.parse(timeline.asOf), hasTimes ? storedMs : 0);
   const storedSpan = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
@@ -61,30 +62,32 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
     setDragged(undefined);
     setRange(name);
   };
-  const show = (timeMs: number): void => {
+  const scrollTo = (timeMs: number): void => {
     setDragged(undefined);
     setShownMs(timeMs);
   };
+  // Switch to the next shorter preset for a negative `by`, and otherwise to the next longer one.
   const zoom = (by: number): void => {
-    const length = view.toMs - view.fromMs;
+    const viewMs = view.toMs - view.fromMs;
     const next =
       by < 0
-        ? RANGE_NAMES.findLast((name) => RANGES[name] < length)
-        : RANGE_NAMES.find((name) => RANGES[name] > length);
+        ? RANGE_NAMES.findLast((name) => RANGES[name] < viewMs)
+        : RANGE_NAMES.find((name) => RANGES[name] > viewMs);
     if (next !== undefined) showRange(next);
   };
   const choose = (timeMs: number): void => {
+    // Let the view follow the chosen time again.
     setShownMs(undefined);
     choice.byTime(timeMs);
   };
   const isOneDay = view.toMs - view.fromMs <= 86_400_000;
-  const end = isOneDay ? `${clockTime(view.toMs)} ${zoneName(view.toMs)}` : dayTime(view.toMs, language);
+  const endLabel = isOneDay ? `${clockTime(view.toMs)} ${zoneName(view.toMs)}` : dayTime(view.toMs, language);
   return (
     <section className={lacksKey(activity.error) ? 'travel sealed' : 'travel'} aria-label={texts.timeline}>
       {hasTimes && (
         <>
           <div className="travel-head">
-            <h2>{texts.span(isOneDay ? longTime(view.fromMs, language) : dayTime(view.fromMs, language), end)}</h2>
+            <h2>{texts.span(isOneDay ? longTime(view.fromMs, language) : dayTime(view.fromMs, language), endLabel)}</h2>
             <Segments
               label={texts.range}
               value={dragged === undefined ? range : undefined}
@@ -110,7 +113,7 @@ export function TimelineBrowser(props: TimelineProps): ReactNode {
           {activity.error !== null && !isFailureShown && (
             <Failure error={activity.error} onRetry={() => void activity.refetch()} />
           )}
-          <Overview cluster={route.cluster} timeline={timeline} view={view} onShow={show} onChoose={choice.byId} />
+          <Overview cluster={route.cluster} timeline={timeline} view={view} onShow={scrollTo} onChoose={choice.byId} />
         </>
       )}
       <MomentPanel

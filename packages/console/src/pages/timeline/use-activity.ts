@@ -17,9 +17,11 @@ export function useActivity(
   const newest = timeline?.newest;
   const canStillGrow = Date.parse(newest?.time ?? '') <= view.toMs;
   return useQuery({
+    // The newest revision is part of the key only while new backups can still fall into the span.
     queryKey: ['activity', cluster, span, canStillGrow ? newest?.revision : 0],
     queryFn: async () => await ask<Activity>(clusterPath(cluster, 'activity'), span),
     enabled,
+    // Keep showing the previous bars of the same cluster while the new ones load.
     placeholderData: (last, query) =>
       last !== undefined && query?.queryKey[1] === cluster && isStillInPlace(last, view) ? last : undefined,
     staleTime: Infinity,

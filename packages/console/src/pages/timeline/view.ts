@@ -46,6 +46,7 @@ export function viewOf(range: RangeName, nowMs: number, includedMs: number = now
  */
 export function rangeWith(stored: View, nowMs: number): RangeName | undefined {
   return RANGE_NAMES.find(
+    // The backup must lie in the last three quarters of the range.
     (name) => nowMs - (RANGES[name] < HOUR_MS ? stored.fromMs : stored.toMs) <= RANGES[name] * 0.75,
   );
 }
@@ -67,6 +68,7 @@ export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, store
   }));
   const nowMs = Date.parse(asOf);
   return [
+    // A gap with an unknown time has NaN, and is dropped here.
     ...gapSpans.filter(({ fromMs, toMs }) => fromMs < toMs),
     ...(nowMs - storedMs > OUTAGE_MS_MIN ? [{ fromMs: storedMs, toMs: nowMs }] : []),
   ];
@@ -95,7 +97,7 @@ export function isInView({ fromMs, toMs }: View, timeMs: number): boolean {
   return timeMs >= fromMs && timeMs <= toMs;
 }
 
-const STEPS_MS = [
+const TICK_INTERVALS_MS = [
   ...[2, 5, 15, 30].map((seconds) => seconds * 1_000),
   ...[1, 5, 10, 15, 30, 60, 180, 360, 720, 1_440, 2_880, 7_200].map((minutes) => minutes * 60_000),
 ];
@@ -103,7 +105,8 @@ const MARKS_MAX = 7;
 
 /** Returns the tick marks of the axis, at round local times. */
 export function marksOf({ fromMs, toMs }: View): number[] {
-  const step = STEPS_MS.find((one) => (toMs - fromMs) / one <= MARKS_MAX) ?? STEPS_MS.at(-1)!;
+  const step =
+    TICK_INTERVALS_MS.find((intervalMs) => (toMs - fromMs) / intervalMs <= MARKS_MAX) ?? TICK_INTERVALS_MS.at(-1)!;
   const zoneMs = new Date(toMs).getTimezoneOffset() * 60_000;
   const first = Math.ceil((fromMs - zoneMs) / step) * step + zoneMs;
   return Array.from({ length: Math.max(0, Math.floor((toMs - first) / step) + 1) }, (_, index) => first + index * step);
@@ -158,8 +161,8 @@ export function barsOfBursts(view: View, deletes: readonly number[], bursts: Act
 export const LATE_SHARE = 0.8;
 
 /**
- * Returns which marks have space for a label that covers no other mark or label.
- * @param shares The positions of the marks. Like the label's `width`, they are fractions of the chart's width.
+ * Returns which marks have space for a label that covers no other mark or label. The positions `shares` and the label's `width` are
+ * fractions of the chart's width.
  */
 export function labelledMarks(shares: readonly number[], width: number): boolean[] {
   const taken: (readonly [number, number])[] = [];
@@ -185,6 +188,7 @@ export function groupMarks<Item extends { timeMs: number }>(
   width: number,
 ): MarkGroup<Item>[] {
   const groups: MarkGroup<Item>[] = [];
+  // Go from the newest item to the oldest, so that each mark is at its newest item.
   for (const item of items.toSorted((left, right) => left.timeMs - right.timeMs).toReversed()) {
     const share = Math.min(1, Math.max(0, shareOf(view, item.timeMs)));
     const later = groups.at(-1);

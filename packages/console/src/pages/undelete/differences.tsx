@@ -29,14 +29,14 @@ export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary 
   const texts = useUndeleteTexts();
   const { different = [], overwritten, changed, comparedWith } = plan;
   if (different.length === 0) return null;
-  const others = overwritten + changed - different.length;
+  const unlistedCount = overwritten + changed - different.length;
   return (
     <>
       <h2>{overwritten > 0 ? texts.lostByOverwriting : texts.changedSince}</h2>
       {different.map(({ key, name }) => (
         <Difference key={key} {...sides} name={name} keyName={key} revision={comparedWith.revision} />
       ))}
-      {others > 0 && <p className="quiet small">{texts.andMore(others)}</p>}
+      {unlistedCount > 0 && <p className="quiet small">{texts.andMore(unlistedCount)}</p>}
     </>
   );
 }
@@ -55,10 +55,10 @@ function Difference({ name, ...props }: KeyProps & { name: string }): ReactNode 
 
 function BothValues({ label, thenName, ...props }: KeyProps & { label: string }): ReactNode {
   const texts = useTexts();
-  const [reveals, setReveals] = useState(false);
+  const [revealsSecrets, setRevealsSecrets] = useState(false);
   const { data, error, refetch } = useQuery({
-    queryKey: ['plan-values', props, reveals],
-    queryFn: async () => await readBoth(props, reveals),
+    queryKey: ['plan-values', props, revealsSecrets],
+    queryFn: async () => await readBoth(props, revealsSecrets),
     gcTime: 0,
     staleTime: Infinity,
   });
@@ -66,21 +66,23 @@ function BothValues({ label, thenName, ...props }: KeyProps & { label: string })
   if (data === undefined) return <Waiting>{texts.loading}</Waiting>;
   const { past: then, now, isHidden } = data;
   if (isHidden) {
-    return <HiddenSecret cluster={props.cluster} value={(then ?? now)!} onReveal={() => setReveals(true)} />;
+    return <HiddenSecret cluster={props.cluster} value={(then ?? now)!} onReveal={() => setRevealsSecrets(true)} />;
   }
-  const form = formsOf(then).find((one) => now === undefined || formsOf(now).includes(one)) ?? 'hex';
+  // Use the first display format that both values support.
+  const form = formsOf(then).find((candidate) => now === undefined || formsOf(now).includes(candidate)) ?? 'hex';
   const heads = [<ThenHead name={thenName} />, <NowHead />] as const;
   return <DiffView form={form} before={textIn(then, form)} after={textIn(now, form)} heads={heads} label={label} />;
 }
 
+/** Fetches a key's past value and its current one. The current value comes from the newest backup, or from the running cluster. */
 async function readBoth(
   props: Omit<KeyProps, 'thenName'>,
-  reveals: boolean,
+  revealsSecrets: boolean,
 ): Promise<{ past: ShownValue | undefined; now: ShownValue | undefined; isHidden: boolean }> {
   const { cluster, at, now, keyName: key, revision } = props;
-  const query = { key, since: now, secrets: reveals ? undefined : 'hide' };
+  const query = { key, since: now, secrets: revealsSecrets ? undefined : 'hide' };
   const { value, since, isHidden = false } = await ask<Value>(momentPath(cluster, at, '/value'), query);
   if (now !== undefined) return { past: value, now: since, isHidden };
-  const live = await ask<LiveValue>(livePath(cluster, reveals ? '/secret-value' : '/value'), { key, revision });
+  const live = await ask<LiveValue>(livePath(cluster, revealsSecrets ? '/secret-value' : '/value'), { key, revision });
   return { past: value, now: live.value, isHidden: isHidden || live.isHidden };
 }

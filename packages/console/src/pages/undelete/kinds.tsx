@@ -4,7 +4,7 @@ import { readable } from '../keys/readable.ts';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
 /** The kind that is always restored, whichever kinds the user chooses: the Namespace object itself. */
-const ALWAYS = 'namespaces';
+const ALWAYS_RESTORED = 'namespaces';
 
 interface KindChoice {
   /** All Kubernetes kinds that an undelete of the whole namespace would include. */
@@ -31,9 +31,11 @@ export function useKinds(unfiltered: Selection): Kinds {
 export function KindChoices({ plan, kinds }: { plan: UndeleteSummary; kinds: Kinds }): ReactNode {
   const texts = useUndeleteTexts();
   const { select, choice, setChoice } = kinds;
-  const all = choice?.all ?? plan.groups.map(({ name }) => name).filter((name) => name !== ALWAYS);
+  // Once the user has chosen, the plan lists only the kept kinds, so the full list is taken from the choice.
+  const all = choice?.all ?? plan.groups.map(({ name }) => name).filter((name) => name !== ALWAYS_RESTORED);
   if (!('namespace' in select) || all.length < 2) return null;
   const kept = choice?.kept ?? all;
+  // Flip `kind`, and keep the state of the others.
   const toggle = (kind: string): void =>
     setChoice({ all, kept: all.filter((one) => kept.includes(one) !== (one === kind)) });
   return (
@@ -44,6 +46,7 @@ export function KindChoices({ plan, kinds }: { plan: UndeleteSummary; kinds: Kin
           <input
             type="checkbox"
             checked={kept.includes(kind)}
+            // At least one kind must stay selected.
             disabled={kept.length === 1 && kept[0] === kind}
             onChange={() => toggle(kind)}
           />

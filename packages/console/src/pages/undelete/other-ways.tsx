@@ -6,6 +6,7 @@ import { useSettled } from '../base/use-settled.ts';
 import { Field } from '../live/field.tsx';
 import { useRollbackTexts } from '../rollback/rollback-texts.ts';
 
+/** The debounce delay for typing a destination, because each change plans the undelete again. */
 const TYPING_MS = 700;
 const TEXTS = {
   en: {
@@ -81,6 +82,7 @@ export function OtherWays({
       </select>
     </label>
   );
+  // For a selected deletion, only the choice of the API server is offered.
   if ('deletion' in select) return apiServerField && <div className="elsewhere">{apiServerField}</div>;
   return (
     <div className="elsewhere">

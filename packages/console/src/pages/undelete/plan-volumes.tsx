@@ -27,17 +27,18 @@ interface PlanVolumesProps {
  * preview of an undelete or rollback. A button protects the endangered volumes immediately, by setting their reclaim policy to Retain.
  */
 export function PlanVolumes({ route, plan, apiPath, request }: PlanVolumesProps): ReactNode {
-  const [texts, shared] = [useVolumeTexts(), useUndeleteTexts()];
+  const [texts, undeleteTexts] = [useVolumeTexts(), useUndeleteTexts()];
   const { volumes = [], keepCommands = [], keepPlan, pendingDeletions, emptyClaims, manualSteps = [] } = plan;
   const { error, isBusy, write } = useWriting(route, apiPath);
   const endangered = volumes.filter(({ isEndangered }) => isEndangered);
-  const kept = volumes.filter(({ isEndangered }) => !isEndangered);
+  const retained = volumes.filter(({ isEndangered }) => !isEndangered);
   const command = keepCommands.map(shellLine).join('\n');
   return (
     <>
       {endangered.length > 0 && (
         <div className="plan-warning plan-volumes">
           <strong role="alert">{texts.endangered(namesOfVolumes(endangered))}</strong>
+          {/* `keepPlan` identifies a plan that only protects the volumes. */}
           {request !== undefined && keepPlan !== undefined && (
             <button
               type="button"
@@ -53,7 +54,7 @@ export function PlanVolumes({ route, plan, apiPath, request }: PlanVolumesProps)
           <CommandBlock command={command} />
         </div>
       )}
-      {kept.length > 0 && <p role="status">{texts.kept(namesOfVolumes(kept))}</p>}
+      {retained.length > 0 && <p role="status">{texts.kept(namesOfVolumes(retained))}</p>}
       {manualSteps.map(({ text, commands }) => (
         <div key={text.en} className="plan-warning plan-volumes">
           <p>{readable(texts.pick(text))}</p>
@@ -67,7 +68,7 @@ export function PlanVolumes({ route, plan, apiPath, request }: PlanVolumesProps)
           </span>
         </p>
       )}
-      {emptyClaims !== undefined && <p className="plan-warning">{shared.emptyClaims(emptyClaims)}</p>}
+      {emptyClaims !== undefined && <p className="plan-warning">{undeleteTexts.emptyClaims(emptyClaims)}</p>}
     </>
   );
 }

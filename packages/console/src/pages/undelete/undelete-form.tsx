@@ -48,12 +48,15 @@ export function useWriting<Body extends object>(
   const write = async (request: Body): Promise<void> => {
     setBusy(true);
     setError(undefined);
-    let last: WriteState;
+    let lastLine: WriteState;
     try {
       const lines = askLines<UndeleteLine>(momentPath(cluster, at!, apiPath), request);
-      for await (const line of lines) setWriteState((last = line));
-      if (last?.state === 'failed') throw new ApiProblem(last.problem);
-      if (last?.state !== 'done') throw new TypeError('The response of the server ended before the keys were written');
+      for await (const line of lines) setWriteState((lastLine = line));
+      if (lastLine?.state === 'failed') throw new ApiProblem(lastLine.problem);
+      if (lastLine?.state !== 'done') {
+        throw new TypeError('The response of the server ended before the keys were written');
+      }
+      // The write has made all previews of this cluster outdated.
       void queries.invalidateQueries({ queryKey: ['plan', cluster] });
     } catch (failure) {
       setWriteState(undefined);
@@ -88,6 +91,7 @@ export function UndeleteForm({ route, plan, request, isOld, onCompare }: Undelet
     onCompare();
   };
   if (writeState?.state === 'done') return <Done route={route} writeState={writeState} onCompare={compare} />;
+  // Overwriting requires typing the cluster's name, and writing into another cluster requires the checkbox.
   const isConfirmed = (overwritten === 0 || typed === cluster) && (otherCluster === undefined || allowOtherCluster);
   const hasWork = returns + overwritten > 0 || plan.volumes !== undefined;
   const submit = (): void => {

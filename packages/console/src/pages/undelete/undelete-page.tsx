@@ -53,9 +53,9 @@ export function NothingSelected({ route }: { route: ClusterRoute }): ReactNode {
 }
 
 /** Parses the JSON of a selection from the URL. The default is every key, and invalid JSON gives undefined. */
-export function selectionOf(words = '{"prefix":""}'): Selection | undefined {
+export function selectionOf(json = '{"prefix":""}'): Selection | undefined {
   try {
-    const parsed: unknown = JSON.parse(words);
+    const parsed: unknown = JSON.parse(json);
     return typeof parsed === 'object' && parsed !== null ? (parsed as Selection) : undefined;
   } catch {
     return undefined;
@@ -67,7 +67,7 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
   const kinds = useKinds(whole);
   const { select } = kinds;
   const texts = useTexts();
-  const nameOf = useMomentName();
+  const momentName = useMomentName();
   const now = useNow(timeline);
   const undeleteTexts = useUndeleteTexts();
   const destination = useDestination(whole);
@@ -93,6 +93,7 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
         isRunning ? request : { ...request, now },
       );
     },
+    // Wait until it is known whether the cluster runs, because that decides what the plan compares with.
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
     placeholderData: keepPreviousData,
     // If the undelete is planned against the running cluster, plan it again whenever the page opens. If it compares two backups, the result
@@ -103,21 +104,21 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
   // (`plan.plan`) only if writing is allowed.
   const canWrite = kubeTarget !== undefined || (isRunning && live.canWrite);
   const isHere = canWrite && !isLimited && plan?.plan !== undefined;
-  const what = useSelectionName(select, { route, timeline, moment });
+  const selectionName = useSelectionName(select, { route, timeline, moment });
   // Show diffs only for an undelete in place, because they compare two values of the same key in this cluster.
   const isInPlace = Object.keys(destination.fields).length === 0;
   return (
     <main className="undelete">
       <section aria-labelledby="undelete-title">
-        <h1 id="undelete-title">{texts.undeleteTitle(what)}</h1>
+        <h1 id="undelete-title">{texts.undeleteTitle(selectionName)}</h1>
         {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
         {plan === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
         {plan !== undefined && moment !== undefined && (
           <>
             <p className="soft">
               {(plan.plan ?? kubeTarget) !== undefined
-                ? undeleteTexts.withCluster(nameOf(moment), kubeTarget)
-                : texts.asItWas(nameOf(moment), nameOf(plan.comparedWith))}
+                ? undeleteTexts.withCluster(momentName(moment), kubeTarget)
+                : texts.asItWas(momentName(moment), momentName(plan.comparedWith))}
             </p>
             <PlanVolumes route={route} plan={plan} apiPath="/return" request={isHere ? request : undefined} />
             <Sums plan={plan} />
@@ -128,7 +129,7 @@ function UndeletePlan({ route, timeline, moment, whole }: UndeleteProps & { whol
                 plan={plan}
                 cluster={cluster}
                 at={at!}
-                thenName={nameOf(moment)}
+                thenName={momentName(moment)}
                 now={isRunning ? undefined : now}
               />
             )}
@@ -311,15 +312,15 @@ interface ApplySectionProps {
 function ApplySection({ plan, overwrite, setOverwrite, isHere, hindrance, children }: ApplySectionProps): ReactNode {
   const texts = useTexts();
   const undeleteTexts = useUndeleteTexts();
-  const different = plan.changed + plan.overwritten;
+  const differingCount = plan.changed + plan.overwritten;
   return (
     <aside aria-labelledby="deed-title">
       <h2 id="deed-title">{isHere ? undeleteTexts.title : texts.commandTitle}</h2>
-      {different > 0 && (
+      {differingCount > 0 && (
         <label className="overwrite">
           <input type="checkbox" checked={overwrite} onChange={() => setOverwrite(!overwrite)} />
           <span>
-            <strong>{texts.overwriteToo(different)}</strong>
+            <strong>{texts.overwriteToo(differingCount)}</strong>
             {texts.overwriteWhy}
           </span>
         </label>

@@ -1,37 +1,37 @@
 import { textsHook } from '../base/preferences.ts';
 
-const keys = (value: number): string => `${value.toLocaleString('en')} ${value === 1 ? 'key' : 'keys'}`;
+const keyCount = (count: number): string => `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}`;
 
 const EN = {
   withCluster: (then: string, kubeTarget?: string) =>
     `The state at ${then}, compared with ${kubeTarget === undefined ? 'the running cluster' : `the API server ${kubeTarget}`}.`,
   emptyClaims: (names: readonly string[]) =>
     `The data of these PersistentVolumeClaims will not be restored: ${names.join(', ')}.`,
-  refused: (value: number) =>
-    `The API server refused ${value === 1 ? '1 object' : `${value.toLocaleString('en')} objects`}:`,
+  refused: (count: number) =>
+    `The API server refused ${count === 1 ? '1 object' : `${count.toLocaleString('en')} objects`}:`,
   title: 'Undelete',
-  button: (value: number) => `Undelete ${keys(value)}`,
-  typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
+  button: (count: number) => `Undelete ${keyCount(count)}`,
+  typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keyCount(overwritten)}`,
   how: 'A key is written only if it has not changed since this preview was made.',
   undo: 'The current values stay in the backups, so you can bring them back later on this page.',
-  writing: (written: number, all: number) => `${written.toLocaleString('en')} of ${keys(all)} written`,
+  writing: (written: number, all: number) => `${written.toLocaleString('en')} of ${keyCount(all)} written`,
   goesOn: 'Writing continues if you close this page.',
-  done: (value: number) => (value === 1 ? '1 key is back' : `${keys(value)} are back`),
-  meanwhile: (value: number) =>
-    `Another client changed ${keys(value)} in the meantime. ${value === 1 ? 'It was' : 'They were'} skipped:`,
-  guessedTtl: (value: number, seconds: number) =>
-    `The backups do not have the lease TTL of ${keys(value)}, so ${seconds} s is assumed. To set the correct TTL, run etcd-ops undelete with --lease-unknown-ttl.`,
+  done: (count: number) => (count === 1 ? '1 key is back' : `${keyCount(count)} are back`),
+  meanwhile: (count: number) =>
+    `Another client changed ${keyCount(count)} in the meantime. ${count === 1 ? 'It was' : 'They were'} skipped:`,
+  guessedTtl: (count: number, seconds: number) =>
+    `The backups do not have the lease TTL of ${keyCount(count)}, so ${seconds} s is assumed. To set the correct TTL, run etcd-ops undelete with --lease-unknown-ttl.`,
   otherCluster: (backups: string, live: string) =>
     `These backups belong to cluster ${backups}, but the running cluster is ${live}. Write the keys anyway.`,
-  vanished: (value: number) => `${keys(value)} ${value === 1 ? 'was' : 'were'} written, but then deleted again:`,
+  vanished: (count: number) => `${keyCount(count)} ${count === 1 ? 'was' : 'were'} written, but then deleted again:`,
   vanishedWith: {
     container: 'together with its namespace or CRD',
     owner: 'probably because its owner is gone',
     lease: 'its lease expired or was revoked',
     deleted: 'deleted by another client',
   } as Record<string, string>,
-  missing: (value: number) =>
-    `${keys(value)} ${value === 1 ? 'was' : 'were'} not restored. Click “Compare again” to see why.`,
+  missing: (count: number) =>
+    `${keyCount(count)} ${count === 1 ? 'was' : 'were'} not restored. Click “Compare again” to see why.`,
   see: 'See them now',
   compareAgain: 'Compare again',
   terminating: (names: readonly string[]) =>
@@ -46,7 +46,7 @@ const EN = {
     `The restored objects refer to other objects that are missing. The restored objects will not work until you undelete or create the following: ${names.join(', ')}.`,
   changedSince: 'Changed since, and not overwritten',
   lostByOverwriting: 'What will be overwritten',
-  andMore: (value: number) => `And ${keys(value)} more. The Keys page shows all differences.`,
+  andMore: (count: number) => `And ${keyCount(count)} more. The Keys page shows all differences.`,
   fewerKinds: 'Choose fewer kinds',
   sameCommand: 'Equivalent command',
   commandOverNats:
@@ -55,33 +55,33 @@ const EN = {
 };
 export type UndeleteTexts = typeof EN;
 
-const number = (value: number): string => value.toLocaleString('zh-CN');
+const zhNumber = (count: number): string => count.toLocaleString('zh-CN');
 
 const ZH: UndeleteTexts = {
   withCluster: (then, kubeTarget) =>
     `恢复为 ${then} 的状态，与${kubeTarget === undefined ? '运行中的集群' : ` API server ${kubeTarget} `}比较。`,
   emptyClaims: (names) => `这些 PVC 的数据不会恢复：${names.join('、')}。`,
-  refused: (value) => `API server 拒绝了 ${number(value)} 个对象：`,
+  refused: (count) => `API server 拒绝了 ${zhNumber(count)} 个对象：`,
   title: '找回',
-  button: (value) => `找回 ${number(value)} 个 key`,
-  typeName: (cluster, overwritten) => `输入 ${cluster} 以覆盖 ${number(overwritten)} 个 key`,
+  button: (count) => `找回 ${zhNumber(count)} 个 key`,
+  typeName: (cluster, overwritten) => `输入 ${cluster} 以覆盖 ${zhNumber(overwritten)} 个 key`,
   how: '仅当 key 仍与此计划一致时才会写入。',
   undo: '备份保留着现有内容，可用同样方式找回。',
-  writing: (written, all) => `已写入 ${number(written)} / ${number(all)} 个 key`,
+  writing: (written, all) => `已写入 ${zhNumber(written)} / ${zhNumber(all)} 个 key`,
   goesOn: '关闭本页后仍会继续。',
-  done: (value) => `已找回 ${number(value)} 个 key`,
-  meanwhile: (value) => `期间有 ${number(value)} 个 key 被其他客户端修改，已保持原样：`,
-  guessedTtl: (value, seconds) =>
-    `备份中没有 ${number(value)} 个 key 的租约 TTL。${seconds} 秒只是猜测；可用 etcd-ops undelete --lease-unknown-ttl 指定正确的值。`,
+  done: (count) => `已找回 ${zhNumber(count)} 个 key`,
+  meanwhile: (count) => `期间有 ${zhNumber(count)} 个 key 被其他客户端修改，已保持原样：`,
+  guessedTtl: (count, seconds) =>
+    `备份中没有 ${zhNumber(count)} 个 key 的租约 TTL。${seconds} 秒只是猜测；可用 etcd-ops undelete --lease-unknown-ttl 指定正确的值。`,
   otherCluster: (backups, live) => `这些备份属于另一个集群（${backups}），而不是当前集群（${live}）。仍然写入。`,
-  vanished: (value) => `${number(value)} 个 key 写入后再次消失：`,
+  vanished: (count) => `${zhNumber(count)} 个 key 写入后再次消失：`,
   vanishedWith: {
     container: '随其命名空间或定义',
     owner: '很可能因其属主',
     lease: '租约已结束',
     deleted: '被其他客户端删除',
   },
-  missing: (value) => `${number(value)} 个 key 未能恢复原状。请重新比较以查看原因。`,
+  missing: (count) => `${zhNumber(count)} 个 key 未能恢复原状。请重新比较以查看原因。`,
   see: '立即查看',
   compareAgain: '重新比较',
   terminating: (names) => `命名空间 ${names.join('、')} 仍在删除中。请等待删除完成，否则这些 key 会被一并删除。`,
@@ -90,7 +90,7 @@ const ZH: UndeleteTexts = {
   blocker: (name, finalizers) => `${name} 的 finalizer ${finalizers} 阻止了删除。`,
   missingReferences: (names) => `在找回或创建以下对象之前，依赖它们的对象无法工作：${names.join('、')}。`,
   lostByOverwriting: '将被覆盖的内容',
-  andMore: (value) => `另有 ${number(value)} 个 key。全部差异见 Key 页面。`,
+  andMore: (count) => `另有 ${zhNumber(count)} 个 key。全部差异见 Key 页面。`,
   fewerKinds: '只选部分类型',
   sameCommand: '等效命令',
   commandOverNats:

@@ -20,6 +20,7 @@ export function SinceTools(props: {
 }): ReactNode {
   const { cluster, shownMs, since, onSince } = props;
   const texts = useUsageTexts();
+  // `found` resolves a time to a point in time on the server, and then reports it through `onSince`.
   const found = useFoundMoment(cluster, ({ id }) => onSince(id));
   const spanMs = since?.time === undefined || shownMs === undefined ? undefined : shownMs - Date.parse(since.time);
   // Find the preset that matches the chosen span. The server rounds a time down to a backed-up revision, so the span may be up to 20%

@@ -37,9 +37,7 @@ export function UsagePage({ route, timeline, live }: UsageProps): ReactNode {
       <Level route={route} timeline={timeline} path={clusterPath(cluster, 'live/usage')} hasObjects={live.hasObjects} />
     );
   }
-  if (at === undefined || now === undefined) {
-    return <NothingRestorable />;
-  }
+  if (at === undefined || now === undefined) return <NothingRestorable />;
   return (
     <Opened cluster={cluster} moments={[now, since ?? now, at]}>
       {({ hasObjects, moment }) => (
@@ -71,7 +69,8 @@ function Level({ route, timeline, path, hasObjects, shown }: LevelProps): ReactN
   const { cluster, since: sinceId, node } = route;
   const by = parseGrouping(route.by, hasObjects);
   const since = useMoment(cluster, sinceId).data;
-  const usage = useUsage(path, { by, node, since: sinceId }, shown === undefined);
+  const isLive = shown === undefined;
+  const usage = useUsage(path, { by, node, since: sinceId }, isLive);
   useShownAnswer(shown === undefined && usage.dataUpdatedAt > 0 ? usage.dataUpdatedAt : undefined);
   const { data, error, refetch, isPlaceholderData } = usage;
   const newest = timeline?.newest;
@@ -119,12 +118,13 @@ function useUsage(
     queryFn: async () => await ask<Usage>(path, query),
     // While new data loads, keep showing the previous data only if both are for the same revisions. Otherwise the headline would not match
     // the data.
-    placeholderData: (last, before) =>
-      before?.queryKey[1] === path && before.queryKey[2] === since ? last : undefined,
+    placeholderData: (previousData, previousQuery) =>
+      previousQuery?.queryKey[1] === path && previousQuery.queryKey[2] === since ? previousData : undefined,
     staleTime: Infinity,
   });
 }
 
+/** Parses the grouping in the URL. Without Kubernetes objects, only grouping by key is possible. */
 function parseGrouping(word: string | undefined, hasObjects: boolean): Grouping {
   if (!hasObjects) return 'key';
   return word === 'namespace' || word === 'key' ? word : 'kind';
@@ -133,7 +133,7 @@ function parseGrouping(word: string | undefined, hasObjects: boolean): Grouping 
 /** The headline, which shows the total size or its growth. */
 function Headline({ usage, since }: { usage: Usage; since: Moment | undefined }): ReactNode {
   const texts = useUsageTexts();
-  const nameOf = useMomentName();
+  const momentName = useMomentName();
   const { total, isEstimated } = usage;
   const growth = growthOf(total);
   if (since === undefined || total.bytesBefore === undefined) {
@@ -147,7 +147,11 @@ function Headline({ usage, since }: { usage: Usage; since: Moment | undefined })
   const describeGrowth = growth > 0 ? texts.grew : texts.shrank;
   return (
     <div className="lead">
-      <h1>{growth === 0 ? texts.same(nameOf(since)) : describeGrowth(formatBytes(Math.abs(growth)), nameOf(since))}</h1>
+      <h1>
+        {growth === 0
+          ? texts.same(momentName(since))
+          : describeGrowth(formatBytes(Math.abs(growth)), momentName(since))}
+      </h1>
       <p className="soft">{texts.sizes(formatBytes(total.bytes), formatBytes(total.bytesBefore))}</p>
     </div>
   );
@@ -156,6 +160,7 @@ function Headline({ usage, since }: { usage: Usage; since: Moment | undefined })
 const sizeNow = ({ bytes }: UsagePart): number => bytes;
 const absoluteGrowth = (part: UsagePart): number => Math.abs(growthOf(part));
 
+/** Shows the breadcrumbs, the map and the table of one level. A part is a group to drill into (`node`), one key, or all the rest. */
 function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; compares: boolean }): ReactNode {
   const texts = useUsageTexts();
   const { cluster, at } = route;
@@ -164,7 +169,7 @@ function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; 
     if (part.node === undefined && part.key === undefined) return texts.others;
     return part.name === '' ? texts.clusterWide : readableKey(part.name);
   };
-  const insideOf = ({ node, key }: UsagePart): string | undefined => {
+  const hrefOfPart = ({ node, key }: UsagePart): string | undefined => {
     if (node !== undefined) return hrefOf({ ...route, node });
     return key === undefined ? undefined : hrefOf({ page: 'keys', cluster, at, key });
   };
@@ -191,11 +196,11 @@ function Parts({ route, usage, compares }: { route: ClusterRoute; usage: Usage; 
           isLess={(part) => growthOf(part) < 0}
           describe={(part) => (compares ? signedBytes(growthOf(part)) : formatBytes(part.bytes))}
           onOpen={(part) => {
-            location.hash = insideOf(part) ?? location.hash;
+            location.hash = hrefOfPart(part) ?? location.hash;
           }}
         />
       )}
-      {parts.length > 0 && <UsageTable usage={usage} compares={compares} nameOf={nameOf} hrefOf={insideOf} />}
+      {parts.length > 0 && <UsageTable usage={usage} compares={compares} nameOf={nameOf} hrefOf={hrefOfPart} />}
       {more > 0 && <p className="quiet small">{texts.more(more)}</p>}
     </>
   );

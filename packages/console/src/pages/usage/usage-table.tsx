@@ -7,6 +7,7 @@ import { useUsageTexts } from './usage-texts.ts';
 
 interface TableProps {
   usage: Usage;
+  /** Whether the sizes are compared with an earlier point in time. */
   compares: boolean;
   nameOf: (part: UsagePart) => string;
   /** Returns the URL that drills down into a part. */

@@ -138,8 +138,9 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, footerOffset:
   if (footer.bytes !== totalBytes) {
     throw damagedDelta(footerOffset + 176, `it was written with ${footer.bytes} bytes and now has ${totalBytes}`);
   }
-  if (footer.timeline === 0)
+  if (footer.timeline === 0) {
     throw damagedDelta(footerOffset + 144, 'the timeline is 0, but timelines are counted from 1');
+  }
   if (firstRevision === 0 || firstRevision > lastRevision) {
     throw damagedDelta(footerOffset + 56, `revisions ${firstRevision} to ${lastRevision} are not a valid range`);
   }
@@ -160,8 +161,9 @@ function assertConsistent(footer: DeltaFooter, totalBytes: number, footerOffset:
   if (footer.rowBytes < rowBytesMin || (footer.codec === 'none' && footer.rowBytes > totalBytes)) {
     throw damagedDelta(footerOffset + 80, `${rowCount} rows cannot have ${footer.rowBytes} bytes`);
   }
-  if (footer.firstObservedMs > footer.lastObservedMs)
+  if (footer.firstObservedMs > footer.lastObservedMs) {
     throw damagedDelta(footerOffset + 88, 'the observed times run backwards');
+  }
   if (
     (footer.leases === undefined) !== (footer.leaseCount === 0) ||
     (footer.times === undefined) !== (footer.timeCount === 0)

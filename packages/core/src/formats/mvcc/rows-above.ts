@@ -36,8 +36,9 @@ export function* rowsAbove(
     for (let entry = leaf.first; entry < leaf.count && !isPastEnd; entry++) {
       isPastEnd = rowMain(leaf, entry) > upTo;
       const valueStart = leaf.keyOffset(entry) + leaf.keyLength(entry);
-      if (isPastEnd || options.isWanted?.(leaf.buffer, valueStart, valueStart + leaf.valueLength(entry)) === false)
+      if (isPastEnd || options.isWanted?.(leaf.buffer, valueStart, valueStart + leaf.valueLength(entry)) === false) {
         continue;
+      }
       builder.appendEncoded(leaf.key(entry), leaf.value(entry));
     }
     if (builder.byteLength >= blockBytes) yield takeBlock(file, builder);

@@ -86,8 +86,9 @@ export function planCopy(sides: CopySides, options: CopyPlanOptions): CopyPlan {
   // records.
   const timelineRecordsFirst = isTargetEmpty ? documents.filter((key) => parseObjectKey(key)?.kind === 'timeline') : [];
   planner.addStage(timelineRecordsFirst.map((key) => ({ kind: 'document', key })));
-  for (const timeline of timelines.toReversed())
+  for (const timeline of timelines.toReversed()) {
     addTimeline(planner, timeline, lastInputsToCopy(usable, sides, timeline));
+  }
   const summaries = timelines.flatMap((one) => summariesOfRestorable(usable.summaries, one.timeline, rangesOf(one)));
   planner.addStage(summaries.map(({ key }) => ({ kind: 'summary', key })));
   const others = documents.filter((key) => !timelineRecordsFirst.includes(key));

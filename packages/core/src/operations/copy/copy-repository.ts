@@ -328,8 +328,9 @@ class CopyRun {
       const isCreated = await copyObject(item, options).catch(async (error: unknown) => {
         // Another process may have created the target's timeline record meanwhile. It counts as present if it describes the same history.
         const alreadyExists = isEtcdOpsError(error, 'STORE_EXISTS');
-        if (alreadyExists && (await isLateRecordOfSameHistory(item.key, this.#options.sides, this.#options)))
+        if (alreadyExists && (await isLateRecordOfSameHistory(item.key, this.#options.sides, this.#options))) {
           return false;
+        }
         throw error;
       });
       const counted = isCreated ? this.#report.copied : this.#report.present;

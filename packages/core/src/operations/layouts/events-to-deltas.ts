@@ -118,8 +118,9 @@ class DeltaBuilder {
   }
 
   #flushTime(): void {
-    if (this.#pendingTime !== undefined)
+    if (this.#pendingTime !== undefined) {
       this.#encoder.addTime(this.#pendingTime.revision, this.#pendingTime.observedMs);
+    }
     this.#pendingTime = undefined;
   }
 }

@@ -95,9 +95,7 @@ function numberTimelines(
   let targetEnd = Math.max(0, ...(timelines.at(-1) === undefined ? [] : chains(timelines.at(-1)!).map(({ to }) => to)));
   for (const timeline of [...new Set(items.map((item) => item.timeline))].toSorted((left, right) => left - right)) {
     const fulls = items.filter((item) => item.kind === 'full' && item.timeline === timeline);
-    const importedAs = fulls
-      .map(({ key }) => importedFulls.get(importIdOf(key)))
-      .find((targetNumber) => targetNumber !== undefined);
+    const importedAs = fulls.map(({ key }) => importedFulls.get(importIdOf(key))).find((one) => one !== undefined);
     const firstRevision = Math.min(...fulls.map(({ last }) => last));
     // When a single snapshot file is imported, its revision is given as 0, because it is unknown until the file is read.
     const continues = newest > 0 && numbers.size === 0 && (firstRevision === 0 || firstRevision >= targetEnd);

@@ -178,7 +178,7 @@ async function writeMerged(
   const { store, identities, signal } = options;
   const { inputs: deltas, first, last } = job;
   await using file = await WriteBehind.create(path, { syncBehind: isSyncedBehind(path, { isDurable: false }) });
-  // The encoder pushes its output into `parts`. A batch is freed once `file.write` has accepted the next, because it is then on disk.
+  // The encoder pushes its output into `parts`. A batch is freed once `file.write` has accepted the next, because it is then written.
   const parts: Buffer[] = [];
   let inFlight: Buffer[] = [];
   const writeParts = async (): Promise<void> => {

@@ -40,13 +40,14 @@ const CREATE_REVISION_TAG = 0x10;
 export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<Iterable<KeyChange> | undefined> {
   const deltas = chooseDeltas(options.deltas, options.from, options.to);
   if (deltas === undefined) return undefined;
-  const expected = Math.min(options.to - options.from, KEYS_EXPECTED_MAX);
-  const changes = new ChangedKeys(keyMatcher(options.range ?? {}, options.isSelected), expected);
+  const expectedKeys = Math.min(options.to - options.from, KEYS_EXPECTED_MAX);
+  const changes = new ChangedKeys(keyMatcher(options.range ?? {}, options.isSelected), expectedKeys);
   await readDeltaRows(
     { ...options, deltas },
     {
       rows: (block, first, end) => {
         changes.add(block, first, end);
+        // True asks for more rows.
         return true;
       },
     },
@@ -57,7 +58,7 @@ export async function changesOfDeltas(options: ChangesOfDeltasOptions): Promise<
 /**
  * Tracks the net change of each key. It reuses the hash table of the key index, with a different meaning for three fields of a record.
  * KEY_ROWS is ABSENT or PRESENT (0 for a key that was not seen), KEY_MAIN is the revision of the last change, and KEY_SIZE is the stored
- * size (0 if deleted).
+ * size (0 if deleted). An address counts the 4-byte `words`, so it is halved for the 8-byte `doubles`.
  */
 class ChangedKeys {
   readonly #keys: UserKeys;
@@ -81,9 +82,9 @@ class ChangedKeys {
       const { doubles, words } = this.#keys;
       const main = block.main(row);
       if (words[address + KEY_ROWS] === 0) {
-        const isNew =
-          !tombstone && createRevisionOf(data, { start, keyEnd: userKey.end, end: offsets[row + 1]! }) === main;
-        words[address + KEY_ROWS] = isNew ? ABSENT : PRESENT;
+        const isCreation =
+          !tombstone && readCreateRevision(data, { start, keyEnd: userKey.end, end: offsets[row + 1]! }) === main;
+        words[address + KEY_ROWS] = isCreation ? ABSENT : PRESENT;
       }
       doubles[address / 2 + KEY_MAIN] = main;
       words[address + KEY_SIZE] = tombstone ? 0 : offsets[row + 1]! - start;
@@ -92,26 +93,29 @@ class ChangedKeys {
 
   /** Yields the changes one at a time, because a list would take several times the memory of the keys. */
   *list(): Generator<KeyChange, void, undefined> {
+    // No more lookups follow, so the hash table's slots can be freed before sorting.
     this.#keys.forgetSlots();
     const { doubles, words } = this.#keys;
-    for (const number of sortKeys(this.#keys)) {
-      const address = this.#keys.addressOf(number);
+    for (const keyNumber of sortKeys(this.#keys)) {
+      const address = this.#keys.addressOf(keyNumber);
       const wasThere = words[address + KEY_ROWS] === PRESENT;
       const storedBytes = words[address + KEY_SIZE]!;
+      // The key was created and deleted again, so there is no net change.
       if (!wasThere && storedBytes === 0) continue;
       const change = !wasThere ? 'created' : storedBytes === 0 ? 'deleted' : 'changed';
       const revision = doubles[address / 2 + KEY_MAIN]!;
-      yield { key: this.#keys.key(number), change, revision, storedBytes };
+      yield { key: this.#keys.key(keyNumber), change, revision, storedBytes };
     }
   }
 }
 
 /** Reads only the create revision of a stored KeyValue. etcd writes it directly after the key. */
-function createRevisionOf(
+function readCreateRevision(
   bytes: Buffer,
   { start, keyEnd, end }: { start: number; keyEnd: number; end: number },
 ): Revision {
   if (bytes[keyEnd] === CREATE_REVISION_TAG) {
+    // Decode the varint. If the field is not in its usual place, the full decoder below is used.
     let revision = 0;
     for (let at = keyEnd + 1, scale = 1; at < end; at++, scale *= 128) {
       revision += (bytes[at]! & 0x7f) * scale;

@@ -21,21 +21,25 @@ export async function* changesOfMoments(
   if (isOneHistory) {
     for await (const { key, left, right } of sideBySide(before.keys(range), after.keys(range))) {
       const isEqual = left?.modRevision === right?.modRevision;
-      if (!isEqual) yield changeOf(key, left !== undefined, right);
+      if (!isEqual) yield toKeyChange(key, left !== undefined, right);
     }
     return;
   }
-  for await (const { key, left, right } of sideBySide(pairs(before, range), pairs(after, range))) {
+  for await (const { key, left, right } of sideBySide(keyValues(before, range), keyValues(after, range))) {
     const isEqual = left !== undefined && right !== undefined && Buffer.compare(left.value, right.value) === 0;
-    if (!isEqual) yield changeOf(key, left !== undefined, right && { ...right, storedBytes: right.value.length });
+    // A `KeyValue` has no stored size, so the size of its value is reported instead.
+    if (!isEqual) yield toKeyChange(key, left !== undefined, right && { ...right, storedBytes: right.value.length });
   }
 }
 
-async function* pairs(moment: Moment, range: KeyRange): AsyncGenerator<KeyValue & { key: Buffer }, void, undefined> {
+async function* keyValues(
+  moment: Moment,
+  range: KeyRange,
+): AsyncGenerator<KeyValue & { key: Buffer }, void, undefined> {
   for await (const pair of moment.range(range)) yield { ...pair, key: Buffer.from(pair.key) };
 }
 
-function changeOf(key: Buffer, wasThere: boolean, after: Omit<MomentKey, 'key'> | undefined): KeyChange {
+function toKeyChange(key: Buffer, wasThere: boolean, after: Omit<MomentKey, 'key'> | undefined): KeyChange {
   if (after === undefined) return { key, change: 'deleted', revision: undefined, storedBytes: 0 };
   const { modRevision: revision, storedBytes } = after;
   return { key, change: wasThere ? 'changed' : 'created', revision, storedBytes };

@@ -55,16 +55,17 @@ export interface CompareStatesOptions {
  */
 export async function compareStates(options: CompareStatesOptions): Promise<Comparison> {
   const { before, after, selection, open } = options;
-  const byDeltas = await compareByDeltas(options);
-  if (byDeltas !== undefined && !options.values) return byDeltas;
+  const fromDeltas = await compareByDeltas(options);
+  if (fromDeltas !== undefined && !options.values) return fromDeltas;
   // Open the later state first, because its revision history usually contains the earlier state as well.
   const later = await open(after);
   const earlier = await open(before);
-  if (byDeltas !== undefined) return { ...byDeltas, moments: { before: earlier, after: later } };
+  if (fromDeltas !== undefined) return { ...fromDeltas, moments: { before: earlier, after: later } };
   const isOneHistory = before !== undefined && before.timeline === after?.timeline;
   return compareMoments(earlier, later, { selection, isOneHistory });
 }
 
+/** Compares two states by the deltas between them. Returns undefined unless intact deltas lead from the earlier to the later one. */
 async function compareByDeltas(options: CompareStatesOptions): Promise<Comparison | undefined> {
   const { before, after, selection, inventory, store, identities, signal, onBytes } = options;
   if (before === undefined || after === undefined) return undefined;
@@ -95,8 +96,8 @@ export function compareMoments(
   after: Moment,
   { selection, isOneHistory }: { selection: KeySelection; isOneHistory: boolean },
 ): Comparison {
-  const [old, fresh] = [selectedMoment(before, selection), selectedMoment(after, selection)];
-  const changes = changesOfMoments(old, fresh, { isOneHistory });
+  const [selectedBefore, selectedAfter] = [selectedMoment(before, selection), selectedMoment(after, selection)];
+  const changes = changesOfMoments(selectedBefore, selectedAfter, { isOneHistory });
   return { before: before.facts, after: after.facts, changes, moments: { before, after } };
 }
 

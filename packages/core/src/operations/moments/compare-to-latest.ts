@@ -32,11 +32,12 @@ export async function compareToLatest(options: CompareToLatestOptions): Promise<
     const finalState = planRestore(inventory, { kind: 'latest', timeline }, { allowOlder: true });
     const inEndedTimeline = await compareStates({
       ...options,
+      // A timeline that is older than `before`'s can be compared only with the revision in its original timeline.
       before: timeline < before.timeline ? originalPlan : before,
       after: finalState,
     });
     earlierMoments.set(timeline, inEndedTimeline.moments);
-    changes = withEarlier(changes, inEndedTimeline.changes, timeline);
+    changes = mergeChanges(changes, inEndedTimeline.changes, timeline);
   }
   return { ...compared, changes, earlierMoments };
 }
@@ -48,8 +49,9 @@ export async function compareToLatest(options: CompareToLatestOptions): Promise<
 function planInOriginalTimeline(inventory: Inventory, plan: RestorePlan): RestorePlan {
   const { revision } = plan;
   const timelines = inventory.timelines.filter(({ timeline, fulls }) => timeline <= plan.timeline && fulls.length > 0);
-  const [own, earlier] = timelines.toReversed();
-  if (earlier === undefined || revision > own!.fulls[0]!.revision) return plan;
+  const [current, earlier] = timelines.toReversed();
+  // The timeline wrote the revision itself if it is the first one, or if the revision is after its first full snapshot.
+  if (earlier === undefined || revision > current!.fulls[0]!.revision) return plan;
   if (!rangesOf(earlier).some(({ from, to }) => from <= revision && revision <= to)) return plan;
   return planInOriginalTimeline(
     inventory,
@@ -57,7 +59,8 @@ function planInOriginalTimeline(inventory: Inventory, plan: RestorePlan): Restor
   );
 }
 
-async function* withEarlier(
+/** Merges two lists of changes in key order. The later change of a key wins, and an earlier one is labelled with its timeline. */
+async function* mergeChanges(
   later: Comparison['changes'],
   earlier: Comparison['changes'],
   timeline: number,

@@ -34,24 +34,27 @@ export class GrownMoment implements StoredMoment {
   }
 
   async get(key: Uint8Array): Promise<KeyValue | undefined> {
-    const row = this.#currentOf(this.#later.get(key));
+    const row = this.#rowAtRevision(this.#later.get(key));
     return row === undefined ? await this.#base.get(key) : row.put;
   }
 
   async *keys(range: KeyRange = {}): AsyncGenerator<MomentKey, void, undefined> {
     for await (const { key, left, right } of sideBySide(this.#base.keys(range), this.#later.keys(range), range)) {
-      const row = this.#currentOf(right);
-      if (row === undefined) {
+      // `left` is the key in the cached database, and `right` has its later rows. A later row wins, and one without `put` is a deletion.
+      const laterRow = this.#rowAtRevision(right);
+      if (laterRow === undefined) {
         if (left !== undefined) yield left;
-      } else if (row.put !== undefined) yield { key, modRevision: row.revision, storedBytes: row.storedBytes };
+      } else if (laterRow.put !== undefined) {
+        yield { key, modRevision: laterRow.revision, storedBytes: laterRow.storedBytes };
+      }
     }
   }
 
   async *range(range: KeyRange = {}): AsyncGenerator<KeyValue, void, undefined> {
     const base = withBufferKeys(this.#base.range(range));
     for await (const { left, right } of sideBySide(base, this.#later.keys(range), range)) {
-      const row = this.#currentOf(right);
-      const pair = row === undefined ? left : row.put;
+      const laterRow = this.#rowAtRevision(right);
+      const pair = laterRow === undefined ? left : laterRow.put;
       if (pair !== undefined) yield pair;
     }
   }
@@ -65,12 +68,12 @@ export class GrownMoment implements StoredMoment {
 
   async *rows(range: KeyRange = {}): AsyncGenerator<KeyRows, void, undefined> {
     for await (const { key, left, right } of sideBySide(this.#base.rows(range), this.#later.keys(range), range)) {
-      const row = this.#currentOf(right);
+      const laterRow = this.#rowAtRevision(right);
       yield {
         key,
         rows: (left?.rows ?? 0) + (right?.rows.length ?? 0),
         rowBytes: (left?.rowBytes ?? 0) + (right?.rows.reduce((sum, { rowBytes }) => sum + rowBytes, 0) ?? 0),
-        storedBytes: row === undefined ? (left?.storedBytes ?? 0) : row.storedBytes,
+        storedBytes: laterRow === undefined ? (left?.storedBytes ?? 0) : laterRow.storedBytes,
       };
     }
   }
@@ -90,6 +93,7 @@ export class GrownMoment implements StoredMoment {
         message: `${this.facts.source} was opened only up to revision ${newest}, so it cannot be read at revision ${revision}`,
       });
     }
+    // The time belongs to this view's revision, so it is dropped.
     const { observedMs: _, ...facts } = this.facts;
     const base = this.#base.at(Math.min(revision, baseNewest));
     return new GrownMoment(base, this.#later, { span: this.#span, facts: { ...facts, revision } });
@@ -103,7 +107,7 @@ export class GrownMoment implements StoredMoment {
    * Returns the key's version as of this view's revision. Returns undefined if the key has not changed since the end of the cached
    * database.
    */
-  #currentOf(found: LaterKey | undefined): LaterRow | undefined {
+  #rowAtRevision(found: LaterKey | undefined): LaterRow | undefined {
     return found?.rows.find(({ revision }) => revision <= this.facts.revision);
   }
 }

@@ -20,20 +20,22 @@ export function planHistory(
 ): HistoryStep[] {
   const coverage = new DeltaCoverage(deltas);
   const steps: HistoryStep[] = [];
-  let reached = after;
-  while (reached < to) {
-    const deltasEnd = Math.min(to, coverage.reachFrom(reached));
-    for (const entry of chooseDeltas(deltas, reached, deltasEnd) ?? []) {
-      steps.push({ kind: 'delta', entry, after: reached, to: Math.min(entry.last, deltasEnd) });
-      reached = Math.min(entry.last, deltasEnd);
+  let coveredTo = after;
+  while (coveredTo < to) {
+    // Use deltas for as long as they continue without a gap.
+    const deltasEnd = Math.min(to, coverage.reachFrom(coveredTo));
+    for (const entry of chooseDeltas(deltas, coveredTo, deltasEnd) ?? []) {
+      steps.push({ kind: 'delta', entry, after: coveredTo, to: Math.min(entry.last, deltasEnd) });
+      coveredTo = Math.min(entry.last, deltasEnd);
     }
-    if (reached >= to) break;
-    const gapEnd = (deltas.find(({ first }) => first > reached)?.first ?? Infinity) - 1;
-    const full = nextFull(fulls, reached);
+    if (coveredTo >= to) break;
+    // Bridge the gap up to the next delta with a full snapshot. Without one, those revisions are skipped.
+    const gapEnd = (deltas.find(({ first }) => first > coveredTo)?.first ?? Infinity) - 1;
+    const full = nextFull(fulls, coveredTo);
     if (full === undefined && gapEnd === Infinity) break;
     const last = Math.min(full?.revision ?? Infinity, gapEnd, to);
-    if (full !== undefined) steps.push({ kind: 'full', entry: full, after: reached, to: last });
-    reached = last;
+    if (full !== undefined) steps.push({ kind: 'full', entry: full, after: coveredTo, to: last });
+    coveredTo = last;
   }
   return steps;
 }

@@ -55,7 +55,7 @@ export class IndexFile implements Disposable {
   readonly #fileBytes: number;
   readonly #windows = new Map<number, Window>();
   #previousLowerBound = 0;
-  #open = true;
+  #isOpen = true;
 
   private constructor(path: string, descriptor: number) {
     this.#path = path;
@@ -64,14 +64,17 @@ export class IndexFile implements Disposable {
     if (this.#fileBytes < HEADER_BYTES) {
       throw indexDamaged(path, `it has only ${this.#fileBytes} bytes, which is too short for its header`);
     }
-    const header = this.#bytes(0, HEADER_BYTES);
-    const [keys, rows, records, , end] = [0, 1, 2, 3, 4].map((at) => header.readDoubleLE(INDEX_MAGIC.length + at * 8));
+    const header = this.#bytesAt(0, HEADER_BYTES);
+    // The header has five doubles. The fourth is not needed here, and the fifth is the size of the file.
+    const [keys, rows, recordsOffset, , end] = [0, 1, 2, 3, 4].map((at) =>
+      header.readDoubleLE(INDEX_MAGIC.length + at * 8),
+    );
     if (!header.subarray(0, INDEX_MAGIC.length).equals(INDEX_MAGIC) || end !== this.#fileBytes) {
       throw indexDamaged(path, 'its header does not match its content');
     }
     this.keyCount = keys!;
     this.rowCount = rows!;
-    this.#recordsOffset = records!;
+    this.#recordsOffset = recordsOffset!;
   }
 
   /** @throws EtcdOpsError DISK_FAILED when it is incomplete or cannot be read. */
@@ -95,6 +98,7 @@ export class IndexFile implements Disposable {
     let low = 0;
     let high = this.keyCount;
     // Most callers look up many keys in ascending order, so the search starts near the previous result.
+    // Steps of doubling size narrow the range, and a binary search finishes.
     for (let near = this.#previousLowerBound, step = 1; near < high; near += step, step *= 2) {
       if (!this.#isBelow(near, key)) high = near;
       else low = near + 1;
@@ -112,6 +116,7 @@ export class IndexFile implements Disposable {
     const offset = this.#recordsOffset + position * KEY_BYTES;
     const { view } = this.#window(offset);
     const at = offset % WINDOW_BYTES;
+    // The KEY_ constants count 4-byte words or 8-byte doubles. `size` is the value's length << 1, plus 1 for a tombstone.
     const size = view.getUint32(at + KEY_SIZE * 4, true);
     return {
       rowBytes: view.getFloat64(at + KEY_ROW_BYTES * 8, true),
@@ -130,6 +135,7 @@ export class IndexFile implements Disposable {
 
   /** Returns the previous row of the same key. */
   before({ number }: IndexedRow): IndexedRow | undefined {
+    // Rows are numbered from 1. A row record has main at byte 0, sub at 8, size at 12, page at 16, and the previous row's number at 20.
     const rowOffset = HEADER_BYTES + (number - 1) * ROW_BYTES;
     const previous = this.#window(rowOffset).view.getUint32((rowOffset % WINDOW_BYTES) + 20, true);
     if (previous === 0) return undefined;
@@ -148,8 +154,8 @@ export class IndexFile implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    if (!this.#open) return;
-    this.#open = false;
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
     closeSync(this.#descriptor);
   }
 
@@ -163,10 +169,11 @@ export class IndexFile implements Disposable {
     const offset = this.#recordsOffset + position * KEY_BYTES;
     const { view } = this.#window(offset);
     const at = offset % WINDOW_BYTES;
-    return this.#bytes(view.getFloat64(at, true), view.getUint32(at + KEY_LENGTH * 4, true));
+    // A key record begins with the file offset of the key's bytes.
+    return this.#bytesAt(view.getFloat64(at, true), view.getUint32(at + KEY_LENGTH * 4, true));
   }
 
-  #bytes(offset: number, length: number): Buffer {
+  #bytesAt(offset: number, length: number): Buffer {
     const at = offset % WINDOW_BYTES;
     if (at + length <= WINDOW_BYTES + OVERLAP_BYTES) return this.#window(offset).buffer.subarray(at, at + length);
     const buffer = Buffer.allocUnsafeSlow(length);
@@ -195,6 +202,7 @@ export class IndexFile implements Disposable {
       return { buffer, view: new DataView(buffer.buffer), wasUsed: false };
     }
     for (;;) {
+      // The first entry of the map is the oldest. Inserting it again moves it to the end.
       const [[oldest, window]] = this.#windows as unknown as [[number, Window]];
       this.#windows.delete(oldest);
       if (!window.wasUsed) return window;

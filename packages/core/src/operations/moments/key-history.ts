@@ -81,26 +81,33 @@ export async function* keyHistory(
     planHistory(timeline, { after: Math.max(after, from), to: Math.min(to, until) }),
   );
   const currentTimeline = stretches.at(-1)!.timeline.timeline;
-  const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
+  const bytesTotal = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
+  // Both iterators prefetch their objects in the order of `steps`, so each step takes the next value of one of them.
   const deltas = steps.flatMap((step) => (step.kind === 'delta' ? [step.entry] : []));
   const memory = new DeltaMemory(DELTA_BYTES_MAX);
-  await using fetched = fetchDeltas({ store, deltas, memory, identities: options.identities, signal: options.signal });
+  await using fetchedDeltas = fetchDeltas({
+    store,
+    deltas,
+    memory,
+    identities: options.identities,
+    signal: options.signal,
+  });
   const fulls = steps.flatMap((step) => (step.kind === 'full' ? [step.entry] : []));
-  await using unpacked = rowsOfFulls(store, fulls, options);
-  let done = 0;
+  await using unpackedFulls = rowsOfFulls(store, fulls, options);
+  let bytesDone = 0;
   for (const step of steps) {
     const { timeline } = step.entry;
     try {
       const entries =
         step.kind === 'full'
-          ? historyOfFull((await unpacked.next()).value!, step, options)
-          : historyOfDelta((await fetched.next()).value!, step, options);
+          ? historyOfFull((await unpackedFulls.next()).value!, step, options)
+          : historyOfDelta((await fetchedDeltas.next()).value!, step, options);
       if (timeline === currentTimeline) yield* entries;
       else for await (const entry of entries) yield { ...entry, timeline };
     } catch (error) {
       throw asDamageOf(step.entry.key, error);
     }
-    options.onBytes?.((done += step.entry.bytes), total);
+    options.onBytes?.((bytesDone += step.entry.bytes), bytesTotal);
   }
 }
 
@@ -111,7 +118,7 @@ export async function* historyOfFile(
 ): AsyncGenerator<StoredHistoryEntry, void, undefined> {
   using file = BoltFile.open(path);
   const span = { after: options.after ?? 0, to: options.to ?? Infinity };
-  yield* matching(rowsAbove(file, span.after), span, options, () => ({ isTimeClose: false }));
+  yield* matchingEntries(rowsAbove(file, span.after), span, options, () => ({ isTimeClose: false }));
 }
 
 async function* historyOfFull(
@@ -123,7 +130,7 @@ async function* historyOfFull(
   const reachedMs = reachedMsOf(entry);
   // `reachedMs` is the time of the file's last revision. For all earlier revisions, it is only an upper bound.
   const timeOf = (revision: Revision): TimeOfRevision => ({ reachedMs, isTimeClose: revision === entry.revision });
-  yield* matching(rows, step, options, timeOf);
+  yield* matchingEntries(rows, step, options, timeOf);
 }
 
 async function* historyOfDelta(
@@ -134,7 +141,7 @@ async function* historyOfDelta(
   const { signal } = options;
   const times = await reader.times();
   const blocks = reader.rowBlocks({ fromRevision: step.after + 1, toRevision: step.to, signal });
-  yield* matching(blocks, step, options, (revision) => timeIn(times, revision));
+  yield* matchingEntries(blocks, step, options, (revision) => lookUpTime(times, revision));
 }
 
 interface TimeOfRevision {
@@ -146,15 +153,16 @@ interface TimeOfRevision {
  * Returns the recorded time of a revision. If none was recorded, it returns the next recorded time of a later revision. The result is the
  * earliest time at which the revision is certain to have existed.
  */
-function timeIn(times: readonly ObservedTime[], wanted: Revision): TimeOfRevision {
+function lookUpTime(times: readonly ObservedTime[], wanted: Revision): TimeOfRevision {
   const reachedMs = times[firstIndex(times.length, (index) => times[index]!.revision >= wanted)]?.observedMs;
   return {
+    // A time of 0 is unknown.
     reachedMs: reachedMs === 0 ? undefined : reachedMs,
     isTimeClose: reachedMs !== undefined && reachedMs !== 0,
   };
 }
 
-async function* matching(
+async function* matchingEntries(
   blocks: AsyncIterable<RowBlock> | Iterable<RowBlock>,
   { after, to }: { after: Revision; to: Revision },
   { range, isSelected, signal }: KeyHistoryOptions,

@@ -43,16 +43,14 @@ export class LaterRows {
   #sorted: LaterKey[] | undefined;
   #bytes = 0;
 
-  /**
-   * Reads the changes in a range of deltas into memory. Returns undefined if they need too much memory.
-   * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
-   */
+  /** Reads the changes in a range of deltas into memory. Returns undefined if they need too much memory. */
   static async read(span: DeltaSpan): Promise<LaterRows | undefined> {
     if (span.deltas.reduce((sum, { bytes }) => sum + bytes, 0) > ROW_BYTES_MAX) return undefined;
     const later = new LaterRows();
-    const isWhole = await readDeltaRows(span, {
+    const isComplete = await readDeltaRows(span, {
       rows: (block, first, end) => {
         later.#add(block, first, end);
+        // Returning false stops the reading.
         return later.#bytes <= ROW_BYTES_MAX;
       },
       rest: async (delta) => {
@@ -62,7 +60,7 @@ export class LaterRows {
         }
       },
     });
-    if (!isWhole) return undefined;
+    if (!isComplete) return undefined;
     // Each key's versions were appended oldest first, and are reversed here. Prepending them one by one would take seconds for a key with
     // 100,000 versions.
     for (const { rows } of later.#byName.values()) rows.reverse();
@@ -89,14 +87,14 @@ export class LaterRows {
       const start = block.offsets[row]! + keyBytes;
       // The bytes are copied, because the block's memory is reused.
       const stored = Buffer.from(block.data.subarray(start, block.offsets[row + 1]));
-      const found = scanKeyValue(stored);
-      const put: KeyValue | undefined = tombstone ? undefined : found;
-      const key = Buffer.from(found.key.buffer, found.key.byteOffset, found.key.length);
+      const keyValue = scanKeyValue(stored);
+      const put: KeyValue | undefined = tombstone ? undefined : keyValue;
+      const key = Buffer.from(keyValue.key.buffer, keyValue.key.byteOffset, keyValue.key.length);
       const name = latin1(key);
-      let known = this.#byName.get(name);
-      if (known === undefined) this.#byName.set(name, (known = { key, rows: [] }));
+      let laterKey = this.#byName.get(name);
+      if (laterKey === undefined) this.#byName.set(name, (laterKey = { key, rows: [] }));
       const sizes = { rowBytes: keyBytes + stored.length, storedBytes: tombstone ? 0 : stored.length };
-      known.rows.push({
+      laterKey.rows.push({
         revision: block.main(row),
         sub: block.data.readUInt32BE(block.offsets[row]! + SUB_OFFSET),
         put,

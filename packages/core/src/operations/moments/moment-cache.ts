@@ -48,7 +48,7 @@ export interface CacheEntry extends CachedFacts {
   path: string;
 }
 
-const FACTS = 'moment.json';
+const FACTS_FILE = 'moment.json';
 
 /**
  * Caches restored and indexed states of a cluster on disk, so that later commands open them immediately. Several processes may share one
@@ -86,15 +86,13 @@ export class MomentCache {
     return await makeScratch(this.directory);
   }
 
-  /**
-   * Moves a finished directory into the cache, and stores `facts` as its description. A directory that exceeds the cache size is not moved.
-   */
+  /** Moves a finished directory into the cache, with `facts` as its description. A directory that exceeds the cache size is not moved. */
   async keep(folder: string, facts: CachedFacts): Promise<void> {
     const { bytesMax } = this.#options;
     // Check explicitly whether the cache is disabled (`bytesMax` is 0). The directory's size could also be 0, because some file systems
     // report no allocated blocks until the data has been written to disk.
     if (bytesMax === 0 || allocatedBytes(folder) > bytesMax) return;
-    await writeFile(join(folder, FACTS), JSON.stringify(facts), { mode: 0o600 });
+    await writeFile(join(folder, FACTS_FILE), JSON.stringify(facts), { mode: 0o600 });
     const name = createHash('sha256').update(JSON.stringify(facts)).digest('hex').slice(0, 32);
     const path = join(this.directory, `m-${name}`);
     try {
@@ -111,14 +109,14 @@ export class MomentCache {
     await freeUpSpace(this.directory, (await readFreeSpace(this.directory)).reserveBytes);
   }
 
-  /** Deletes the entries that are too old or exceed the size limit. A process that has a file open can still read it. */
+  /** Deletes the entries that are too old or exceed the size limit, except for the path `kept`. An open file stays readable. */
   async tidy(kept?: string): Promise<void> {
     const { bytesMax, ageMsMax } = this.#options;
     let bytes = 0;
     for (const { entry, usedMs } of this.#entries().toReversed()) {
       bytes += allocatedBytes(entry.path);
-      const isTooMuch = bytes > bytesMax || usedMs < Date.now() - ageMsMax;
-      if (isTooMuch && entry.path !== kept) await rm(entry.path, { recursive: true, force: true });
+      const isEvictable = bytes > bytesMax || usedMs < Date.now() - ageMsMax;
+      if (isEvictable && entry.path !== kept) await rm(entry.path, { recursive: true, force: true });
     }
   }
 
@@ -127,7 +125,7 @@ export class MomentCache {
     if (found === undefined) return undefined;
     try {
       const now = new Date();
-      utimesSync(join(found.path, FACTS), now, now);
+      utimesSync(join(found.path, FACTS_FILE), now, now);
     } catch {
       // Another process has just deleted the cache entry. If the caller cannot open the entry any more, it rebuilds the entry.
     }
@@ -140,7 +138,7 @@ export class MomentCache {
       if (!CACHE_ENTRY.test(name)) return [];
       const path = join(this.directory, name);
       try {
-        const facts = join(path, FACTS);
+        const facts = join(path, FACTS_FILE);
         const entry = { ...(JSON.parse(readFileSync(facts, 'utf8')) as CachedFacts), path };
         return [{ entry, usedMs: statSync(facts).mtimeMs }];
       } catch {
@@ -156,8 +154,9 @@ function makePrivate(path: string): void {
   try {
     makeDirectoriesSync(path, 0o700);
     const { uid, mode } = statSync(path);
-    const own = process.getuid?.() ?? uid;
-    if (uid !== own && own !== 0) {
+    const ownUid = process.getuid?.() ?? uid;
+    // Root may use any user's directory.
+    if (uid !== ownUid && ownUid !== 0) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
           en: `${path} belongs to another user, who could read the cached etcd data`,

@@ -23,7 +23,7 @@ export interface LineageOptions extends TraceOptions {
 }
 
 const UNREADABLE_EXIT_CODES: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.IDENTITY_MISSING.exit];
-const TRACED_MAX = 256;
+const CACHED_ORIGINS_MAX = 256;
 /**
  * Caches the results of `traceOrigin` by the checksum of the full snapshot. The console and the restorer request them repeatedly, and each
  * call reads a snapshot.
@@ -41,15 +41,14 @@ export async function openLineage(
   given: Inventory,
   options: LineageOptions = {},
 ): Promise<Lineage> {
-  const wanted = lineageOf(given, options.timeline).timeline.timeline;
+  const wantedTimeline = lineageOf(given, options.timeline).timeline.timeline;
   let inventory = given;
   // Process the oldest timeline first. Finding the origin of a restore requires the complete history of the earlier timelines.
-  for (const { timeline } of given.timelines.filter((one) => one.timeline <= wanted)) {
+  for (const { timeline } of given.timelines.filter((one) => one.timeline <= wantedTimeline)) {
     const current = inventory.timelines.find((one) => one.timeline === timeline)!;
     const origins: Origin[] = [];
-    for (const full of findUntracedFulls(inventory, current).filter(
-      ({ createdAtMs }) => createdAtMs >= (options.sinceMs ?? 0),
-    )) {
+    const isRecent = ({ createdAtMs }: FullEntry): boolean => createdAtMs >= (options.sinceMs ?? 0);
+    for (const full of findUntracedFulls(inventory, current).filter(isRecent)) {
       const origin = await traceFull(store, inventory, full, options);
       if (origin !== undefined) origins.push(origin);
     }
@@ -59,7 +58,7 @@ export async function openLineage(
       timelines: inventory.timelines.map((one) => (one === current ? { ...current, traced: origins } : one)),
     };
   }
-  return lineageOf(inventory, wanted);
+  return lineageOf(inventory, wantedTimeline);
 }
 
 /** Returns the first full snapshot after each restore of the cluster whose restored revision is not known exactly. */
@@ -68,6 +67,8 @@ function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory
   if (first === undefined || timeline.traced !== undefined) return [];
   const origin = forkOriginOf(timeline);
   const earlier = timelines.filter((one) => one.timeline < timeline.timeline && one.fulls.length > 0);
+  // Without a recorded origin, a timeline may come from any earlier one. An origin that is only a lower bound is worth tracing if its
+  // timeline has later revisions.
   const isStartUnknown =
     origin === undefined
       ? first.manifest.origins === undefined && earlier.length > 0
@@ -79,6 +80,7 @@ function findUntracedFulls({ timelines }: Inventory, timeline: TimelineInventory
   return [...(isStartUnknown ? [first] : []), ...raises.map(({ full }) => full)];
 }
 
+/** Finds the origin of a restore by reading the first full snapshot after it. Returns undefined if that is not possible. */
 async function traceFull(
   store: ObjectStore,
   inventory: Inventory,
@@ -91,7 +93,7 @@ async function traceFull(
     await using fetched = await fileOfFull(store, full, options);
     using file = BoltFile.open(fetched.path);
     const origin = await traceOrigin(store, inventory, { file, timeline: full.timeline }, options);
-    if (traced.size >= TRACED_MAX) traced.clear();
+    if (traced.size >= CACHED_ORIGINS_MAX) traced.clear();
     traced.set(id, origin);
     return origin;
   } catch (error) {

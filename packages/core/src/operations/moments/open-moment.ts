@@ -61,9 +61,7 @@ export interface PlannedMoment {
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;
   /** The store from which old rows are read if the restore compacted them away. It must stay readable while the state is open. */
   source?: VersionSource | undefined;
-  /**
-   * Runs the restore. With `isLayered`, the database may be an overlay that reads its unchanged pages from a local full snapshot (`lower`).
-   */
+  /** Runs the restore. With `isLayered`, the database may be an overlay on a local full snapshot (`lower`). */
   restore(
     target: RestoreInto,
     isLayered: boolean,
@@ -113,6 +111,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
       plan,
       source: { store, identities },
       origin: JSON.stringify([store.description, inventory.cluster]),
+      // A cache entry is valid only while the full snapshot that it was built from is still in the repository.
       isCurrent: ({ full, fullSha256 }) =>
         (restoreTo.kind !== 'snapshot' || full === base.key) &&
         fulls.some(({ key, manifest }) => key === full && manifest.storedSha256 === fullSha256),
@@ -128,6 +127,7 @@ export async function openMoment(options: OpenMomentOptions): Promise<StoredMome
 export async function openPlannedMoment(planned: PlannedMoment, options: MomentSettings): Promise<StoredMoment> {
   const { plan, origin } = planned;
   const cache = new MomentCache(options.cache);
+  // Try three ways, from the cheapest: a cached state that contains the revision, an older one plus later deltas, and a new restore.
   const cached = cache.find(
     (entry) =>
       entry.origin === origin &&
@@ -137,7 +137,7 @@ export async function openPlannedMoment(planned: PlannedMoment, options: MomentS
       planned.isCurrent(entry),
   );
   const files = cached === undefined ? undefined : openEntry(cached);
-  if (files !== undefined) return momentOf(files, planned, cached!);
+  if (files !== undefined) return toStoredMoment(files, planned, cached!);
   const grown = await growMoment(planned, cache);
   return grown ?? (await layeredIfSound((isLayered) => restoreMoment(planned, cache, options, isLayered)));
 }
@@ -156,17 +156,19 @@ async function growMoment(planned: PlannedMoment, cache: MomentCache): Promise<S
   const later = older === undefined ? undefined : await readLater(older);
   const files = later === undefined ? undefined : openEntry(older!);
   if (files === undefined) return undefined;
-  const base = momentOf(files, { ...planned, plan: { ...plan, revision: older!.revision } }, older!);
+  const base = toStoredMoment(files, { ...planned, plan: { ...plan, revision: older!.revision } }, older!);
   const facts = { ...base.facts, revision: plan.revision };
   const span = { baseNewest: older!.revision, newest: plan.revision };
   return new GrownMoment(base, later!, { span, facts });
 }
 
+/** Opens the files of a cache entry. Returns undefined if the entry can no longer be used. */
 function openEntry(entry: CacheEntry): IndexedFiles | undefined {
   const { path, lower } = entry;
   try {
     if (lower === undefined) return openIndexed(path);
     const { plainCrc32, origin, bytes } = lower;
+    // An entry of an earlier version has no `plainCrc32`. Another `origin` means that the snapshot's file has changed.
     if (plainCrc32 === undefined || originOf(lower.path) !== origin) return undefined;
     const runs = plainCrc32 === null ? undefined : new CachedRuns(plainCrc32, entry);
     return openIndexed(path, { lower: { path: lower.path, bytes, runs } });
@@ -259,9 +261,9 @@ async function restoreMoment(
     deltas: report.plan.deltas,
     warnings: [...plan.warnings, ...damaged],
   };
-  const mayStay = cache.isInMemory || !isEncrypted(report.plan);
-  if (mayStay) await cache.keep(folder, facts);
-  return momentOf(files, { ...planned, plan: planAsRestored }, facts);
+  const mayCache = cache.isInMemory || !isEncrypted(report.plan);
+  if (mayCache) await cache.keep(folder, facts);
+  return toStoredMoment(files, { ...planned, plan: planAsRestored }, facts);
 }
 
 /** @throws EtcdOpsError OBJECT_DAMAGED if the file was deleted, so that another full snapshot is used. */
@@ -278,7 +280,7 @@ function isEncrypted({ full, deltas }: RestorePlan): boolean {
   return full.manifest.encryption !== undefined || deltas.some(({ encryption }) => encryption !== undefined);
 }
 
-function momentOf(
+function toStoredMoment(
   files: IndexedFiles,
   { plan, source }: PlannedMoment,
   { compactRevision, revision: newest, leasesUnknown }: CachedFacts,
@@ -294,6 +296,7 @@ function momentOf(
     leasesUnknown: leasesUnknown.map(BigInt),
     ...(latestObservedMs === undefined ? {} : { observedMs: latestObservedMs }),
   };
+  // If the restore compacted further than the snapshot was, the versions in between can still be read from the backups.
   const hasDropped = source !== undefined && compactRevision > Math.max(plan.full.manifest.compactRevision, 1);
   const dropped = hasDropped ? new DroppedVersions(source, plan, compactRevision) : undefined;
   return new StoreMoment(files, newest, facts, dropped);

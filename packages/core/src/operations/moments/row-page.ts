@@ -2,6 +2,7 @@ import type { BlockCache } from '../../formats/bolt/block-cache.ts';
 import { boltDamaged, readUint64 } from '../../formats/bolt/format.ts';
 import { Page } from '../../formats/bolt/page.ts';
 
+/** The position of the number of overflow pages in a page header. */
 const OVERFLOW_OFFSET = 12;
 
 /**
@@ -27,7 +28,9 @@ export class RowPage {
 
   #load(id: number): void {
     const { path, pageSize, highWaterMark } = this.#pages;
+    // Pages 0 and 1 are the meta pages.
     if (id < 2 || id >= highWaterMark) throw boltDamaged(path, id, 'the page is outside the file');
+    // Read the first page to learn the size, and then read again if it has overflow pages.
     const head = this.#page.own(pageSize);
     this.#pages.read(head.buffer, pageSize, id * pageSize);
     const overflow = head.view.getUint32(OVERFLOW_OFFSET, true);

@@ -8,7 +8,7 @@ import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { RowScanner, type ScannedRows } from './scan-rows.ts';
 
 /** Same extension as this file: JavaScript in the bundle, TypeScript in the sources. */
-const THREAD = new URL(`./scan-thread${extname(import.meta.url)}`, import.meta.url);
+const THREAD_SCRIPT = new URL(`./scan-thread${extname(import.meta.url)}`, import.meta.url);
 
 /** The database to scan. If it is an overlay, `lower` is the full snapshot with its unchanged pages, and `runs` has that file's CRCs. */
 export interface ScanJob {
@@ -18,6 +18,7 @@ export interface ScanJob {
 
 interface Thread {
   worker: Worker;
+  /** The batches from the thread. A null marks the end. */
   messages: AsyncIterable<[ScannedRows | null]>;
   /** The full snapshot that the worker thread began to scan while the database was still being restored from it. */
   full: LowerFile | undefined;
@@ -31,7 +32,7 @@ export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
   readonly #workers: Worker[] = [];
   /** The thread that `beginWith` started before the restore was finished. */
-  #early: Thread | undefined;
+  #earlyThread: Thread | undefined;
 
   constructor(bytesMin = BESIDE_BYTES_MIN) {
     this.#bytesMin = bytesMin;
@@ -42,8 +43,8 @@ export class ScanBeside implements AsyncDisposable {
    * leave every row of the snapshot on its original page.
    */
   beginWith(full: LowerFile): void {
-    void this.#early?.worker.terminate();
-    this.#early = full.bytes >= this.#bytesMin ? this.#start(full) : undefined;
+    void this.#earlyThread?.worker.terminate();
+    this.#earlyThread = full.bytes >= this.#bytesMin ? this.#start(full) : undefined;
   }
 
   /**
@@ -54,13 +55,16 @@ export class ScanBeside implements AsyncDisposable {
   async *batches(file: BoltFile, lower: LowerFile | undefined): AsyncGenerator<ScannedRows, void, undefined> {
     let nextKey: Uint8Array | undefined;
     if (file.fileBytes >= this.#bytesMin) {
-      const { worker, messages } = lower !== undefined && this.#early?.full === lower ? this.#early : this.#start();
+      // Continue the early scan only if the restore really used that snapshot.
+      const { worker, messages } =
+        lower !== undefined && this.#earlyThread?.full === lower ? this.#earlyThread : this.#start();
       try {
-        worker.postMessage(jobOf(file.path, lower), []);
+        worker.postMessage(toScanJob(file.path, lower), []);
         for await (const [rows] of messages) {
           if (rows === null) return;
           yield rows;
           ({ nextKey } = rows);
+          // Hand the buffer back to the thread for reuse.
           worker.postMessage(rows.words, [rows.words.buffer]);
         }
       } catch {
@@ -83,15 +87,16 @@ export class ScanBeside implements AsyncDisposable {
   }
 
   #start(full?: LowerFile): Thread {
-    const workerData = full && jobOf(full.path, full);
+    const workerData = full && toScanJob(full.path, full);
     // The module is loaded on demand, because loading takes a millisecond and most commands start no thread.
     const threads = process.getBuiltinModule('node:worker_threads');
-    const worker = new threads.Worker(THREAD, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
+    const worker = new threads.Worker(THREAD_SCRIPT, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 2 } });
+    // Without a listener, an error of the thread would crash the process. `batches` receives the error through `messages`.
     this.#workers.push(worker.on('error', () => undefined));
     return { worker, messages: on(worker, 'message', { close: ['exit'] }) as Thread['messages'], full };
   }
 }
 
-function jobOf(path: string, lower: LowerFile | undefined): ScanJob {
+function toScanJob(path: string, lower: LowerFile | undefined): ScanJob {
   return { path, lower: lower && { path: lower.path, bytes: lower.bytes, runs: lower.runs?.expected } };
 }

@@ -29,7 +29,7 @@ const SPARE_WORDS = 256;
  * separator and the sub-revision. The upper 32 bits of the sub-revision are always zero.
  */
 const SUB_OFFSET = 13;
-const WORD = 2 ** 32;
+const TWO_POW_32 = 2 ** 32;
 
 /** A batch of consecutive rows, with the fields that the key index needs. Its memory can be transferred to another thread. */
 export interface ScannedRows {
@@ -44,7 +44,7 @@ export interface ScannedRows {
 
 /** Returns the main revision from the record that begins at the offset `at` in a batch. */
 export function scannedMain(words: Int32Array, at: number): number {
-  return words[at + MAIN_HIGH]! * WORD + (words[at + MAIN_LOW]! >>> 0);
+  return words[at + MAIN_HIGH]! * TWO_POW_32 + (words[at + MAIN_LOW]! >>> 0);
 }
 
 /**
@@ -65,7 +65,7 @@ export class RowScanner {
     this.#nextKey = fromKey;
   }
 
-  /** @throws EtcdOpsError BOLT_DAMAGED, MVCC_DAMAGED, OBJECT_DAMAGED, DISK_FAILED. */
+  /** Yields the rows in batches. The last batch may be empty. */
   *batches(file: BoltFile): Generator<ScannedRows, void, undefined> {
     const from = this.#nextKey === undefined ? {} : { fromKey: this.#nextKey };
     for (const leaf of file.bucket(ROW_BUCKET)?.leaves(from) ?? []) {
@@ -81,6 +81,7 @@ export class RowScanner {
   *#flushBatch(): Generator<ScannedRows, void, undefined> {
     const words = this.#words;
     if (this.#end > 0) {
+      // The scan continues at the sub revision after the last row.
       this.#nextKey = encodeRevisionKey(
         scannedMain(words, this.#lastRecordOffset),
         (words[this.#lastRecordOffset + SCANNED_SUB]! >>> 0) + 1,
@@ -105,6 +106,7 @@ export class RowScanner {
     const userKey = this.#userKey;
     userKey.find(leaf.buffer, start, start + valueBytes);
     const at = this.#end;
+    // If the fast search found no key, decode the whole KeyValue.
     if (userKey.end > userKey.start) {
       this.#addKey(view, userKey.start, userKey.end);
     } else {
@@ -120,6 +122,7 @@ export class RowScanner {
     this.#lastRecordOffset = at;
   }
 
+  /** Appends the key to the current record, and enlarges the batch if the key is very long. */
   #addKey(source: DataView, start: number, end: number): void {
     const at = this.#end + SCANNED_KEY;
     const needed = at + PACKED_BYTES + wordsFor(end - start);

@@ -20,6 +20,7 @@ export function spanOf({ ranges }: KeySelection): KeyRange {
 export function selectedMoment(moment: StoredMoment, selection: KeySelection): StoredMoment;
 export function selectedMoment(moment: Moment, selection: KeySelection): Moment;
 export function selectedMoment(moment: Moment, selection: KeySelection): Moment {
+  // Only a `StoredMoment` has `rows`.
   return 'rows' in moment
     ? new SelectedStoredMoment(moment as StoredMoment, selection)
     : new SelectedMoment(moment, selection);
@@ -74,6 +75,7 @@ class SelectedMoment<Source extends Moment> implements Moment {
     await this.source[Symbol.asyncDispose]();
   }
 
+  /** Reads each selected part of `range` with `read`, and drops the keys that `isSelected` rejects. */
   protected selected<Item extends { key: Buffer }>(
     range: KeyRange,
     read: (part: KeyRange) => AsyncIterable<Item>,
@@ -87,7 +89,8 @@ class SelectedMoment<Source extends Moment> implements Moment {
   /** Returns the parts of `range` that are selected, in ascending or descending order as `range` specifies. */
   protected parts({ from, to, descending = false }: KeyRange): KeyRange[] {
     const parts = this.selection.ranges
-      .map((one) => ({ from: higherKey(one.from, from), to: lowerKey(one.to, to), descending }))
+      // Intersect each selected range with `range`, and drop the empty results. An undefined bound means no limit.
+      .map((selected) => ({ from: higherKey(selected.from, from), to: lowerKey(selected.to, to), descending }))
       .filter((part) => part.from === undefined || part.to === undefined || compare(part.from, part.to) < 0);
     return descending ? parts.toReversed() : parts;
   }

@@ -11,17 +11,18 @@ export async function* sideBySide<Left extends { key: Buffer }, Right extends { 
   rights: AsyncIterable<Right> | Iterable<Right>,
   { descending = false }: { descending?: boolean | undefined } = {},
 ): AsyncGenerator<Pairing<Left, Right>, void, undefined> {
-  const leftKeys = Symbol.asyncIterator in lefts ? lefts[Symbol.asyncIterator]() : lefts[Symbol.iterator]();
-  const rightKeys = Symbol.asyncIterator in rights ? rights[Symbol.asyncIterator]() : rights[Symbol.iterator]();
+  const leftIterator = Symbol.asyncIterator in lefts ? lefts[Symbol.asyncIterator]() : lefts[Symbol.iterator]();
+  const rightIterator = Symbol.asyncIterator in rights ? rights[Symbol.asyncIterator]() : rights[Symbol.iterator]();
   const sign = descending ? -1 : 1;
-  let left = await next(leftKeys);
-  let right = await next(rightKeys);
+  let left = await next(leftIterator);
+  let right = await next(rightIterator);
   while (left !== undefined || right !== undefined) {
+    // A negative order means that the left key comes first, and 0 that both have the same key.
     const order = left === undefined ? 1 : right === undefined ? -1 : left.key.compare(right.key) * sign;
     const key = order <= 0 ? left!.key : right!.key;
     yield { key, left: order <= 0 ? left : undefined, right: order >= 0 ? right : undefined };
-    if (order <= 0) left = await next(leftKeys);
-    if (order >= 0) right = await next(rightKeys);
+    if (order <= 0) left = await next(leftIterator);
+    if (order >= 0) right = await next(rightIterator);
   }
 }
 

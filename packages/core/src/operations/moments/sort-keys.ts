@@ -12,6 +12,7 @@ const INSERTION_SORT_MAX = 12;
 /** The index of the 32-bit word that holds the upper half of a 64-bit number. It depends on the processor's byte order. */
 const UPPER = new Uint32Array(new BigUint64Array([1n]).buffer)[0] === 1 ? 1 : 0;
 const LOWER = 1 - UPPER;
+/** The number of keys that are handled between two pauses. */
 const STEP_KEYS = 100_000;
 
 /**
@@ -72,19 +73,22 @@ function* sortInSteps(keys: UserKeys): Generator<void, Uint32Array, void> {
       insertionSort(keys, order, group);
       continue;
     }
+    // A common prefix below `shared` means that some keys are shorter than it. They sort first, and the rest is tried again.
     const depth = keys.sharedLength(order, start, end, shared);
     if (depth < shared) {
       groups.push({ start: moveShortKeysFirst(keys, order, group), end, shared });
       continue;
     }
+    // Sort by the first four bytes after the common prefix.
     for (let index = start; index < end; index++) {
       if (isStepOver(1)) yield;
-      const number = order[index]!;
-      halves[index * 2 + UPPER] = keys.wordAt(number, depth);
-      halves[index * 2 + LOWER] = number;
-      secondWords[number] = keys.wordAt(number, depth + WORD_BYTES);
+      const keyNumber = order[index]!;
+      halves[index * 2 + UPPER] = keys.wordAt(keyNumber, depth);
+      halves[index * 2 + LOWER] = keyNumber;
+      secondWords[keyNumber] = keys.wordAt(keyNumber, depth + WORD_BYTES);
     }
     sorted.subarray(start, end).sort();
+    // Sort each range of equal values by the next four bytes. Keys that are still equal form a new group.
     for (let from = start, to = 0; from < end; from = to) {
       to = endOfEqual(halves, from, end);
       if (isStepOver(to - from)) yield;
@@ -116,15 +120,15 @@ function endOfEqual(halves: Uint32Array, first: number, end: number): number {
  * position of the first remaining key.
  */
 function moveShortKeysFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): number {
-  let others = start;
+  let shortEnd = start;
   for (let index = start; index < end; index++) {
     const number = order[index]!;
     if (keys.lengthOf(number) >= shared) continue;
-    order[index] = order[others]!;
-    order[others++] = number;
+    order[index] = order[shortEnd]!;
+    order[shortEnd++] = number;
   }
-  insertionSort(keys, order, { start, end: others, shared });
-  return others;
+  insertionSort(keys, order, { start, end: shortEnd, shared });
+  return shortEnd;
 }
 
 function insertionSort(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): void {

@@ -35,7 +35,7 @@ export function revisionMissing(
  */
 export class StoreMoment implements StoredMoment {
   readonly facts: MomentFacts;
-  readonly #store: IndexedFiles;
+  readonly #files: IndexedFiles;
   /** Newest revision that can be requested. */
   readonly #newest: Revision;
   readonly #rootPage: number;
@@ -46,7 +46,7 @@ export class StoreMoment implements StoredMoment {
 
   constructor(store: IndexedFiles, newest: Revision, facts: MomentFacts, dropped?: DroppedVersions) {
     this.#dropped = dropped;
-    this.#store = store;
+    this.#files = store;
     this.#newest = newest;
     this.facts = { ...facts, databaseBytes: store.file.fileBytes };
     this.#page = new RowPage(store.file.pages);
@@ -54,75 +54,76 @@ export class StoreMoment implements StoredMoment {
   }
 
   async get(key: Uint8Array): Promise<KeyValue | undefined> {
-    const row = this.#liveRowOf(key);
+    const row = this.#liveRow(key);
     return row === undefined ? undefined : this.#read(row);
   }
 
   async *keys(range: KeyRange = {}): AsyncGenerator<MomentKey, void, undefined> {
-    for await (const { key, row } of this.#live(range)) {
+    for await (const { key, row } of this.#liveKeys(range)) {
       yield { key, modRevision: row.main, storedBytes: row.valueBytes };
     }
   }
 
   async *range(range: KeyRange = {}): AsyncGenerator<KeyValue, void, undefined> {
-    for await (const { row } of this.#live(range)) yield this.#read(row);
+    for await (const { row } of this.#liveKeys(range)) yield this.#read(row);
   }
 
   async *versions(key: Uint8Array): AsyncGenerator<KeyVersion, void, undefined> {
-    const { index } = this.#store;
-    let oldest = Infinity;
-    for (let row = this.#newestOf(key); row !== undefined; row = index.before(row)) {
-      oldest = row.main;
+    const { index } = this.#files;
+    let oldestRevision = Infinity;
+    for (let row = this.#rowOfKey(key); row !== undefined; row = index.before(row)) {
+      oldestRevision = row.main;
       yield { revision: row.main, sub: row.sub, put: row.tombstone ? undefined : this.#read(row) };
     }
-    if (this.#dropped !== undefined) yield* this.#dropped.of(Buffer.from(key), oldest, this);
+    if (this.#dropped !== undefined) yield* this.#dropped.of(Buffer.from(key), oldestRevision, this);
   }
 
   leaseTtlSeconds(lease: bigint): number | undefined {
-    this.#leases ??= readLeases(this.#store.file);
+    this.#leases ??= readLeases(this.#files.file);
     if (this.facts.leasesUnknown.includes(lease)) return undefined;
     return this.#leases.get(lease)?.ttlSeconds;
   }
 
-  at(revision: Revision, own?: Partial<MomentFacts>): StoredMoment {
+  at(revision: Revision, overrides?: Partial<MomentFacts>): StoredMoment {
     const { compactRevision } = this.facts;
     const newest = this.#newest;
     if (revision < compactRevision || revision > newest) {
       throw revisionMissing(this.facts.source, { lowest: compactRevision, newest, wanted: revision });
     }
+    // The time belongs to this view's revision, so it is dropped.
     const { observedMs: _, ...facts } = this.facts;
-    return new StoreMoment(this.#store, newest, { ...facts, ...own, revision }, this.#dropped);
+    return new StoreMoment(this.#files, newest, { ...facts, ...overrides, revision }, this.#dropped);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#store[Symbol.dispose]();
+    this.#files[Symbol.dispose]();
   }
 
   async *rows(range: KeyRange = {}): AsyncGenerator<KeyRows, void, undefined> {
-    for await (const found of this.#indexed(range)) yield this.#usageOf(found);
+    for await (const found of this.#indexedKeys(range)) yield this.#usageOf(found);
   }
 
   async visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void> {
     const yielder = new Yielder();
     for (const position of this.#positions(range)) {
-      const found = this.#store.index.at(position);
+      const found = this.#files.index.at(position);
       visit(this.#usageOf(found));
       if (yielder.due(found.key.length + found.newest.valueBytes)) await yielder.turn();
     }
   }
 
-  async *#live(range: KeyRange): AsyncGenerator<{ key: Buffer; row: IndexedRow }, void, undefined> {
-    for await (const { key, newest } of this.#indexed(range)) {
+  async *#liveKeys(range: KeyRange): AsyncGenerator<{ key: Buffer; row: IndexedRow }, void, undefined> {
+    for await (const { key, newest } of this.#indexedKeys(range)) {
       const row = this.#atRevision(newest);
       if (row !== undefined && !row.tombstone) yield { key, row };
     }
   }
 
   /** Yields every key in the range that has at least one row in the database file, including deleted keys. */
-  async *#indexed(range: KeyRange): AsyncGenerator<IndexedKey, void, undefined> {
+  async *#indexedKeys(range: KeyRange): AsyncGenerator<IndexedKey, void, undefined> {
     const yielder = new Yielder();
     for (const position of this.#positions(range)) {
-      const found = this.#store.index.at(position);
+      const found = this.#files.index.at(position);
       yield found;
       if (yielder.due(found.key.length + found.newest.valueBytes)) await yielder.turn();
     }
@@ -130,7 +131,7 @@ export class StoreMoment implements StoredMoment {
 
   /** Yields the index positions of the keys in a range. */
   *#positions({ from, to, descending = false }: KeyRange): Generator<number, void, undefined> {
-    const { index } = this.#store;
+    const { index } = this.#files;
     const first = from === undefined ? 0 : index.lowerBound(from);
     const end = to === undefined ? index.keyCount : index.lowerBound(to);
     for (let step = 0; step < end - first; step++) yield descending ? end - 1 - step : first + step;
@@ -141,28 +142,29 @@ export class StoreMoment implements StoredMoment {
     return { key, rows, rowBytes, storedBytes: row === undefined || row.tombstone ? 0 : row.valueBytes };
   }
 
-  #liveRowOf(key: Uint8Array): IndexedRow | undefined {
-    const row = this.#newestOf(key);
+  #liveRow(key: Uint8Array): IndexedRow | undefined {
+    const row = this.#rowOfKey(key);
     return row === undefined || row.tombstone ? undefined : row;
   }
 
   /** Returns the key's newest version at or below this view's revision. That version may be a tombstone. */
-  #newestOf(key: Uint8Array): IndexedRow | undefined {
-    const { index } = this.#store;
+  #rowOfKey(key: Uint8Array): IndexedRow | undefined {
+    const { index } = this.#files;
     const position = index.lowerBound(key);
     if (position === index.keyCount) return undefined;
     const found = index.at(position);
     return found.key.compare(key) === 0 ? this.#atRevision(found.newest) : undefined;
   }
 
+  /** Walks back from a key's newest row to the one that was current at this view's revision. */
   #atRevision(newest: IndexedRow): IndexedRow | undefined {
     let row: IndexedRow | undefined = newest;
-    while (row !== undefined && row.main > this.facts.revision) row = this.#store.index.before(row);
+    while (row !== undefined && row.main > this.facts.revision) row = this.#files.index.before(row);
     return row;
   }
 
   #read({ main, sub, tombstone, page }: IndexedRow): KeyValue {
-    const { file } = this.#store;
+    const { file } = this.#files;
     const key = encodeRevisionKey(main, sub, tombstone);
     // bbolt stores a very small bucket inline in its parent's page, so such a bucket has no leaf page to read directly.
     const value = this.#rootPage === 0 ? file.bucket(ROW_BUCKET)?.get(key) : this.#page.valueOf(page, key);

@@ -48,7 +48,7 @@ export interface RestoredFile {
  */
 export function raisedTo(file: BoltFile): Revision | undefined {
   const { compactRevision } = readStoreRevisions(file);
-  return compactRevision > 0 && rowsOf(file).get(encodeRevisionKey(compactRevision))?.length === 0
+  return compactRevision > 0 && rowBucket(file).get(encodeRevisionKey(compactRevision))?.length === 0
     ? compactRevision
     : undefined;
 }
@@ -70,12 +70,15 @@ export async function traceOrigin(
 ): Promise<Origin | undefined> {
   const { file } = restored;
   let best: { source: Lineage; shared: Revision } | undefined;
+  // The last shared revision with the snapshot's own timeline. It is set only if the restore did not start a new timeline.
   let ownShared: Revision | undefined;
   for (const source of sourcesOf(inventory, restored)) {
+    // Backups that end before the best match cannot share a later row.
     if (endOf(source.timeline) <= (best?.shared ?? -1)) continue;
     const shared = await lastSharedRow(store, source, file, options);
     if (source.timeline.timeline === restored.timeline) ownShared = shared ?? 0;
     if (shared !== undefined && shared > (best?.shared ?? -1)) best = { source, shared };
+    // No other source can do better than sharing the snapshot's last row.
     if (shared === lastRowUpTo(file, raisedTo(file) ?? Infinity)) break;
   }
   if (best === undefined) return await traceOverwrittenKeys(store, inventory, restored, options);
@@ -102,11 +105,12 @@ async function traceOverwrittenKeys(
   const [source, raised] = [sourcesOf(inventory, restored)[0]?.timeline, raisedTo(file)];
   if (source === undefined || raised === undefined) return undefined;
   const [backupsEnd, lastRow] = [endOf(source), lastRowUpTo(file, raised)];
-  const isOwn = source.timeline === restored.timeline;
-  const foreign = isOwn ? foreignBump(source.timeline, raised) : undefined;
-  const survivor: Origin = { timeline: source.timeline, revision: lastRow, startsAt: raised, isLowerBound: true };
-  const isNear = lastRow <= backupsEnd + UNSTORED_REVISIONS_MAX;
-  if (lastRowUpTo(file, backupsEnd) > 0 || !(isNear || isOwn)) return foreign;
+  const isOwnTimeline = source.timeline === restored.timeline;
+  const ifForeign = isOwnTimeline ? foreignBump(source.timeline, raised) : undefined;
+  const ifSurvivor: Origin = { timeline: source.timeline, revision: lastRow, startsAt: raised, isLowerBound: true };
+  const isNearBackups = lastRow <= backupsEnd + UNSTORED_REVISIONS_MAX;
+  // A snapshot with rows in the range of the backups would have shared one of them if it came from these backups.
+  if (lastRowUpTo(file, backupsEnd) > 0 || !(isNearBackups || isOwnTimeline)) return ifForeign;
   const creationOf = ({ key, put }: StoredHistoryEntry): string => `${put?.createRevision} ${key.toString('latin1')}`;
   const forAllKeys = { ...options, range: {} };
   const unmatched = new Set<string>();
@@ -115,12 +119,14 @@ async function traceOverwrittenKeys(
   }
   // Nothing is left to compare if the surviving member had also deleted and recreated every key. If that is plausible, assume that the
   // cluster was restored from such a member. The member's revisions that were never backed up then count as a gap.
-  if (unmatched.size === 0) return isOwn && isNear && backupsEnd > EMPTY_REVISION ? survivor : foreign;
+  if (unmatched.size === 0) {
+    return isOwnTimeline && isNearBackups && backupsEnd > EMPTY_REVISION ? ifSurvivor : ifForeign;
+  }
   for await (const entry of keyHistory(store, chainTo(source, backupsEnd), forAllKeys)) {
     unmatched.delete(creationOf(entry));
-    if (unmatched.size === 0) return survivor;
+    if (unmatched.size === 0) return ifSurvivor;
   }
-  return foreign;
+  return ifForeign;
 }
 
 /**
@@ -170,27 +176,31 @@ export async function originByDigests(
 ): Promise<Origin | undefined> {
   const { file } = restored;
   const lastRow = lastRowUpTo(file, raisedTo(file) ?? Infinity);
-  let own: DigestMatch | undefined;
+  // The result for the snapshot's own timeline, which `sourcesOf` lists first if it has backups from before the bump.
+  let ownMatch: DigestMatch | undefined;
   for (const source of sourcesOf(inventory, restored)) {
-    if (own !== undefined && (own.shared === lastRow || endOf(source.timeline) < lastRow)) continue;
+    // An earlier timeline is not worth comparing if the own one matches completely, or if it ends before the snapshot's last row.
+    if (ownMatch !== undefined && (ownMatch.shared === lastRow || endOf(source.timeline) < lastRow)) continue;
     const match = await compareDigests(store, source, file, signal);
-    if (source.timeline.timeline === restored.timeline) own = match;
+    if (source.timeline.timeline === restored.timeline) ownMatch = match;
     else if (!match.fits) continue;
-    else if (own === undefined) return match.origin;
+    else if (ownMatch === undefined) return match.origin;
     // Unless there is clear evidence of another source, assume that the cluster was restored from the timeline to which the snapshot
-    // belongs. With this assumption, revisions that were never captured are still reported as a gap.
+    // belongs. With this assumption, revisions that were never captured are still reported as a gap. The evidence is that the earlier
+    // timeline has the snapshot's last row, or shares a revision after the end of the own timeline, or fits where the own one does not
+    // and goes beyond what the own one inherited.
     else if (
       match.shared === lastRow ||
-      (match.shared ?? 0) > own.end ||
-      (!own.fits && (match.shared ?? lastRow) > own.inheritedTo)
+      (match.shared ?? 0) > ownMatch.end ||
+      (!ownMatch.fits && (match.shared ?? lastRow) > ownMatch.inheritedTo)
     ) {
-      return asRaise(match.origin, restored, own.shared ?? 0);
+      return asRaise(match.origin, restored, ownMatch.shared ?? 0);
     }
   }
-  if (own?.isForeign === true) return foreignBump(restored.timeline, own.origin.startsAt);
+  if (ownMatch?.isForeign === true) return foreignBump(restored.timeline, ownMatch.origin.startsAt);
   // Assume that the cluster was restored from the timeline to which the snapshot belongs. The watcher service made the same assumption when
   // it saw a bumped revision with an unchanged cluster ID.
-  return own?.origin;
+  return ownMatch?.origin;
 }
 
 interface DigestMatch {
@@ -207,6 +217,7 @@ interface DigestMatch {
   inheritedTo: Revision;
 }
 
+/** Compares the snapshot with the digests that the backups of one timeline record, newest first, until one matches. */
 async function compareDigests(
   store: ObjectStore,
   source: Lineage,
@@ -231,23 +242,24 @@ async function compareDigests(
   ];
   const candidates = recordedDigests
     .filter(({ revision }) => revision <= lastRow)
-    .toSorted((a, b) => b.revision - a.revision);
+    .toSorted((left, right) => right.revision - left.revision);
   let shared: Revision | undefined;
-  let tries = 0;
+  let mismatches = 0;
   let isContradicted = false;
   for (const { revision, rowCount, read } of candidates) {
-    const own = digestOfRows(file, revision);
-    if (own === undefined) continue;
+    const inSnapshot = digestOfRows(file, revision);
+    if (inSnapshot === undefined) continue;
     const stored = await read();
     if (stored === null) continue;
-    if (digestFits(stored, own.hex())) shared = revision;
+    if (digestFits(stored, inSnapshot.hex())) shared = revision;
     // Different digests prove a different history only if the snapshot still has all changes of that revision. A compaction may have
     // removed the last changes of a transaction, which also changes the digest.
-    else isContradicted ||= own.rowCount >= rowCount;
-    if (shared !== undefined || ++tries === DIGESTS_MAX) break;
+    else isContradicted ||= inSnapshot.rowCount >= rowCount;
+    if (shared !== undefined || ++mismatches === DIGESTS_MAX) break;
   }
+  // No digest could be compared, so the two conditions from the comment on `originByDigests` decide.
   const fitsUncompared =
-    tries === 0 &&
+    mismatches === 0 &&
     candidates.length > 0 &&
     lastRow <= backupsEnd + UNSTORED_REVISIONS_MAX &&
     (raised ?? 0) > backupsEnd;
@@ -279,6 +291,7 @@ function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Line
     return [{ ...one, fulls, deltas: one.deltas.filter(({ last }) => last < raised) }];
   });
   const usable = timelines.filter(({ fulls }) => fulls.length > 0).toReversed();
+  // The own timeline does not count towards the limit.
   const sources = usable.slice(0, SOURCES_MAX + Number(usable[0]?.timeline === timeline));
   return sources.map((one) => lineageOf({ ...inventory, timelines }, one.timeline));
 }
@@ -294,8 +307,9 @@ async function lastSharedRow(
   options: TraceOptions,
 ): Promise<Revision | undefined> {
   const to = lastRowUpTo(file, endOf(source.timeline));
+  // The snapshot has no row that the backups could have too.
   if (to === 0) return raisedTo(file) !== undefined && lastRowUpTo(file, raisedTo(file)!) === 0 ? 0 : undefined;
-  const rows = rowsOf(file);
+  const rows = rowBucket(file);
   for (const count of SEARCHED_REVISIONS) {
     let shared: Revision | undefined;
     for await (const entry of keyHistory(store, source, {
@@ -305,9 +319,10 @@ async function lastSharedRow(
       to,
     })) {
       const { revision, sub, put } = entry;
-      const own = rows.get(encodeRevisionKey(revision, sub, put === undefined));
-      if (own === undefined) continue;
-      if (!isSameRow(own, entry)) break;
+      const inSnapshot = rows.get(encodeRevisionKey(revision, sub, put === undefined));
+      // A compaction may have removed the row from the snapshot.
+      if (inSnapshot === undefined) continue;
+      if (!isSameRow(inSnapshot, entry)) break;
       shared = revision;
     }
     if (shared !== undefined || count >= to) return shared;
@@ -330,7 +345,8 @@ async function originAfter(
 ): Promise<Origin> {
   const [backupsEnd, raised] = [endOf(source.timeline), raisedTo(file)];
   const { compactRevision } = readStoreRevisions(file);
-  const limit = Math.min(backupsEnd, Math.max(compactRevision, shared), nextRowAfter(file, shared) - 1);
+  // The restored revision is in the backups, was compacted in the snapshot if it is after `shared`, and is before the snapshot's next row.
+  const latestPossible = Math.min(backupsEnd, Math.max(compactRevision, shared), nextRowAfter(file, shared) - 1);
   const forAllKeys = { ...options, range: {} };
   const keysInSnapshot =
     compactRevision < shared
@@ -338,50 +354,53 @@ async function originAfter(
       : await LiveKeys.of(historyOfFile(file.path, { ...forAllKeys, to: shared }));
   const putKeysNotDeleted = new Set<string>();
   let [revision, lastReadRevision, isContradicted] = [shared, shared, false];
-  for await (const entry of keyHistory(store, source, { ...forAllKeys, after: shared, to: limit })) {
+  for await (const entry of keyHistory(store, source, { ...forAllKeys, after: shared, to: latestPossible })) {
+    // At each new revision, the previous one is accepted if it left no extra keys.
     if (entry.revision > lastReadRevision && putKeysNotDeleted.size === 0) revision = entry.revision - 1;
     lastReadRevision = entry.revision;
     if ((isContradicted = keysInSnapshot.has(entry.key))) break;
     putKeysNotDeleted[entry.put === undefined ? 'delete' : 'add'](entry.key.toString('latin1'));
   }
   const { timeline } = source.timeline;
-  const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
-  if (isContradicted) return at(revision);
+  // The origin for a restored revision.
+  const originAt = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
+  if (isContradicted) return originAt(revision);
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
   // The snapshot has revisions that are newer than the backups. A row in the backups may therefore be missing from the snapshot simply
   // because one of those newer revisions overwrote the key.
-  if (limit === backupsEnd && lastRow > backupsEnd && compactRevision > backupsEnd) {
-    return { ...at(raised === undefined ? backupsEnd : lastRow), isLowerBound: true };
+  if (latestPossible === backupsEnd && lastRow > backupsEnd && compactRevision > backupsEnd) {
+    return { ...originAt(raised === undefined ? backupsEnd : lastRow), isLowerBound: true };
   }
-  if (putKeysNotDeleted.size > 0) return at(revision);
-  if (limit < backupsEnd) return at(limit);
+  if (putKeysNotDeleted.size > 0) return originAt(revision);
+  if (latestPossible < backupsEnd) return originAt(latestPossible);
   const chain = chainTo(stretchAt(source, backupsEnd).timeline, backupsEnd);
-  const count =
+  const keysInBackups =
     compactRevision < backupsEnd
       ? 0
       : (await LiveKeys.of(keyHistory(store, chain, { ...forAllKeys, to: backupsEnd }))).count;
   // Compare the number of keys in the snapshot with the number in the backups. This is the only way to notice a deletion after the last
   // backup, because neither the backups nor the compacted snapshot has its tombstone.
-  return keysInSnapshot.count < count
-    ? { ...at(raised === undefined ? backupsEnd : backupsEnd + 1), isLowerBound: true }
-    : { ...at(backupsEnd), isLossless: true };
+  return keysInSnapshot.count < keysInBackups
+    ? { ...originAt(raised === undefined ? backupsEnd : backupsEnd + 1), isLowerBound: true }
+    : { ...originAt(backupsEnd), isLossless: true };
 }
 
-function rowsOf(file: BoltFile): Bucket {
+function rowBucket(file: BoltFile): Bucket {
   return file.bucket(ROW_BUCKET)!;
 }
 
 /** Returns the revision of the last row in the file at or below `revision`, or 0 if there is none. Placeholder entries do not count. */
 function lastRowUpTo(file: BoltFile, revision: Revision): Revision {
-  const cursor = rowsOf(file).cursor();
+  const cursor = rowBucket(file).cursor();
   let isFound =
     revision !== Infinity && cursor.seek(encodeRevisionKey(revision + 1)) ? cursor.previous() : cursor.last();
   while (isFound && cursor.value.length === 0) isFound = cursor.previous();
   return isFound ? decodeRevisionKey(cursor.key).main : 0;
 }
 
+/** Returns the revision of the first row after `revision`, or Infinity if there is none. Placeholder entries do not count. */
 function nextRowAfter(file: BoltFile, revision: Revision): Revision {
-  const cursor = rowsOf(file).cursor();
+  const cursor = rowBucket(file).cursor();
   let isFound = cursor.seek(encodeRevisionKey(revision + 1));
   while (isFound && cursor.value.length === 0) isFound = cursor.next();
   return isFound ? decodeRevisionKey(cursor.key).main : Infinity;
@@ -389,7 +408,7 @@ function nextRowAfter(file: BoltFile, revision: Revision): Revision {
 
 /** Returns the digest of the rows in one revision. Returns undefined if a compaction has evidently removed some of them. */
 function digestOfRows(file: BoltFile, revision: Revision): RevisionDigest | undefined {
-  const [digest, cursor] = [new RevisionDigest(), rowsOf(file).cursor()];
+  const [digest, cursor] = [new RevisionDigest(), rowBucket(file).cursor()];
   let isFound = cursor.seek(encodeRevisionKey(revision));
   for (; isFound && decodeRevisionKey(cursor.key).main === revision; isFound = cursor.next()) {
     if (decodeRevisionKey(cursor.key).sub !== digest.rowCount) return undefined;
@@ -399,11 +418,13 @@ function digestOfRows(file: BoltFile, revision: Revision): RevisionDigest | unde
 }
 
 function isSameRow(stored: Buffer, { key, put }: StoredHistoryEntry): boolean {
-  const own = scanKeyValue(stored);
-  if (!key.equals(own.key)) return false;
+  const decoded = scanKeyValue(stored);
+  if (!key.equals(decoded.key)) return false;
   if (put === undefined) return true;
   return (
-    own.createRevision === put.createRevision && own.lease === put.lease && Buffer.compare(own.value, put.value) === 0
+    decoded.createRevision === put.createRevision &&
+    decoded.lease === put.lease &&
+    Buffer.compare(decoded.value, put.value) === 0
   );
 }
 
@@ -424,6 +445,7 @@ class LiveKeys {
     return slot !== -1 && this.#table.value(slot) === 1;
   }
 
+  /** `exists` is 1 after a put and 0 after a deletion. */
   #set(key: Buffer, exists: number): void {
     const slot = this.#find(key);
     this.count += exists - (slot === -1 ? 0 : this.#table.value(slot));

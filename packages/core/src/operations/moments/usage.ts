@@ -29,7 +29,7 @@ const SLASH = 0x2f;
 export class PrefixGroups {
   readonly #depth: number;
   /** The prefixes that can still get more keys, shortest first. Each is a prefix of the next one. */
-  readonly #open: { start: Buffer; sum: PrefixUsage }[] = [];
+  readonly #openGroups: { start: Buffer; sum: PrefixUsage }[] = [];
 
   constructor(depth: number) {
     this.#depth = depth;
@@ -37,8 +37,9 @@ export class PrefixGroups {
 
   /** Adds a key, and returns the prefixes that are now complete. */
   add(item: UsageItem): readonly PrefixUsage[] {
-    const open = this.#open;
+    const open = this.#openGroups;
     let closed: PrefixUsage[] | undefined;
+    // A prefix that this key does not begin with can get no more keys.
     while (open.length > 0 && !beginsWith(item.key, open.at(-1)!.start)) (closed ??= []).push(open.pop()!.sum);
     const length = prefixLength(item.key, this.#depth);
     // Search all unfinished prefix groups, not only the newest group. In sorted order, the keys directly under a prefix are interleaved
@@ -51,27 +52,27 @@ export class PrefixGroups {
       open.sort((left, right) => left.start.length - right.start.length);
     }
     addUsage(group.sum, item);
-    return closed ?? NONE;
+    return closed ?? NO_PREFIXES;
   }
 
   /** Returns the remaining prefixes after the last key. */
   rest(): PrefixUsage[] {
-    return this.#open
+    return this.#openGroups
       .splice(0)
       .toReversed()
       .map(({ sum }) => sum);
   }
 }
 
-const NONE: readonly PrefixUsage[] = [];
+const NO_PREFIXES: readonly PrefixUsage[] = [];
 
 /** Returns the length of a key's prefix at this depth. A leading slash does not count, so `/registry/pods/` has the depth 2. */
 function prefixLength(key: Buffer, depth: number): number {
   let end = 0;
-  for (let at = 1, found = 0; at < key.length && found < depth; at++) {
+  for (let at = 1, slashes = 0; at < key.length && slashes < depth; at++) {
     if (key[at] !== SLASH) continue;
     end = at + 1;
-    found++;
+    slashes++;
   }
   return end;
 }
@@ -114,6 +115,7 @@ export async function* usageItems(
   before: Moment,
   range: KeyRange,
 ): AsyncGenerator<UsageItem, void, undefined> {
+  // `left` is the key at the earlier point, and `right` has its rows now.
   for await (const { key, left, right } of sideBySide(before.keys(range), moment.rows(range))) {
     yield {
       key,

@@ -20,7 +20,7 @@ const WORDS_MAX = 2 ** 31;
  * The memory limit is checked each time another 4 MiB of the table have been filled. Checking at allocation would not work, because the
  * system counts memory as used only after it has been written to.
  */
-const STEP_SHIFT = 20;
+const MEMORY_STEP_SHIFT = 20;
 
 /**
  * A hash set of user keys in flat memory, for building the key index. Each key has a `number` (its order of first appearance) and an
@@ -51,10 +51,10 @@ export class UserKeys {
    * @param bytesMax An upper bound for the size of the keys and their records, if known. Memory that is never written takes no space.
    */
   constructor(expected = 0, bytesMax = 0) {
-    this.#slots = new Int32Array(powerOfTwo(Math.max(SLOTS_MIN, expected * 1.5 + 1)));
+    this.#slots = new Int32Array(roundUpToPowerOfTwo(Math.max(SLOTS_MIN, expected * 1.5 + 1)));
     this.#addresses = new Int32Array(this.#slots.length);
     const words = Math.max(WORDS_MIN, bytesMax / 4, expected * KEY_WORDS * 2);
-    this.words = new Int32Array(powerOfTwo(Math.min(words, RESERVED_WORDS_MAX)));
+    this.words = new Int32Array(roundUpToPowerOfTwo(Math.min(words, RESERVED_WORDS_MAX)));
     this.doubles = new Float64Array(this.words.buffer);
     this.bytes = Buffer.from(this.words.buffer);
   }
@@ -83,6 +83,7 @@ export class UserKeys {
       const found = slots[slot]!;
       if (found === 0) return this.#add(packed, at);
       const address = (found & addressMask) << 1;
+      // Compare the hash bits in the slot first, and the key itself only if they match.
       if (((found ^ hash) & ~addressMask) === 0 && this.#equals(address, packed, at)) return address;
     }
   }
@@ -161,10 +162,10 @@ export class UserKeys {
     let shared = this.lengthOf(first);
     for (let index = start + 1; index < end && shared >= known; index++) {
       const number = order[index]!;
-      const other = this.offsetOf(number);
+      const otherOffset = this.offsetOf(number);
       shared = Math.min(shared, this.lengthOf(number));
       let at = known;
-      while (at < shared && bytes[offset + at] === bytes[other + at]) at++;
+      while (at < shared && bytes[offset + at] === bytes[otherOffset + at]) at++;
       if (at < shared) shared = at;
     }
     return shared;
@@ -174,9 +175,9 @@ export class UserKeys {
   wordAt(number: number, depth: number): number {
     const { bytes } = this;
     const at = this.offsetOf(number) + depth;
-    const left = this.lengthOf(number) - depth;
+    const bytesLeft = this.lengthOf(number) - depth;
     let word = 0;
-    for (let index = 0; index < 4; index++) word = (word << 8) | (index < left ? bytes[at + index]! : 0);
+    for (let index = 0; index < 4; index++) word = (word << 8) | (index < bytesLeft ? bytes[at + index]! : 0);
     return word >>> 0;
   }
 
@@ -194,8 +195,9 @@ export class UserKeys {
     const length = packed[at + PACKED_LENGTH]!;
     const count = wordsFor(length);
     const address = this.#used;
+    // An odd number of words is padded, so that the next record begins at an even offset.
     const end = address + KEY_WORDS + count + (count & 1);
-    if (end >>> STEP_SHIFT !== address >>> STEP_SHIFT) requireMemory(4 << STEP_SHIFT, 4 * address);
+    if (end >>> MEMORY_STEP_SHIFT !== address >>> MEMORY_STEP_SHIFT) requireMemory(4 << MEMORY_STEP_SHIFT, 4 * address);
     // At most two thirds of the slots are in use.
     if (end > this.words.length || this.count * 3 >= this.#slots.length * 2) this.#grow(end);
     const { words } = this;
@@ -204,16 +206,17 @@ export class UserKeys {
     for (let word = 0; word < count; word++) words[address + KEY_WORDS + word] = packed[at + PACKED_BYTES + word]!;
     this.#addresses[this.count++] = address;
     this.#used = end;
-    this.#enter(address);
+    this.#enterInSlots(address);
     return address;
   }
 
-  #enter(address: number): void {
+  #enterInSlots(address: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;
     const hash = this.words[address + HASH]!;
     let slot = hash & mask;
     while (slots[slot] !== 0) slot = (slot + 1) & mask;
+    // For a power of two, the negative value is the mask of all bits above the address.
     slots[slot] = (hash & -(this.words.length >>> 1)) | (address >>> 1);
   }
 
@@ -229,24 +232,23 @@ export class UserKeys {
     }
     if (end > this.words.length) {
       requireMemory(4 * this.#used, 4 * this.#used);
-      const larger = new Int32Array(powerOfTwo(end));
+      const larger = new Int32Array(roundUpToPowerOfTwo(end));
       larger.set(this.words.subarray(0, this.#used));
       freeBuffer(this.bytes);
       this.words = larger;
       this.doubles = new Float64Array(larger.buffer);
       this.bytes = Buffer.from(larger.buffer);
     }
-    const slots = Math.max(this.#slots.length, powerOfTwo((this.count + 1) * 1.5));
+    const slots = Math.max(this.#slots.length, roundUpToPowerOfTwo((this.count + 1) * 1.5));
     const addresses = this.#addresses.subarray(0, this.count);
     this.forgetSlots();
     requireMemory(4 * slots + addresses.byteLength, 4 * this.#used);
     this.#slots = new Int32Array(slots);
     if (slots > this.#addresses.length) (this.#addresses = new Int32Array(slots)).set(addresses);
-    for (const address of addresses) this.#enter(address);
+    for (const address of addresses) this.#enterInSlots(address);
   }
 }
 
-/** Returns the smallest power of two that is not below the number. */
-function powerOfTwo(number: number): number {
+function roundUpToPowerOfTwo(number: number): number {
   return 2 ** Math.ceil(Math.log2(number));
 }

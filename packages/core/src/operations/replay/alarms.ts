@@ -26,6 +26,7 @@ export class Alarms {
     this.active = stored.map(({ memberId, alarm }) => ({ memberId, alarm: alarm === 'CORRUPT' ? CORRUPT : NO_SPACE }));
   }
 
+  /** Whether an old etcd may have stopped checking permissions, because it enforces only one alarm type. */
   get skipsPermissions(): boolean {
     return (this.#onlyEnforced ?? NONE) !== NONE;
   }
@@ -45,6 +46,7 @@ export class Alarms {
     this.active = this.active.filter((one) => one.memberId !== memberId || one.alarm !== alarm);
     if (action === ACTIVATE) this.active.push({ memberId, alarm });
     if (keepsChecks) this.#onlyEnforced = undefined;
+    // The first alarm of a type makes it the only enforced one. Clearing the last one leaves none enforced.
     else if (wasActive !== this.#has(alarm)) this.#onlyEnforced = wasActive ? NONE : alarm;
   }
 

@@ -35,20 +35,21 @@ export class AuthRules {
   }
 
   mayAdminister(caller: Caller): boolean {
-    return this.isRoot(caller) || this.#waive();
+    return this.isRoot(caller) || this.#allowIfWaived();
   }
 
   allows(caller: Caller, right: Right, key: string, rangeEnd = ''): boolean {
     // If a requested key range ends before it begins, etcd's permission check can match only permissions that cover the range's start key.
-    const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
-    if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
+    const isSingleOrReversed = rangeEnd !== '\0' && rangeEnd <= key;
+    if (!this.#permits(caller, right, spanOf(key, isSingleOrReversed ? '' : rangeEnd))) return this.#allowIfWaived();
     // Mark the outcome as uncertain. Whether etcd accepts a range that ends before it begins depends on the shape of the interval tree in
     // which etcd keeps permissions. The replay does not model that tree.
-    if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.#reasons.add('reversedRange');
+    if (isSingleOrReversed && rangeEnd !== '' && !this.isRoot(caller)) this.#reasons.add('reversedRange');
     return true;
   }
 
-  #waive(): boolean {
+  /** Decides on a request that the permissions deny. It is allowed only while the checks are waived, and then counts as uncertain. */
+  #allowIfWaived(): boolean {
     if (this.isWaived) this.#reasons.add('duringAlarm');
     return this.isWaived;
   }
@@ -57,16 +58,20 @@ export class AuthRules {
     if (!this.#store.isEnabled) return true;
     // etcd refuses a request whose auth token was issued before the last change to users or roles.
     if (caller.authRevision === 0 || caller.authRevision < this.#store.revision) return false;
-    return this.isRoot(caller) || covers(this.#permitted(caller.user, right), span);
+    return this.isRoot(caller) || covers(this.#permittedSpans(caller.user, right), span);
   }
 
-  #permitted(user: string, right: Right): KeySpan[] {
+  #permittedSpans(user: string, right: Right): KeySpan[] {
     if (this.#cachedRevision !== this.#store.revision) this.#spans.clear();
     this.#cachedRevision = this.#store.revision;
-    const gives = ({ type }: Permission): boolean => PERMISSION_TYPES[right].includes(type);
+    const grantsRight = ({ type }: Permission): boolean => PERMISSION_TYPES[right].includes(type);
     const spans =
       this.#spans.get(`${right} ${user}`) ??
-      mergeSpans(this.#store.permissions(user).flatMap((one) => (gives(one) ? [spanOf(one.key, one.rangeEnd)] : [])));
+      mergeSpans(
+        this.#store
+          .permissions(user)
+          .flatMap((permission) => (grantsRight(permission) ? [spanOf(permission.key, permission.rangeEnd)] : [])),
+      );
     this.#spans.set(`${right} ${user}`, spans);
     return spans;
   }

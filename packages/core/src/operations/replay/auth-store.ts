@@ -58,12 +58,13 @@ export class AuthStore {
   /** The roles whose permissions etcd may have sorted in a different order than this model. */
   readonly #unordered = new Set<string>();
 
-  /** @throws EtcdOpsError MVCC_DAMAGED */
+  /** Reads the users and roles of a database. */
   static read(file: BoltFile): AuthStore {
     const { authEnabled, authRevision } = readStoreInfo(file);
     const store = new AuthStore();
     store.isEnabled = authEnabled;
     store.revision = Math.max(Number(authRevision), 1);
+    // authpb.Role {1: name, 2: permissions}
     for (const role of readMessages(file, 'authRoles')) {
       const [name, permissions] = [latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission)];
       store.#roles.set(name, permissions);
@@ -71,6 +72,7 @@ export class AuthStore {
       // earlier batch may have written this file.
       if (permissions.length > STABLE_SORT_MAX) store.#unordered.add(name);
     }
+    // authpb.User {1: name, 2: password hash, 3: roles, 4: options}
     for (const user of readMessages(file, 'authUsers')) {
       store.#users.set(latin1(user[1]?.[0]), {
         password: { hash: user[2]?.[0] ?? NO_HASH.hash },
@@ -101,6 +103,7 @@ export class AuthStore {
       return true;
     }
     const fields = bytesOf(body);
+    // The field numbers of all requests for users are below those for roles.
     const isChanged =
       field === FIELDS.disable
         ? this.#disable()
@@ -132,6 +135,7 @@ export class AuthStore {
   }
 
   #changeUser(field: number, fields: Record<number, Uint8Array>): boolean {
+    // Field 1 is the user, and 2 is a role or a typed password. `addUser` has options in 3 and a hash in 4. `changePassword` has it in 3.
     const [name, role] = [latin1(fields[1]), latin1(fields[2])];
     const user = this.#users.get(name);
     const isProtected = this.isEnabled && name === ROOT;
@@ -162,6 +166,7 @@ export class AuthStore {
   }
 
   #changeRole(field: number, fields: Record<number, Uint8Array>, reasons: Reasons): boolean {
+    // Field 1 is the role. A grant has the permission in field 2, and a revocation has the key in 2 and the range end in 3.
     const name = latin1(fields[1]);
     const permissions = this.#roles.get(name);
     if (permissions === undefined) {
@@ -178,9 +183,11 @@ export class AuthStore {
       case FIELDS.grantPermission:
         return fields[2] !== undefined && this.#grant(name, permissions, decodePermission(fields[2]), reasons);
       case FIELDS.revokePermission: {
-        const left = permissions.filter((one) => one.key !== latin1(fields[2]) || one.rangeEnd !== latin1(fields[3]));
-        this.#roles.set(name, left);
-        return left.length < permissions.length;
+        const remaining = permissions.filter(
+          (one) => one.key !== latin1(fields[2]) || one.rangeEnd !== latin1(fields[3]),
+        );
+        this.#roles.set(name, remaining);
+        return remaining.length < permissions.length;
       }
       default:
         return false;
@@ -193,8 +200,10 @@ export class AuthStore {
    */
   #grant(role: string, permissions: Permission[], granted: Permission, reasons: Reasons): boolean {
     const { key, rangeEnd } = granted;
+    // etcd refuses an empty key and a reversed range.
     if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)) return false;
     const ofKey = permissions.filter((one) => one.key === key);
+    // If the result depends on which of the key's permissions comes first, and that order is unknown, the outcome is uncertain.
     const outcomes = new Set(ofKey.map((one) => (one.rangeEnd === rangeEnd ? one.type : 'added')));
     if (this.#unordered.has(role) && outcomes.size > 1) reasons.add('repeatedGrant');
     if (ofKey[0]?.rangeEnd === rangeEnd) ofKey[0].type = granted.type;
@@ -206,16 +215,19 @@ export class AuthStore {
   }
 }
 
+/** Newer versions of etcd log the hash in base64, and 3.4 logs the typed password. */
 function choosePassword(typed: Uint8Array | undefined, base64: Uint8Array | undefined): User['password'] {
   if (base64 !== undefined) return { hash: Buffer.from(latin1(base64), 'base64') };
   return { typed: Buffer.from(typed ?? []).toString() };
 }
 
 function forbidsPassword(options: Uint8Array | undefined): boolean {
+  // authpb.UserAddOptions {1: no_password}
   return options !== undefined && numbersOf(options)[1] === 1n;
 }
 
 function decodePermission(message: Uint8Array): Permission {
+  // authpb.Permission {1: type, 2: key, 3: range end}
   const fields = bytesOf(message);
   return { type: Number(numbersOf(message)[1] ?? 0n), key: latin1(fields[2]), rangeEnd: latin1(fields[3]) };
 }
@@ -246,6 +258,7 @@ function readMessages(file: BoltFile, bucket: string): Record<number, Uint8Array
     const fields: Record<number, Uint8Array[]> = {};
     const scanner = new ProtoScanner(Buffer.from(cursor.value));
     while (scanner.nextField()) {
+      // The low 3 bits of a tag are the wire type, of which 2 is length-delimited.
       if (scanner.tag % 8 === 2) (fields[(scanner.tag - 2) / 8] ??= []).push(scanner.takeBytes());
       else scanner.skip();
     }

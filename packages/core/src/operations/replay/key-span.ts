@@ -18,9 +18,12 @@ export function spanOf(key: string, rangeEnd: string): KeySpan {
 /** Sorts and merges spans that touch or overlap; drops empty ones. */
 export function mergeSpans(spans: readonly KeySpan[]): KeySpan[] {
   const merged: KeySpan[] = [];
-  const wanted = spans.filter(({ from, to }) => to === undefined || from < to);
-  for (const span of wanted.toSorted((left, right) => (left.from < right.from ? -1 : left.from > right.from ? 1 : 0))) {
+  const nonEmpty = spans.filter(({ from, to }) => to === undefined || from < to);
+  for (const span of nonEmpty.toSorted((left, right) =>
+    left.from < right.from ? -1 : left.from > right.from ? 1 : 0,
+  )) {
     const last = merged.at(-1);
+    // Start a new span after a gap, or else extend the last one.
     if (last === undefined || (last.to !== undefined && last.to < span.from)) merged.push({ ...span });
     else if (last.to !== undefined && (span.to === undefined || span.to > last.to)) last.to = span.to;
   }

@@ -24,9 +24,7 @@ export interface LiveKey {
   sub: number;
 }
 
-/**
- * An in-memory model of the keys that a replay of the raft log touches. It is loaded from the database, and the requests then change it.
- */
+/** An in-memory model of the keys that a replay of the raft log touches. It is loaded from the database, and requests then change it. */
 export class Keyspace {
   readonly #file: BoltFile;
   readonly #live: Map<string, LiveKey>;
@@ -41,17 +39,14 @@ export class Keyspace {
     for (const [key, { lease }] of live) this.#attach(key, lease);
   }
 
-  /**
-   * Loads the state of the wanted keys, by reading all rows in the database file once.
-   * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
-   */
+  /** Loads the state of the wanted keys, by reading all rows in the database file once. */
   static async load(file: BoltFile, wanted: WantedKeys, signal?: AbortSignal): Promise<Keyspace> {
     const live = new Map<string, LiveKey>();
     const yielder = new Yielder({ signal });
     const hash = new KeyHash();
     for (const leaf of file.bucket(ROW_BUCKET)!.leaves()) {
       for (let entry = 0; entry < leaf.count; entry++) {
-        if (isWanted(leaf, entry, hash, wanted)) takeRow(leaf, entry, live);
+        if (isWanted(leaf, entry, hash, wanted)) applyRow(leaf, entry, live);
       }
       if (yielder.due(leaf.byteLength)) await yielder.turn();
     }
@@ -79,6 +74,7 @@ export class Keyspace {
     return [...(this.#keysOfLease.get(lease) ?? [])].sort(byBytes);
   }
 
+  /** Returns a key's value. If no request has set it, it is read from the key's row in the database file. */
   valueOf({ value, modRevision, sub }: LiveKey): Uint8Array {
     if (value !== undefined) return value;
     const cursor = this.#file.bucket(ROW_BUCKET)!.cursor();
@@ -115,11 +111,12 @@ function isWanted(leaf: LeafView, entry: number, hash: KeyHash, wanted: WantedKe
   if (wanted.hasPoint(hash)) return true;
   const isOfLease =
     wanted.leases.size > 0 && !isTombstoneRow(leaf, entry) && wanted.leases.has(leaseOfRow(leaf, entry));
+  // Remember the key, so that its later rows are loaded too, even if they detach it from the lease.
   if (isOfLease) wanted.remember(hash);
-  return isOfLease || (wanted.hasSpans && wanted.inSpan(keyOf(leaf.value(entry))));
+  return isOfLease || (wanted.hasSpans && wanted.inSpan(userKeyIn(leaf.value(entry))));
 }
 
-function takeRow(leaf: LeafView, entry: number, live: Map<string, LiveKey>): void {
+function applyRow(leaf: LeafView, entry: number, live: Map<string, LiveKey>): void {
   const row = scanKeyValue(leaf.value(entry));
   const key = latin1(row.key);
   if (isTombstoneRow(leaf, entry)) {
@@ -131,7 +128,7 @@ function takeRow(leaf: LeafView, entry: number, live: Map<string, LiveKey>): voi
   live.set(key, { createRevision, modRevision: main, version, lease, value: undefined, sub });
 }
 
-function keyOf(value: Uint8Array): string {
+function userKeyIn(value: Uint8Array): string {
   return latin1(scanKeyValue(value).key);
 }
 

@@ -47,30 +47,34 @@ export async function readWholeTail(
 ): Promise<{ entries: TypedEntry[]; lastIndex: number }> {
   const entries: TypedEntry[] = [];
   let bytes = 0;
-  let hole: number | undefined;
+  let indexAfterGap: number | undefined;
   const { lastIndex = 0 } = await scanWal(segmentsFrom(segments, afterIndex + 1), signal, ({ type, index, data }) => {
     if (index <= afterIndex) {
+      // This entry overwrites all later ones that were collected so far.
       entries.length = 0;
       return;
     }
     const position = index - afterIndex - 1;
-    if (position > entries.length) hole ??= index;
-    if (hole !== undefined) return;
+    if (position > entries.length) indexAfterGap ??= index;
+    if (indexAfterGap !== undefined) return;
+    // An entry replaces the one with the same index, and all after it.
     entries.length = position;
     bytes += data.length;
-    if (bytes > TAIL_BYTES_MAX) throw tooMuch(segments, afterIndex);
+    if (bytes > TAIL_BYTES_MAX) throw tailTooLarge(segments, afterIndex);
     entries.push({ type, index, data: Buffer.from(data) });
   });
-  if (hole !== undefined || lastIndex < afterIndex) {
-    const found = hole === undefined ? `ends at entry ${lastIndex}` : `has a gap, and continues at entry ${hole}`;
+  if (indexAfterGap !== undefined || lastIndex < afterIndex) {
+    const problem =
+      indexAfterGap === undefined ? `ends at entry ${lastIndex}` : `has a gap, and continues at entry ${indexAfterGap}`;
     throw new EtcdOpsError('WAL_DAMAGED', {
-      message: `${segments.at(-1)?.path}: the database has applied entry ${afterIndex}, but the log ${found}`,
+      message: `${segments.at(-1)?.path}: the database has applied entry ${afterIndex}, but the log ${problem}`,
     });
   }
+  // Empty entries were kept until now, so that the positions matched the indexes.
   return { entries: entries.filter(({ data }) => data.length > 0), lastIndex };
 }
 
-function tooMuch(segments: readonly WalSegment[], afterIndex: number): EtcdOpsError {
+function tailTooLarge(segments: readonly WalSegment[], afterIndex: number): EtcdOpsError {
   return new EtcdOpsError('LIMIT_EXCEEDED', {
     message: `${segments.at(-1)?.path}: the log contains more than ${TAIL_BYTES_MAX} bytes after entry ${afterIndex}, the last entry that the database has applied`,
     remedy: {

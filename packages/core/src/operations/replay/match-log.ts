@@ -43,26 +43,31 @@ const ALIGNMENTS_MAX = 64;
 export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[], appliedIndex?: number): LogMatch {
   const info = readStoreInfo(file);
   const rules = new AuthRules(AuthStore.read(file));
-  const rows = new Map<Revision, Row[]>();
+  const rowCache = new Map<Revision, Row[]>();
   const rowsAt = (revision: Revision): Row[] =>
-    rows.get(revision) ?? rows.set(revision, readRows(file, revision)).get(revision)!;
+    rowCache.get(revision) ?? rowCache.set(revision, readRows(file, revision)).get(revision)!;
   // An alignment is one possible pairing of raft entries with revisions. Each alignment is stored as one number: the newest revision that
   // is not yet paired with an entry.
   let alignments = [info.revision];
   const applied = appliedIndex ?? Number(info.consistentIndex);
-  // etcd 3.4 (which stores no term) advances its applied index only with a write, so its database may already contain alarms or auth
-  // changes from entries after that index.
+  // Whether the database's alarms and users are those that applied to the current entry. etcd 3.4 (which stores no term) advances its
+  // applied index only with a write, so its database may already contain alarms or auth changes from entries after that index.
   let areRulesKnown = info.alarms.length === 0 && (info.term !== undefined || !changesRulesAfter(runs, applied));
   let hasWrites = false;
   for (const { index, data } of newestApplied(runs, applied)) {
+    // Stop if there are too many pairings, or if one has reached revisions whose rows may be compacted.
     if (alignments.length > ALIGNMENTS_MAX || alignments.some((revision) => revision <= info.compactRevision)) break;
     const request = decodeRaftRequest(data);
     if (changesRules(request)) areRulesKnown = false;
     hasWrites ||= writesOf(request).length > 0;
-    const explained = alignments.filter((revision) => canWrite(request, rowsAt(revision))).map((one) => one - 1);
+    // If the request can have written a pairing's revision, that pairing advances. If it can have failed, the old pairings stay too.
+    const explained = alignments
+      .filter((revision) => canWrite(request, rowsAt(revision)))
+      .map((revision) => revision - 1);
     alignments = areRulesKnown && cannotFail(request, rules) ? explained : [...new Set([...alignments, ...explained])];
     if (alignments.length === 0) return { kind: 'contradicts', index };
   }
+  // If no pairing has advanced, no entry has matched the newest revision.
   return { kind: hasWrites && alignments.every((revision) => revision === info.revision) ? 'unconfirmed' : 'fits' };
 }
 
@@ -76,6 +81,7 @@ export function writesOf(request: RaftRequest | RequestOp): Extract<RequestOp, {
 function newestApplied(runs: readonly (readonly LogEntry[])[], index: number): { index: number; data: Buffer }[] {
   const run = runs.find((one) => one[0]!.index <= index && index <= one.at(-1)!.index) ?? [];
   const end = run.findLastIndex((entry) => entry.index === index) + 1;
+  // Extend the range backwards until one of the limits is reached.
   let start = end;
   for (let bytes = 0; start > 0 && end - start < ENTRIES_MAX && bytes < BYTES_MAX; start--) {
     bytes += run[start - 1]!.bytes;
@@ -107,6 +113,7 @@ function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
 /** Returns whether a request could have produced these puts and deletes, which belong to one revision. */
 export function canWrite(request: RaftRequest, rows: readonly Row[]): boolean {
   if (rows.length === 0) return false;
+  // Revoking a lease deletes its keys, which the request does not name.
   if (request.kind === 'revoke') return rows.every(({ value }) => value === undefined);
   const writes = writesOf(request);
   return rows.every(({ key, value }) =>

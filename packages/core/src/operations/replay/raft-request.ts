@@ -70,7 +70,7 @@ export type RaftRequest = { caller: Caller } & (
 const V2_METHODS = new Set(['GET', 'QGET', 'PUT', 'POST', 'DELETE', 'SYNC']);
 /** Read-only requests of the auth API: status, authenticate, user get, user list, role list, role get. */
 const AUTH_READS = new Set([1012, 1013, 1102, 1106, 1107, 1202]);
-const NOTHING = new Uint8Array(0);
+const EMPTY = new Uint8Array(0);
 
 /**
  * Decodes the data of an ordinary raft entry. Source: etcd api/etcdserverpb/raft_internal.proto and rpc.proto. Keys are latin1 strings,
@@ -82,6 +82,7 @@ export function decodeRaftRequest(data: Uint8Array): RaftRequest {
   let request: RaftRequest = { caller, kind: 'none' };
   const scanner = new ProtoScanner(data);
   while (scanner.nextField()) {
+    // The low 3 bits of a tag are the wire type. Only length-delimited fields (type 2) matter here.
     const field = Math.floor(scanner.tag / 8);
     if (scanner.tag % 8 !== 2) {
       scanner.skip();
@@ -89,6 +90,7 @@ export function decodeRaftRequest(data: Uint8Array): RaftRequest {
     }
     const bytes = scanner.takeBytes();
     if (field === 2 && V2_METHODS.has(latin1(bytes))) return { caller, kind: 'none', ...versionOfV2(data) };
+    // InternalRaftRequest has the header in field 100, the auth requests from 1000 on, and the new cluster version in 1300.
     if (field === 100) Object.assign(caller, decodeCaller(bytes));
     else if (field === 4) request = { caller, ...decodePut(bytes) };
     else if (field === 5) request = { caller, ...decodeDelete(bytes) };
@@ -126,7 +128,7 @@ function decodePut(bytes: Uint8Array): PutOp {
   return {
     kind: 'put',
     key: latin1(blobs[1]),
-    value: blobs[2] ?? NOTHING,
+    value: blobs[2] ?? EMPTY,
     lease: signed(numbers[3]),
     prevKv: isSet(numbers[4]),
     ignoreValue: isSet(numbers[5]),
@@ -153,6 +155,7 @@ function decodeTxn(bytes: Uint8Array): TxnOp {
   const txn: TxnOp = { kind: 'txn', compares: [], success: [], failure: [] };
   const scanner = new ProtoScanner(bytes);
   while (scanner.nextField()) {
+    // These are the tags of the length-delimited fields 1, 2 and 3.
     if (scanner.tag === 0x0a) txn.compares.push(decodeCompare(scanner.takeBytes()));
     else if (scanner.tag === 0x12) txn.success.push(...decodeOp(scanner.takeBytes()));
     else if (scanner.tag === 0x1a) txn.failure.push(...decodeOp(scanner.takeBytes()));
@@ -179,7 +182,7 @@ function decodeCompare(bytes: Uint8Array): Compare {
     rangeEnd: latin1(blobs[64]),
     // The fields form a oneof: version, create revision, mod revision or lease.
     number: signed(numbers[4] ?? numbers[5] ?? numbers[6] ?? numbers[8]),
-    value: blobs[7] ?? NOTHING,
+    value: blobs[7] ?? EMPTY,
   };
 }
 
@@ -220,10 +223,11 @@ export function bytesOf(bytes: Uint8Array): Record<number, Uint8Array> {
   return blobs;
 }
 
-export function latin1(bytes: Uint8Array = NOTHING): string {
+export function latin1(bytes: Uint8Array = EMPTY): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 
+/** Interprets a varint as an int64. A missing field is 0. */
 function signed(value: bigint | undefined): bigint {
   return BigInt.asIntN(64, value ?? 0n);
 }

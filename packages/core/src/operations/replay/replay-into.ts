@@ -43,7 +43,7 @@ export async function replayInto(
   { before = [], etcdVersion, signal }: ReplayOptions = {},
 ): Promise<Doubts> {
   const doubts: Doubts = {};
-  const pending = [...before];
+  const extraRequests = [...before];
   using reader = new EntryReader();
   for (const batch of inBatches(entries)) {
     const requests = batch.filter(({ isRequest }) => isRequest).map((entry) => decodeRaftRequest(reader.read(entry)));
@@ -52,12 +52,18 @@ export async function replayInto(
     using writer = BoltWriter.open(path);
     using file = BoltFile.open(path);
     const edge = writer.rightEdge(ROW_BUCKET);
+    // etcd stores a tombstone with only its key.
     const onRow: RowSink = (row, sub, isTombstone) =>
       edge.append(
         encodeRevisionKey(row.modRevision, sub, isTombstone),
         encodeKeyValue(isTombstone ? { ...row, modRevision: 0 } : row),
       );
-    const applied = await applyRequests(file, [...pending.splice(0), ...requests], { onRow, etcdVersion, signal });
+    // `splice` empties the list, so only the first batch gets these requests.
+    const applied = await applyRequests(file, [...extraRequests.splice(0), ...requests], {
+      onRow,
+      etcdVersion,
+      signal,
+    });
     edge.finish();
     await writeSmallBuckets(writer, applied, batch.at(-1));
     writer.commit({ sync: false });
@@ -85,15 +91,16 @@ function* inBatches(entries: readonly LogEntry[]): Generator<LogEntry[]> {
 async function writeSmallBuckets(
   writer: BoltWriter,
   { applier, auth, clusterVersion }: AppliedRequests,
-  last: LogEntry | undefined,
+  lastEntry: LogEntry | undefined,
 ): Promise<void> {
   const set = (bucket: string, key: string, value: Buffer): void =>
     updateBucket(writer, bucket, [{ key: Buffer.from(key), value }]);
   if (clusterVersion !== undefined) set('cluster', 'clusterVersion', Buffer.from(clusterVersion));
+  // etcd stores the raft term since 3.5, and the storage version since 3.6.
   const minor = Number(clusterVersion?.split('.')[1] ?? 0);
   if (minor >= 6) set('meta', 'storageVersion', Buffer.from(clusterVersion!));
-  if (last !== undefined) set('meta', 'consistent_index', uint64(last.index));
-  if (last !== undefined && minor >= 5) set('meta', 'term', uint64(last.term));
+  if (lastEntry !== undefined) set('meta', 'consistent_index', uint64(lastEntry.index));
+  if (lastEntry !== undefined && minor >= 5) set('meta', 'term', uint64(lastEntry.term));
   // etcd carries out a scheduled compaction when it starts.
   if (applier.compactRevision > 0) set('meta', 'scheduledCompactRev', encodeRevisionKey(applier.compactRevision));
   const leases = applier.leaseRecords.map(({ id, grantedTtlSeconds, source }) => {
@@ -101,6 +108,7 @@ async function writeSmallBuckets(
     return { key, value: source === 'gone' ? undefined : value };
   });
   updateBucket(writer, LEASE_BUCKET, leases);
+  // An alarm's key is etcdserverpb.AlarmMember {1: member id, 2: alarm}, in which etcd omits a member id of 0.
   const alarms = applier.alarms.active.map(({ memberId, alarm }) => {
     const member = memberId === 0n ? new ProtoWriter() : new ProtoWriter().varint(1, memberId);
     return { key: member.varint(2, alarm).finish(), value: Buffer.alloc(0) };

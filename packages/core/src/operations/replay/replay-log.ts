@@ -80,10 +80,7 @@ export interface AppliedRequests {
   clusterVersion: string | undefined;
 }
 
-/**
- * Evaluates requests against the state of a database, without modifying the database. Each resulting row is passed to `onRow`.
- * @throws EtcdOpsError MVCC_DAMAGED, CANCELLED.
- */
+/** Evaluates requests against the state of a database, without modifying the database. Each resulting row is passed to `onRow`. */
 export async function applyRequests(
   file: BoltFile,
   requests: readonly RaftRequest[],
@@ -136,6 +133,7 @@ class DeltaRows {
   readonly #builder = new RowBlockBuilder();
 
   readonly add: RowSink = (row, sub, isTombstone) => {
+    // etcd stores a tombstone with only its key.
     const value = encodeKeyValue(isTombstone ? { ...row, modRevision: 0 } : row);
     this.#builder.append(row.modRevision, sub, isTombstone, value);
     if (this.#builder.byteLength >= BLOCK_BYTES) this.#flush();

@@ -47,7 +47,7 @@ export class RequestApplier {
   readonly alarms: Alarms;
   compactRevision: Revision;
   /** The number of rows so far in the revision that is being written. */
-  #changes = 0;
+  #rowsInRevision = 0;
   /** The reasons why the outcome of the current request is uncertain. The request is reported as uncertain only if it changes something. */
   readonly #reasons: Reasons = new Set();
   readonly #leases: Set<bigint>;
@@ -80,7 +80,9 @@ export class RequestApplier {
 
   apply(request: RaftRequest): void {
     const { caller } = request;
+    // The caller has seen a change of users that this replay has not.
     if (caller.authRevision > this.#auth.revision) addDoubts(this.doubts, { unknownUsers: 1 });
+    // Alarms are applied without any checks.
     if (request.kind === 'alarm') return this.alarms.apply(request, this.#checks.certain.despiteAlarms);
     const effectsBefore = this.#effects;
     this.#rules.isWaived = this.alarms.skipsPermissions && !this.#checks.certain.rightsInAlarm;
@@ -96,6 +98,7 @@ export class RequestApplier {
     return this.revision + this.leaseRecords.length + this.authChanges;
   }
 
+  /** Applies a request unless etcd would refuse it. The `#may` methods check permissions, and the `#can` methods check the state. */
   #carryOut(request: Exclude<RaftRequest, { kind: 'alarm' }>): void {
     const { caller } = request;
     if (request.kind === 'auth') {
@@ -137,12 +140,14 @@ export class RequestApplier {
 
   #txn(caller: Caller, txn: TxnOp): void {
     const { certain, possible } = this.#checks;
-    const chosen = this.#accepted(caller, txn);
+    const chosen = this.#acceptedOps(caller, txn);
     if (chosen === undefined) {
-      const chosenWithoutReads = certain.reads ? undefined : this.#accepted(caller, withoutReads(txn));
+      // Older releases check reads only on the member that the client called. If the writes would pass without them, this is uncertain.
+      const chosenWithoutReads = certain.reads ? undefined : this.#acceptedOps(caller, withoutReads(txn));
       if (chosenWithoutReads?.some(isWrite) === true) addDoubts(this.doubts, { failedRead: 1 });
       return;
     }
+    // A later patch release would have refused the transaction.
     if (this.#refuses(caller, txn, possible)) this.#reasons.add('patchRelease');
     for (const op of chosen) {
       if (op.kind === 'put') this.#put(op);
@@ -151,7 +156,7 @@ export class RequestApplier {
   }
 
   /** Returns the operations to carry out, or undefined if etcd refuses. All comparisons and checks use the state before the transaction. */
-  #accepted(caller: Caller, txn: TxnOp): Exclude<RequestOp, TxnOp>[] | undefined {
+  #acceptedOps(caller: Caller, txn: TxnOp): Exclude<RequestOp, TxnOp>[] | undefined {
     if (this.#refuses(caller, txn, this.#checks.certain)) return undefined;
     const chosen = this.#choose(txn);
     return chosen.every((op) => this.#canDo(op)) ? chosen : undefined;
@@ -170,13 +175,14 @@ export class RequestApplier {
   #isCompareTrue(compare: Compare): boolean {
     const keys = this.#keyspace.inSpan(spanOf(compare.key, compare.rangeEnd));
     // Compare targets: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease. A missing key fails every value comparison.
-    if (keys.length === 0) return compare.target !== 3 && fits(compare, Number(-compare.number));
+    // For the other targets, it counts as 0.
+    if (keys.length === 0) return compare.target !== 3 && holds(compare, Number(-compare.number));
     return keys.every((key) => {
       const state = this.#keyspace.get(key)!;
-      if (compare.target === 3) return fits(compare, Buffer.compare(this.#keyspace.valueOf(state), compare.value));
+      if (compare.target === 3) return holds(compare, Buffer.compare(this.#keyspace.valueOf(state), compare.value));
       const { version, createRevision, modRevision, lease } = state;
-      const found = [BigInt(version), BigInt(createRevision), BigInt(modRevision), 0n, lease][compare.target] ?? 0n;
-      return fits(compare, Number(found - compare.number));
+      const actual = [BigInt(version), BigInt(createRevision), BigInt(modRevision), 0n, lease][compare.target] ?? 0n;
+      return holds(compare, Number(actual - compare.number));
     });
   }
 
@@ -186,6 +192,7 @@ export class RequestApplier {
   }
 
   #canRange({ revision }: RangeOp): boolean {
+    // The revision 0 means the current one.
     return revision === 0 || (revision <= this.revision && revision >= this.compactRevision);
   }
 
@@ -203,10 +210,10 @@ export class RequestApplier {
       version: (before?.version ?? 0) + 1,
       lease: op.ignoreLease ? (before?.lease ?? 0n) : op.lease,
       value: op.ignoreValue && before !== undefined ? this.#keyspace.valueOf(before) : op.value,
-      sub: this.#changes,
+      sub: this.#rowsInRevision,
     };
     this.#keyspace.put(op.key, state);
-    this.#onRow({ ...state, key: Buffer.from(op.key, 'latin1') }, this.#changes++, false);
+    this.#onRow({ ...state, key: Buffer.from(op.key, 'latin1') }, this.#rowsInRevision++, false);
   }
 
   #delete({ key, rangeEnd }: Pick<DeleteOp, 'key' | 'rangeEnd'>): void {
@@ -216,7 +223,7 @@ export class RequestApplier {
   #deleteKey(key: string): void {
     this.#keyspace.delete(key);
     const row = { createRevision: 0, modRevision: this.revision + 1, version: 0, lease: 0n, value: EMPTY_VALUE };
-    this.#onRow({ ...row, key: Buffer.from(key, 'latin1') }, this.#changes++, true);
+    this.#onRow({ ...row, key: Buffer.from(key, 'latin1') }, this.#rowsInRevision++, true);
   }
 
   #revoke(lease: bigint): void {
@@ -226,14 +233,15 @@ export class RequestApplier {
   }
 
   #endRevision(): void {
-    if (this.#changes > 0) this.revision++;
-    this.#changes = 0;
+    if (this.#rowsInRevision > 0) this.revision++;
+    this.#rowsInRevision = 0;
   }
 
+  /** Records the grant of a lease, or its revocation if the TTL is 0. */
   #recordLease(id: bigint, grantedTtlSeconds: number): void {
     // If revoking the lease deleted keys, the lease record gets the revision of those deletions. That revision is still being written, so
     // `this.revision` does not include it yet.
-    const askedAtRevision = this.revision + (this.#changes > 0 ? 1 : 0);
+    const askedAtRevision = this.revision + (this.#rowsInRevision > 0 ? 1 : 0);
     this.leaseRecords.push({
       id,
       grantedTtlSeconds,
@@ -290,6 +298,6 @@ function putsAny({ success, failure }: TxnOp, checks: TxnChecks): boolean {
 }
 
 /** Returns whether `difference` satisfies the operator of a comparison. Source: etcdserverpb.Compare.CompareResult. */
-function fits({ result }: Compare, difference: number): boolean {
+function holds({ result }: Compare, difference: number): boolean {
   return [difference === 0, difference > 0, difference < 0, difference !== 0][result] ?? true;
 }

@@ -44,6 +44,7 @@ export function txnChecksOf(version: string | undefined): { certain: TxnChecks; 
   const [, minor, patch] = /^v?3\.(\d+)(?:\.(\d+))?/.exec(version ?? '') ?? [];
   const checksOfRelease = (minorVersion: number, patchVersion: number): TxnChecks => {
     const has = (check: keyof TxnChecks): boolean =>
+      // A minor version that is newer than the table has the check from its first release.
       minorVersion >= OLDEST_MINOR && patchVersion >= (FIRST_PATCH[check][minorVersion] ?? 0);
     return {
       nestedRights: has('nestedRights'),
@@ -54,6 +55,7 @@ export function txnChecksOf(version: string | undefined): { certain: TxnChecks; 
       rightsInAlarm: has('rightsInAlarm'),
     };
   };
+  // An unknown part of the version counts as the oldest for `certain`, and as the newest for `possible`.
   return {
     certain: checksOfRelease(Number(minor ?? 0), Number(patch ?? 0)),
     possible: checksOfRelease(Number(minor ?? Infinity), Number(patch ?? Number.MAX_SAFE_INTEGER)),

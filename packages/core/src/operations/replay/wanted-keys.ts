@@ -8,7 +8,7 @@ export class WantedKeys {
   readonly written = new Set<string>();
   /** Leases whose keys are needed: revoking a lease deletes its keys. */
   readonly leases = new Set<bigint>();
-  readonly #points = new KeyTable();
+  readonly #singleKeys = new KeyTable();
   readonly #hash = new KeyHash();
   readonly #spans: KeySpan[] = [];
   #merged: KeySpan[] | undefined;
@@ -43,12 +43,13 @@ export class WantedKeys {
 
   /** Returns whether the key with this hash was added as a single key, by a request or by `remember`. Key ranges are not considered. */
   hasPoint(hash: KeyHash): boolean {
-    return this.#points.find(hash) !== -1;
+    return this.#singleKeys.find(hash) !== -1;
   }
 
   /** Adds a key that no request names, but that is needed because it is attached to one of the wanted leases. */
   remember(hash: KeyHash): void {
-    if (this.#points.find(hash) === -1) this.#points.insert(hash, 0);
+    // The table is used as a set, so the value does not matter.
+    if (this.#singleKeys.find(hash) === -1) this.#singleKeys.insert(hash, 0);
   }
 
   inSpan(key: string): boolean {

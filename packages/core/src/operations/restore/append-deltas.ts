@@ -49,15 +49,15 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   };
   for await (const { entry, reader } of options.deltas) {
     requireOfChain({ entry, reader }, options);
-    // Skip the revisions that were already appended from earlier deltas. `clipAt` is updated once per delta, and not after each block. One
+    // Skip the revisions that were already appended from earlier deltas. `appendedUpTo` changes once per delta, not after each block. One
     // revision may span several blocks of a delta, and its remaining blocks must not be skipped. A revision never spans two deltas.
-    const clipAt = appended.lastRevision;
-    const range = { fromRevision: clipAt + 1, toRevision: upTo, signal };
+    const appendedUpTo = appended.lastRevision;
+    const range = { fromRevision: appendedUpTo + 1, toRevision: upTo, signal };
     try {
       const records = await reader.leases();
-      await options.leases?.takeDelta(clipAt, records);
+      await options.leases?.takeDelta(appendedUpTo, records);
       for await (const block of reader.rowBlocks({ ...range, isTransient: true })) {
-        const from = block.firstRowAbove(clipAt);
+        const from = block.firstRowAbove(appendedUpTo);
         const to = block.firstRowAbove(upTo);
         appended.lastRevision = requireContiguous(block, from, to, appended.lastRevision, entry.key);
         countRows(block, from, to, appended);
@@ -74,19 +74,13 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   return appended;
 }
 
-/**
- * Checks that a delta belongs to the same cluster and the same timeline as the full snapshot that is being restored.
- * @throws DamagedObjectError
- */
+/** Throws a `DamagedObjectError` unless a delta belongs to the same cluster and timeline as the full snapshot that is being restored. */
 export function requireOfChain({ entry, reader }: FetchedDelta, chain: { clusterId: bigint; timeline: number }): void {
   if (reader.facts.clusterId === chain.clusterId && reader.facts.timeline === chain.timeline) return;
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });
 }
 
-/**
- * Checks that the changes with the indexes [from, to) in a block follow the revision `reached` without a gap. Returns their last revision.
- * @throws DamagedObjectError
- */
+/** Checks that the rows [from, to) of a block follow the revision `reached` without a gap, and returns their last revision. */
 export function requireContiguous(
   block: RowBlock,
   from: number,
@@ -112,7 +106,7 @@ export function countRows(block: RowBlock, from: number, to: number, appended: A
   if (to <= from) return;
   const { data, offsets } = block;
   for (let row = from; row < to; row++) {
-    // Skip tombstones, which never have a lease. A tombstone is recognised by the 18th byte of its bbolt key.
+    // Tombstones never have a lease.
     if (block.isTombstone(row)) continue;
     const lease = leaseOfRow(data, offsets[row]! + REVISION_KEY_BYTES, offsets[row + 1]!);
     if (lease !== 0n) appended.referencedLeases.set(lease, block.main(row));

@@ -29,14 +29,15 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { onBytes: onCopied, end: onWhole } = phases.begin('full', full.manifest.storedBytes);
   const checks = { verify, sha256, skipHashCheck };
   const destination = { path, isDurable, isLayered, unpacked };
+  // `opened` keeps what it is given open until the database is finished.
   const fetched = opened.use(
     await beginFull({ store, full, identities, signal, ...checks, ...destination, onBytes: onCopied, onWhole }),
   );
   const syncing = await syncBehind(job);
   // `pages` and `lower` both refer to the stored full snapshot, which supplies any page that the new file does not have. `pages` is needed
-  // at least until the copy ends. `lower` is needed permanently if the new file holds only changed pages (`isLayered`). `plan.cutFull`
-  // means that the snapshot has rows after the requested revision.
+  // at least until the copy ends. `lower` is needed permanently if the new file holds only changed pages (`isLayered`).
   const { lower, pages } = fetched;
+  // `plan.cutFull` means that the snapshot has rows after the requested revision, which are removed.
   if (lower !== undefined && !plan.cutFull) options.onLower?.(lower);
   const facts = await blaming(full.key, async () => {
     using file = BoltFile.open(path, { lower: pages });
@@ -48,6 +49,7 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const appended = await phases.run('rows', bytesOfDeltas(options), (onBytes) =>
     appendRows(writer, facts, job, { onBytes, settle: createWriteThrottle(writer, syncing) }),
   );
+  // Wait for the copy of the snapshot, and for its verification.
   await fetched.finish();
   return { writer, syncing, fetched, facts, appended };
 }
@@ -67,11 +69,13 @@ async function appendRows(
     rowBytes: 0,
     referencedLeases: facts.referencedLeases,
   };
+  // The snapshot is already the wanted state.
   if (!cutFull && deltas.length === 0 && settings.bumpedRevision === undefined) return appended;
   const dropFrom = cutFull ? encodeRevisionKey(revision + 1) : undefined;
   const edge = await blaming(full.key, async () => writer.rightEdge(ROW_BUCKET, { dropFrom, isDense: true }));
   if (deltas.length > 0) {
     const { fetchersMax } = settings;
+    // The SHA-256 of small deltas is always verified.
     const sha256 = settings.sha256 ? 'all' : 'small';
     appended = await appendDeltas({
       deltas: fetchDeltas({
@@ -95,6 +99,7 @@ async function appendRows(
       signal,
     });
   }
+  // This checks that the planned revision was reached, and writes the placeholder row of a revision bump.
   await blaming(full.key, async () => finishRows(edge, appended, job));
   return appended;
 }

@@ -43,15 +43,16 @@ export async function readFullFacts(file: BoltFile, options: RestoreOptions): Pr
     const rule = `it is at revision ${info.revision}, compacted at ${info.compactRevision}, but its manifest says revision ${manifest.revision}, compacted at ${manifest.compactRevision}`;
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule });
   }
-  if (revision < info.compactRevision || revision < info.revision !== cutFull) {
+  const isFullNewer = revision < info.revision;
+  if (revision < info.compactRevision || isFullNewer !== cutFull) {
     throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {
       message: `The restore needs revision ${revision}, which cannot be restored from ${full.key}`,
     });
   }
   const leases = readLeases(file);
-  const live = cutFull ? await leasesOfLiveKeys(file, revision, { signal: options.signal }) : [];
+  const liveLeases = cutFull ? await leasesOfLiveKeys(file, revision, { signal: options.signal }) : [];
   const chainLeases = new ChainLeases(options, leases);
-  return { info, leases, chainLeases, referencedLeases: new Map([...live].map((id) => [id, revision])) };
+  return { info, leases, chainLeases, referencedLeases: new Map([...liveLeases].map((id) => [id, revision])) };
 }
 
 /** Writes the leases and the new cluster membership into the restored database. */
@@ -72,6 +73,7 @@ export async function writeStoreBuckets(
     unknownTtlSeconds: settings.leaseUnknownTtlSeconds,
   };
   let leases = planLeases(input);
+  // Search further backups for the missing TTLs. The new records go into `leaseIndex`, which `input` refers to, so plan again.
   if (leases.unknown.length > 0) {
     const { leaseDeltas = [], leaseObjects = [] } = options;
     const sources = { deltas: leaseDeltas, leases: leaseObjects };
@@ -90,9 +92,7 @@ export async function writeStoreBuckets(
     leases: rows,
     clearAlarms,
   });
-  if (options.passwordHashes !== undefined) {
-    replacePasswords(source, writer, options.passwordHashes);
-  }
+  if (options.passwordHashes !== undefined) replacePasswords(source, writer, options.passwordHashes);
   if (settings.leases === 'drop' && leases.ttlSeconds.size > 0) {
     warnings.push(new Warning('leasesDropped', { count: leases.ttlSeconds.size }));
   } else if (leases.unknown.length > 0) warnings.push(unknownTtlWarning(leases.unknown.length, settings));
@@ -135,20 +135,20 @@ function leaseRows(leases: LeasePlan, facts: FullFacts, settings: RestoreSetting
     const stored = facts.leases.get(id);
     // Keep the remaining TTL from the snapshot's lease checkpoint only if the granted TTL is unchanged. If a delta records a different TTL,
     // the checkpoint is outdated or belongs to an earlier lease with the same ID.
-    const keeps = settings.leases === 'keep' && stored?.ttlSeconds === ttlSeconds;
-    return encodeLeaseRow(id, ttlSeconds, keeps ? stored.remainingTtlSeconds : 0);
+    const keepsRemainingTtl = settings.leases === 'keep' && stored?.ttlSeconds === ttlSeconds;
+    return encodeLeaseRow(id, ttlSeconds, keepsRemainingTtl ? stored.remainingTtlSeconds : 0);
   });
 }
 
 /** Returns the entries of a bucket. For a revision bump, `meta` also gets a scheduled compaction, which etcd runs at startup. */
 function storedEntries(writer: BoltWriter, name: string, bumped: Revision | undefined): BucketEntry[] {
-  const entries = entriesOf(writer.bucket(name));
+  const entries = readEntries(writer.bucket(name));
   if (name !== 'meta' || bumped === undefined) return entries;
   const others = entries.filter(({ key }) => Buffer.from(key).toString('latin1') !== SCHEDULED_COMPACT);
   return [...others, { key: Buffer.from(SCHEDULED_COMPACT), value: encodeRevisionKey(bumped) }];
 }
 
-/** Reads the finished file back, and checks that it has the planned revision and the raft index that the new WAL will have. */
+/** Reads the finished file back, checks that it has the planned revisions and the raft index of the new WAL, and returns its size. */
 export function checkDatabase(
   { path, lower }: { path: string; lower?: LowerFile | undefined },
   compactRevision: Revision,
@@ -158,6 +158,7 @@ export function checkDatabase(
   using file = BoltFile.open(path, { lower });
   const info = readStoreInfo(file);
   const { bumpedRevision } = settings;
+  // The extra keys take one more revision.
   const revision = bumpedRevision ?? options.plan.revision + (options.lastKeys === undefined ? 0 : 1);
   // The raft log of a new cluster has one entry per member, so the raft index equals the number of members.
   const expected = [revision, bumpedRevision ?? compactRevision, settings.membership.members.length];
@@ -174,7 +175,7 @@ export function checkDatabase(
   return file.fileBytes;
 }
 
-function entriesOf(bucket: Bucket | undefined): BucketEntry[] {
+function readEntries(bucket: Bucket | undefined): BucketEntry[] {
   const entries: BucketEntry[] = [];
   const cursor = bucket?.cursor();
   if (cursor === undefined) return entries;

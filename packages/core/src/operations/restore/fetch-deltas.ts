@@ -49,9 +49,7 @@ export interface FetchDeltasOptions {
   fetchersMax?: number | undefined;
   /** Buffers to reuse, for callers that fetch their deltas in several separate calls. */
   memory?: DeltaMemory | undefined;
-  /**
-   * True if the caller keeps no reference to a delta's bytes when it requests the next delta, so that the memory can be freed immediately.
-   */
+  /** True if the caller keeps no reference to a delta's bytes when it requests the next, so that they can be freed immediately. */
   isTransient?: boolean | undefined;
   /**
    * Reads a large delta from the store with range requests, instead of copying it to the spool. The delta's SHA-256 is then not verified,
@@ -80,6 +78,7 @@ export interface FetchedDelta {
  */
 export async function* fetchDeltas(options: FetchDeltasOptions): AsyncGenerator<FetchedDelta, void, undefined> {
   const { deltas, fetchersMax: readsAhead, memory = new DeltaMemory(), onDamaged } = options;
+  // The memory limit is shared between the deltas that are read ahead and the one in use.
   const wholeBytesMax = Math.floor(memory.bytesMax / ((readsAhead ?? LARGE_AHEAD) + 1));
   const fetched = prefetch(
     deltas,
@@ -98,8 +97,8 @@ export async function* fetchDeltas(options: FetchDeltasOptions): AsyncGenerator<
   );
   const bytesTotal = deltas.reduce((sum, { bytes }) => sum + bytes, 0);
   let [position, bytesDone] = [0, 0];
-  for await (const opened of fetched) {
-    await using delta = opened;
+  for await (const prefetched of fetched) {
+    await using delta = prefetched;
     const entry = deltas[position++]!;
     if (delta === undefined) onDamaged?.(entry);
     else yield { entry, reader: delta.reader };
@@ -129,6 +128,7 @@ async function openDelta(options: FetchDeltasOptions, position: number, context:
       const bytes = isPlain ? stored : await decryptBuffer(entry.key, stored, options.identities);
       const sha256 = isHashed(options, bytes.length) ? await sha256OfBuffer(bytes, signal) : undefined;
       const reader = await checkedReader(entry, bufferDeltaSource(bytes), sha256);
+      // These buffers are freed when the caller is done with the delta.
       const owned = options.isTransient === true ? [stored, bytes] : [];
       return { reader, [Symbol.asyncDispose]: async () => owned.forEach(freeBuffer) };
     }
@@ -136,6 +136,7 @@ async function openDelta(options: FetchDeltasOptions, position: number, context:
   });
 }
 
+/** Returns whether to verify the SHA-256 of a delta of this size. A caller without a spool directory gets only the CRC checks. */
 function isHashed({ sha256 = 'all', spoolDir }: FetchDeltasOptions, bytes: number): boolean {
   return spoolDir !== undefined && (sha256 === 'all' || (sha256 === 'small' && bytes <= SMALL_BYTES_MAX));
 }
@@ -148,8 +149,12 @@ async function openLargeDelta(
 ): Promise<OpenDelta> {
   const { store, spoolDir, identities } = options;
   const entry = options.deltas[position]!;
-  const local = entry.encryption === undefined ? store.localPath?.(entry.key) : undefined;
-  if (spoolDir === undefined || (local === undefined && options.isRanged === true && !isHashed(options, entry.bytes))) {
+  const localPath = entry.encryption === undefined ? store.localPath?.(entry.key) : undefined;
+  // Use range requests if there is no spool, or if the caller prefers them and the delta is neither local nor to be hashed.
+  if (
+    spoolDir === undefined ||
+    (localPath === undefined && options.isRanged === true && !isHashed(options, entry.bytes))
+  ) {
     const source = await plainDeltaSource(store, entry, { identities, signal });
     const release = options.isTransient === true ? freeBuffer : undefined;
     const readsAhead = options.fetchersMax ?? (store.localPath === undefined ? LARGE_AHEAD : 1);
@@ -157,13 +162,13 @@ async function openLargeDelta(
     return { reader: await checkedReader(entry, ranged, undefined), [Symbol.asyncDispose]: async () => undefined };
   }
   const spool = join(spoolDir, `${position}.delta`);
-  if (local === undefined) await spoolObject(store, entry, spool, { identities, signal });
-  const file = await open(local ?? spool, 'r').catch((cause: unknown) => {
+  if (localPath === undefined) await spoolObject(store, entry, spool, { identities, signal });
+  const file = await open(localPath ?? spool, 'r').catch((cause: unknown) => {
     throw asUnopened(entry.key, cause);
   });
   const close = async (): Promise<void> => {
     await file.close();
-    if (local === undefined) await rm(spool, { force: true });
+    if (localPath === undefined) await rm(spool, { force: true });
   };
   try {
     const { size } = await file.stat();
@@ -171,6 +176,7 @@ async function openLargeDelta(
     const sha256 = isHashed(options, size) ? await sha256OfFile(file, size, signal) : undefined;
     const source = fileDeltaSource(file, size, memory);
     const reader = await checkedReader(entry, source, sha256);
+    // From here on, the source may use the shared buffers.
     source.opened();
     return { reader, [Symbol.asyncDispose]: close };
   } catch (error) {
@@ -203,10 +209,7 @@ async function* requireListedSize(chunks: AsyncIterable<Buffer>, entry: DeltaEnt
   if (bytes !== entry.bytes) throw wrongSize(entry, bytes);
 }
 
-/**
- * Opens a delta, and checks that its content matches its name. If `sha256` was computed, the delta's checksum is compared with that value
- * too.
- */
+/** Opens a delta, and checks that its content matches its name, and that its checksum is `sha256` if that was computed. */
 async function checkedReader(entry: DeltaEntry, source: DeltaSource, sha256: string | undefined): Promise<DeltaReader> {
   const reader = await DeltaReader.open(source);
   const { facts } = reader;
@@ -235,10 +238,10 @@ async function sha256OfBuffer(bytes: Buffer, signal: AbortSignal): Promise<strin
 
 async function sha256OfFile(file: FileHandle, size: number, signal: AbortSignal): Promise<string> {
   const hash = createHash('sha256');
-  let left = size - DELTA_SHA256_BYTES;
+  let bodyBytesLeft = size - DELTA_SHA256_BYTES;
   for await (const chunk of readAhead(file, { signal, readBytes: HASH_READ_BYTES })) {
-    hash.update(chunk.subarray(0, Math.max(0, left)));
-    left -= chunk.length;
+    hash.update(chunk.subarray(0, Math.max(0, bodyBytesLeft)));
+    bodyBytesLeft -= chunk.length;
   }
   return hash.digest('hex');
 }

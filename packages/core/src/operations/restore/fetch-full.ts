@@ -64,7 +64,7 @@ export interface FetchedFull {
   /**
    * How the file was created:
    * - `cloned`: the file system shares the blocks with the snapshot.
-   * - `copied`: it was copied from a local file.
+   * - `copyInChunks`: it was copied from a local file.
    * - `layered`: it is an overlay, and the pages stay in the snapshot.
    * - `streamed`: it was read through the store, decrypted and decompressed.
    */
@@ -92,12 +92,14 @@ export async function fetchFull(options: FetchFullOptions): Promise<FetchedFull>
     const { method, bytes, runs } =
       local === undefined ? await streamFull(check, options) : await copyLocalFull(local, check, options);
     const databaseBytes = databaseBytesOf(full, bytes, skipHashCheck);
+    // With `runs`, no bytes were checked yet. The overlay's pages are verified as they are read.
     if (runs === undefined) check.finish();
     await truncate(path, databaseBytes);
-    return { method, databaseBytes, ...(method === 'layered' ? { lower: { ...pagesOf(local!), runs } } : {}) };
+    return { method, databaseBytes, ...(method === 'layered' ? { lower: { ...asLowerFile(local!), runs } } : {}) };
   });
 }
 
+/** Uses a file that was fetched earlier: it becomes the database file, or the lower file of an overlay. */
 async function useUnpacked(unpacked: string, { full, path, isLayered }: FetchFullOptions): Promise<FetchedFull> {
   const databaseBytes = databaseBytesOf(full, full.manifest.plainBytes, false);
   if (isLayered !== true) {
@@ -107,7 +109,7 @@ async function useUnpacked(unpacked: string, { full, path, isLayered }: FetchFul
   await using source = await open(unpacked, 'r');
   await copyMetaPages(source, path);
   await truncate(path, databaseBytes);
-  return { method: 'layered', databaseBytes, lower: pagesOf(unpacked) };
+  return { method: 'layered', databaseBytes, lower: asLowerFile(unpacked) };
 }
 
 /** True when the stored bytes are the snapshot itself, so a local object can be read in place. */
@@ -125,20 +127,21 @@ function overlayChecksums({ full, isLayered, verify, sha256 }: FetchFullOptions)
   return isCheckedOnRead ? new SingleRuns(plainCrc32) : undefined;
 }
 
-interface TakenFull {
+interface WrittenFull {
   method: FetchMethod;
   bytes: number;
   /** The block checksums. They are set only for an overlay whose pages are verified when they are read. */
   runs?: SingleRuns;
 }
 
-async function copyLocalFull(local: string, check: FullCheck, options: FetchFullOptions): Promise<TakenFull> {
+/** Creates the database file from a local, plain snapshot: as a clone if possible, else as an overlay if wanted, else as a copy. */
+async function copyLocalFull(local: string, check: FullCheck, options: FetchFullOptions): Promise<WrittenFull> {
   const { full, path, signal, onBytes } = options;
   const size = (await stat(local).catch((error: unknown) => throwUnopened(options, error))).size;
   if (size !== full.manifest.storedBytes) throw wrongSize(options, size);
   const cloned = await tryClone(local, path);
   if (cloned && !check.needsBytes) return { method: 'cloned', bytes: size };
-  // Checks the bytes of the new file: a clone is read back, a copy is checked while it is written.
+  // A clone is read back for the check. A copy is checked while it is written.
   await using source = cloned
     ? await open(path, 'r')
     : await open(local, 'r').catch((error: unknown) => throwUnopened(options, error));
@@ -151,11 +154,12 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   let bytes = 0;
   const needsNoCopy = cloned || isLayered;
   if (!needsNoCopy) SpaceGuard.around(path)?.expect(size);
+  // A large file that needs only CRCs is copied on worker threads.
   if (!needsNoCopy && isCopiedByRuns(check, size)) {
     await using target = await open(path, 'wx', 0o600);
     bytes = await copyByRuns(source, target, check.runs, { ...options, bytes: size });
   } else {
-    for await (const chunk of needsNoCopy ? readAhead(source, { signal }) : copied(source, options)) {
+    for await (const chunk of needsNoCopy ? readAhead(source, { signal }) : copyInChunks(source, options)) {
       if (check.needsBytes) check.addPlain(chunk);
       bytes += chunk.length;
       onBytes?.(bytes);
@@ -165,19 +169,20 @@ async function copyLocalFull(local: string, check: FullCheck, options: FetchFull
   return { method: cloned ? 'cloned' : isLayered ? 'layered' : 'copied', bytes };
 }
 
+/** Creates `path` with the first bytes of the source, which contain both meta pages at any page size. */
 async function copyMetaPages(source: FileHandle, path: string): Promise<void> {
   const { buffer, bytesRead } = await source.read(Buffer.alloc(2 * PAGE_SIZE_MAX), 0, 2 * PAGE_SIZE_MAX, 0);
   await using target = await open(path, 'wx', 0o600);
   await writeFully(target, buffer.subarray(0, bytesRead), 0);
 }
 
-function pagesOf(path: string): LowerFile {
+function asLowerFile(path: string): LowerFile {
   using file = BoltFile.open(path);
   return { path, bytes: file.meta.highWaterMark * file.pageSize };
 }
 
 /** Copies a file to `path`, and yields the chunks that are written or being written. */
-async function* copied(
+async function* copyInChunks(
   source: FileHandle,
   { path, signal, isDurable }: FetchFullOptions,
 ): AsyncGenerator<Buffer, void, undefined> {
@@ -189,14 +194,19 @@ async function* copied(
   await target.finish(target.bytes);
 }
 
-async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<TakenFull> {
+/** Downloads a full snapshot into the database file, decrypting and decompressing it on the way. */
+async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<WrittenFull> {
   const { store, full, signal, onBytes } = options;
   const { manifest } = full;
   const isPacked = !isStoredPlain(full);
-  const aborting = signal === undefined ? {} : { signal };
+  const signalOption = signal === undefined ? {} : { signal };
   let storedBytes = 0;
   async function* source(): AsyncGenerator<Buffer> {
-    for await (const chunk of store.stream(full.key, { objectBytes: full.bytes, mayReuseChunks: true, ...aborting })) {
+    for await (const chunk of store.stream(full.key, {
+      objectBytes: full.bytes,
+      mayReuseChunks: true,
+      ...signalOption,
+    })) {
       storedBytes += chunk.length;
       if (storedBytes > manifest.storedBytes) throw wrongSize(options, storedBytes);
       if (isPacked) check.addStored(chunk);
@@ -207,12 +217,12 @@ async function streamFull(check: FullCheck, options: FetchFullOptions): Promise<
   SpaceGuard.around(options.path)?.expect(manifest.plainBytes);
   await using target = await WriteBehind.create(options.path, { syncBehind: isSyncedBehind(options.path, options) });
   const isEncrypted = manifest.encryption !== undefined;
-  const opened = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
+  const decrypted = isEncrypted ? decryptStage(full.key, options.identities)(source()) : source();
   const sink = plainSink(target, check);
   const decompressor = decompressStream(manifest.codec, { plainBytesMax: manifest.plainBytes });
   // If the snapshot is not compressed, the batches go directly to the stream that writes the file, and that stream frees them.
   const consumedBytes = (): number => ('bytesWritten' in decompressor ? Number(decompressor.bytesWritten) : 0);
-  await pipeline(inBatches(opened, { ownsChunks: isEncrypted, consumedBytes }), decompressor, sink, aborting);
+  await pipeline(inBatches(decrypted, { ownsChunks: isEncrypted, consumedBytes }), decompressor, sink, signalOption);
   await target.finish(target.bytes);
   if (storedBytes !== manifest.storedBytes) throw wrongSize(options, storedBytes);
   if (target.bytes !== manifest.plainBytes) {
@@ -239,6 +249,7 @@ async function* inBatches(
       filled += bytes;
       if (filled < BATCH_BYTES) continue;
       yield batch;
+      // Allocate a new batch if the consumer may still be reading this one.
       if (consumedBytes() < ++batches * BATCH_BYTES) batch = Buffer.allocUnsafeSlow(BATCH_BYTES);
       filled = 0;
     }
@@ -256,6 +267,7 @@ function plainSink(target: WriteBehind, check: FullCheck): Writable {
   const write = async (chunk: Buffer): Promise<void> => {
     await target.write(chunk);
     check.addPlain(chunk);
+    // `write` has waited for the previous chunk. Chunks can share their memory, which is freed only after the last of them.
     if (previous !== undefined && previous.buffer !== chunk.buffer) freeMemoryOf(previous);
     previous = chunk;
   };

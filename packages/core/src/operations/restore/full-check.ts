@@ -44,6 +44,7 @@ export function createFullCheck(full: FullEntry, options: FullCheckOptions): Ful
   return new Sha256Check(full, options);
 }
 
+/** Combines several checks into one. */
 function allOf(checks: readonly FullCheck[]): FullCheck {
   return {
     needsBytes: true,
@@ -97,6 +98,7 @@ class Sha256Check implements FullCheck {
   #stored: Hash | undefined;
 
   constructor(full: FullEntry, options: FullCheckOptions) {
+    // Without `verify`, etcd's own hash is still checked, unless that is skipped too.
     this.needsBytes = options.verify || !options.skipHashCheck;
     this.#full = full;
     this.#options = options;
@@ -119,6 +121,7 @@ class Sha256Check implements FullCheck {
     const { plainSha256, storedSha256 } = this.#full.manifest;
     const plain = this.#plain.finish();
     if (verify) {
+      // `#stored` is undefined for a plain snapshot, whose stored bytes are the plain ones.
       const stored = this.#stored?.digest('hex');
       if (stored !== undefined && stored !== storedSha256) throw wrongSha256(this.#full, stored);
       if (plain.sha256 !== plainSha256) throw wrongSha256(this.#full, plain.sha256);

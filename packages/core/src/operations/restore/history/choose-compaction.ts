@@ -81,18 +81,20 @@ export class CompactionChooser {
   readonly #onlyPrefix: ChooserOptions['onlyPrefix'];
   readonly #live = new LiveRows();
   readonly #key = new UserKey();
-  readonly #read = { rows: 0, bytes: 0 };
+  readonly #readTotals = { rows: 0, bytes: 0 };
   /** The deletions of the last revision that was read. */
   readonly #tombstones = { rows: 0, bytes: 0 };
-  #revision: Revision = -1;
+  /** The revision of the rows that were added last, or -1 before the first. */
+  #currentRevision: Revision = -1;
   /** The size limit that the database would exceed at the most recently rejected compact revision. */
-  #exceeded: KeptBy | undefined;
+  #lastExceeded: KeptBy | undefined;
   /**
    * The result of compacting at `limits.lowest`. It is saved even if the file would be too large, because the size limit may rise when more
    * of the backups has been read.
    */
   #atLowest: Compaction | undefined;
   #isSurvey: boolean;
+  /** During a survey, the size of the rows above `limits.lowest`. */
   #surveyedBytes = 0;
 
   constructor(
@@ -112,15 +114,16 @@ export class CompactionChooser {
    * stop reading.
    */
   beginRevision(main: Revision): Compaction | undefined {
-    if (main === this.#revision) return undefined;
+    if (main === this.#currentRevision) return undefined;
     const { lowest, lowestBy } = this.#limits;
+    // A new revision begins, so the previous one is complete and can be tried. A survey only remembers the state at the lowest revision.
     if (main > lowest && this.#isSurvey) {
-      this.#atLowest ??= this.#compaction(lowest, lowestBy, this.#keepsTombstonesAt(lowest));
+      this.#atLowest ??= this.#describeCompaction(lowest, lowestBy, this.#keepsTombstonesAt(lowest));
     } else if (main > lowest) {
-      const found = this.#tryCompactAt(Math.max(this.#revision, lowest));
+      const found = this.#tryCompactAt(Math.max(this.#currentRevision, lowest));
       if (found !== undefined) return found;
     }
-    this.#revision = main;
+    this.#currentRevision = main;
     this.#tombstones.rows = 0;
     this.#tombstones.bytes = 0;
     return undefined;
@@ -129,8 +132,9 @@ export class CompactionChooser {
   /** Adds one row, whose stored KeyValue is at [start, end) in `buffer`. For a deletion, `position` is undefined. */
   addRow(buffer: Buffer, start: number, end: number, entryBytes: number, position: number | undefined): void {
     this.#key.find(buffer, start, end);
-    this.#read.rows++;
-    this.#read.bytes += entryBytes;
+    this.#readTotals.rows++;
+    this.#readTotals.bytes += entryBytes;
+    // Ignore the keys outside of the prefixes, if there are any.
     if (this.#onlyPrefix?.some((prefix) => this.#key.startsWith(buffer, prefix)) === false) return;
     if (position !== undefined) return this.#live.put(buffer, this.#key, position, entryBytes);
     this.#live.delete(buffer, this.#key);
@@ -152,20 +156,23 @@ export class CompactionChooser {
   endSurvey(): SurveyOutcome {
     const atLowest = this.#atLowest;
     this.#isSurvey = false;
+    // The full snapshot has no row above the lowest revision.
     if (atLowest === undefined) return { kind: 'in-deltas' };
     atLowest.entryBytes += this.#surveyedBytes;
     if (this.#exceededBy(atLowest.revision, atLowest.entryBytes) === undefined) {
       return { kind: 'at-lowest', compaction: atLowest };
     }
+    // The lowest revision stays a candidate only if it fits the quota, which cannot rise later.
     if (fileBytesMax(atLowest.entryBytes) > this.#limits.usableQuotaBytes) this.#atLowest = undefined;
-    this.#exceeded = this.#exceededBy(this.#revision, this.#entryBytes(this.#keepsTombstones));
-    if (this.#exceeded !== undefined) return { kind: 'in-deltas' };
+    // If the database is too large even when compacted at the end of the snapshot, the compact revision is later.
+    this.#lastExceeded = this.#exceededBy(this.#currentRevision, this.#entryBytes(this.#keepsTombstones));
+    if (this.#lastExceeded !== undefined) return { kind: 'in-deltas' };
     return { kind: 'in-full', sizes: { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes } };
   }
 
   /** Returns the chosen compaction. Call this after the last row has been added. */
   finish(): Compaction {
-    const revision = Math.max(this.#revision, this.#limits.lowest);
+    const revision = Math.max(this.#currentRevision, this.#limits.lowest);
     this.#sizes.unreadBytes = 0;
     const liveEntryBytes = this.#live.bytes + this.#sizes.otherBytes;
     const found = this.#tryCompactAt(revision);
@@ -177,24 +184,26 @@ export class CompactionChooser {
     if (atLowest !== undefined && fileBytesMax(atLowest.entryBytes) <= bytesMax) return { ...atLowest, liveEntryBytes };
     const { lowest, lowestBy } = this.#limits;
     return {
-      ...(found ?? this.#compaction(revision, revision === lowest ? lowestBy : this.#exceeded!, false)),
+      // If no revision fits, compact at the last one, which gives the smallest database.
+      ...(found ?? this.#describeCompaction(revision, revision === lowest ? lowestBy : this.#lastExceeded!, false)),
       liveEntryBytes,
     };
   }
 
+  /** Returns the compaction at this revision if the database then fits its limits. Otherwise it records which limit was exceeded. */
   #tryCompactAt(revision: Revision): Compaction | undefined {
     const { lowest, lowestBy, highest, usableQuotaBytes } = this.#limits;
     const keepsTombstones = this.#keepsTombstonesAt(revision);
     const entryBytes = this.#entryBytes(keepsTombstones);
     const exceeded = this.#exceededBy(revision, entryBytes);
     if (exceeded === undefined) {
-      const keptBy = revision === lowest ? lowestBy : revision === highest ? 'cluster' : this.#exceeded!;
-      return this.#compaction(revision, keptBy, keepsTombstones);
+      const keptBy = revision === lowest ? lowestBy : revision === highest ? 'cluster' : this.#lastExceeded!;
+      return this.#describeCompaction(revision, keptBy, keepsTombstones);
     }
     if (revision === lowest && fileBytesMax(entryBytes) <= usableQuotaBytes) {
-      this.#atLowest = this.#compaction(revision, lowestBy, keepsTombstones);
+      this.#atLowest = this.#describeCompaction(revision, lowestBy, keepsTombstones);
     }
-    this.#exceeded = exceeded;
+    this.#lastExceeded = exceeded;
     return undefined;
   }
 
@@ -202,12 +211,14 @@ export class CompactionChooser {
   #exceededBy(revision: Revision, entryBytes: number): KeptBy | undefined {
     const { lowest, highest, clusterBytes, usableQuotaBytes } = this.#limits;
     const bytes = fileBytesMax(entryBytes);
+    // At the lowest revision, a larger size is tolerated. From `highest` on, only the quota counts.
     const bytesMax = Math.max(targetBytes(clusterBytes), revision === lowest ? this.#limits.toleratedBytes : 0);
     return revision < highest && bytes > bytesMax ? 'size' : bytes > usableQuotaBytes ? 'quota' : undefined;
   }
 
+  /** Only the deletions of the revision that was read last are known, so only they can be kept. */
   #keepsTombstonesAt(revision: Revision): boolean {
-    return this.#keepsTombstones && revision === this.#revision;
+    return this.#keepsTombstones && revision === this.#currentRevision;
   }
 
   #entryBytes(keepsTombstones: boolean): number {
@@ -215,7 +226,7 @@ export class CompactionChooser {
     return this.#live.bytes + (keepsTombstones ? this.#tombstones.bytes : 0) + unreadBytes + otherBytes;
   }
 
-  #compaction(revision: Revision, keptBy: KeptBy, keepsTombstones: boolean): Compaction {
+  #describeCompaction(revision: Revision, keptBy: KeptBy, keepsTombstones: boolean): Compaction {
     const tombstones = keepsTombstones ? this.#tombstones : { rows: 0, bytes: 0 };
     return {
       revision,
@@ -224,8 +235,8 @@ export class CompactionChooser {
       keepsTombstones,
       entryBytes: this.#entryBytes(keepsTombstones),
       dropped: {
-        rows: this.#read.rows - this.#live.size - tombstones.rows,
-        bytes: this.#read.bytes - this.#live.bytes - tombstones.bytes,
+        rows: this.#readTotals.rows - this.#live.size - tombstones.rows,
+        bytes: this.#readTotals.bytes - this.#live.bytes - tombstones.bytes,
       },
     };
   }
