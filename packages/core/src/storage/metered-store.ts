@@ -78,6 +78,7 @@ class OperationTimer {
     this.#meter = meter;
   }
 
+  /** Times one call. `bytesOf` gives the number of transferred bytes from its result. */
   async run<Result>(
     operation: StoreOperation,
     work: () => Promise<Result>,

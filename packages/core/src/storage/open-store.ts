@@ -24,7 +24,7 @@ const ADAPTERS: { [Name in RemoteProviderName]: () => Promise<Adapter<SpecOf<Nam
  * @throws EtcdOpsError CONFIG_INVALID for a provider that this version does not support, STORE_FAILED if its SDK cannot be loaded.
  */
 export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {}): Promise<OpenedStore> {
-  const store = await openPlain(spec, options);
+  const store = await openUnmetered(spec, options);
   return closedOnDispose(options.meter === undefined ? store : meteredStore(store, options.meter));
 }
 
@@ -39,7 +39,7 @@ export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
   if (location !== undefined) await (await loadAdapter(spec)).checkCredentials(location, spec);
 }
 
-async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
+async function openUnmetered(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
   if (spec.provider === 'Local') {
     const { LocalStore } = await import('./local/local-store.ts');
     // A service must keep working for its other clusters while one mount hangs, so it limits the concurrent calls to each mount. Commands
@@ -52,6 +52,7 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
   requireProvider(spec);
   const open = async () => await (await loadAdapter(spec)).open(spec);
   const [bucket, { remoteStoreOf }] = await Promise.all([
+    // `namingStore` records in an error which store has failed.
     namingStore(spec, () => open().catch((error: unknown) => Promise.reject(loadFailure(spec.provider, error)))),
     import('./remote/open-remote.ts'),
   ]);

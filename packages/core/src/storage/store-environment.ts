@@ -56,6 +56,7 @@ const READERS: Record<RemoteProviderName, Reader> = {
       region: environment['OSS_REGION'] ?? environment['ALIBABA_CLOUD_REGION_ID'],
     };
     if (namedProfile !== undefined) return { ...address, isTemporary: false };
+    // Use the first set of variables whose access key id is set.
     const [id, secret, token] =
       KEY_VARIABLES.find(([name]) => name in environment)?.map((name) => environment[name]) ?? [];
     return {
@@ -103,8 +104,8 @@ export async function readStoreEnvironment(
 export async function readSelectedProfile(file: string, environment: Environment): Promise<object | undefined> {
   const { s3CredentialFiles } = await import('./s3/s3-credential-file.ts');
   const selected = await s3CredentialFiles({ file }, environment).read();
-  const unselected = await s3CredentialFiles({ file }, {})
+  const withoutProfile = await s3CredentialFiles({ file }, {})
     .read()
     .catch(() => undefined);
-  return isDeepStrictEqual(selected, unselected) ? undefined : selected;
+  return isDeepStrictEqual(selected, withoutProfile) ? undefined : selected;
 }

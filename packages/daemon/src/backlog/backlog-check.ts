@@ -41,15 +41,16 @@ export class BacklogCheck {
     await using store = await openStore(spec.store);
     const ownId = await fleetId(bus);
     const writers = await listWriters(store, cluster, { signal });
+    // A successor is another daemon that has renewed its writer record since this one last did.
     const ownWriteMs = writers.find(({ writer }) => writer === ownId)?.modifiedAtMs;
     const hasSuccessor = writers.some(
       ({ writer, modifiedAtMs }) => writer !== ownId && modifiedAtMs >= (ownWriteMs ?? 0),
     );
     const wroteLast = ownWriteMs !== undefined && !hasSuccessor;
-    if (!wroteLast && (await this.#compare(store, signal))) return true;
+    if (!wroteLast && (await this.#compareWithBackups(store, signal))) return true;
     // A network share that is not mounted yet shows no successor either. So the check is repeated until the backlog is uploaded.
-    const uploaded = (await positions(bus).get(positionKey(cluster)))?.value.sequence ?? 0;
-    if (hasSuccessor || uploaded >= sequence) this.#sequenceAtStart = undefined;
+    const uploadedSequence = (await positions(bus).get(positionKey(cluster)))?.value.sequence ?? 0;
+    if (hasSuccessor || uploadedSequence >= sequence) this.#sequenceAtStart = undefined;
     return false;
   }
 
@@ -74,14 +75,14 @@ export class BacklogCheck {
     return undefined;
   }
 
-  async #compare(store: ObjectStore, signal: AbortSignal): Promise<boolean> {
+  async #compareWithBackups(store: ObjectStore, signal: AbortSignal): Promise<boolean> {
     const backlog = { bus: this.#bus, store, cluster: this.#options.cluster.name, signal };
     try {
       if (isReplaced(await judgeBacklog(backlog))) return true;
       // The watcher may already have resumed from the other daemon's backups. The end of the stream then agrees with them, even if the
       // changes before that point do not.
-      const end = await findFirstBreak(backlog);
-      return end !== undefined && isReplaced(await judgeBacklog(backlog, end));
+      const endBeforeResume = await findFirstBreak(backlog);
+      return endBeforeResume !== undefined && isReplaced(await judgeBacklog(backlog, endBeforeResume));
     } catch (error) {
       // A damaged delta would fail every further comparison too, and so block all uploads. Setting the backlog aside loses nothing.
       if (isDamage(error)) return true;

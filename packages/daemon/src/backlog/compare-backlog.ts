@@ -33,8 +33,8 @@ export interface BacklogComparison {
  * - `same-digest`: the backups have the backlog's revisions, and a digest shows the same changes in the last of them.
  * - `same-rows`: the backups contain every change of the backlog, byte for byte.
  */
-const MATCHES = ['differs', 'unknown', 'same-digest', 'same-rows'] as const;
-export type BacklogMatch = (typeof MATCHES)[number];
+const MATCHES_WORST_FIRST = ['differs', 'unknown', 'same-digest', 'same-rows'] as const;
+export type BacklogMatch = (typeof MATCHES_WORST_FIRST)[number];
 
 /** A larger full snapshot is not downloaded for a comparison, because a daemon that is about to become active waits for the result. */
 const FULL_BYTES_MAX = 1024 ** 3;
@@ -52,12 +52,14 @@ export async function compareBacklog(
 ): Promise<{ match: BacklogMatch; error?: unknown }> {
   const { cluster, signal } = options;
   const stream = { bus, cluster: cluster.name, signal };
+  // A run is a range of consecutive revisions in the backlog that comes from one history of etcd.
   const { runs, hasUnreadMessages } = await readRuns(stream);
   await using closing = new AsyncDisposableStack();
   const readBackups = lazily(async () => {
     const store = closing.use(await openStore(cluster.store));
     return { store, inventory: await readInventory(store, cluster.name, { signal }) };
   });
+  // The worst result of all runs counts. Unreadable messages rule out a certain match.
   const matches = new Set<BacklogMatch>([hasUnreadMessages ? 'unknown' : 'same-rows']);
   let failure: { error: unknown } | undefined;
   for (const run of runs) {
@@ -68,6 +70,7 @@ export async function compareBacklog(
       const stored = readStoredRows(store, timeline, run, { identities: await options.identities?.(), signal });
       return await compareRows(rowsOfRun(stream, run), stored);
     };
+    // Undefined means that the rows gave no answer, so the digests are compared instead.
     const byRows = await compare().catch((error: unknown) => {
       if (signal?.aborted === true) throw error;
       failure = { error };
@@ -76,7 +79,7 @@ export async function compareBacklog(
     });
     matches.add(byRows ?? (await compareDigests(stream, run, { store, timeline: timeline!, spec: cluster })));
   }
-  return { match: MATCHES.find((match) => matches.has(match))!, ...failure };
+  return { match: MATCHES_WORST_FIRST.find((match) => matches.has(match))!, ...failure };
 }
 
 export function isDamage(error: unknown): boolean {
@@ -84,11 +87,15 @@ export function isDamage(error: unknown): boolean {
 }
 
 /** Returns undefined if the stored rows end too early. */
-async function compareRows(own: AsyncIterable<Row>, stored: AsyncGenerator<Row>): Promise<BacklogMatch | undefined> {
+async function compareRows(
+  backlogRows: AsyncIterable<Row>,
+  stored: AsyncGenerator<Row>,
+): Promise<BacklogMatch | undefined> {
   await using _closing = stored;
-  for await (const [key, value] of own) {
+  for await (const [key, value] of backlogRows) {
     const next = await stored.next();
     if (next.done === true) return undefined;
+    // A row is a pair of key and value.
     if (!next.value[0].equals(key) || !next.value[1].equals(value)) return 'differs';
   }
   return 'same-rows';

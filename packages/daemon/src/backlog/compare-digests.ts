@@ -1,4 +1,7 @@
-/** Compares a backlog with the digests that deltas and full snapshots record of their last revision. This needs no decryption key. */
+/**
+ * Compares a backlog with the digests that deltas and full snapshots record of their last revision. This needs no decryption key. A `Run`
+ * is a range of consecutive revisions in the backlog.
+ */
 import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   digestFits,
@@ -42,18 +45,15 @@ export async function checkRecordedDigests(
   if (full) recorded.push([full.revision, full.manifest.lastRevisionDigest!]);
   const matching: number[] = [];
   for (const [revision, digest] of recorded) {
-    const own = await digestInRun(stream, run, revision);
-    if (own === undefined) continue;
-    if (!digestFits(digest, own)) return 'differs';
+    const backlogDigest = await digestInRun(stream, run, revision);
+    if (backlogDigest === undefined) continue;
+    if (!digestFits(digest, backlogDigest)) return 'differs';
     matching.push(revision);
   }
   return matching;
 }
 
-/**
- * Returns what digests show about a run whose changes cannot be read from the backups.
- * @throws the errors of `checkRecordedDigests`.
- */
+/** Returns what digests show about a run whose changes cannot be read from the backups. */
 export async function compareDigests(
   stream: Stream,
   run: Run,
@@ -62,6 +62,7 @@ export async function compareDigests(
   const matching = await checkRecordedDigests(stream, run, backups);
   if (matching === 'differs') return 'differs';
   const ranges = rangesOf(backups.timeline);
+  // The backups must have all revisions of the run.
   const range = ranges.find(({ from, to }) => from <= run.first && run.last <= to);
   if (range === undefined) return 'unknown';
   if (matching.includes(run.last)) return 'same-digest';
@@ -82,9 +83,9 @@ export async function compareDigests(
 async function askEtcd(
   { timeline, last, digest }: Run & { digest: string },
   { store, spec }: { store: ObjectStore; spec: ClusterSpec },
-  stop: AbortSignal | undefined,
+  callerSignal: AbortSignal | undefined,
 ): Promise<HistoryOutcome> {
-  const signal = AbortSignal.any([responseTimeout(ETCD_TIMEOUT_MS), ...(stop ? [stop] : [])]);
+  const signal = AbortSignal.any([responseTimeout(ETCD_TIMEOUT_MS), ...(callerSignal ? [callerSignal] : [])]);
   await using etcd = await EtcdCluster.connect(etcdAccess(spec), { signal });
   const { member } = await etcd.chooseForWatch({ signal });
   const end = await compareStoredEnd(store, spec, { member, signal });

@@ -30,6 +30,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   await discardOutdatedBacklog(bus, options);
   if (!(await hasWaiting(bus, cluster))) return true;
   const writer = await fleetId(bus);
+  // Without a verdict, the backlog is uploaded as it is.
   const verdict = wroteLast
     ? undefined
     : await judgeBacklog({ bus, store: await writers.openStore(), cluster, signal });
@@ -40,6 +41,7 @@ export async function drainBacklog(options: DrainOptions): Promise<boolean> {
   if (verdict !== undefined && !mayAdd(verdict, await readEvidence(writer, options))) return false;
   // Register the cluster's configuration in NATS again, because it may have changed since the daemon last started. Fencing covers only the
   // stores in the registered configuration.
+  // The callback says that no other cluster is to be removed.
   await applyClusters(bus, [spec], () => false);
   const directories = { stateDir, spoolDir: join(stateDir, 'spool') };
   const metrics = createMetrics('etcd-ops');
@@ -58,7 +60,7 @@ export interface Evidence {
   /** Whether this host captured the backlog. The repository records which host used each writer ID. */
   isSameHost: boolean;
   isOtherActive: boolean;
-  /** How this host's etcd compares with the end of the backups. */
+  /** How this host's etcd compares with the end of the backups. It is `away` if etcd is unreachable. */
   etcd: StoredEnd['rows'] | 'away';
 }
 

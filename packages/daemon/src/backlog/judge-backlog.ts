@@ -54,11 +54,15 @@ export async function judgeBacklog(backlog: Backlog, upTo?: BacklogEnd): Promise
   const position = await readPosition(backlog);
   const end = upTo ?? (await lastEvent(bus, cluster));
   if (position === undefined || end?.timeline !== position.timeline) return 'unknown';
+  // `revision` is the last uploaded revision, so the backlog begins right after it.
   const { timeline, revision } = position;
   const inventory = await readInventory(store, cluster, { signal });
   const ranges = restorableRanges(inventory);
-  const base = ranges.find((range) => range.timeline === timeline && range.from <= revision && revision <= range.to);
-  if (base !== undefined && base.to >= end.last) return 'covered';
+  // The restorable range that the backlog would continue.
+  const baseRange = ranges.find(
+    (range) => range.timeline === timeline && range.from <= revision && revision <= range.to,
+  );
+  if (baseRange !== undefined && baseRange.to >= end.last) return 'covered';
   const storedTimeline = inventory.timelines.find((one) => one.timeline === timeline);
   if (storedTimeline === undefined) return 'unknown';
   const matchingRevisions = await checkRecordedDigests(
@@ -67,20 +71,21 @@ export async function judgeBacklog(backlog: Backlog, upTo?: BacklogEnd): Promise
     { store, timeline: storedTimeline },
   );
   if (matchingRevisions === 'differs') return 'contradicts';
+  // Deltas that share revisions with the backlog must have been confirmed by a digest.
   const isOverlapped = storedTimeline.deltas.some(({ first, last }) => last > revision && first <= end.last);
   const hasMatchingDelta = storedTimeline.deltas.some(({ last }) => matchingRevisions.includes(last));
-  if (base === undefined || (isOverlapped && !hasMatchingDelta)) return 'unknown';
+  if (baseRange === undefined || (isOverlapped && !hasMatchingDelta)) return 'unknown';
   const newest = ranges.at(-1)!;
   return newest.timeline > timeline || newest.to >= end.last ? 'fills' : 'extends';
 }
 
 /** Returns the last revision before the first `start` event that follows changes of the backlog, if the stream has such an event. */
 export async function findFirstBreak(backlog: Backlog): Promise<BacklogEnd | undefined> {
-  const uploaded = (await readPosition(backlog))?.revision ?? 0;
+  const uploadedRevision = (await readPosition(backlog))?.revision ?? 0;
   let end: BacklogEnd | undefined;
   for await (const event of readStream(backlog)) {
     if (event.kind === 'start' && end !== undefined) return end;
-    if (event.kind === 'rows' && event.last > uploaded) end = { timeline: event.timeline, last: event.last };
+    if (event.kind === 'rows' && event.last > uploadedRevision) end = { timeline: event.timeline, last: event.last };
   }
   return undefined;
 }
@@ -92,6 +97,7 @@ export async function findFirstBreak(backlog: Backlog): Promise<BacklogEnd | und
 async function readPosition(backlog: Backlog): Promise<{ timeline: number; revision: number } | undefined> {
   const recorded = await positions(backlog.bus).get(positionKey(backlog.cluster));
   if (recorded !== undefined) return recorded.value;
+  // Only the first event is read.
   for await (const event of readStream(backlog)) return event.kind === 'start' ? event : undefined;
   return undefined;
 }

@@ -19,6 +19,7 @@ export interface Run {
 
 export type Row = [key: Buffer, value: Buffer];
 
+/** Yields all events of the stream. `onUnread` is called if damaged or unknown messages are skipped. */
 export async function* readStream({ bus, cluster, signal }: Stream, onUnread?: () => void): AsyncGenerator<EventRead> {
   const facts = await streamFacts(bus, cluster);
   yield* readEvents(bus, cluster, {
@@ -42,9 +43,10 @@ export async function readRuns(stream: Stream): Promise<{ runs: Run[]; hasUnread
   let run: Run | undefined;
   let hasUnreadMessages = false;
   for await (const { timeline, sequence, rows } of readStream(stream, () => (hasUnreadMessages = true))) {
-    // A `start` event has no rows.
+    // A `start` event has no rows, and ends the current run.
     if (rows === undefined) run = undefined;
     if (rows === undefined || timeline < uploaded.timeline) continue;
+    // Skip the rows that have been uploaded.
     const firstNewRow = rows.firstRowAbove(timeline === uploaded.timeline ? uploaded.revision : 0);
     if (firstNewRow === rows.rowCount) continue;
     if (run === undefined) runs.push((run = { timeline, first: rows.main(firstNewRow), last: 0, sequence }));
@@ -53,6 +55,7 @@ export async function readRuns(stream: Stream): Promise<{ runs: Run[]; hasUnread
   return { runs, hasUnreadMessages };
 }
 
+/** Yields the rows of a run. It reads the stream from its beginning. */
 export async function* rowsOfRun(stream: Stream, run: Run): AsyncGenerator<Row> {
   for await (const event of readStream(stream)) {
     if (event.kind !== 'rows' || event.timeline !== run.timeline || event.sequence < (run.sequence ?? 0)) continue;
@@ -68,6 +71,7 @@ export async function digestInRun(stream: Stream, run: Run, revision: number): P
   return digest.rowCount === 0 ? undefined : digest.hex();
 }
 
+/** Yields the rows of the revisions `first` to `last`. */
 export function* rowsFrom(block: RowBlock, first: number, last = Number.MAX_SAFE_INTEGER): Generator<Row> {
   const end = block.firstRowAbove(last);
   for (let row = block.firstRowAbove(first - 1); row < end; row++) yield [block.key(row), block.value(row)];

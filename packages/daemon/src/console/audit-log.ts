@@ -26,6 +26,7 @@ const READS = /^GET |\/value-keys$/;
 export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
   const log = logger ?? createLogger({ level: 'info', name: 'ui', pretty: process.stderr.isTTY });
   const lastLoggedMs = new Map<string, number>();
+  // This also remembers a read that is not a repeat.
   const isRepeated = (line: AuditLine): boolean => {
     if (line.outcome !== 'ok' || !READS.test(line.action)) return false;
     const read = JSON.stringify(line);

@@ -38,6 +38,7 @@ interface OpenedCluster {
   spec: ClusterSpec;
   flags: { store: string[]; etcd: string[] };
   live: LiveCluster | undefined;
+  /** The connections and temporary files of this cluster. */
   opened: AsyncDisposableStack;
 }
 
@@ -47,8 +48,8 @@ const FRESH_MS = 2_000;
 /** Gives the console direct access to a daemon's clusters and stores, with the daemon's settings. It connects on first use. */
 export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #options: DaemonClustersOptions;
-  readonly #known = new Map<string, OpenedCluster>();
-  readonly #readings = new Map<string, { atMs: number; done: Promise<void> }>();
+  readonly #clusters = new Map<string, OpenedCluster>();
+  readonly #specReads = new Map<string, { atMs: number; done: Promise<void> }>();
   readonly #backupReader: LocalReads;
 
   readonly snapshots: NearbyClusters['snapshots'] = {
@@ -70,42 +71,44 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
 
   /** Refreshes a cluster's spec, and reconnects if the spec has changed. Afterwards, `live` and `flags` use the new spec. */
   async prepare(cluster: string): Promise<void> {
-    const last = this.#readings.get(cluster);
+    const last = this.#specReads.get(cluster);
     if (last !== undefined && performance.now() - last.atMs < FRESH_MS) return await last.done;
     // With `Infinity`, concurrent callers share this read for as long as it runs.
-    const reading = { atMs: Infinity, done: this.#read(cluster) };
-    this.#readings.set(cluster, reading);
+    const reading = { atMs: Infinity, done: this.#refresh(cluster) };
+    this.#specReads.set(cluster, reading);
     try {
       await reading.done;
     } finally {
       reading.atMs = performance.now();
-      if (!this.#known.has(cluster)) this.#readings.delete(cluster);
+      // Do not remember names that are not clusters, so that requests cannot fill the map.
+      if (!this.#clusters.has(cluster)) this.#specReads.delete(cluster);
     }
   }
 
   live(cluster: string): Live | undefined {
-    return this.#known.get(cluster)?.live;
+    return this.#clusters.get(cluster)?.live;
   }
 
   flags(cluster: string): OpenedCluster['flags'] | undefined {
-    return this.#known.get(cluster)?.flags;
+    return this.#clusters.get(cluster)?.flags;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#backupReader[Symbol.asyncDispose]();
-    for (const { opened } of this.#known.values()) await opened.disposeAsync();
+    for (const { opened } of this.#clusters.values()) await opened.disposeAsync();
   }
 
-  async #read(cluster: string): Promise<void> {
-    const known = this.#known.get(cluster);
+  async #refresh(cluster: string): Promise<void> {
+    const known = this.#clusters.get(cluster);
     // Keep the last known spec while the daemon restarts.
     if (known !== undefined && !this.#options.bus.connected) return;
     const spec = await this.#options
       .specOf(cluster)
       .catch((error: unknown) => known?.spec ?? Promise.reject(error as Error));
+    // Nothing has changed. Otherwise, open the new spec before closing the old one.
     if (JSON.stringify(spec) === JSON.stringify(known?.spec)) return;
-    if (spec === undefined) this.#known.delete(cluster);
-    else this.#known.set(cluster, await this.#open(spec));
+    if (spec === undefined) this.#clusters.delete(cluster);
+    else this.#clusters.set(cluster, await this.#open(spec));
     await known?.opened.disposeAsync();
   }
 
@@ -115,10 +118,11 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     const { repair: repairFlags, ...flags } = commandFlags(spec);
     const opened = new AsyncDisposableStack();
     if (!reaches(spec.name)) return { spec, flags, live: undefined, opened };
-    const read = etcdAccess(spec);
-    const { maintenanceAuth: _, ...withoutMaintenanceAuth } = read;
+    const readAccess = etcdAccess(spec);
+    const { maintenanceAuth: _, ...withoutMaintenanceAuth } = readAccess;
     const auth = mayWrite ? await writerAuth(spec, opened) : undefined;
-    const write = auth === undefined ? read : { ...withoutMaintenanceAuth, auth };
+    // With a separate login for writes, the maintenance login is left out.
+    const writeAccess = auth === undefined ? readAccess : { ...withoutMaintenanceAuth, auth };
     const backups: OwnBackups = {
       open: (cluster, scope) => {
         const reachStore = async () => {
@@ -126,17 +130,19 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
           return { store, identities: await identities() };
         };
         const stored = backupsInStore({ cluster, reach: reachStore, cache }, scope);
+        // Upload the backlog before the backups are read.
         return flushedBackups(stored, (limit) => flushEvents(bus, cluster, limit));
       },
       flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
     };
-    const options = { read, write: mayWrite ? write : undefined, repairFlags };
+    const options = { read: readAccess, write: mayWrite ? writeAccess : undefined, repairFlags };
     const live = opened.use(await LiveCluster.open(options, flags.etcd, backups));
     return { spec, flags, live, opened };
   }
 
+  /** Returns the shared reader, and adds the cluster's repository to it on first use. */
   async #backupReaderOf(name: string): Promise<LocalReads> {
-    const known = this.#known.get(name);
+    const known = this.#clusters.get(name);
     if (known === undefined || this.#withSource.has(known)) return this.#backupReader;
     const [store, identities] = await Promise.all([openStore(known.spec.store), this.#options.identities()]);
     this.#backupReader.add(

@@ -39,10 +39,12 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
       ? connectToDaemon(stateDir, name)
       : connectBus({ ...nats, name, connectTimeoutMs: START_MS })),
   );
+  // `FleetLines` reads the list of clusters with their state.
   const lines = new FleetLines(bus, nats === undefined ? stateDir : undefined);
   const listed = await retry(async () => await lines.read(), { signal, deadlineMs: START_MS, delayMsMax: 500 }).catch(
     (error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)),
   );
+  // The daemon was stopped while the console was starting.
   if (listed === undefined) return;
   refuseUnknownClusters(
     options.writeClusters,
@@ -64,7 +66,7 @@ export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options:
     { reads, fleet, savedFlags, isDaemon: nats === undefined, port, accessFile, onFailure },
     opened,
   );
-  const another = nats === undefined ? ['--state-dir', stateDir] : flags;
-  options.onServed(link(), hasUsers ? undefined : another);
+  const newLinkFlags = nats === undefined ? ['--state-dir', stateDir] : flags;
+  options.onServed(link(), hasUsers ? undefined : newLinkFlags);
   await whenAborted(signal);
 }

@@ -29,10 +29,7 @@ export interface RecordedCluster {
 /** The number of removed members to remember. It covers replacing all members of a cluster of seven, the largest that etcd recommends. */
 const FORMER_MAX = 7;
 
-/**
- * Reads the current members from a repository. Returns undefined if no daemon has recorded any.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Reads the current members from a repository. Returns undefined if no daemon has recorded any. */
 export async function readRecordedCluster(
   store: ObjectStore,
   cluster: string,
@@ -45,18 +42,18 @@ export async function readRecordedCluster(
 export function recordedCluster(writers: readonly { record: WriterRecord }[]): RecordedCluster | undefined {
   // A daemon in the state `claims` has not started writing yet, and may belong to another cluster.
   const records = writers.map(({ record }) => record).filter(({ state }) => state !== 'claims');
-  // etcd-ops up to 0.4 read the member list only at its first start, so even a recent record from such a version may contain an outdated
-  // list.
-  const isKeptCurrent = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
+  // etcd-ops up to 0.4 read the member list only at its first start, so even its recent records may be outdated. They have no
+  // `clientUrls`, and rank below those of later versions.
+  const versionRank = ({ members }: WriterRecord): number => Number(members?.[0]?.clientUrls !== undefined);
   const newest = records
     .filter(({ members = [] }) => members.length > 0)
-    .toSorted(
-      (a, b) => a.timeline - b.timeline || isKeptCurrent(a) - isKeptCurrent(b) || a.seenAt.localeCompare(b.seenAt),
-    )
+    .toSorted((a, b) => a.timeline - b.timeline || versionRank(a) - versionRank(b) || a.seenAt.localeCompare(b.seenAt))
     .at(-1);
   if (newest === undefined) return undefined;
   const ofCluster = records.filter(({ clusterId }) => clusterId === newest.clusterId);
-  const endpointsOf = (some: WriterRecord[]): string[] => [...new Set(some.flatMap(({ endpoints }) => endpoints))];
+  const endpointsOf = (ofDaemons: WriterRecord[]): string[] => [
+    ...new Set(ofDaemons.flatMap(({ endpoints }) => endpoints)),
+  ];
   const decode = (members: WriterRecord['members'] = []): RecordedMember[] =>
     members.map((member) => ({ clientUrls: [], isLearner: false, ...member, id: BigInt(`0x${member.id}`) }));
   return {
@@ -86,6 +83,7 @@ export function fallbackRecord(
   recorded: RecordedCluster | undefined,
   hasFallback = false,
 ): RecordedCluster | undefined {
+  // Only a cluster that has one voter left, and no fallback yet, gets a reduced record.
   if (recorded === undefined || hasFallback || recordedVoters(recorded).length > 1) return recorded;
   return recorded.former.length === 0 ? undefined : { ...recorded, former: [] };
 }
@@ -97,6 +95,7 @@ export function nextMembership(before: Membership | undefined, list: readonly Re
   const members = list
     .map(({ id, name, peerUrls, clientUrls, isLearner }) => ({ id, name, peerUrls, clientUrls, isLearner }))
     .toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }) || Number(a.id - b.id));
+  // A member that never started has no name, and is not remembered.
   const isGone = ({ id, name, peerUrls }: RecordedMember): boolean =>
     name !== '' &&
     !members.some((one) => one.id === id || (one.name !== '' && one.peerUrls.some((url) => peerUrls.includes(url))));

@@ -38,6 +38,7 @@ export type StandbyRecord = z.infer<ReturnType<typeof standbySchema>>;
 
 const KIND = recordKind('standby record', standbySchema);
 
+/** A standby record has the key of a writer record, with an ID that is derived from the host's name. */
 function standbyKey(cluster: string, host: string): string {
   return writerKey({
     cluster,
@@ -61,9 +62,9 @@ export async function retireStandby(store: ObjectStore, cluster: string, host: s
 /**
  * Tests that this host has permission to write a writer record, by uploading a test object. Readers ignore the test object, so
  * it does no harm if it cannot be deleted.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function probeWriting(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<void> {
+  // No real host has an empty name.
   const key = standbyKey(cluster, '');
   await store.put(key, ENDED_RECORD, { signal });
   await store.delete([key]).catch(() => undefined);
@@ -80,6 +81,7 @@ export async function readStandbys(
     if (!key.startsWith(writerPrefix(cluster) + STANDBY_ID_PREFIX)) return [];
     try {
       const record = decodeDocument(KIND, await store.get(key, { bytesMax: DOCUMENT_BYTES_MAX, signal: cancel }));
+      // Skip a record that is not stored under the key of its own host.
       return key === standbyKey(cluster, record.host) ? [{ ...record, modifiedAtMs }] : [];
     } catch (error) {
       if (isNoRecord(error)) return [];
@@ -100,10 +102,7 @@ export interface Standbys {
   dead: string[];
 }
 
-/**
- * Groups the daemons with --standby by their state. A host whose member has left the cluster is not reported as dead.
- * @throws EtcdOpsError STORE_..., CANCELLED.
- */
+/** Groups the daemons with --standby by their state. A host whose member has left the cluster is not reported as dead. */
 export async function findStandbys(
   store: ObjectStore,
   { cluster, writers = [], standbys: listed = [] }: Inventory,
@@ -123,6 +122,7 @@ export async function findStandbys(
     active: live.find(({ host }) => host === activeHost),
     waiting: live.filter(({ host }) => host !== activeHost),
     dead: expired
+      // If the member list is unknown, the host counts as a member.
       .filter(({ host, member }) => host !== activeHost && members?.some(({ id }) => id === member) !== false)
       .map(({ host }) => host),
   };

@@ -77,6 +77,7 @@ export class AzureBucket implements RemoteBucket {
         action: `Writing ${key}`,
         signal,
         statuses: [201],
+        // `refusals` maps Azure's error codes to results, instead of errors.
         refusals: ifAbsent ? { BlobAlreadyExists: 'exists', ConditionNotMet: 'exists' } : {},
         read: ({ headers }) => {
           this.#keepsVersions = headers['x-ms-version-id'] !== undefined;
@@ -90,7 +91,7 @@ export class AzureBucket implements RemoteBucket {
   async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     const { signal } = options;
     if ('last' in range || isEmptyRange(range)) {
-      const object = await this.#existing(key, options);
+      const object = await this.#statExisting(key, options);
       if (!('last' in range) || range.last === 0 || object.bytes === 0) return emptyRead(object, range);
       // The blob may have been replaced since its size was requested. The caller detects this, because the range then does not match the
       // new size.
@@ -106,17 +107,20 @@ export class AzureBucket implements RemoteBucket {
         isDownload: true,
         refusals: { InvalidRange: 'outside' },
         read: (answer) => {
+          // The MD5 covers the whole blob, so it cannot be checked for a partial response (206).
           const value = answer.status === 200 ? answer.headers['content-md5']?.toString() : undefined;
           const checksum = value === undefined ? undefined : { name: 'MD5', value, running: createHash('md5') };
           return downloadOf(answer, { key, etag: headerOf(answer, 'etag'), checksum });
         },
       },
     );
-    return found === 'outside' ? emptyRead(await this.#existing(key, options), range) : found;
+    // The range begins after the end of the blob.
+    return found === 'outside' ? emptyRead(await this.#statExisting(key, options), range) : found;
   }
 
   async stat(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject | undefined> {
     return await this.#properties(key, options, (answer) => {
+      // An account with a hierarchical namespace reports a directory as a blob with this header.
       if (answer.headers['x-ms-meta-hdi_isfolder'] === 'true') return undefined;
       const modifiedAtMs = Date.parse(headerOf(answer, 'last-modified'));
       return { key, bytes: Number(headerOf(answer, 'content-length')), modifiedAtMs, etag: headerOf(answer, 'etag') };
@@ -124,7 +128,8 @@ export class AzureBucket implements RemoteBucket {
   }
 
   async listPage(prefix: string, options: PageOptions): ReturnType<RemoteBucket['listPage']> {
-    const page = await this.#list(`Listing ${prefix}`, rangeOf(prefix, options), options, parseBlobs);
+    const page = await this.#list(`Listing ${prefix}`, listRange(prefix, options), options, parseBlobs);
+    // Azure's listing includes the key at which it starts.
     return { ...page, objects: page.objects.filter(({ key }) => key !== options.after) };
   }
 
@@ -134,14 +139,19 @@ export class AzureBucket implements RemoteBucket {
    */
   async listFoldersPage(prefix: string, options: PageOptions): Promise<ReturnType<typeof parseFolders>> {
     return await this.#connection.call(
-      (container) => container.listBlobsByHierarchy('/', { prefix }).byPage(pageAt(options)).next(),
+      (container) => container.listBlobsByHierarchy('/', { prefix }).byPage(pageOptions(options)).next(),
       { action: `Listing ${prefix}`, signal: options.signal, statuses: [200], read: parseFolders },
     );
   }
 
   async listVersionsPage(prefix: string, options: PageOptions): Promise<ReturnType<typeof parseBlobVersions>> {
     const action = `Listing the versions below ${prefix}`;
-    return await this.#list(action, { ...rangeOf(prefix, options), includeVersions: true }, options, parseBlobVersions);
+    return await this.#list(
+      action,
+      { ...listRange(prefix, options), includeVersions: true },
+      options,
+      parseBlobVersions,
+    );
   }
 
   async deleteBatch(keys: readonly string[], { signal }: RequestOptions): Promise<DeleteFailure[]> {
@@ -170,6 +180,7 @@ export class AzureBucket implements RemoteBucket {
     const options = { ...this.#encryption, transactionalContentMD5: hash('md5', body, 'buffer') };
     return await this.#connection.call(
       (container) => container.getBlockBlobClient(key).stageBlock(blockId, body, body.length, options),
+      // The receipt's `etag` carries the block id to `completeUpload`.
       { action: `Writing ${key}`, signal, statuses: [201], read: () => ({ partNumber, etag: blockId }) },
     );
   }
@@ -185,6 +196,7 @@ export class AzureBucket implements RemoteBucket {
     );
   }
 
+  /** Does nothing, because Azure removes uncommitted blocks by itself. */
   abortUpload(): Promise<void> {
     return Promise.resolve();
   }
@@ -229,6 +241,7 @@ export class AzureBucket implements RemoteBucket {
     const hasPolicy = ['x-ms-has-immutability-policy', 'x-ms-has-legal-hold'].some(
       (name) => headers?.[name] === 'true',
     );
+    // Version-level immutability requires versioning.
     const keepsVersions = locksVersions || this.#keepsVersions;
     if (keepsVersions === undefined) unreadable.push('versioning: Azure reports it only in the response to a write');
     const { clockAheadMs } = this.#connection.http;
@@ -248,7 +261,7 @@ export class AzureBucket implements RemoteBucket {
     this.#connection.close();
   }
 
-  async #existing(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject> {
+  async #statExisting(key: string, options: RequestOptions & VersionChoice): Promise<RemoteObject> {
     const object = await this.stat(key, options);
     if (object === undefined) throw notFound(key, this.description);
     return object;
@@ -274,16 +287,19 @@ export class AzureBucket implements RemoteBucket {
     options: PageOptions,
     read: (answer: HttpAnswer) => Page,
   ): Promise<Page> {
-    return await this.#connection.call((container) => container.listBlobsFlat(query).byPage(pageAt(options)).next(), {
-      action,
-      signal: options.signal,
-      statuses: [200],
-      read,
-    });
+    return await this.#connection.call(
+      (container) => container.listBlobsFlat(query).byPage(pageOptions(options)).next(),
+      {
+        action,
+        signal: options.signal,
+        statuses: [200],
+        read,
+      },
+    );
   }
 }
 
-function pageAt({ next }: PageOptions): { maxPageSize: number; continuationToken?: string } {
+function pageOptions({ next }: PageOptions): { maxPageSize: number; continuationToken?: string } {
   return { maxPageSize: PAGE_BLOBS, ...(next === undefined ? {} : { continuationToken: next }) };
 }
 
@@ -291,7 +307,7 @@ function pageAt({ next }: PageOptions): { maxPageSize: number; continuationToken
  * Returns the listing options for one page. Azure's `startFrom` is inclusive, and is used only for the first page. Later pages use the
  * continuation marker.
  */
-function rangeOf(prefix: string, { after, next }: PageOptions): ContainerListBlobsOptions {
+function listRange(prefix: string, { after, next }: PageOptions): ContainerListBlobsOptions {
   return after === undefined || next !== undefined || after <= prefix ? { prefix } : { prefix, startFrom: after };
 }
 

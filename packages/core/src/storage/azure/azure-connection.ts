@@ -55,6 +55,7 @@ const versionPolicy: RequestPolicyFactory = {
  * slow to convert listings.
  */
 export class AzureConnection implements Dialect {
+  /** The texts to hide in error messages. */
   secrets: string[] = [];
   readonly http: HttpConnection;
   /**
@@ -93,7 +94,7 @@ export class AzureConnection implements Dialect {
     callSdk: (container: ContainerClient) => Promise<unknown>,
     call: HttpCall<Result>,
   ): Promise<Result> {
-    const request = await unlessAborted(this.#signed(callSdk, call.action), call.signal);
+    const request = await unlessAborted(this.#buildSignedRequest(callSdk, call.action), call.signal);
     const read = (answer: HttpAnswer): Result => {
       // This call throws if the header is missing, which means that the response did not come from Azure.
       headerOf(answer, 'x-ms-request-id');
@@ -102,11 +103,14 @@ export class AzureConnection implements Dialect {
     return await this.http.call(request, { ...call, read });
   }
 
+  /** Extracts Azure's error from a response. Returns undefined if the response has no error code. */
   refusalOf({ headers, body }: HttpAnswer): ServiceRejection | undefined {
     const text = body.toString();
     const requestId = headers['x-ms-request-id']?.toString();
+    // The body is trusted only if the request id shows that it comes from Azure.
     const code = headers['x-ms-error-code']?.toString() ?? (requestId && element(text, 'Code'));
     if (code === undefined || code === '') return undefined;
+    // Azure reports a wrong clock as an authentication failure. It is translated to the code that S3 uses.
     const isSkewed = code === 'AuthenticationFailed' && Math.abs(this.http.clockAheadMs ?? 0) > CLOCK_SKEW_MS_MAX;
     // Use only the first line of the message, because the other lines repeat the request id and the time. AuthenticationErrorDetail is left
     // out, because it quotes signatures.
@@ -119,11 +123,18 @@ export class AzureConnection implements Dialect {
     this.#tokenHttp.close();
   }
 
-  async #signed(callSdk: (container: ContainerClient) => Promise<unknown>, action: string): Promise<WireRequest> {
+  async #buildSignedRequest(
+    callSdk: (container: ContainerClient) => Promise<unknown>,
+    action: string,
+  ): Promise<WireRequest> {
     const settings = await this.#source.read();
+    // Create a new client if the credentials have been rotated.
     if (JSON.stringify(settings) !== JSON.stringify(this.#settings)) this.#client = undefined;
     this.#settings = settings;
-    const sdkOutcome = await (this.#client ??= this.#open(settings)).then(callSdk).catch((error: unknown) => error);
+    // The SDK call always fails. Normally it throws the signed request.
+    const sdkOutcome = await (this.#client ??= this.#createClient(settings))
+      .then(callSdk)
+      .catch((error: unknown) => error);
     if (sdkOutcome instanceof InterceptedRequest) return sdkOutcome.wire;
     if (sdkOutcome instanceof EtcdOpsError) throw sdkOutcome;
     // Nothing was sent to the store yet, so the failure must come from fetching a token.
@@ -131,7 +142,7 @@ export class AzureConnection implements Dialect {
     throw this.http.failure(action, { reason: 'CredentialsProviderError', detail });
   }
 
-  async #open({ endpoint, identity }: AzureSettings): Promise<ContainerClient> {
+  async #createClient({ endpoint, identity }: AzureSettings): Promise<ContainerClient> {
     this.secrets = secretsOf(identity);
     const credential =
       identity.kind === 'key'

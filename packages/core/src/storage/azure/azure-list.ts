@@ -8,27 +8,29 @@ export const NO_VERSION = 'null';
 
 /** Parses a page of List Blobs. */
 export function parseBlobs(answer: WireAnswer): { objects: ObjectInfo[]; next: string | undefined } {
-  const { blobs, next } = pageOf(answer);
+  const { blobs, next } = splitPage(answer);
   return { objects: blobs.map(objectOf), next };
 }
 
 /** Parses a page of List Blobs with `include=versions`. */
 export function parseBlobVersions(answer: WireAnswer): { versions: RemoteVersion[]; next: string | undefined } {
-  const { blobs, next } = pageOf(answer);
+  const { blobs, next } = splitPage(answer);
   return { versions: blobs.map(versionOf), next };
 }
 
 /** Parses a page of List Blobs with a delimiter. */
 export function parseFolders(answer: WireAnswer): { folders: string[]; next: string | undefined } {
-  const { text, next } = pageOf(answer);
+  const { text, next } = splitPage(answer);
   const folders = text.split('<BlobPrefix>').slice(1);
   return {
+    // Each piece begins with the folder's `<Name>`.
     folders: folders.flatMap((folder) => /^\s*<Name>([^<]*)/.exec(folder)?.[1] ?? []).map(decodeEntities),
     next,
   };
 }
 
-function pageOf(answer: WireAnswer): { text: string; blobs: string[]; next: string | undefined } {
+/** Checks that a response is a listing of blobs, and returns the XML of each blob and the marker of the next page. */
+function splitPage(answer: WireAnswer): { text: string; blobs: string[]; next: string | undefined } {
   const { body } = answer;
   if (rootElement(body) !== 'EnumerationResults') {
     throw new WrongAnswer(`${describeAnswer(answer)} instead of EnumerationResults`);
@@ -37,6 +39,7 @@ function pageOf(answer: WireAnswer): { text: string; blobs: string[]; next: stri
   // Check for the `Blobs` element, because a listing of the account's containers has the same root element.
   if (!/<Blobs[\s/>]/.test(text)) throw new WrongAnswer('a list without blobs');
   const [head = '', ...entries] = text.split('<Blob>');
+  // The marker normally follows the last blob, and is empty on the last page.
   const next = element(entries.at(-1) ?? head, 'NextMarker') || element(head, 'NextMarker');
   // Accounts with a hierarchical namespace also list directories, which are skipped. Names that Azure had to encode are skipped too,
   // because they contain characters that etcd-ops never uses in an object key.
@@ -71,10 +74,7 @@ function versionOf(blob: string): RemoteVersion {
   };
 }
 
-/**
- * Parses a version id, which is the time at which the version was created, with seven fractional digits. Source: "Blob versioning", Version
- * ID.
- */
+/** Parses a version id, which is the version's creation time, such as `2024-05-01T12:00:00.1234567Z`. Source: "Blob versioning". */
 function timeOfVersion(versionId: string | undefined): number | undefined {
   const [, second, fraction] = /^([\d:T-]{19})(\.\d+)Z$/.exec(versionId ?? '') ?? [];
   return second === undefined ? undefined : Date.parse(`${second}Z`) + Number(fraction) * 1000;

@@ -61,22 +61,24 @@ export class AzureSettingsSource {
     const hasOwnCredentials = spec.credentials !== undefined;
     const allowedVariables = hasOwnCredentials ? { storageAccount: VARIABLES.storageAccount } : VARIABLES;
     const values = { ...valuesOfVariables(allowedVariables, this.#environment), ...ofFiles };
-    const origin =
+    // Where the values came from, for error messages.
+    const sourceName =
       files === undefined ? 'the environment' : hasOwnCredentials ? files.path : `${files.path} or the environment`;
     if (hasOwnCredentials && !['tokenPath', 'storageKey', 'sasToken'].some((name) => name in values)) {
-      throw unusable(`No storageKey, sasToken, connectionString or token was found in ${origin}`);
+      throw credentialsError(`No storageKey, sasToken, connectionString or token was found in ${sourceName}`);
     }
-    const { endpoint, account } = locate(spec, values, origin);
-    const identity = this.#identityOf(values, account, origin);
+    const { endpoint, account } = findEndpoint(spec, values, sourceName);
+    const identity = this.#identityOf(values, account, sourceName);
     if (endpoint.startsWith('http:') && (identity.kind === 'workload' || identity.kind === 'sdk')) {
-      throw unusable(
-        `There is neither an account key nor a SAS token in ${origin}, and an access token is never sent to ${endpoint} without TLS`,
+      throw credentialsError(
+        `There is neither an account key nor a SAS token in ${sourceName}, and an access token is never sent to ${endpoint} without TLS`,
       );
     }
     return { endpoint, identity };
   }
 
-  #identityOf(values: CredentialValues, account: string | undefined, origin: string): AzureIdentity {
+  /** Chooses the first complete identity: a workload identity, an account key, a SAS token, or else the SDK's default chain. */
+  #identityOf(values: CredentialValues, account: string | undefined, sourceName: string): AzureIdentity {
     const { tenantID, clientID, tokenPath, storageKey, sasToken } = values;
     if (tokenPath !== undefined && tenantID !== undefined && clientID !== undefined) {
       const authorityHost = this.#environment['AZURE_AUTHORITY_HOST'];
@@ -85,7 +87,7 @@ export class AzureSettingsSource {
     if (storageKey !== undefined) {
       if (account === undefined) throw noAccount();
       if (!/^[A-Za-z0-9+/]+={0,2}$/.test(storageKey) || storageKey.length % 4 !== 0) {
-        throw unusable(`The storage key in ${origin} is not valid base64, so it is not an account key`);
+        throw credentialsError(`The storage key in ${sourceName} is not valid base64, so it is not an account key`);
       }
       return { kind: 'key', account, key: storageKey };
     }
@@ -93,10 +95,10 @@ export class AzureSettingsSource {
       // The Azure portal also shows the SAS token as part of a URL.
       const token = sasToken.slice(sasToken.indexOf('?') + 1);
       if (/^[\x21-\x7e]+$/.test(token) && new URLSearchParams(token).has('sig')) return { kind: 'sas', token };
-      throw unusable(`The SAS token in ${origin} is not a signed query string such as sv=...&sig=...`);
+      throw credentialsError(`The SAS token in ${sourceName} is not a signed query string such as sv=...&sig=...`);
     }
     if (tokenPath !== undefined) {
-      throw unusable(`The workload identity token in ${origin} also needs clientID and tenantID`);
+      throw credentialsError(`The workload identity token in ${sourceName} also needs clientID and tenantID`);
     }
     return { kind: 'sdk' };
   }
@@ -131,10 +133,11 @@ async function credentialFiles(location: CredentialLocation | undefined): Promis
   }
   // An unreadable folder is reported later, when its values are read.
   const names = await readdir(location.directory).catch((): string[] => []);
-  const json = names.includes('storageAccount')
+  // Use the first visible JSON file, unless the folder has a file for each value.
+  const jsonName = names.includes('storageAccount')
     ? undefined
     : names.toSorted().find((name) => /^[^.].*\.json$/.test(name));
-  return new CredentialFiles(json === undefined ? location : { file: join(location.directory, json) }, {
+  return new CredentialFiles(jsonName === undefined ? location : { file: join(location.directory, jsonName) }, {
     jsonRemedy: JSON_REMEDY,
   });
 }
@@ -143,12 +146,14 @@ async function valuesOfFiles(files: CredentialFiles): Promise<CredentialValues> 
   const all = await files.read();
   const blank = ['storageKey', 'sasToken', 'connectionString', 'token'].filter((name) => all[name] === '');
   const values = withConnectionString(Object.fromEntries(Object.entries(all).filter(([, value]) => value !== '')));
+  // A file named `token` is the token of a workload identity.
   const tokenPath = values['tokenPath'] ?? (values['token'] === undefined ? undefined : join(files.path, 'token'));
   if (tokenPath !== undefined) return { ...values, tokenPath };
   // The credential files contain neither an account key nor a SAS token. The key may be empty, or the folder may be meant for another
   // provider. This must not silently fall back to the machine's identity.
   if (values['storageKey'] === undefined && values['sasToken'] === undefined) {
-    if (blank.length > 0) throw unusable(`In ${files.path}, ${blank.join(' and ')} must not be empty`);
+    if (blank.length > 0) throw credentialsError(`In ${files.path}, ${blank.join(' and ')} must not be empty`);
+    // This throws if the files do not even name an account.
     if (values['endpoint'] === undefined) files.require(values, ['storageAccount']);
   }
   return values;
@@ -166,6 +171,7 @@ function valuesOfVariables(variables: Readonly<Record<string, string>>, environm
 function withConnectionString(values: CredentialValues): CredentialValues {
   const text = values['connectionString'];
   if (text === undefined) return values;
+  // The value of `Name=value`, between semicolons.
   const part = (name: string): string | undefined =>
     new RegExp(`(?:^|;)\\s*${name}=([^;]+)`, 'i').exec(text)?.[1]?.trim();
   const suffix = part('EndpointSuffix');
@@ -177,21 +183,23 @@ function withConnectionString(values: CredentialValues): CredentialValues {
     domain: suffix === undefined ? undefined : `blob.${suffix}`,
   };
   if (parts.storageKey === undefined && parts.sasToken === undefined) {
-    throw unusable('The connection string has neither AccountKey nor SharedAccessSignature');
+    throw credentialsError('The connection string has neither AccountKey nor SharedAccessSignature');
   }
   const given = Object.entries(parts).filter((entry): entry is [string, string] => entry[1] !== undefined);
   return { ...values, ...Object.fromEntries(given) };
 }
 
 /** Determines the storage account and its URL. The store's configuration takes precedence over values that came with the credentials. */
-function locate(
+function findEndpoint(
   spec: AzureSpec,
   values: CredentialValues,
-  origin: string,
+  sourceName: string,
 ): { endpoint: string; account: string | undefined } {
   const namedAccount = spec.account ?? values['storageAccount'];
   if (namedAccount !== undefined && !/^[a-z0-9]{3,24}$/.test(namedAccount)) {
-    throw unusable(`The storage account in ${origin} must be a name of 3 to 24 lower-case letters and digits`);
+    throw credentialsError(
+      `The storage account in ${sourceName} must be a name of 3 to 24 lower-case letters and digits`,
+    );
   }
   // An endpoint that came with the credentials applies only to the account of those credentials.
   const isOtherAccount = spec.account !== undefined && (values['storageAccount'] ?? spec.account) !== spec.account;
@@ -200,10 +208,11 @@ function locate(
   const text = givenEndpoint ?? `${namedAccount}.${values['domain'] ?? 'blob.core.windows.net'}`;
   const url = URL.parse(/^https?:\/\//i.test(text) ? text : `https://${text}`);
   if (url === null || url.search !== '' || url.username !== '') {
-    throw unusable(
-      `The endpoint or domain in ${origin} is not a plain URL such as https://account.blob.core.windows.net`,
+    throw credentialsError(
+      `The endpoint or domain in ${sourceName} is not a plain URL such as https://account.blob.core.windows.net`,
     );
   }
+  // The account may be in the path (`http://localhost:10000/account`) or in the host name (`account.blob.core.windows.net`).
   const accountInPath = url.pathname.split('/')[1] || undefined;
   const account =
     spec.account ?? accountInPath ?? namedAccount ?? /^([a-z0-9]+)\.(?:\w+\.)?blob\./.exec(url.hostname)?.[1];
@@ -227,7 +236,7 @@ function noAccount(): EtcdOpsError {
   });
 }
 
-function unusable(message: string): EtcdOpsError {
+function credentialsError(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {

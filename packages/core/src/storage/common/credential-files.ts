@@ -32,7 +32,7 @@ interface FileFormat {
 export class CredentialFiles {
   readonly #location: CredentialLocation;
   readonly #parse: NonNullable<FileFormat['parse']>;
-  #known: { version: string; values: CredentialValues } | undefined;
+  #cached: { version: string; values: CredentialValues } | undefined;
 
   constructor(location: CredentialLocation, { jsonRemedy = ACCESS_KEY_REMEDY, parse }: FileFormat = {}) {
     this.#parse = parse ?? ((path, text) => parseJson(path, text, jsonRemedy));
@@ -49,15 +49,16 @@ export class CredentialFiles {
     try {
       const paths =
         'directory' in this.#location ? await listCredentialFiles(this.#location.directory) : [this.#location.file];
-      const version = await versionOf(paths);
-      if (this.#known?.version !== version) {
+      const version = await fingerprintOf(paths);
+      if (this.#cached?.version !== version) {
         const values =
           'directory' in this.#location
             ? await readFolder(paths)
             : await this.#parse(this.path, await readText(paths[0]!));
-        this.#known = { version, values: withoutBase64(values) };
+        // Values that were copied from a Kubernetes Secret may still be in base64.
+        this.#cached = { version, values: withoutBase64(values) };
       }
-      return this.#known.values;
+      return this.#cached.values;
     } catch (error) {
       throw unreadableCredentials(error, this.path);
     }
@@ -66,6 +67,7 @@ export class CredentialFiles {
   /** @throws EtcdOpsError STORE_CREDENTIALS naming the values that are missing. */
   require(values: CredentialValues, names: readonly string[]): void {
     const missing = names.filter((name) => values[name] === undefined || values[name] === '');
+    // Nothing is missing, so only the characters remain to be checked.
     if (missing.length === 0) return this.#refuseNonAscii(values);
     throw new EtcdOpsError('STORE_CREDENTIALS', {
       message: `In ${this.path}, ${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} missing`,
@@ -101,10 +103,11 @@ export async function readCredentialFile(path: string): Promise<string> {
   }
 }
 
+/** Converts a file error to STORE_CREDENTIALS. */
 export function unreadableCredentials(error: unknown, path: string): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
   return new EtcdOpsError('STORE_CREDENTIALS', {
-    message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeOf(error)}`,
+    message: `The credentials of the store cannot be read from ${pathOf(error) ?? path}${codeSuffix(error)}`,
     remedy: {
       en: 'Specify an existing folder or file that this user has permission to read.',
       zh: '请指定一个存在且当前用户可读的目录或文件。',
@@ -125,7 +128,7 @@ async function listCredentialFiles(directory: string): Promise<string[]> {
  * Returns a string that changes whenever one of the files is replaced. It follows symbolic links, because Kubernetes updates a mounted
  * Secret by switching a link.
  */
-async function versionOf(paths: readonly string[]): Promise<string> {
+async function fingerprintOf(paths: readonly string[]): Promise<string> {
   const facts = await Promise.all(
     paths.map(async (path) => {
       const { ino, mtimeNs, size } = await stat(path, { bigint: true });
@@ -185,7 +188,7 @@ function pathOf(error: unknown): string | undefined {
   return error instanceof Error && 'path' in error && typeof error.path === 'string' ? error.path : undefined;
 }
 
-function codeOf(error: unknown): string {
+function codeSuffix(error: unknown): string {
   const code = systemErrorCode(error);
   return code === '' ? '' : ` (${code})`;
 }

@@ -20,14 +20,16 @@ export function credentialValue(name: string, text: string): string {
   // If the file does not have exactly one non-comment line, use the whole text. The secret itself may begin with a comment character.
   if (line === undefined || more.length > 0) return text.trim();
   const value = plainValue(withoutName(name, line));
+  // Remove a trailing ` # comment`, but only from an endpoint. In a secret, these characters may be part of the value.
   return /endpoint$/i.test(name) ? value.replace(/(?<!\s)\s+#.*$/, '') : value;
 }
 
+/** Removes the variable name from a shell line, or from a line such as `accessKeyID: value`. */
 function withoutName(name: string, line: string): string {
   const [, ofShell] = SHELL_LINE.exec(line) ?? [];
   if (ofShell !== undefined) return ofShell;
-  const [, written = '', value] = NAMED_LINE.exec(line) ?? [];
-  const isName = written.replaceAll('_', '').toLowerCase().endsWith(name.toLowerCase());
+  const [, label = '', value] = NAMED_LINE.exec(line) ?? [];
+  const isName = label.replaceAll('_', '').toLowerCase().endsWith(name.toLowerCase());
   // A secret may itself contain an equals sign. So the text before the sign is removed only if it is this credential's name.
   return isName && value !== undefined ? value : line;
 }
@@ -40,15 +42,16 @@ function withoutName(name: string, line: string): string {
  */
 export function withoutBase64(values: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   const id = values['accessKeyID'] ?? '';
-  const decoded = fromBase64(id);
-  const isEncoded = decoded !== undefined && (id.endsWith('=') || KNOWN_ID.test(decoded));
-  if (!isEncoded && !AZURE_KEY.test(fromBase64(values['storageKey'] ?? '') ?? '')) return values;
+  const decodedId = fromBase64(id);
+  const isIdEncoded = decodedId !== undefined && (id.endsWith('=') || KNOWN_ID.test(decodedId));
+  if (!isIdEncoded && !AZURE_KEY.test(fromBase64(values['storageKey'] ?? '') ?? '')) return values;
   return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, fromBase64(value) ?? value]));
 }
 
 /** Decodes base64 text. Returns undefined unless the result is printable text without spaces. */
 function fromBase64(value: string): string | undefined {
   const bytes = Buffer.from(value, 'base64');
+  // Node decodes invalid base64 leniently, so check that encoding the result gives the same text.
   if (value === '' || bytes.toString('base64') !== value) return undefined;
   const text = bytes.toString('latin1').trim();
   return PRINTABLE.test(text) ? text : undefined;

@@ -7,7 +7,7 @@ import type { ObjectInfo, ObjectStore } from './object-store.ts';
 export function folderView(store: ObjectStore, { shown, real }: { shown: string; real: string }): ObjectStore {
   const toRealKey = (key: string): string => (key.startsWith(shown) ? real + key.slice(shown.length) : key);
   const toShownKey = (key: string): string => (key.startsWith(real) ? shown + key.slice(real.length) : key);
-  const info = (found: ObjectInfo): ObjectInfo => ({ ...found, key: toShownKey(found.key) });
+  const toShownInfo = (found: ObjectInfo): ObjectInfo => ({ ...found, key: toShownKey(found.key) });
   const { versions } = store;
   return {
     description: store.description,
@@ -21,11 +21,11 @@ export function folderView(store: ObjectStore, { shown, real }: { shown: string;
     stream: (key, options) => store.stream(toRealKey(key), options),
     stat: async (key) => {
       const found = await store.stat(toRealKey(key));
-      return found === undefined ? undefined : info(found);
+      return found === undefined ? undefined : toShownInfo(found);
     },
     async *list(prefix, { after, ...options } = {}) {
       const from = after === undefined ? {} : { after: toRealKey(after) };
-      for await (const found of store.list(toRealKey(prefix), { ...options, ...from })) yield info(found);
+      for await (const found of store.list(toRealKey(prefix), { ...options, ...from })) yield toShownInfo(found);
     },
     delete: async (keys) => await store.delete(keys.map(toRealKey)),
     ...(store.objectLock === undefined

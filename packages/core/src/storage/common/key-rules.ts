@@ -15,9 +15,9 @@ const KEY_PART_BYTES_MAX = 240;
  */
 const PART = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*$/;
 
+/** One or more of `PART`, separated by slashes, each with at most `KEY_PART_BYTES_MAX` characters. */
 const KEY = /^[A-Za-z0-9_=-][A-Za-z0-9._=-]{0,239}(?:\/[A-Za-z0-9_=-][A-Za-z0-9._=-]{0,239})*$/;
 
-/** Returns whether the text is a valid path segment of an object key. */
 export function isKeyPart(part: string): boolean {
   return part.length <= KEY_PART_BYTES_MAX && PART.test(part);
 }

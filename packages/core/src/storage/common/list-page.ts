@@ -22,17 +22,19 @@ const ENTITY = /&(?:#(\d{1,7});|#x([0-9A-Fa-f]{1,6});|(\w{2,4});)?/g;
  */
 export function parseListPage(body: Buffer, names: ListedNames): ListPage {
   if (rootElement(body) !== 'ListBucketResult') throw new Error('this is not a list of objects');
+  // URL-encoded names are pure ASCII, so the cheaper decoding is enough.
   const text = body.toString(names === 'url' ? 'latin1' : 'utf8');
   const objects: ObjectInfo[] = [];
-  let at = text.indexOf('<Contents>');
-  const head = at < 0 ? text : text.slice(0, at);
+  let start = text.indexOf('<Contents>');
+  // `pageElements` is the XML around the objects: what precedes the first, and what follows the last.
+  const head = start < 0 ? text : text.slice(0, start);
   let pageElements = head;
-  while (at >= 0) {
-    const end = text.indexOf('</Contents>', at);
+  while (start >= 0) {
+    const end = text.indexOf('</Contents>', start);
     if (end < 0) throw new Error('an entry in the list of objects has no closing tag');
-    objects.push(parseObject(text.slice(at, end), names));
-    at = text.indexOf('<Contents>', end);
-    if (at < 0) pageElements = head + text.slice(end);
+    objects.push(parseObject(text.slice(start, end), names));
+    start = text.indexOf('<Contents>', end);
+    if (start < 0) pageElements = head + text.slice(end);
   }
   // The XML elements that describe the whole page, such as `IsTruncated`, may come before or after the objects.
   if (element(pageElements, 'IsTruncated') !== 'true') return { objects };
@@ -71,6 +73,7 @@ export function decodeUrlName(name: string): string {
   return /[%+]/.test(name) ? decodeURIComponent(name.replaceAll('+', '%20')) : name;
 }
 
+/** Decodes XML entities. An unknown entity or a stray ampersand gives NaN below, and throws. */
 export function decodeEntities(text: string): string {
   if (!text.includes('&')) return text;
   return text.replaceAll(ENTITY, (_, decimal?: string, hex?: string, word?: string) => {

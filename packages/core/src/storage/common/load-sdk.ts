@@ -3,10 +3,7 @@ import { describeError, EtcdOpsError } from '../../base/errors.ts';
 /** A library that throws while it loads stays half initialised. Loading it again would hide the cause behind an unrelated error. */
 const failures = new Map<string, unknown>();
 
-/**
- * Loads the SDK with this npm name. After a failure, every later call reports the same cause.
- * @throws EtcdOpsError STORE_FAILED
- */
+/** Loads the SDK with this npm name. After a failure, every later call reports the same cause. */
 export async function loadSdk<Sdk>(name: string, load: () => Sdk | Promise<Sdk>): Promise<Sdk> {
   if (failures.has(name)) throw loadFailure(name, failures.get(name));
   try {
@@ -22,6 +19,7 @@ export async function loadSdk<Sdk>(name: string, load: () => Sdk | Promise<Sdk>)
 export function loadFailure(name: string, cause: unknown): EtcdOpsError {
   if (cause instanceof EtcdOpsError) return cause;
   const detail = describeError(cause);
+  // This system call fails if a systemd unit forbids AF_NETLINK.
   const needsNetlink = cause instanceof Error && 'syscall' in cause && cause.syscall === 'uv_interface_addresses';
   return new EtcdOpsError('STORE_FAILED', {
     message: {

@@ -44,6 +44,7 @@ export class PartReader {
     if (this.#firstPart !== undefined) return this.#takeFirstPart(buffer);
     if (this.#ended) return undefined;
     const filled = await this.#fill(buffer, signal);
+    // A short read is the end of the source.
     this.#ended = filled < buffer.length;
     this.bytes += filled;
     return filled === 0 ? undefined : { partNumber: ++this.#parts, body: buffer.subarray(0, filled) };
@@ -72,6 +73,7 @@ export function fileParts(file: FileHandle, path: string, bytes: number): PartRe
     throwIfAborted(signal, 'Reading', path);
     const filled = await readFully(file, buffer, position);
     position += filled;
+    // The file has grown, or has ended early.
     if (position > bytes || (filled < buffer.length && position !== bytes)) {
       throw new EtcdOpsError('STORE_FAILED', { message: `The file ${path} changed while it was read` });
     }
@@ -102,23 +104,23 @@ export async function withStreamParts<Result>(
  * is stalled.
  */
 function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartReader {
-  let rest: Uint8Array = new Uint8Array(0);
+  let unusedChunk: Uint8Array = new Uint8Array(0);
   let bytes = 0;
   return new PartReader(async (buffer, signal) => {
     let filled = 0;
     while (filled < buffer.length) {
       throwIfAborted(signal, 'Reading', 'the stream');
-      if (rest.length === 0) {
+      if (unusedChunk.length === 0) {
         const { done, value } = await unlessAborted(source.next(), signal);
         if (done === true) break;
-        rest = value;
-        bytes += rest.length;
+        unusedChunk = value;
+        bytes += unusedChunk.length;
         if (bytes > bytesMax) throw tooLong(bytesMax);
       }
-      const taken = rest.subarray(0, buffer.length - filled);
+      const taken = unusedChunk.subarray(0, buffer.length - filled);
       buffer.set(taken, filled);
       filled += taken.length;
-      rest = rest.subarray(taken.length);
+      unusedChunk = unusedChunk.subarray(taken.length);
     }
     return filled;
   });
@@ -129,14 +131,14 @@ function streamParts(source: AsyncIterator<Uint8Array>, bytesMax: number): PartR
  * @throws CANCELLED, or the error from `toError`, if the signal is aborted.
  */
 export async function unlessAborted<Result>(
-  coming: Promise<Result>,
+  promise: Promise<Result>,
   signal: AbortSignal | undefined,
   toError: (reason: unknown) => Error = cancelled,
 ): Promise<Result> {
-  if (signal === undefined) return await coming;
+  if (signal === undefined) return await promise;
   const aborted = Promise.withResolvers<never>();
   using _listener = addAbortListener(signal, () => aborted.reject(toError(signal.reason)));
-  return await Promise.race([coming, aborted.promise]);
+  return await Promise.race([promise, aborted.promise]);
 }
 
 function tooLong(bytesMax: number): EtcdOpsError {

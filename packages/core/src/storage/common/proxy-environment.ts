@@ -14,17 +14,18 @@ export type Environment = Readonly<Record<string, string | undefined>>;
  */
 export function proxyEnvironment(endpoint: string, env: Environment): Record<string, string> {
   const named = namedProxy(endpoint, env);
+  // `named` has at most one entry. `address` is empty if no proxy applies.
   const [[name, address] = ['', '']] = Object.entries(named);
   if (/^https?:/i.test(address)) return named;
   const url = new URL(endpoint);
   const scheme = address.split(':', 1)[0];
   if (address !== '') {
-    noteDirect(url, {
+    warnOfDirectConnection(url, {
       en: `${name.toUpperCase()} specifies a ${scheme} proxy, which is not supported`,
       zh: `${name.toUpperCase()} 指定的是 ${scheme} 代理，不受支持`,
     });
   } else if ((env['all_proxy'] || env['ALL_PROXY']) && !isDirect(url, env)) {
-    noteDirect(url, { en: 'ALL_PROXY is not supported', zh: 'ALL_PROXY 不受支持' });
+    warnOfDirectConnection(url, { en: 'ALL_PROXY is not supported', zh: 'ALL_PROXY 不受支持' });
   }
   return {};
 }
@@ -33,7 +34,7 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
  * Notifies the user that the configured proxy is not used. This is not an error, because an error would stop the backups of hosts that have
  * always connected directly.
  */
-function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
+function warnOfDirectConnection({ host, protocol }: URL, why: LocalizedText): void {
   const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   channel('etcd-ops:notice').publish({
     en: `${why.en}. Therefore ${host} is reached WITHOUT a proxy. Set an HTTP proxy in ${variable}, or add the host to NO_PROXY.`,
@@ -60,8 +61,13 @@ export function namedProxy(endpoint: string, env: Environment): Record<string, s
  * through a proxy, they would refer to the proxy's own host.
  */
 function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean {
+  // Remove the brackets of an IPv6 address.
   const host = hostname.replaceAll(/[[\]]/g, '').toLowerCase();
-  if (host === 'localhost' || host.endsWith('.localhost') || isWithin(host, ['127.0.0.0/8', '::1', '169.254.0.0/16'])) {
+  if (
+    host === 'localhost' ||
+    host.endsWith('.localhost') ||
+    matchesAddress(host, ['127.0.0.0/8', '::1', '169.254.0.0/16'])
+  ) {
     return true;
   }
   const hostPort = port === '' ? (protocol === 'https:' ? '443' : '80') : port;
@@ -69,8 +75,9 @@ function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean 
     .toLowerCase()
     .split(/[\s,]+/)
     .filter((entry) => entry !== '');
-  if (entries.includes('*') || isWithin(host, entries)) return true;
+  if (entries.includes('*') || matchesAddress(host, entries)) return true;
   return entries.some((entry) => {
+    // An entry is a domain, with an optional leading `.` or `*.` and an optional port, such as `.example.com:9000`.
     const [, domain = '', onlyPort = hostPort] = /^(?:\*?\.)?(.+?)(?::(\d+))?$/.exec(entry) ?? [];
     return onlyPort === hostPort && (host === domain || host.endsWith(`.${domain}`));
   });
@@ -79,11 +86,12 @@ function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean 
 const BITS = { 4: 32, 6: 128 } as const;
 
 /** Returns whether an IP address matches an entry, which may be an address or a range such as `10.0.0.0/8` or `10.0.0.1-10.0.0.9`. */
-function isWithin(host: string, entries: readonly string[]): boolean {
+function matchesAddress(host: string, entries: readonly string[]): boolean {
   const version = isIP(host) as 0 | 4 | 6;
   if (version === 0) return false;
   const list = new BlockList();
   for (const entry of entries) {
+    // `length` is the prefix length of a subnet.
     const [address = '', length] = entry.replaceAll(/[[\]]/g, '').split('/');
     const [first = '', last = first] = address.split('-');
     if (isIP(first) !== version || isIP(last) !== version) continue;

@@ -26,6 +26,7 @@ const GET_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<OpenedStore> {
   const { versions } = store;
   const versioning = versions === undefined ? 'off' : (await store.bucketFacts?.())?.versioning;
+  // Versioning is reported as enabled or suspended, or it is not reported and the listing shows it.
   if (
     versions !== undefined &&
     versioning !== 'off' &&
@@ -53,6 +54,7 @@ export async function storeAsOf(store: ObjectStore, timeMs: number): Promise<Ope
 async function showsVersioning(versions: StoreVersions): Promise<boolean> {
   try {
     for await (const history of versions.list('')) {
+      // An old version shows versioning, and so does an id that is neither `null` nor a generation number.
       if (history.versions.some(({ isCurrent, versionId }) => !isCurrent || !/^(?:null|\d+)$/.test(versionId))) {
         return true;
       }
@@ -92,7 +94,7 @@ class PastStore implements ObjectStore {
   }
 
   async *stream(key: string, options: ReadOptions & { bytesMax?: number } = {}): AsyncGenerator<Buffer> {
-    yield* this.versions.stream(key, (await this.#existing(key)).versionId, options);
+    yield* this.versions.stream(key, (await this.#requireVersion(key)).versionId, options);
   }
 
   async stat(key: string): Promise<ObjectInfo | undefined> {
@@ -114,8 +116,8 @@ class PastStore implements ObjectStore {
   }
 
   async extendLock(key: string, lock: LockExtension, { versionId }: VersionChoice = {}): Promise<void> {
-    if (this.#store.extendLock === undefined) throw this.#readOnly();
-    await this.#store.extendLock(key, lock, { versionId: versionId ?? (await this.#existing(key)).versionId });
+    if (this.#store.extendLock === undefined) throw this.#readOnlyError();
+    await this.#store.extendLock(key, lock, { versionId: versionId ?? (await this.#requireVersion(key)).versionId });
   }
 
   async bucketFacts(options?: { signal?: AbortSignal }): Promise<BucketFacts> {
@@ -123,25 +125,26 @@ class PastStore implements ObjectStore {
   }
 
   put(): Promise<never> {
-    return Promise.reject(this.#readOnly());
+    return Promise.reject(this.#readOnlyError());
   }
 
   putFile(): Promise<never> {
-    return Promise.reject(this.#readOnly());
+    return Promise.reject(this.#readOnlyError());
   }
 
   putStream(): Promise<never> {
-    return Promise.reject(this.#readOnly());
+    return Promise.reject(this.#readOnlyError());
   }
 
   delete(): Promise<never> {
-    return Promise.reject(this.#readOnly());
+    return Promise.reject(this.#readOnlyError());
   }
 
   async close(): Promise<void> {
     await this.#store.close?.();
   }
 
+  /** Returns a cached listing that includes this key or prefix, if there is one. */
   #cachedFolderOf(key: string): Map<string, ObjectVersion> | undefined {
     return [...this.#folders].find(([prefix]) => key.startsWith(prefix))?.[1];
   }
@@ -161,7 +164,7 @@ class PastStore implements ObjectStore {
     return folder === undefined ? versionAt(await this.versions.ofKey(key), this.asOfMs) : folder.get(key);
   }
 
-  async #existing(key: string): Promise<ObjectVersion> {
+  async #requireVersion(key: string): Promise<ObjectVersion> {
     const version = await this.#find(key);
     if (version !== undefined) return version;
     throw new EtcdOpsError('STORE_NOT_FOUND', {
@@ -170,7 +173,7 @@ class PastStore implements ObjectStore {
     });
   }
 
-  #readOnly(): EtcdOpsError {
+  #readOnlyError(): EtcdOpsError {
     return new EtcdOpsError('STORE_REFUSED', {
       message: `${this.description}, is read-only`,
       remedy: {

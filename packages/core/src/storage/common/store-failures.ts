@@ -199,18 +199,18 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
       facts: { speaks: 'http' },
     });
   }
-  const answer = [
+  const responseParts = [
     reason,
     status === undefined ? '' : `HTTP ${status}`,
     requestId === undefined ? '' : `request ${requestId}`,
   ];
-  const cause = new Error(`${answer.filter((part) => part !== '').join(', ')}: ${detail}`);
-  const message = `${action} failed at ${store}: ${withoutSecrets(sentenceOf(reason, code), failure.secrets ?? [])}`;
+  const cause = new Error(`${responseParts.filter((part) => part !== '').join(', ')}: ${detail}`);
+  const message = `${action} failed at ${store}: ${withoutSecrets(describeReason(reason, code), failure.secrets ?? [])}`;
   if (code === 'STORE_BUSY' && failure.retryAfterMs !== undefined) {
     return new StoreBusyError({ message, cause }, failure.retryAfterMs);
   }
   const { unreadableFile: path } = failure;
-  const ofFile =
+  const fileRemedy =
     path === undefined
       ? undefined
       : {
@@ -218,9 +218,9 @@ export function storeFailure(failure: RequestFailure): EtcdOpsError {
           zh: `无法读取文件 ${path}：没有权限。请允许当前用户读取该文件并进入其所在目录。`,
         };
   if (reason === 'CredentialsProviderError') {
-    return new NoCredentialsError({ message, cause, remedy: ofFile ?? NAME_CREDENTIALS });
+    return new NoCredentialsError({ message, cause, remedy: fileRemedy ?? NAME_CREDENTIALS });
   }
-  const remedy = ofFile ?? REMEDY_OF_REASON[reason];
+  const remedy = fileRemedy ?? REMEDY_OF_REASON[reason];
   const facts = ARCHIVED.includes(reason) ? { archived: reason } : {};
   return new EtcdOpsError(code, { message, cause, facts, ...(remedy === undefined ? {} : { remedy }) });
 }
@@ -251,14 +251,16 @@ export function parseRetryAfter(value: string | undefined, nowMs: number): numbe
 function codeOfStatus(status: number | undefined): SpecificCode {
   if (status === undefined) return 'STORE_UNREACHABLE';
   if (status === 408) return 'STORE_UNREACHABLE';
+  // 501 means that the server does not implement the request, so a retry cannot help.
   if (status === 429 || status >= 500) return status === 501 ? 'STORE_REFUSED' : 'STORE_BUSY';
   if (status === 401 || status === 403) return 'STORE_DENIED';
   if (status === 404) return 'STORE_NOT_FOUND';
+  // A redirect means that the bucket is at another endpoint.
   if (status >= 300 && status < 400) return 'STORE_NO_BUCKET';
   return status >= 400 ? 'STORE_REFUSED' : 'STORE_FAILED';
 }
 
-function sentenceOf(reason: string, code: SpecificCode): string {
+function describeReason(reason: string, code: SpecificCode): string {
   switch (code) {
     case 'STORE_NO_BUCKET':
       return `the bucket does not exist at this endpoint (${reason})`;

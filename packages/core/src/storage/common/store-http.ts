@@ -44,7 +44,7 @@ export class StoreHttp {
   /** Resolves when the response headers have arrived. The caller must read or destroy the body. */
   async send({ method, url, headers, body }: WireRequest, signal: AbortSignal | undefined): Promise<IncomingMessage> {
     const address = new URL(url);
-    const options = { method, headers, agent: this.#agentOf(address), ...(signal === undefined ? {} : { signal }) };
+    const options = { method, headers, agent: this.#agentFor(address), ...(signal === undefined ? {} : { signal }) };
     const outgoing = address.protocol === 'https:' ? httpsRequest(address, options) : httpRequest(address, options);
     return await new Promise<IncomingMessage>((resolve, reject) => {
       let response: IncomingMessage | undefined;
@@ -69,7 +69,7 @@ export class StoreHttp {
     this.#agents.clear();
   }
 
-  #agentOf({ origin, protocol }: URL): HttpAgent {
+  #agentFor({ origin, protocol }: URL): HttpAgent {
     const known = this.#agents.get(origin);
     if (known !== undefined) return known;
     const { ca = [], insecureSkipVerify = false, socketsMax: maxSockets, proxyEnvOf } = this.#options;
@@ -82,9 +82,11 @@ export class StoreHttp {
     return agent;
   }
 
+  /** Sets a timeout for connecting, and one for an idle connection. `response` returns the response once it has arrived. */
   #setTimeouts(outgoing: ClientRequest, response: () => IncomingMessage | undefined): void {
     const idleTimeoutMs = stretched(this.#options.idleTimeoutMs);
     outgoing.once('socket', (socket) => {
+      // A reused socket is connected already.
       if (!socket.connecting) return;
       const timer = new ResponseTimer(() => {
         outgoing.destroy(new StoreTimeoutError(`no connection within ${stretched(CONNECT_TIMEOUT_MS)} ms`));
@@ -105,13 +107,13 @@ export class StoreHttp {
 }
 
 async function writeAll(outgoing: ClientRequest, chunks: AsyncIterable<Uint8Array>): Promise<void> {
-  let written = (): void => {};
+  let endWait = (): void => {};
   // Also resolve on `close`, because the write callback is never called for a request that never got a connection.
-  outgoing.once('close', () => written());
+  outgoing.once('close', () => endWait());
   for await (const chunk of chunks) {
     if (outgoing.destroyed) return;
     await new Promise<void>((resolve) => {
-      written = resolve;
+      endWait = resolve;
       outgoing.write(chunk, () => resolve());
     });
   }

@@ -68,8 +68,10 @@ const endpointSchema = lazily(() =>
     ),
 );
 
+/** Returns the endpoint schema for a provider that allows a path after the host. `shown` describes that path for users. */
 function endpointWithPath({ pattern, shown }: NonNullable<RemoteProvider['endpointPath']>): z.ZodString {
   const isEndpoint = (text: string): boolean => {
+    // Split `https://host:port/path/` into the address and the path, without a trailing slash.
     const [, address, path = ''] = /^((?:https?:\/\/)?[^/]*)(.*?)\/?$/s.exec(text) ?? [];
     return endpointSchema().safeParse(address).success && (path === '' || pattern.test(path));
   };
@@ -203,22 +205,24 @@ export type StoreCredentials = z.infer<ReturnType<typeof credentialsSchema>>;
 
 /** Returns the spec with its relative paths resolved from `directory`. */
 export function resolveStorePaths(spec: StoreSpec, directory: string): StoreSpec {
-  const at = (path: string): string => (isAbsolute(path) ? path : resolve(directory, path));
-  if (spec.provider === 'Local') return { ...spec, bucket: at(spec.bucket) };
+  const absolute = (path: string): string => (isAbsolute(path) ? path : resolve(directory, path));
+  if (spec.provider === 'Local') return { ...spec, bucket: absolute(spec.bucket) };
   const { caFile, credentials } = spec;
   const { directory: folder, file } = credentials ?? {};
   return {
     ...spec,
-    ...(caFile === undefined ? {} : { caFile: at(caFile) }),
-    ...(folder === undefined ? {} : { credentials: { directory: at(folder) } }),
-    ...(file === undefined ? {} : { credentials: { file: at(file) } }),
+    ...(caFile === undefined ? {} : { caFile: absolute(caFile) }),
+    ...(folder === undefined ? {} : { credentials: { directory: absolute(folder) } }),
+    ...(file === undefined ? {} : { credentials: { file: absolute(file) } }),
   };
 }
 
 /** Returns a string that identifies a store's location, based only on its configuration. */
 export function storeLocationKey(spec: StoreSpec): string {
+  // Remove trailing slashes, but keep the root `/`.
   if (spec.provider === 'Local') return `Local ${spec.bucket.replace(/(?<=^\/|[^/])\/+$/, '')}`;
   const { provider, bucket, prefix = '', endpoint = '' } = spec;
+  // Some providers need one more setting to identify a bucket, such as Azure's storage account.
   const { locationSetting = '' } = providerOf(provider);
   const owner = (spec as Readonly<Record<string, unknown>>)[locationSetting];
   const parts = [provider, bucket, prefix.replace(/\/$/, ''), endpoint.replace(/\/$/, '')];

@@ -17,6 +17,7 @@ export interface VersionCursor {
   next?: string | undefined;
 }
 
+/** Matches a `<Version>` or `<DeleteMarker>` element, and captures its name and its content. */
 const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
 
 /**
@@ -26,15 +27,19 @@ const ENTRY = /<(Version|DeleteMarker)(?:\s[^>]*)?>([^]*?)<\/\1>/g;
  */
 export function parseVersionPage(body: Buffer): VersionPage {
   const text = body.toString('utf8');
-  const rest = text.replaceAll(ENTRY, '');
-  if (!rest.includes('</ListVersionsResult>')) throw new WrongAnswer('a list of versions without an end');
-  const decode = element(rest, 'EncodingType') === 'url' ? decodeUrlName : decodeEntities;
+  // What remains without the entries describes the whole page.
+  const pageElements = text.replaceAll(ENTRY, '');
+  if (!pageElements.includes('</ListVersionsResult>')) throw new WrongAnswer('a list of versions without an end');
+  const decode = element(pageElements, 'EncodingType') === 'url' ? decodeUrlName : decodeEntities;
   const versions = Array.from(text.matchAll(ENTRY), ([, kind, entry]) => parseEntry(entry!, kind!, decode));
-  if (element(rest, 'IsTruncated') !== 'true') return { versions };
-  const keyMarker = element(rest, 'NextKeyMarker') ?? '';
+  if (element(pageElements, 'IsTruncated') !== 'true') return { versions };
+  const keyMarker = element(pageElements, 'NextKeyMarker') ?? '';
   if (keyMarker === '') throw new WrongAnswer('a truncated list of versions without a marker');
   // The token includes the version id as well as the key. With the key alone, the next page would skip the remaining versions of that key.
-  return { versions, next: JSON.stringify([decode(keyMarker), decode(element(rest, 'NextVersionIdMarker') ?? '')]) };
+  return {
+    versions,
+    next: JSON.stringify([decode(keyMarker), decode(element(pageElements, 'NextVersionIdMarker') ?? '')]),
+  };
 }
 
 /** Returns the key marker and the version id marker with which to request a page of versions. */
@@ -46,7 +51,7 @@ export function versionMarkers({ after, next }: VersionCursor): { key?: string; 
 
 function parseEntry(text: string, kind: string, decode: (name: string) => string): VersionPage['versions'][number] {
   const isDeleteMarker = kind === 'DeleteMarker';
-  const [name, tag] = [element(text, 'Key'), element(text, 'ETag') ?? ''];
+  const [name, etag] = [element(text, 'Key'), element(text, 'ETag') ?? ''];
   const bytes = isDeleteMarker ? 0 : Number(element(text, 'Size'));
   const createdAtMs = Date.parse(element(text, 'LastModified') ?? '');
   if (name === undefined || !Number.isSafeInteger(bytes) || Number.isNaN(createdAtMs)) {
@@ -54,11 +59,12 @@ function parseEntry(text: string, kind: string, decode: (name: string) => string
   }
   return {
     key: decode(name),
+    // An object that was written without versioning has the id `null`.
     versionId: decodeEntities(element(text, 'VersionId') ?? '') || 'null',
     createdAtMs,
     isCurrent: element(text, 'IsLatest') === 'true',
     isDeleteMarker,
     bytes,
-    ...(isDeleteMarker || tag === '' ? {} : { contentTag: decodeEntities(tag) }),
+    ...(isDeleteMarker || etag === '' ? {} : { contentTag: decodeEntities(etag) }),
   };
 }

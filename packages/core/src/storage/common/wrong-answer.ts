@@ -66,7 +66,6 @@ export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>)
  * Checks that an error response came from the store. The error responses of S3 and OSS are either empty, or XML documents with the root
  * element `Error`. A 404 page from another server must not be mistaken for a missing object. For example, if the record that pins a backup
  * seemed to be missing, that backup could be deleted.
- * @throws WrongAnswer
  */
 export function assertRefusal(answer: WireAnswer): void {
   if (answer.body.length === 0 || rootElement(answer.body) === 'Error') return;
@@ -93,9 +92,11 @@ function isWebPage({ headers, body }: WireAnswer): boolean {
 /** Returns the name of an XML document's root element without its namespace, or undefined if the body is truncated or is not XML. */
 export function rootElement(body: Uint8Array): string | undefined {
   const head = textOf(body, 0, HEAD_BYTES_MAX);
+  // Skip a byte order mark, the XML declaration and comments. Then match the first tag: `<namespace:name attributes>`.
   const match = /^(?:\xEF\xBB\xBF)?\s*(?:<\?xml[^>]*>\s*)?(?:<!--[^>]*-->\s*)*<([\w.-]+:)?([\w.-]+)([^>]*)>/.exec(head);
   if (match === null) return undefined;
   const [, namespace = '', name = '', attributes = ''] = match;
+  // An empty element closes itself. Any other must be closed at the end of the body.
   if (attributes.endsWith('/')) return name;
   const tail = textOf(body, Math.max(0, body.length - TAIL_BYTES_MAX), body.length);
   return tail.trimEnd().endsWith(`</${namespace}${name}>`) ? name : undefined;

@@ -95,6 +95,7 @@ export class GcsBucket implements RemoteBucket {
       {
         method: 'POST',
         path: `/upload${this.#path}/o`,
+        // Generation 0 matches only if the object does not exist.
         query: { uploadType: 'multipart', ifGenerationMatch: ifAbsent ? '0' : undefined, kmsKeyName: this.#kmsKeyName },
         headers: { 'content-type': `multipart/related; boundary=${boundary}` },
         body: Buffer.concat([Buffer.from(head), content, Buffer.from(`\r\n--${boundary}--\r\n`)]),
@@ -115,6 +116,7 @@ export class GcsBucket implements RemoteBucket {
         },
       },
     );
+    // Any other outcome than these two strings is the rejection with status 412.
     if (typeof outcome === 'string') return this.#requireBucket<'created'>(`Writing ${key}`, outcome);
     // The status 412 normally means that the object already exists. Check that it really does, because an organisation or bucket policy can
     // cause the same status. Source: "HTTP status and error codes for JSON".
@@ -129,7 +131,7 @@ export class GcsBucket implements RemoteBucket {
       await this.#connection.call(
         {
           method: 'GET',
-          path: this.#pathOf(key),
+          path: this.#objectPath(key),
           query: { alt: 'media', generation: versionId },
           headers: isWhole ? {} : { range: rangeHeader(range) },
         },
@@ -203,6 +205,7 @@ export class GcsBucket implements RemoteBucket {
     return this.#requireBucket(`Writing ${key}`, session);
   }
 
+  /** Sends one piece of a resumable upload. Returns how many bytes the store has so far, or `complete`. */
   async appendUpload(
     { key, uploadId, offset, bytes, body, total }: UploadPiece,
     { signal }: RequestOptions,
@@ -211,6 +214,7 @@ export class GcsBucket implements RemoteBucket {
     const checksum = total === undefined ? undefined : checksumBytes(total.crc32c).toString('base64');
     const headers = {
       'content-length': String(bytes),
+      // A range of `*` only asks for the state. The total is `*` until it is known, and the last piece carries the checksum.
       'content-range': `bytes ${bytes === 0 ? '*' : `${offset}-${offset + bytes - 1}`}/${total?.bytes ?? '*'}`,
       ...(offset + bytes === total?.bytes ? { 'x-goog-hash': `crc32c=${checksum}` } : {}),
     };
@@ -227,12 +231,14 @@ export class GcsBucket implements RemoteBucket {
     }
     const detail =
       stored === 'gone' ? 'the upload session has expired' : 'the stored object differs from the data that was sent';
+    // This is the code of S3 for an upload that must be started again.
     throw this.#connection.http.failure(action, { reason: 'NoSuchUpload', detail });
   }
 
   async abortUpload({ key, uploadId }: Upload, { signal }: RequestOptions): Promise<void> {
     await this.#connection.call(
       { method: 'DELETE', path: `/upload${this.#path}/o${uploadId}`, headers: { 'content-length': '0' } },
+      // Google confirms a cancelled upload with the status 499.
       { action: `Ending the upload of ${key}`, signal, statuses: [499, 204, 404, 410], read: () => undefined },
     );
   }
@@ -242,7 +248,10 @@ export class GcsBucket implements RemoteBucket {
     if (lock?.ofBucket !== true) return lock;
     // Only the bucket's metadata shows whether its policy can be removed, and whether individual objects can be locked for longer.
     if (this.#policy === undefined || monotonicMs() > this.#policy.untilMs) {
-      this.#policy = { untilMs: monotonicMs() + POLICY_KEPT_MS, resource: this.#resource({}).catch(() => undefined) };
+      this.#policy = {
+        untilMs: monotonicMs() + POLICY_KEPT_MS,
+        resource: this.#readBucketResource({}).catch(() => undefined),
+      };
     }
     return lockOfPolicy(lock, await this.#policy.resource);
   }
@@ -260,7 +269,7 @@ export class GcsBucket implements RemoteBucket {
     await this.#connection.call(
       {
         method: 'PATCH',
-        path: this.#pathOf(key),
+        path: this.#objectPath(key),
         query: { generation: versionId },
         headers: { 'content-type': JSON_TYPE },
         body: JSON.stringify({ retention: { mode: mode === 'compliance' ? 'Locked' : 'Unlocked', retainUntilTime } }),
@@ -279,7 +288,7 @@ export class GcsBucket implements RemoteBucket {
   }
 
   async bucketFacts({ signal }: RequestOptions): Promise<BucketFacts> {
-    const facts = await this.#resource({ signal })
+    const facts = await this.#readBucketResource({ signal })
       .then(factsOf)
       .catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) throw error;
@@ -297,7 +306,7 @@ export class GcsBucket implements RemoteBucket {
     this.#connection.http.close();
   }
 
-  async #resource({ signal }: RequestOptions): Promise<GcsBucketResource> {
+  async #readBucketResource({ signal }: RequestOptions): Promise<GcsBucketResource> {
     return await this.#connection.call(
       { method: 'GET', path: this.#path },
       {
@@ -309,7 +318,7 @@ export class GcsBucket implements RemoteBucket {
     );
   }
 
-  #pathOf(key: string): string {
+  #objectPath(key: string): string {
     return `${this.#path}/o/${encodeURIComponent(key)}`;
   }
 
@@ -341,7 +350,7 @@ export class GcsBucket implements RemoteBucket {
     read: (object: GcsObject) => Result | undefined,
   ): Promise<Result | undefined> {
     return await this.#connection.call(
-      { method: 'GET', path: this.#pathOf(key), query: { generation: versionId } },
+      { method: 'GET', path: this.#objectPath(key), query: { generation: versionId } },
       {
         action: `Reading ${key}`,
         signal,
@@ -380,7 +389,7 @@ export class GcsBucket implements RemoteBucket {
 
   async #delete(key: string, { signal, versionId }: RequestOptions & VersionChoice): Promise<void> {
     await this.#connection.call(
-      { method: 'DELETE', path: this.#pathOf(key), query: { generation: versionId } },
+      { method: 'DELETE', path: this.#objectPath(key), query: { generation: versionId } },
       {
         action: `Deleting ${key}`,
         signal,
@@ -401,6 +410,7 @@ export class GcsBucket implements RemoteBucket {
 function parseUploadState(answer: HttpAnswer): number | GcsObject | 'gone' {
   if (answer.status === 410) return 'gone';
   if (answer.status !== 308) return resourceOf(answer, 'object');
+  // The header is `bytes=0-<last byte>`, and is missing if nothing has been stored.
   const [, last = -1] = /^bytes=0-(\d+)$/.exec(answer.headers.range ?? '') ?? [];
   return Number(last) + 1;
 }
@@ -411,6 +421,7 @@ function checksumBytes(checksum: number): Buffer {
   return bytes;
 }
 
+/** Reads the CRC-32C from the header `x-goog-hash`, and pairs it with a running checksum for the download. */
 function checksumOf({ headers }: HttpAnswer): StoredChecksum | undefined {
   const [, value] = /crc32c=([\w+/]+=*)/.exec(String(headers['x-goog-hash'])) ?? [];
   let sum = 0;

@@ -50,7 +50,6 @@ export class GcsConnection implements Dialect {
     return `GCS ${this.#bucket} at ${this.#endpoint}`;
   }
 
-  /** @throws EtcdOpsError for every failure. */
   async call<Result>({ method, path, query = {}, headers, body }: GcsRequest, call: HttpCall<Result>): Promise<Result> {
     const { endpoint, identity } = await this.#source.read();
     this.#endpoint = endpoint;
@@ -78,8 +77,10 @@ export class GcsConnection implements Dialect {
     return { reason: error?.errors?.[0]?.reason ?? `HTTP ${status}`, detail };
   }
 
+  /** Returns the authorisation headers for a request. */
   async #authorization(identity: GcsIdentity, action: string): Promise<Record<string, string>> {
     if (identity === 'anonymous') return {};
+    // Create a new token source if the credentials have changed.
     if (this.#tokens?.identity !== identity) {
       const loading = loadSdk('google-auth-library', () => import('./gcs-tokens.ts'));
       this.#tokens = { identity, source: loading.then(({ tokenSource }) => tokenSource(identity)) };

@@ -84,6 +84,7 @@ export function objectOf({ name, size = '0', timeCreated, generation }: GcsObjec
   return { key: name, bytes, modifiedAtMs: wholeSeconds(createdAtMs), etag: generation };
 }
 
+/** Converts the generations in a listing to versions. */
 export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
   return items.map((item): RemoteVersion => {
     const { key, bytes, etag } = objectOf(item);
@@ -108,9 +109,11 @@ export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
 /** Returns an object's lock, if any. It can come from a hold on the object, from the object's retention, or from the bucket's policy. */
 export function lockOf(object: GcsObject): ObjectLock | undefined {
   const legalHold = object.temporaryHold === true || object.eventBasedHold === true;
+  // A missing time gives 0.
   const ownMs = Date.parse(object.retention?.retainUntilTime ?? '') || 0;
   const latestMs = Date.parse(object.retentionExpirationTime ?? '') || 0;
   if (ownMs <= 0 && latestMs <= 0) return legalHold ? { legalHold } : undefined;
+  // The later time does not come from the object's own retention, so it comes from the bucket's policy.
   if (ownMs < latestMs) return { retainUntilMs: latestMs, legalHold, ofBucket: true };
   return { retainUntilMs: ownMs, mode: object.retention?.mode === 'Locked' ? 'compliance' : 'governance', legalHold };
 }
@@ -121,6 +124,7 @@ export function lockOf(object: GcsObject): ObjectLock | undefined {
  */
 export function lockOfPolicy(lock: ObjectLock, bucket: GcsBucketResource | undefined): ObjectLock {
   const mode = bucket?.retentionPolicy?.isLocked === true ? 'compliance' : 'governance';
+  // If the bucket also allows retention per object, the lock of this object can still be extended.
   return { ...lock, mode, ofBucket: bucket?.objectRetention?.mode !== 'Enabled' };
 }
 
@@ -154,8 +158,10 @@ const NOT_FOR_BACKUPS = ['daysSinceNoncurrentTime', 'noncurrentTimeBefore', 'day
  */
 function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleRule[] {
   const { age, createdBefore, isLive, numNewerVersions = 0, matchesPrefix = [''] } = condition;
+  // One rule for each prefix, named by its position in the list.
   const withEffect = (effect: object | undefined): LifecycleRule[] =>
     matchesPrefix.map((prefix) => definedOnly({ id: String(index + 1), prefix, ...effect }));
+  // Rules that delete old generations.
   const noncurrentDays = condition['daysSinceNoncurrentTime'];
   if (action.type === 'Delete' && typeof noncurrentDays === 'number') {
     return withEffect({ expireVersionsAfterDays: noncurrentDays });
@@ -163,7 +169,9 @@ function rulesOf({ action, condition = {} }: GcsRule, index: number): LifecycleR
   if (action.type === 'Delete' && isLive === false && numNewerVersions === 0) {
     return withEffect({ expiresAllVersions: true });
   }
+  // Skip other rules that never apply to a current backup.
   if (isLive === false || numNewerVersions > 0 || NOT_FOR_BACKUPS.some((name) => name in condition)) return [];
+  // A rule with neither an age nor a date applies at once.
   const days = age ?? (createdBefore === undefined ? 0 : undefined);
   const effect = {
     Delete: { expireAfterDays: days, expireByDate: createdBefore },

@@ -44,7 +44,7 @@ const ENDPOINT_FILE = 'storageAPIEndpoint';
 export class GcsSettingsSource {
   readonly #spec: GcsSpec;
   readonly #environment: Environment;
-  #known: { text: string; credential: GoogleCredential } | undefined;
+  #cached: { text: string; credential: GoogleCredential } | undefined;
 
   constructor(spec: GcsSpec, environment: Environment) {
     this.#spec = spec;
@@ -69,18 +69,22 @@ export class GcsSettingsSource {
     const location = directory ?? file ?? this.#environment['GOOGLE_APPLICATION_CREDENTIALS'];
     const path = location === undefined ? undefined : await findCredentialFile(location);
     const endpoint = originOf(
-      this.#spec.endpoint ?? (await endpointBeside(path)) ?? emulatorOf(this.#environment) ?? 'storage.googleapis.com',
+      this.#spec.endpoint ??
+        (await readEndpointFile(path)) ??
+        emulatorOf(this.#environment) ??
+        'storage.googleapis.com',
     );
     // Google always uses TLS, so a plain HTTP endpoint must be an emulator. An emulator needs no token, and a token must not be sent
     // unencrypted.
     if (endpoint.startsWith('http:')) return { endpoint, identity: 'anonymous' };
     if (path === undefined) return { endpoint, identity: 'sdk' };
     const text = await readCredentialFile(path);
-    if (this.#known?.text !== text) this.#known = { text, credential: parseCredential(path, text) };
-    return { endpoint, identity: this.#known.credential };
+    if (this.#cached?.text !== text) this.#cached = { text, credential: parseCredential(path, text) };
+    return { endpoint, identity: this.#cached.credential };
   }
 }
 
+/** Returns the path itself if it is a file. In a folder, it looks for Gardener's file names, and then for a single visible JSON file. */
 async function findCredentialFile(location: string): Promise<string> {
   const found = await stat(location).catch(() => undefined);
   // If the path does not exist, try to read it anyway. The read then throws an error that names the cause.
@@ -89,15 +93,17 @@ async function findCredentialFile(location: string): Promise<string> {
   const names = await readdir(location).catch((error: unknown) => {
     throw unreadableCredentials(error, location);
   });
-  const others = names.filter((name) => /^[^.].*\.json$/.test(name));
-  const name = GARDENER_FILES.find((known) => names.includes(known)) ?? (others.length === 1 ? others[0] : undefined);
+  const jsonNames = names.filter((name) => /^[^.].*\.json$/.test(name));
+  const name =
+    GARDENER_FILES.find((known) => names.includes(known)) ?? (jsonNames.length === 1 ? jsonNames[0] : undefined);
   if (name !== undefined) return join(location, name);
-  throw unusable(
-    `${location} contains neither ${GARDENER_FILES.join(' nor ')}. It has ${others.length} other JSON files instead of exactly one, so the credentials file cannot be identified`,
+  throw credentialsError(
+    `${location} contains neither ${GARDENER_FILES.join(' nor ')}. It has ${jsonNames.length} other JSON files instead of exactly one, so the credentials file cannot be identified`,
   );
 }
 
-async function endpointBeside(credentialFile: string | undefined): Promise<string | undefined> {
+/** Reads the endpoint from the file that a Gardener secret may have next to the credentials. */
+async function readEndpointFile(credentialFile: string | undefined): Promise<string | undefined> {
   if (credentialFile === undefined) return undefined;
   const path = join(dirname(credentialFile), ENDPOINT_FILE);
   if ((await stat(path).catch(() => undefined)) === undefined) return undefined;
@@ -128,20 +134,23 @@ function originOf(text: string): string {
 
 /** Parses a credentials file. The errors of the parsers are dropped, because they would quote secrets from the file. */
 function parseCredential(path: string, text: string): GoogleCredential {
+  // The file may still be in base64, as in a Kubernetes Secret.
   const credential = parseObject(text) ?? parseObject(Buffer.from(text, 'base64').toString());
-  if (credential === undefined) throw unusable(`The credentials file ${path} is not a JSON object`);
+  if (credential === undefined) throw credentialsError(`The credentials file ${path} is not a JSON object`);
   const type = Object.keys(FIELDS_OF_TYPE).find((known) => known === credential['type']) as
     | GoogleCredential['type']
     | undefined;
   if (type === undefined) {
-    throw unusable(`The type of the credentials file ${path} is not one of ${Object.keys(FIELDS_OF_TYPE).join(', ')}`);
+    throw credentialsError(
+      `The type of the credentials file ${path} is not one of ${Object.keys(FIELDS_OF_TYPE).join(', ')}`,
+    );
   }
   const missing = FIELDS_OF_TYPE[type].filter((name) => (credential[name] ?? '') === '');
-  if (missing.length > 0) throw unusable(`The credentials file ${path} is missing ${missing.join(' and ')}`);
+  if (missing.length > 0) throw credentialsError(`The credentials file ${path} is missing ${missing.join(' and ')}`);
   try {
     if (type === 'service_account') createPrivateKey(String(credential['private_key']));
   } catch {
-    throw unusable(`The private_key in ${path} is not a PEM-encoded key`);
+    throw credentialsError(`The private_key in ${path} is not a PEM-encoded key`);
   }
   return { ...credential, type };
 }
@@ -151,7 +160,7 @@ function parseObject(text: string): Record<string, unknown> | undefined {
   return typeof parsed === 'object' && parsed !== null ? (parsed as Record<string, unknown>) : undefined;
 }
 
-function unusable(message: string): EtcdOpsError {
+function credentialsError(message: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message,
     remedy: {

@@ -36,16 +36,14 @@ export async function copyIntoFile(from: string, to: string, mode: number, optio
     if (cloned) await target.chmod(mode);
     else await copyBytes(from, target, options);
     await target.sync();
+    // A copy has reported its progress as it went.
     if (cloned) options.onProgress?.((await target.stat()).size);
   } finally {
     await target.close();
   }
 }
 
-/**
- * Writes a stream to a new file and syncs it.
- * @returns the number of bytes written.
- */
+/** Writes a stream to a new file and syncs it. Returns the number of bytes written. */
 export async function writeStream(
   source: AsyncIterable<Uint8Array>,
   to: string,

@@ -42,6 +42,7 @@ async function openNoFollow(path: string, key: string): Promise<FileHandle> {
   }
 }
 
+/** Fills `target` from `position` on. */
 export async function readObject(file: FileHandle, target: Buffer, position: number, key: string): Promise<void> {
   if ((await readFully(file, target, position)) < target.length) {
     throw new EtcdOpsError('STORE_FAILED', { message: `The object ${key} became shorter while it was read` });

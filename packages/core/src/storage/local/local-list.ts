@@ -25,11 +25,12 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   const { directory, prefix, after, isIgnored, signal, limit } = request;
   throwIfAborted(signal, 'Listing', prefix);
   const names = (await limit(() => readEntries(directory), signal))
-    .map(sortName)
+    .map(nameForSorting)
     .filter((name) => isWanted(prefix + name, after) && isIgnored?.(prefix + name) !== true);
   // Sort each directory's name with a trailing slash, so that the keys come out in the order `a-b`, `a/b`, `a0`. Keys are ASCII, so
   // comparing them as strings gives byte order.
   names.sort((left, right) => (left < right ? -1 : 1));
+  // Alternate between a batch of files, whose metadata is read in parallel, and the folder that follows them, if any.
   for (let index = 0; index < names.length;) {
     throwIfAborted(signal, 'Listing', prefix);
     const files = nextFileBatch(names, index);
@@ -44,6 +45,7 @@ export async function* listDirectory(request: ListRequest): AsyncGenerator<Objec
   }
 }
 
+/** Returns the file names from `start` on, up to the next folder. */
 function nextFileBatch(names: readonly string[], start: number): string[] {
   const files: string[] = [];
   for (
@@ -66,7 +68,7 @@ async function readEntries(directory: string): Promise<Dirent[]> {
   }
 }
 
-function sortName(entry: Dirent): string {
+function nameForSorting(entry: Dirent): string {
   return entry.isDirectory() ? `${entry.name}/` : entry.name;
 }
 

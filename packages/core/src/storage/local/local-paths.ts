@@ -39,6 +39,7 @@ export function checkedDirectorySync(root: string, relative: string): string | u
   }
 }
 
+/** `real` is the path with all links resolved. If it differs from the path as written, a link was followed. */
 function assertInside(realRoot: string, relative: string, real: string): string {
   if (real === join(realRoot, relative)) return real;
   throw new EtcdOpsError('STORE_FAILED', {
@@ -97,6 +98,7 @@ export class DirectoryMaker {
         cause,
       });
     });
+    // Sync the parent of each directory that was created, or only the parent of the root if none was.
     const top = dirname(firstMade ?? this.#root);
     for (let made = this.#root; made !== top; made = dirname(made)) await syncDirectory(dirname(made));
     this.#durable.add('');

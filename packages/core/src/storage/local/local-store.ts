@@ -55,6 +55,7 @@ export class LocalStore implements ObjectStore {
   readonly root: string;
   readonly #directories: DirectoryMaker;
   readonly #keepsReserve: boolean;
+  /** Limits the concurrent calls to the mount. */
   readonly #limit: Limit;
 
   /**
@@ -98,7 +99,7 @@ export class LocalStore implements ObjectStore {
   }
 
   async putFile(key: string, path: string, options: WriteOptions & { move?: boolean } = {}): Promise<void> {
-    await this.#transfer(key, options.signal, async () => {
+    await this.#runLongWrite(key, options.signal, async () => {
       const bytes = await syncFile(path, options.move === true ? FILE_MODE : undefined);
       if (options.move === true && (await this.#move(path, key, bytes))) return options.onProgress?.(bytes);
       await this.#withTemporary(key, async (temporary, target) => {
@@ -112,7 +113,7 @@ export class LocalStore implements ObjectStore {
   }
 
   async putStream(key: string, source: AsyncIterable<Uint8Array>, options: StreamWriteOptions = {}): Promise<number> {
-    return await this.#transfer(key, options.signal, async () => {
+    return await this.#runLongWrite(key, options.signal, async () => {
       let bytes = 0;
       await this.#withTemporary(key, async (temporary, target) => {
         const chunks = this.#keepsReserve ? withinFreeSpace(source, { key, folder: dirname(temporary) }) : source;
@@ -153,7 +154,7 @@ export class LocalStore implements ObjectStore {
 
   async stat(key: string): Promise<ObjectInfo | undefined> {
     return await this.#run('Reading', key, undefined, async () => {
-      const path = await this.#find(key);
+      const path = await this.#pathOfKey(key);
       if (path === undefined) return undefined;
       try {
         const found = await lstat(path);
@@ -178,10 +179,11 @@ export class LocalStore implements ObjectStore {
   }
 
   async delete(keys: readonly string[]): Promise<void> {
+    // Each directory is synced once, after all deletions. One of its keys is kept for error messages.
     const directories = new Map<string, string>();
     for (const key of keys) {
       await this.#run('Deleting', key, undefined, async () => {
-        const path = await this.#find(key);
+        const path = await this.#pathOfKey(key);
         if (path !== undefined && (await unlinkIfThere(path))) directories.set(dirname(path), key);
       });
     }
@@ -241,13 +243,14 @@ export class LocalStore implements ObjectStore {
     }
   }
 
-  async #find(key: string): Promise<string | undefined> {
+  /** Returns the file path of a key, or undefined if its directory does not exist. The file itself may not exist. */
+  async #pathOfKey(key: string): Promise<string | undefined> {
     const directory = await checkedDirectory(this.root, parentOf(key));
     return directory === undefined ? undefined : join(directory, basename(key));
   }
 
   async #open(key: string): Promise<OpenObject> {
-    const path = await this.#find(key);
+    const path = await this.#pathOfKey(key);
     if (path === undefined) throw notFound(key);
     return await openObject(path, key);
   }
@@ -257,11 +260,12 @@ export class LocalStore implements ObjectStore {
    * calls to the mount. If it did, it would delay the upload of deltas. It could also block itself, if the data that it writes is being
    * read from the same mount.
    */
-  async #transfer<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
-    if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#find(key));
+  async #runLongWrite<T>(key: string, signal: AbortSignal | undefined, work: () => Promise<T>): Promise<T> {
+    if (this.#limit !== UNLIMITED) await this.#run('Writing', key, signal, () => this.#pathOfKey(key));
     return await this.#run('Writing', key, signal, work, UNLIMITED);
   }
 
+  /** Validates the key, runs `work` within the limit, and converts its failure to an error of the store. */
   async #run<T>(
     action: string,
     key: string,
@@ -279,7 +283,7 @@ export class LocalStore implements ObjectStore {
   }
 }
 
-/** Returns the requested bytes as [start, end), clipped to the object. */
+/** Returns the requested bytes as [start, end), clipped to the object. A negative offset counts from the end. */
 function rangeOf(bytes: number, { offset = 0, length = Infinity }: ReadOptions): { start: number; end: number } {
   const start = offset < 0 ? Math.max(0, bytes + offset) : Math.min(offset, bytes);
   return { start, end: Math.min(bytes, start + length) };

@@ -31,7 +31,7 @@ export async function readWorm(calls: OssCalls, bucket: string, { signal }: Requ
 /** Reads the bucket's settings. Settings that the credentials have no permission to read are omitted, and listed in `unreadable`. */
 export async function ossBucketFacts(calls: OssCalls, bucket: string, options: RequestOptions): Promise<BucketFacts> {
   const unreadable: string[] = [];
-  const readable = async <T>(fact: string, read: () => Promise<T>): Promise<T | undefined> => {
+  const readIfPermitted = async <T>(fact: string, read: () => Promise<T>): Promise<T | undefined> => {
     try {
       return await read();
     } catch (error) {
@@ -40,14 +40,14 @@ export async function ossBucketFacts(calls: OssCalls, bucket: string, options: R
       return undefined;
     }
   };
-  const versioning = await readable('versioning', async () => await readVersioning(calls, bucket, options));
-  const objectLock = await readable('retention policy', async () => {
+  const versioning = await readIfPermitted('versioning', async () => await readVersioning(calls, bucket, options));
+  const objectLock = await readIfPermitted('retention policy', async () => {
     const worm = await readWorm(calls, bucket, options);
     // Locks on individual objects require versioning, and cannot be combined with a bucket-wide policy.
     const isPerObject = worm === undefined && versioning !== 'off';
     return (isPerObject ? await readObjectWorm(calls, bucket, options) : undefined) ?? lockOf(worm);
   });
-  const lifecycle = await readable('lifecycle rules', async () => await readLifecycle(calls, bucket, options));
+  const lifecycle = await readIfPermitted('lifecycle rules', async () => await readLifecycle(calls, bucket, options));
   const clockAheadMs = calls.clockAheadMs;
   return {
     ...(versioning === undefined ? {} : { versioning }),
@@ -118,7 +118,8 @@ async function readLifecycle(calls: OssCalls, bucket: string, { signal }: Reques
           abortMultipartUpload: [abort],
           noncurrentVersionExpiration,
         }) => {
-          const move = worstTransition(transition.map((action) => ({ ...action, storageClass: action.storageClass })));
+          // Of several transitions, report the one that hurts a restore most.
+          const worst = worstTransition(transition.map((action) => ({ ...action, storageClass: action.storageClass })));
           return definedOnly({
             id,
             prefix,
@@ -126,9 +127,9 @@ async function readLifecycle(calls: OssCalls, bucket: string, { signal }: Reques
             bytesBelow: filter?.objectSizeLessThan,
             expireAfterDays: expiration?.days,
             expireByDate: expiration?.createdBeforeDate ?? expiration?.date,
-            moveAfterDays: move?.days,
-            moveByDate: move?.createdBeforeDate ?? move?.date,
-            storageClass: move?.storageClass,
+            moveAfterDays: worst?.days,
+            moveByDate: worst?.createdBeforeDate ?? worst?.date,
+            storageClass: worst?.storageClass,
             expireVersionsAfterDays: noncurrentVersionExpiration?.noncurrentDays,
             abortUploadsAfterDays: abort?.days,
           });

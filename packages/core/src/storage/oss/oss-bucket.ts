@@ -164,6 +164,7 @@ export class OssBucket implements RemoteBucket {
   }
 
   async listUploads(prefix: string, { next, signal }: PageOptions): Promise<UploadsPage> {
+    // `next` is the pair of markers that this method encodes below.
     const [keyMarker, uploadIdMarker] = next === undefined ? [] : (JSON.parse(next) as [string, string]);
     const query = queryOf({
       prefix,
@@ -190,6 +191,7 @@ export class OssBucket implements RemoteBucket {
       { operation: 'ListParts', action: 'Listing the parts of', key, signal },
       async (sdk) => await sdk.listParts(key, uploadId, queryOf({ 'part-number-marker': next })),
     );
+    // The SDK does not wrap a single part in a list.
     const partsMs = [page.parts].flat().map(({ LastModified }) => Date.parse(LastModified));
     return { partsMs, next: page.isTruncated === 'true' ? page.nextPartNumberMarker : undefined };
   }

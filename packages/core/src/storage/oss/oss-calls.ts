@@ -24,8 +24,9 @@ interface Call<Expected extends string> {
 export class OssCalls {
   readonly credentials: CachedCredentials = {
     refusals: ['STORE_CREDENTIALS'],
+    // A retry may help only if the renewal gives other credentials than those that were refused.
     renew: async () => {
-      const refused = this.#sdk.of;
+      const refused = this.#client.of;
       return (await this.#chain.renew()) !== refused;
     },
   };
@@ -34,7 +35,8 @@ export class OssCalls {
   readonly #chain: OssCredentialChain;
   readonly #transport: OssTransport;
   readonly #locate: (credentials: OssCredentials) => OssEndpoint;
-  #sdk: { of: OssCredentials; sdk: OssSdk; endpoint: OssEndpoint };
+  /** The SDK client, with the credentials (`of`) and the endpoint for which it was created. */
+  #client: { of: OssCredentials; sdk: OssSdk; endpoint: OssEndpoint };
   #clockAheadMs: number | undefined;
 
   constructor(
@@ -53,11 +55,11 @@ export class OssCalls {
     this.#chain = options.chain;
     this.#transport = options.transport;
     this.#locate = options.locate;
-    this.#sdk = this.#createClient(credentials);
+    this.#client = this.#createClient(credentials);
   }
 
   get endpointUrl(): string {
-    return this.#sdk.endpoint.url;
+    return this.#client.endpoint.url;
   }
 
   /** How far the server's clock was ahead of this host's clock in the most recent response. The precision is one second. */
@@ -65,11 +67,7 @@ export class OssCalls {
     return this.#clockAheadMs;
   }
 
-  /**
-   * Sends one request.
-   * @returns the SDK's result, or the code of an expected refusal.
-   * @throws EtcdOpsError
-   */
+  /** Sends one request. Returns the SDK's result, or the code of an expected refusal. */
   async run<T, Expected extends string = never>(
     { operation, action, key, signal, readsBody = false, expected = [] }: Call<Expected>,
     work: (sdk: OssSdk, exchange: OssExchange) => Promise<T>,
@@ -79,6 +77,7 @@ export class OssCalls {
     const { sdk, endpoint } = this.#current(credentials);
     try {
       signal?.throwIfAborted();
+      // The transport records the raw response in `exchange`, which is checked whether or not the SDK has accepted it.
       const value = await this.#transport.during(exchange, async () => await work(sdk, exchange));
       const wrongAnswer = wrongOssAnswer(exchange, operation);
       if (wrongAnswer === undefined) return value;
@@ -101,8 +100,8 @@ export class OssCalls {
   }
 
   #current(credentials: OssCredentials): { sdk: OssSdk; endpoint: OssEndpoint } {
-    if (this.#sdk.of !== credentials) this.#sdk = this.#createClient(credentials);
-    return this.#sdk;
+    if (this.#client.of !== credentials) this.#client = this.#createClient(credentials);
+    return this.#client;
   }
 
   #createClient(credentials: OssCredentials): { of: OssCredentials; sdk: OssSdk; endpoint: OssEndpoint } {

@@ -58,9 +58,10 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
       const text = await readText(path, name);
       const config = text === undefined ? undefined : parseJson(text, profilesSchema, name);
       const profile = config?.profiles.find((candidate) => candidate.name === (wanted ?? config.current));
+      // A profile without a mode counts as `AK`.
       if (profile === undefined || !['AK', 'StsToken', undefined].includes(profile.mode)) {
         if (wanted === undefined) return undefined;
-        throw unusable(name, 'there is no such profile with the mode AK or StsToken');
+        throw credentialsError(name, 'there is no such profile with the mode AK or StsToken');
       }
       const {
         access_key_id: accessKeyId = '',
@@ -69,7 +70,8 @@ export function credentialProfile(path: string, wanted: string | undefined): Oss
         region_id: defaultRegion,
       } = profile;
       const securityToken = profile.mode === 'StsToken' ? token : undefined;
-      if (accessKeyId === '' || accessKeySecret === '') throw unusable(name, 'the profile contains no access key');
+      if (accessKeyId === '' || accessKeySecret === '')
+        throw credentialsError(name, 'the profile contains no access key');
       return withoutEmpty({ accessKeyId, accessKeySecret, securityToken, defaultRegion });
     },
   };
@@ -93,28 +95,32 @@ export function withoutEmpty(found: RawCredentials & { accessKeyId: string; acce
   };
 }
 
+/** Returns undefined if the file does not exist. `name` describes the source in error messages. */
 async function readText(path: string, name: string): Promise<string | undefined> {
   try {
     return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (error) {
-    if (error instanceof NotTextError) throw unusable(name, `line ${error.line}: ${error.message}`);
+    if (error instanceof NotTextError) throw credentialsError(name, `line ${error.line}: ${error.message}`);
     const code = systemErrorCode(error);
     if (code === 'ENOENT') return undefined;
     if (code === '') throw error;
-    throw unusable(name, `${path} cannot be read (${code})`);
+    throw credentialsError(name, `${path} cannot be read (${code})`);
   }
 }
 
 /** Parses and validates a JSON credentials file. The parser's error message is dropped, because it would quote secrets from the file. */
 function parseJson<T>(text: string, schema: z.ZodType<T>, name: string): T {
   const value = tryParseJson(text);
-  if (value === undefined) throw unusable(name, 'it is not JSON');
+  if (value === undefined) throw credentialsError(name, 'it is not JSON');
   const parsed = schema.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw unusable(name, `missing or invalid: ${parsed.error.issues.map(({ path }) => path.join('.')).join(', ')}`);
+  throw credentialsError(
+    name,
+    `missing or invalid: ${parsed.error.issues.map(({ path }) => path.join('.')).join(', ')}`,
+  );
 }
 
-function unusable(name: string, reason: string): EtcdOpsError {
+function credentialsError(name: string, reason: string): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `The credentials for OSS in ${name} cannot be used: ${reason}`,
     remedy: {

@@ -21,10 +21,10 @@ export function ossCredentialSources(
   named: { directory?: string; file?: string; profile?: string } | undefined,
   env: Environment = process.env,
 ): OssCredentialSource[] {
-  const profiles = env['ALIBABA_CLOUD_CONFIG_FILE'] ?? join(homedir(), '.aliyun', 'config.json');
+  const profilesPath = env['ALIBABA_CLOUD_CONFIG_FILE'] ?? join(homedir(), '.aliyun', 'config.json');
   if (named?.directory !== undefined) return [credentialsAt({ directory: named.directory })];
   if (named?.file !== undefined) return [credentialsAt({ file: named.file })];
-  if (named?.profile !== undefined) return [credentialProfile(profiles, named.profile)];
+  if (named?.profile !== undefined) return [credentialProfile(profilesPath, named.profile)];
   const directory = readVariable(env, 'ALICLOUD_APPLICATION_CREDENTIALS');
   if (directory !== undefined) return [credentialsAt({ directory })];
   const file = readVariable(env, 'ALICLOUD_APPLICATION_CREDENTIALS_JSON');
@@ -32,7 +32,7 @@ export function ossCredentialSources(
   return [
     ...KEY_VARIABLES.map((names) => variableSource(env, names)),
     ...oidcSources(env),
-    credentialProfile(profiles, readVariable(env, 'ALIBABA_CLOUD_PROFILE')),
+    credentialProfile(profilesPath, readVariable(env, 'ALIBABA_CLOUD_PROFILE')),
     ...ecsSources(env),
   ];
 }
@@ -96,6 +96,7 @@ function stsUrl(env: Environment): string {
 
 function ecsSources(env: Environment): OssCredentialSource[] {
   if (readVariable(env, 'ALIBABA_CLOUD_ECS_METADATA_DISABLED')?.toLowerCase() === 'true') return [];
+  // The hardened mode of the metadata service requires a session token.
   const hardenedOnly = readVariable(env, 'ALIBABA_CLOUD_IMDSV1_DISABLED')?.toLowerCase() === 'true';
   return [ecsRoleSource({ role: readVariable(env, 'ALIBABA_CLOUD_ECS_METADATA'), hardenedOnly })];
 }

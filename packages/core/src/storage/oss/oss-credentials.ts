@@ -58,7 +58,7 @@ export class OssCredentialChain {
     return await this.renew();
   }
 
-  /** Reads the sources now, because the current key was refused. Concurrent callers share one read. */
+  /** Reads the sources now, because the current key is due or was refused. Concurrent callers share one read. */
   async renew(): Promise<OssCredentials> {
     this.#reading ??= this.#read().finally(() => {
       this.#reading = undefined;
@@ -74,16 +74,17 @@ export class OssCredentialChain {
   }
 
   async #read(): Promise<OssCredentials> {
-    const found = await this.#find();
+    const found = await this.#findFirst();
     const before = this.#current?.credentials;
-    const credentials = before !== undefined && isSame(before, found) ? before : found;
+    // Keep the same object if nothing has changed, because callers compare by identity.
+    const credentials = before !== undefined && isSameKey(before, found) ? before : found;
     this.#current = { credentials, readAtMs: monotonicMs(this.#clock) };
     return credentials;
   }
 
-  async #find(): Promise<OssCredentials> {
+  async #findFirst(): Promise<OssCredentials> {
     for (const source of this.#sources) {
-      const found = await this.#ask(source);
+      const found = await this.#readSource(source);
       if (found !== undefined) return found;
     }
     throw new NoCredentialsError({
@@ -99,7 +100,7 @@ export class OssCredentialChain {
    * Reads the access key from one source. A source can fail temporarily, for example while its file is being replaced. The current key is
    * then kept for as long as it is valid.
    */
-  async #ask(source: OssCredentialSource): Promise<OssCredentials | undefined> {
+  async #readSource(source: OssCredentialSource): Promise<OssCredentials | undefined> {
     try {
       return await source.read();
     } catch (error) {
@@ -110,7 +111,7 @@ export class OssCredentialChain {
   }
 }
 
-function isSame(left: OssCredentials, right: OssCredentials): boolean {
+function isSameKey(left: OssCredentials, right: OssCredentials): boolean {
   const fields = [
     'accessKeyId',
     'accessKeySecret',

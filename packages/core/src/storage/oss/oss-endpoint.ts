@@ -19,13 +19,13 @@ interface EndpointSettings {
   addressing?: OssAddressing | undefined;
 }
 
+/** Captures the region in a host such as `oss-cn-hangzhou.aliyuncs.com` or `bucket.oss-cn-hangzhou-internal.aliyuncs.com`. */
 const REGION_OF_HOST = /^(?:[^.]+\.)?oss-([a-z]{2}-[a-z0-9-]+?)(?:-internal)?\.aliyuncs\.com$/;
 
 /**
  * Parses the endpoint `given`. The scheme defaults to https. If the host name begins with the bucket name, that prefix is removed. Without
  * an endpoint, the region's public endpoint is used. By default, requests put the bucket name before the host, or into the path if the host
  * is an IP address.
- * @throws EtcdOpsError CONFIG_INVALID
  */
 export function parseOssEndpoint(
   given: string | undefined,
@@ -48,11 +48,14 @@ export function parseOssEndpoint(
     return { url: `https://oss-${plainRegion}.aliyuncs.com`, region: plainRegion, addressing: 'virtual' };
   }
   const url = parseUrl(given);
+  // With `cname`, the host is the user's own domain, and is used as it is.
   if (addressing !== 'cname' && url.hostname.startsWith(`${bucket}.`)) url.host = url.host.slice(bucket.length + 1);
+  // An IP address or a host without a domain cannot have the bucket as a subdomain.
   const isBareHost = isIP(url.hostname.replaceAll(/[[\]]/g, '')) !== 0 || !url.hostname.includes('.');
   const regionInHost = REGION_OF_HOST.exec(url.hostname)?.[1];
   return {
     url: url.origin,
+    // A configured region comes first, then the one in the host name, and the default region last.
     region: region === undefined ? (regionInHost ?? plainRegion) : plainRegion,
     addressing: addressing ?? (isBareHost ? 'path' : 'virtual'),
   };

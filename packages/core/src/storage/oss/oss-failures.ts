@@ -46,6 +46,7 @@ export function ossFailure(
   if (error instanceof WrongAnswer) {
     return storeFailure({ ...common, status: answer?.status, reason: error.name, detail: error.message });
   }
+  // The server did not refuse the request, so it is the SDK that could not handle the response.
   if (answer === undefined || answer.status < 300) {
     return storeFailure({
       ...common,
@@ -72,7 +73,7 @@ export function ossFailure(
  * it denies access, or reports an invalid argument.
  */
 function wrongRegionError(
-  { code, message: words, requestId, endpoint: actualEndpoint }: OssRejection,
+  { code, message: errorMessage, requestId, endpoint: actualEndpoint }: OssRejection,
   { bucket, endpoint, action }: { bucket: string; endpoint: OssEndpoint; action: string },
 ): EtcdOpsError | undefined {
   const cause = new Error(`${code}, request ${requestId ?? 'unknown'}`);
@@ -86,7 +87,7 @@ function wrongRegionError(
       cause,
     });
   }
-  if (code === 'InvalidArgument' && /signing region/i.test(words)) {
+  if (code === 'InvalidArgument' && /signing region/i.test(errorMessage)) {
     return new EtcdOpsError('STORE_NO_BUCKET', {
       message: `${action} failed: ${endpoint.url} is not in the region ${endpoint.region ?? 'unknown'}`,
       remedy: (say) => ({
@@ -101,12 +102,13 @@ function wrongRegionError(
 
 function refusalOf(answer: NonNullable<OssExchange['answer']>): OssRejection {
   const { status, headers, body } = answer;
+  // For a response without a body, OSS may send the error document in this header, in base64.
   const encoded = headers['x-oss-err'];
   const xml = typeof encoded === 'string' ? Buffer.from(encoded, 'base64').toString() : (body ?? '').toString();
   const found = element(xml, 'Code');
   const requestId = element(xml, 'RequestId') ?? textHeader(headers['x-oss-request-id']);
   return {
-    // A response to HEAD has no body, so only the status is known.
+    // Without an error document, only the status is known.
     code: found ?? (status === 404 ? 'NoSuchKey' : status === 416 ? 'InvalidRange' : `HTTP ${status}`),
     message: element(xml, 'Message') ?? '',
     requestId,
@@ -114,6 +116,7 @@ function refusalOf(answer: NonNullable<OssExchange['answer']>): OssRejection {
   };
 }
 
+/** Names the failure of a request that got no complete response. */
 function reasonOf(failure: unknown): { reason: string; detail: string } {
   const detail = textOf(failure);
   if (failure instanceof StoreTimeoutError) return { reason: 'TimeoutError', detail };

@@ -28,21 +28,23 @@ export async function ossRead(calls: OssCalls, request: ReadRequest): Promise<Re
   );
   if (found === 'InvalidRange') return await outOfRange(calls, request);
   const { status, headers: responseHeaders } = found.res;
+  // With 206, the header says where the body begins and how large the whole object is. With 200, the body is the whole object.
   const sentRange = status === 206 ? parseContentRange(responseHeaders['content-range']) : undefined;
-  const stated = remoteObject(key, responseHeaders);
-  const bytes = sentRange?.bytes ?? stated.bytes;
+  const fromHeaders = remoteObject(key, responseHeaders);
+  const bytes = sentRange?.bytes ?? fromHeaders.bytes;
   const { start, end } = clip(range, bytes);
-  const from = sentRange?.from ?? 0;
+  const bodyStart = sentRange?.from ?? 0;
   const isWhole = status === 200 && rangeText === undefined;
+  // The stored CRC covers the whole object, so a range cannot be verified.
   const crc =
     isWhole && typeof responseHeaders['x-oss-hash-crc64ecma'] === 'string'
       ? responseHeaders['x-oss-hash-crc64ecma']
       : undefined;
   const body =
     crc === undefined
-      ? slice(found.stream, { skip: start - from, take: end - start })
+      ? slice(found.stream, { skip: start - bodyStart, take: end - start })
       : verifyingCrc(found.stream, { key, bytes, crc });
-  return { object: { ...stated, bytes }, start, end, body, discard: () => found.stream.destroy() };
+  return { object: { ...fromHeaders, bytes }, start, end, body, discard: () => found.stream.destroy() };
 }
 
 export function remoteObject(key: string, headers: NodeJS.Dict<string | string[]>): RemoteObject {
@@ -62,6 +64,7 @@ async function outOfRange(calls: OssCalls, request: ReadRequest): Promise<Remote
     throw new EtcdOpsError('STORE_NOT_FOUND', { message: `The object ${request.key} does not exist` });
   }
   const { start, end } = clip(request.range, object.bytes);
+  // A range of the last bytes may have been refused for being longer than the object. Request the bytes that exist.
   if (end > start && 'last' in request.range) {
     return await ossRead(calls, { ...request, range: { from: start, to: end } });
   }
@@ -74,6 +77,7 @@ function rangeHeader(range: RemoteRange): string | undefined {
   return range.from === 0 ? undefined : `bytes=${range.from}-`;
 }
 
+/** Returns the part of the range that lies within an object of this size, as [start, end). */
 function clip(range: RemoteRange, bytes: number): { start: number; end: number } {
   if ('last' in range) return { start: Math.max(0, bytes - range.last), end: bytes };
   const start = Math.min(range.from, bytes);
@@ -88,6 +92,7 @@ function parseContentRange(text: string | string[] | undefined): { from: number;
 
 async function* emptyBody(): AsyncGenerator<Buffer> {}
 
+/** Drops the first `skip` bytes of the body, and yields the next `take` bytes. */
 async function* slice(body: Body, { skip, take }: { skip: number; take: number }): AsyncGenerator<Buffer> {
   let at = 0;
   for await (const chunk of body) {

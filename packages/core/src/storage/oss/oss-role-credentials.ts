@@ -40,40 +40,43 @@ export function ecsRoleSource({
 }: EcsRoleOptions): OssCredentialSource {
   const name = role === undefined ? 'the RAM role of this machine' : `the RAM role ${role} of this machine`;
   const rolesUrl = `${baseUrl}/latest/meta-data/ram/security-credentials/`;
-  const ask = async (url: string, init: RequestInit = {}): Promise<Response> =>
+  const request = async (url: string, init: RequestInit = {}): Promise<Response> =>
     await fetch(url, { ...init, redirect: 'error', signal: responseTimeout(timeoutMs) });
   return {
     name,
     read: async () => {
       let token: string | undefined;
       try {
-        token = await metadataToken(ask, baseUrl);
+        token = await metadataToken(request, baseUrl);
       } catch (error) {
+        // Without a named role, no response only means that this machine is not in Alibaba Cloud.
         if (role === undefined) return undefined;
         throw unreachable(name, 'the metadata service does not respond', error);
       }
-      if (token === undefined && hardenedOnly) throw unusable(name, 'the metadata service returned no session token');
+      if (token === undefined && hardenedOnly)
+        throw credentialsError(name, 'the metadata service returned no session token');
       const headers: Record<string, string> = token === undefined ? {} : { 'X-aliyun-ecs-metadata-token': token };
       const fetchText = async (url: string): Promise<string | undefined> => {
-        const answer = await ask(url, { headers });
+        const answer = await request(url, { headers });
         return answer.ok ? (await answer.text()).trim() : undefined;
       };
       const roleName = role ?? (await fetchText(rolesUrl));
       if (roleName === undefined || roleName === '') return undefined;
-      if (!ROLE_NAME.test(roleName)) throw unusable(name, 'the response is not a role name');
+      if (!ROLE_NAME.test(roleName)) throw credentialsError(name, 'the response is not a role name');
       const body = await fetchText(`${rolesUrl}${roleName}`);
-      if (body === undefined) throw unusable(name, 'the metadata service has no credentials for it');
+      if (body === undefined) throw credentialsError(name, 'the metadata service has no credentials for it');
       return toCredentials(parse(body, metadataSchema, name));
     },
   };
 }
 
+/** Requests a session token. Returns undefined if the service responds, but issues none. */
 async function metadataToken(
-  ask: (url: string, init: RequestInit) => Promise<Response>,
+  request: (url: string, init: RequestInit) => Promise<Response>,
   baseUrl: string,
 ): Promise<string | undefined> {
   const headers = { 'X-aliyun-ecs-metadata-token-ttl-seconds': '21600' };
-  const answer = await ask(`${baseUrl}/latest/api/token`, { method: 'PUT', headers });
+  const answer = await request(`${baseUrl}/latest/api/token`, { method: 'PUT', headers });
   return answer.ok ? (await answer.text()).trim() : undefined;
 }
 
@@ -108,6 +111,7 @@ export function oidcRoleSource({
         Action: 'AssumeRoleWithOIDC',
         Version: '2015-04-01',
         Format: 'JSON',
+        // The time without milliseconds.
         Timestamp: new Date().toISOString().replace(/\.\d+Z$/, 'Z'),
       }).toString();
       const body = new URLSearchParams({
@@ -130,7 +134,7 @@ export function oidcRoleSource({
         throw unreachable(name, `${url.host} does not respond`, error);
       }
       if (!answer.ok) {
-        throw unusable(name, `${url.host} rejected the request with ${refusalCode(text)} (${answer.status})`);
+        throw credentialsError(name, `${url.host} rejected the request with ${refusalCode(text)} (${answer.status})`);
       }
       return toCredentials(parse(text, assumedSchema, name).Credentials);
     },
@@ -141,7 +145,7 @@ async function readToken(tokenFile: string, name: string): Promise<string> {
   try {
     return decodeLines(await readBounded(tokenFile, TOKEN_BYTES_MAX)).trim();
   } catch (error) {
-    throw unusable(name, `the token file ${tokenFile} cannot be read`, error);
+    throw credentialsError(name, `the token file ${tokenFile} cannot be read`, error);
   }
 }
 
@@ -160,7 +164,7 @@ function parse<T>(text: string, schema: z.ZodType<T>, name: string): T {
     return schema.parse(JSON.parse(text));
   } catch {
     // The original error is dropped, because it would quote secrets from the response.
-    throw unusable(name, 'the response contains no access key');
+    throw credentialsError(name, 'the response contains no access key');
   }
 }
 
@@ -168,7 +172,7 @@ function refusalCode(text: string): string {
   return refusalSchema.safeParse(tryParseJson(text)).data?.Code ?? 'an unrecognised response';
 }
 
-function unusable(name: string, reason: string, cause?: unknown): EtcdOpsError {
+function credentialsError(name: string, reason: string, cause?: unknown): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: `No credentials for OSS could be obtained from ${name}: ${reason}`,
     remedy: {

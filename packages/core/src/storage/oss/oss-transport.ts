@@ -31,6 +31,7 @@ interface SdkResponse {
   res?: IncomingMessage | { status: number; headers: IncomingHttpHeaders };
 }
 
+/** A minimal document for the SDK to parse in place of a large body that the caller parses itself. */
 const EMPTY_ANSWER = Buffer.from('<Answer><Empty/></Answer>');
 
 /**
@@ -65,11 +66,17 @@ export class OssTransport {
       const status = response.statusCode ?? 0;
       const { headers } = response;
       exchange.answer = { status, headers };
+      // A successful download is passed on as a stream. Any other body is read here.
       if (request.customResponse === true && status < 300) return { status, headers, res: response };
       const data = await readDocument(response);
       exchange.answer.body = data;
-      const shown = exchange.readsBody === true && status < 300 ? EMPTY_ANSWER : data;
-      return { status, headers, data: shown, ...(request.customResponse === true ? {} : { res: { status, headers } }) };
+      const bodyForSdk = exchange.readsBody === true && status < 300 ? EMPTY_ANSWER : data;
+      return {
+        status,
+        headers,
+        data: bodyForSdk,
+        ...(request.customResponse === true ? {} : { res: { status, headers } }),
+      };
     } catch (error) {
       exchange.failure = error;
       throw error;

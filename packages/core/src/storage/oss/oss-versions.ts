@@ -53,6 +53,7 @@ export async function readObjectWorm(
   );
   if (text === undefined || element(text, 'ObjectWormEnabled') !== 'Enabled') return undefined;
   const [mode, days, years] = [element(text, 'Mode'), element(text, 'Days'), element(text, 'Years')];
+  // The default period is given either in days or in years.
   const defaultDays = days === undefined ? Number(years) * 365 : Number(days);
   return mode === undefined ? { enabled: true } : { enabled: true, defaultMode: modeOf(mode), defaultDays };
 }

@@ -37,7 +37,6 @@ export interface ProbeOptions {
 /**
  * Tests every behaviour that etcd-ops relies on, and deletes the test objects afterwards, even if it is cancelled.
  * @returns the results, and `isClean` if no test object is left.
- * @throws EtcdOpsError CANCELLED.
  */
 export async function probeStore(
   store: ObjectStore,
@@ -53,6 +52,7 @@ export async function probeStore(
   const hasPassed = (name: BehaviourName): boolean => results.some((one) => one.name === name && one.answer === 'yes');
   try {
     for (const name of Object.keys(STORE_BEHAVIOURS) as BehaviourName[]) {
+      // The first prerequisite that has not passed.
       const lacks = STORE_BEHAVIOURS[name].needs?.find((needed) => !hasPassed(needed));
       results.push(
         lacks === undefined ? await tryBehaviour(store, name, options, written) : { name, answer: 'unknown', lacks },
@@ -63,6 +63,7 @@ export async function probeStore(
     throw error;
   }
   if (await deleteTestObjects()) return { results, isClean: true };
+  // Waiting can help only if the store deletes objects at all, and the lock test has locked one.
   if (!hasPassed('deletion') || !hasPassed('locks')) return { results, isClean: false };
   // Some test objects could not be deleted. The only expected cause is the test of object locks, which locks an object for a few seconds.
   // That test runs last, so wait for its lock to expire, and then delete the last key.
@@ -76,10 +77,7 @@ export async function probeStore(
   };
 }
 
-/**
- * Tests one behaviour of the store, and adds the object keys that the test may have written to `written`.
- * @throws EtcdOpsError CANCELLED.
- */
+/** Tests one behaviour of the store, and adds the object keys that the test may have written to `written`. */
 export async function tryBehaviour(
   store: ObjectStore,
   name: BehaviourName,
@@ -93,6 +91,7 @@ export async function tryBehaviour(
     return folder + object;
   };
   try {
+    // A test returns undefined if it passes, and otherwise overrides `answer`.
     return { name, answer: 'yes', ...(await behaviour.run({ store, folder, keyOf, partBytes, signal })) };
   } catch (error) {
     if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;

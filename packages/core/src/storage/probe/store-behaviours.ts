@@ -82,6 +82,7 @@ async function readsRanges({ store, keyOf }: Trial): Promise<Doubt | undefined> 
   if (!middle.equals(body.subarray(100, 120)) || !end.equals(body.subarray(-224))) {
     return no({ en: 'a range request returned the wrong bytes', zh: '按范围读出的字节与对象的该部分不同' });
   }
+  // This is undefined, and so a pass, if the object is not found.
   return (
     (await store.stat(`${key}-missing`)) &&
     no({ en: 'an object that was never written was found', zh: '找到了从未写入的对象' })
@@ -136,18 +137,19 @@ async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Dou
 }
 
 async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
-  const [kept, ...doomed] = [keyOf('a'), keyOf('a-b'), keyOf('c/d')];
-  for (const key of [kept, ...doomed]) await store.put(key, randomBytes(64));
+  const [kept, ...toDelete] = [keyOf('a'), keyOf('a-b'), keyOf('c/d')];
+  for (const key of [kept, ...toDelete]) await store.put(key, randomBytes(64));
   try {
-    await store.delete([...doomed, `${folder}missing`]);
+    await store.delete([...toDelete, `${folder}missing`]);
   } catch (error) {
+    // If the bucket locks new objects, a refused deletion says nothing about whether the store can delete.
     const lock = isEtcdOpsError(error, 'STORE_DENIED') ? await store.objectLock?.(kept) : undefined;
     if (lock?.retainUntilMs === undefined) throw error;
     const until = new Date(lock.retainUntilMs).toISOString();
     return { answer: 'unknown', seen: { en: `new objects are locked until ${until}`, zh: `新对象被锁定到 ${until}` } };
   }
   const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
-  for (const key of doomed) {
+  for (const key of toDelete) {
     if (listed.includes(key) || (await store.stat(key)) !== undefined) {
       return no({ en: 'a deleted object was still there', zh: '已删除的对象仍然存在' });
     }
@@ -158,6 +160,7 @@ async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<
 }
 
 async function listsInOrder({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
+  // These names are sorted differently by byte order, by number, without regard to case, and by a file system walk.
   const keys = ['a/9', 'a/b/1', 'a/10', 'a/_', 'a/Z', 'a/b0', 'a/0-1'].map(keyOf);
   for (const key of [...keys, keyOf('a-b/1')]) await store.put(key, randomBytes(1));
   const expected = keys.toSorted();
@@ -191,11 +194,13 @@ async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<D
 }
 
 async function storesLargeObjects({ store, keyOf, partBytes, signal }: Trial): Promise<Doubt | undefined> {
+  // Large enough for three parts.
   const [key, bytes] = [keyOf('object'), 2 * partBytes + 12_345];
   const [written, read] = [createHash('sha256'), createHash('sha256')];
   let wasVisibleEarly = false;
   async function* content(): AsyncGenerator<Buffer> {
     for (let left = bytes; left > 0; left -= 2 ** 20) {
+      // Before the last chunk, check that the object is not visible yet.
       if (left <= 2 ** 20) wasVisibleEarly = (await store.stat(key)) !== undefined;
       const chunk = randomBytes(Math.min(left, 2 ** 20));
       written.update(chunk);
@@ -249,6 +254,7 @@ async function extendsLocks({ store, keyOf }: Trial): Promise<Doubt | undefined>
     return no({ en: 'a lock was accepted, but the store does not report it', zh: '锁定被接受，却没有显示出来' });
   }
   await store.delete([key]).catch(() => undefined);
+  // In a versioned bucket, the deletion may succeed and only hide the object. It is kept if a version with content remains.
   const isKept =
     (await store.stat(key)) !== undefined || (await store.versions?.ofKey(key))?.some(({ bytes }) => bytes > 0);
   return isKept === true

@@ -30,6 +30,7 @@ export class ConditionalPuts {
   }
 
   async put(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
+    // Only one put at a time runs the test. The others wait for its answer.
     while (this.#honoursCondition === undefined && this.#trial !== undefined) await this.#trial;
     if (this.#honoursCondition === undefined) {
       const trial = this.#putAndTest(key, body, signal);
@@ -45,21 +46,23 @@ export class ConditionalPuts {
   }
 
   async #putAndTest(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
+    // An untested server might overwrite an existing object.
     if ((await this.#bucket.stat(key, { signal })) !== undefined) return 'exists';
-    const first = await this.#bucket.put(key, body, { signal, ifAbsent: true });
-    if (first === 'exists') this.#honoursCondition = 'yes';
-    if (first !== 'unsupported') {
+    const outcome = await this.#bucket.put(key, body, { signal, ifAbsent: true });
+    if (outcome === 'exists') this.#honoursCondition = 'yes';
+    // `unsupported` means that the server has refused the condition itself.
+    if (outcome !== 'unsupported') {
       // The object is already stored, so an error in the test does not fail the put. The next put repeats the test.
-      if (first === 'created') {
-        this.#honoursCondition = await this.#isHonoured(key, body, signal).catch(() => undefined);
+      if (outcome === 'created') {
+        this.#honoursCondition = await this.#testCondition(key, body, signal).catch(() => undefined);
       }
-      return first;
+      return outcome;
     }
     this.#honoursCondition = 'no';
     return await this.#putAfterStat(key, body, signal);
   }
 
-  async #isHonoured(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'yes' | 'no'> {
+  async #testCondition(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'yes' | 'no'> {
     for (let trial = 0; trial < TRIALS; trial++) {
       if ((await this.#bucket.put(key, body, { signal, ifAbsent: true })) === 'exists') return 'yes';
     }

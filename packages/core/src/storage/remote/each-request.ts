@@ -29,6 +29,7 @@ export function aroundEachRequest(inner: RemoteBucket, around: AroundRequest): R
     deleteBatch: (keys, options) => run('delete', options, () => inner.deleteBatch(keys, options)),
     startUpload: (key, options) => run('startUpload', options, () => inner.startUpload(key, options)),
     abortUpload: (upload, options) => run('abortUpload', options, () => inner.abortUpload(upload, options)),
+    // A bucket has either multipart uploads or resumable ones.
     ...(inner.appendUpload === undefined
       ? {
           uploadPart: (part, options) =>

@@ -71,7 +71,6 @@ export class HttpConnection {
     this.#dialect = dialect;
   }
 
-  /** @throws EtcdOpsError for every failure. */
   async call<Result>(request: WireRequest, call: HttpCall<Result>): Promise<Result> {
     let response: IncomingMessage | undefined;
     try {
@@ -84,7 +83,7 @@ export class HttpConnection {
         return call.read({ status, headers, body: Buffer.alloc(0), stream: response });
       }
       const answer = { status, headers, body: await readDocument(response) };
-      return isUnderstood ? call.read(answer) : this.#refused(answer, call);
+      return isUnderstood ? call.read(answer) : this.#handleRefusal(answer, call);
     } catch (error) {
       response?.destroy();
       if (error instanceof EtcdOpsError) throw error;
@@ -102,9 +101,11 @@ export class HttpConnection {
     this.#http.close();
   }
 
-  #refused<Result>(answer: HttpAnswer, { action, refusals = {} }: HttpCall<Result>): Result {
+  /** Handles a status that the call does not expect. Returns the result for an expected error code, and otherwise throws. */
+  #handleRefusal<Result>(answer: HttpAnswer, { action, refusals = {} }: HttpCall<Result>): Result {
     const { status, headers } = answer;
     const refusal =
+      // Prefer the service's own error. A few statuses, which a gateway may send, count without one.
       (status >= 400 ? this.#dialect.refusalOf(answer) : undefined) ??
       (isRefusalByStatus(answer) ? { reason: `HTTP ${status}`, detail: describeAnswer(answer) } : undefined);
     // A 404 page from another server must not be mistaken for a missing object.

@@ -23,7 +23,7 @@ export function downloadOf(
       ? contentRange(headerOf(answer, 'content-range'))
       : contentRange(undefined, Number(headerOf(answer, 'content-length')));
   const object = { key, bytes, modifiedAtMs: Date.parse(answer.headers['last-modified'] ?? '') || 0, etag };
-  const body = checksum !== undefined && end - start === bytes ? checked(stream, object, checksum) : stream;
+  const body = checksum !== undefined && end - start === bytes ? verifyingChecksum(stream, object, checksum) : stream;
   return { object, start, end, body, discard: () => void stream.destroy() };
 }
 
@@ -59,7 +59,7 @@ async function* emptyBody(): AsyncGenerator<Uint8Array> {}
  * Verifies the checksum of a download. The last chunk is not passed on until the checksum matches, so that no reader mistakes a corrupted
  * object for a complete one.
  */
-async function* checked(
+async function* verifyingChecksum(
   body: AsyncIterable<Buffer>,
   { key, bytes }: RemoteObject,
   { name, value, running }: StoredChecksum,

@@ -14,24 +14,26 @@ export function listingCuts(
   sample: { first: string; last: string },
   { until, pieces, pages }: { until: string | undefined; pieces: number; pages: number },
 ): string[] {
-  const number = countingPart(sample);
-  if (number === undefined || pieces < 2) return [];
-  const { begin, end } = number;
-  const head = sample.last.slice(0, begin);
+  const counter = findCounter(sample);
+  if (counter === undefined || pieces < 2) return [];
+  const { begin, end } = counter;
+  const keyPrefix = sample.last.slice(0, begin);
   const width = end - begin;
   const lastNumber = Number(sample.last.slice(begin, end));
   const sampleSpan = lastNumber - Number(sample.first.slice(begin, end));
-  const bound = until?.startsWith(head) === true ? numberOf(until.slice(begin, end), width) : undefined;
+  // If `until` has the same form as the sample, its number is the end. The rest is then divided evenly, in steps of at least `plannedStep`.
+  const endNumber = until?.startsWith(keyPrefix) === true ? parseFixedWidth(until.slice(begin, end), width) : undefined;
   const plannedStep = Math.ceil(sampleSpan * SAMPLES_PER_PAGE * pages);
-  const count = bound === undefined ? pieces : Math.min(pieces, Math.floor((bound - lastNumber) / plannedStep));
-  const step = bound === undefined ? plannedStep : Math.floor((bound - lastNumber) / count);
+  const count = endNumber === undefined ? pieces : Math.min(pieces, Math.floor((endNumber - lastNumber) / plannedStep));
+  const step = endNumber === undefined ? plannedStep : Math.floor((endNumber - lastNumber) / count);
   const cuts: string[] = [];
+  // `count` ranges need one cut fewer. Stop early if the number outgrows its width.
   for (
     let cut = lastNumber + step;
     cuts.length < count - 1 && String(cut).length <= width && cut <= Number.MAX_SAFE_INTEGER;
     cut += step
   ) {
-    cuts.push(head + String(cut).padStart(width, '0'));
+    cuts.push(keyPrefix + String(cut).padStart(width, '0'));
   }
   return cuts.filter((cut) => until === undefined || cut < until);
 }
@@ -40,17 +42,18 @@ export function listingCuts(
  * Finds the first embedded number in which two object keys differ. The number must have the same width in both keys, and be larger in the
  * second key.
  */
-function countingPart({ first, last }: { first: string; last: string }): { begin: number; end: number } | undefined {
+function findCounter({ first, last }: { first: string; last: string }): { begin: number; end: number } | undefined {
   let begin = 0;
+  // Find the first difference, and then widen it to the whole number around it.
   while (begin < first.length && first[begin] === last[begin]) begin++;
   while (begin > 0 && isDigit(last[begin - 1])) begin--;
   let end = begin;
   while (isDigit(last[end])) end++;
-  const [from, to] = [first, last].map((key) => numberOf(key.slice(begin, end), end - begin));
+  const [from, to] = [first, last].map((key) => parseFixedWidth(key.slice(begin, end), end - begin));
   return from === undefined || to === undefined || to <= from ? undefined : { begin, end };
 }
 
-function numberOf(text: string, width: number): number | undefined {
+function parseFixedWidth(text: string, width: number): number | undefined {
   if (width === 0 || text.length !== width || !/^\d+$/.test(text)) return undefined;
   const value = Number(text);
   return Number.isSafeInteger(value) ? value : undefined;

@@ -31,7 +31,7 @@ export async function uploadInParts(upload: MultipartUpload): Promise<number> {
   try {
     const parts = await sendParts(upload, uploadId);
     throwIfAborted(signal, 'Writing', key);
-    await complete(upload, { uploadId, parts, before });
+    await completeAndConfirm(upload, { uploadId, parts, before });
     return upload.parts.bytes;
   } catch (error) {
     await abandonUpload(bucket, { key, uploadId });
@@ -39,6 +39,7 @@ export async function uploadInParts(upload: MultipartUpload): Promise<number> {
   }
 }
 
+/** Aborts an upload and ignores failures. It has its own timeout, because the caller's signal may already be aborted. */
 export async function abandonUpload(bucket: RemoteBucket, upload: Upload): Promise<void> {
   await bucket.abortUpload(upload, { signal: responseTimeout(ABORT_TIMEOUT_MS) }).catch(() => undefined);
 }
@@ -77,23 +78,24 @@ async function sendParts(upload: MultipartUpload, uploadId: string): Promise<Par
   return receipts.toSorted((left, right) => left.partNumber - right.partNumber);
 }
 
-async function complete(
+async function completeAndConfirm(
   { bucket, key, parts: { bytes }, signal }: MultipartUpload,
   done: { uploadId: string; parts: PartReceipt[]; before: RemoteObject | undefined },
 ): Promise<void> {
-  let answerLost: unknown;
+  let notFoundError: unknown;
   try {
     await bucket.completeUpload!({ key, uploadId: done.uploadId, parts: done.parts }, { signal });
   } catch (error) {
     // "Not found" may mean that an earlier attempt completed the upload, and only its response was lost.
     if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
-    answerLost = error;
+    notFoundError = error;
   }
   const found = await bucket.stat(key, { signal });
-  if (found?.bytes === bytes && (answerLost === undefined || found.etag !== done.before?.etag)) return;
+  // After "not found", the right size is not enough, because an older object may have it too.
+  if (found?.bytes === bytes && (notFoundError === undefined || found.etag !== done.before?.etag)) return;
   throw new EtcdOpsError('STORE_FAILED', {
     message: `Writing ${key} failed at ${bucket.description}: the upload was completed, but ${found === undefined ? 'the object does not exist' : `the object has ${found.bytes} bytes instead of ${bytes} bytes`}`,
-    ...(answerLost === undefined ? {} : { cause: answerLost }),
+    ...(notFoundError === undefined ? {} : { cause: notFoundError }),
   });
 }
 

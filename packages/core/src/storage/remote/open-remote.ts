@@ -57,6 +57,7 @@ export function remoteStoreOf(
 ): ObjectStore {
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
   const { requestsInFlightMax = READS_AHEAD } = spec;
+  // The layers are wrapped from the inside out, in the reverse of the order above.
   const authenticated = namingCredentials(renewingCredentials(bucket, clock), spec);
   const limited = limitedBucket(detectingTls(authenticated, spec.endpoint), {
     clock,
@@ -69,6 +70,7 @@ export function remoteStoreOf(
     random,
     deadlineMs: spec.retryDeadlineMs ?? RETRY_DEADLINE_MS_DEFAULT,
     firstAnswerMs: spec.retryDeadlineMs ?? firstAnswerMs,
+    // A configured deadline applies as it is, and is neither shortened nor extended.
     mayOutlastOutages: spec.retryDeadlineMs === undefined,
     onRetry: (request) => meter?.retried(request),
   });
@@ -90,6 +92,7 @@ export function remoteStoreOf(
  */
 function untilAborted(inner: RemoteBucket, signal: AbortSignal | undefined): RemoteBucket {
   if (signal === undefined) return inner;
+  // Every pending request listens to this signal, so Node's warning about many listeners is turned off.
   setMaxListeners(0, signal);
   // `facts.stopping` tells a worker to return its task to the queue instead of marking it as failed.
   const stopping = () =>

@@ -20,7 +20,9 @@ const SYMPTOMS = ['STORE_FAILED', 'STORE_REFUSED', 'STORE_UNREACHABLE'] as const
  */
 export function detectingTls(inner: RemoteBucket, endpoint: string | undefined): RemoteBucket {
   if (endpoint?.startsWith('http://') !== true || !URL.canParse(endpoint)) return inner;
+  // Through a proxy, a direct handshake would show nothing.
   if (Object.keys(proxyEnvironment(endpoint, setVariables())).length > 0) return inner;
+  // Undefined until the first request ends, false once one has succeeded, and otherwise the result of the single handshake.
   let isTls: Promise<boolean> | false | undefined;
   return aroundEachRequest(inner, async (_, send) => {
     try {

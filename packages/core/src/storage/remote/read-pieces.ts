@@ -23,6 +23,7 @@ interface PiecesOptions {
   from: number;
   to: number;
   connectionsMax: number;
+  /** Set if the caller is done with each chunk before it asks for the next, so that chunks need not be copied. */
   mayReuseChunks: boolean;
   signal: AbortSignal | undefined;
 }
@@ -38,9 +39,11 @@ export async function* readPieces(
   const pieces: Piece[] = [];
   const hasCapacity = (): boolean =>
     pieces.length < connectionsMax && (pieces.length < BUFFERS.own || buffersInUse < BUFFERS.shared);
+  // The buffer of the piece that was just finished, which the next download reuses.
   let spare: Buffer | undefined;
   try {
     for (let offset = from; offset < to || pieces.length > 0;) {
+      // Start as many downloads as are allowed, and then yield the oldest piece.
       for (; offset < to && hasCapacity(); offset += PIECE_BYTES) {
         const body = read({ offset, length: Math.min(PIECE_BYTES, to - offset), signal });
         pieces.push(new Piece(spare ?? Buffer.allocUnsafeSlow(PIECE_BYTES), body));
@@ -63,7 +66,7 @@ export async function* readPieces(
  * otherwise count them as heap growth, and scan the whole heap 80 times per gigabyte. Those scans would take a third of the CPU time of a
  * restore.
  */
-function collectReceived(bytes: number): void {
+function collectGarbageAfter(bytes: number): void {
   uncollectedBytes += bytes;
   if (uncollectedBytes < PIECE_BYTES) return;
   uncollectedBytes = 0;
@@ -100,7 +103,7 @@ class Piece {
     try {
       for await (const chunk of body) {
         this.#filled += chunk.copy(this.buffer, this.#filled);
-        collectReceived(chunk.length);
+        collectGarbageAfter(chunk.length);
         this.#wake?.();
       }
     } catch (error) {

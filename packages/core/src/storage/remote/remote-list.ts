@@ -34,7 +34,7 @@ interface KeyRange {
   until: string | undefined;
 }
 
-/** A range that is listed page by page. */
+/** A range that is listed page by page. It is unrelated to the stretches of a lineage. */
 interface Stretch extends KeyRange {
   /** Pages not yet read. */
   pages: ObjectInfo[][];
@@ -84,8 +84,9 @@ class Listing {
     this.#signal = signal === undefined ? this.#stopped.signal : AbortSignal.any([signal, this.#stopped.signal]);
   }
 
+  /** Yields the pages in key order, always from the first stretch, while the stretches fetch in the background. */
   async *pages(prefix: string, after: string | undefined): AsyncGenerator<ObjectInfo[]> {
-    this.#begin({ prefix, after, until: undefined }, 0);
+    this.#startStretch({ prefix, after, until: undefined }, 0);
     for (let first = this.#stretches[0]; first !== undefined; first = this.#stretches[0]) {
       if (this.#failure !== undefined) throw this.#failure.error;
       const page = first.pages.shift();
@@ -106,27 +107,28 @@ class Listing {
     this.#wake();
   }
 
-  /** Wakes the tasks that are waiting to continue listing their key ranges. */
+  /** Wakes everything that waits for a change: the reader of the pages, and the paused stretches. */
   #wake(): void {
     this.#changed.resolve();
     this.#changed = Promise.withResolvers();
   }
 
-  #begin(range: KeyRange, index: number): void {
+  /** Inserts a stretch at `index`, and starts fetching it. The reader throws the first failure. */
+  #startStretch(range: KeyRange, index: number): void {
     const stretch = { ...range, pages: [], done: false };
     this.#stretches.splice(index, 0, stretch);
-    void this.#list(stretch).catch((error: unknown) => {
+    void this.#fetchPages(stretch).catch((error: unknown) => {
       this.#failure ??= { error };
       this.#wake();
     });
   }
 
-  async #list(stretch: Stretch): Promise<void> {
+  async #fetchPages(stretch: Stretch): Promise<void> {
     let next: string | undefined;
     let lastKey = '';
     let page: Page = { objects: [] };
     while (!stretch.done) {
-      while (this.#isFull(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
+      while (this.#mustPause(stretch) && !this.#stopped.signal.aborted) await this.#changed.promise;
       if (this.#stopped.signal.aborted) return;
       // Try to split the rest of this range, because other ranges may have finished in the meantime and freed capacity.
       if (this.#split(stretch, page)) return;
@@ -141,12 +143,13 @@ class Listing {
       const wanted = page.objects.filter(({ key }) => isWithin(stretch, key) && isKey(key));
       if (wanted.length > 0) stretch.pages.push(wanted);
       if (this.#pagesSeen === 1) this.#isOnFirstPage = wanted.length > 0;
+      // The store does not know `until`, so a stretch ends once a page has gone past it.
       stretch.done = next === undefined || (stretch.until !== undefined && lastKey > stretch.until);
       this.#wake();
     }
   }
 
-  #isFull(stretch: Stretch): boolean {
+  #mustPause(stretch: Stretch): boolean {
     if (this.#isOnFirstPage) return true;
     if (stretch === this.#stretches[0]) return stretch.pages.length >= PAGES_AHEAD_MAX;
     return this.#stretches.reduce((unread, { pages }) => unread + pages.length, 0) >= PAGES_UNREAD_MAX;
@@ -158,7 +161,7 @@ class Listing {
     if (ranges === undefined) return false;
     stretch.done = true;
     const index = this.#stretches.indexOf(stretch);
-    for (const [offset, range] of ranges.entries()) this.#begin(range, index + 1 + offset);
+    for (const [offset, range] of ranges.entries()) this.#startStretch(range, index + 1 + offset);
     this.#wake();
     return true;
   }
@@ -169,12 +172,14 @@ class Listing {
    * a range returns nothing. Without it, each such range would fetch the first page of the next folder.
    */
   #rangesAfter({ prefix, until }: Stretch, objects: readonly ObjectInfo[]): KeyRange[] | undefined {
+    // The second half of the page is the sample from which `listingCuts` extrapolates.
     const [middle, last] = [objects[objects.length >>> 1]?.key, objects.at(-1)?.key];
     if (middle === undefined || last === undefined || !isKey(last)) return undefined;
     const folder = last.slice(0, last.lastIndexOf('/') + 1);
     const afterFolder = folder === prefix ? [] : [{ prefix, after: folder + END_OF_FOLDER, until }];
     // The rest of the folder of an ignored key is not listed.
     if (this.#isIgnored?.(last) === true) return afterFolder;
+    // The free capacity for ranges in this folder. The `+ 1` is the stretch that is being replaced.
     const pieces = STRETCHES_MAX - this.#stretches.filter(({ done }) => !done).length + 1 - afterFolder.length;
     if (pieces < 1 || !middle.startsWith(folder)) return undefined;
     // Use longer ranges for a long listing, because each range ends with a page that is partly wasted.
@@ -182,6 +187,7 @@ class Listing {
     const cuts =
       this.#pagesSeen < PAGES_BEFORE_CUTS ? [] : listingCuts({ first: middle, last }, { until, pieces, pages });
     const inFolder = [last, ...cuts].map((after, index) => ({ prefix: folder, after, until: cuts[index] ?? until }));
+    // A single range would be no split.
     return cuts.length + afterFolder.length === 0 ? undefined : [...inFolder, ...afterFolder];
   }
 }

@@ -41,11 +41,13 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
   const { etag } = read.object;
   const { end } = read;
   let position = read.start;
-  refuseLarge(key, read, options.bytesMax);
+  requireWithinLimit(key, read, options.bytesMax);
   // A weak ETag does not guarantee equal bytes (RFC 9110, section 8.8.1).
   const maySplit = connectionsMax > 1 && etag !== '' && !etag.startsWith('W/');
+  // How far the connection has fallen behind the rate in `SLOW`. Only the time spent waiting for its chunks counts.
   let behindMs = 0;
   const shouldSplit = (): boolean => maySplit && behindMs > SLOW.behindMs && end - position > 2 * PIECE_BYTES;
+  // Each round reads one connection until the range ends, the connection breaks, or it proves slow.
   for (let fruitless = 0; ;) {
     const from = position;
     let failure: unknown;
@@ -76,7 +78,7 @@ async function* readResuming(bucket: RemoteBucket, key: string, options: RangeOp
       return yield* readPieces(readPiece, { from: position, to: end, connectionsMax, mayReuseChunks, signal });
     }
     fruitless = position > from ? 0 : fruitless + 1;
-    if (fruitless >= FRUITLESS_MAX) throw brokenOff(bucket, key, { position, end, failure });
+    if (fruitless >= FRUITLESS_MAX) throw incompleteDownloadError(bucket, key, { position, end, failure });
     read = await openRange(bucket, key, { from: position, to: end }, { ...options, etag });
   }
 }
@@ -146,7 +148,7 @@ function assertRange(bucket: RemoteBucket, key: string, wanted: RemoteRange, rea
   });
 }
 
-function refuseLarge(key: string, read: RemoteRead, bytesMax: number | undefined): void {
+function requireWithinLimit(key: string, read: RemoteRead, bytesMax: number | undefined): void {
   const bytes = read.end - read.start;
   if (bytesMax === undefined || bytes <= bytesMax) return;
   read.discard();
@@ -155,7 +157,7 @@ function refuseLarge(key: string, read: RemoteRead, bytesMax: number | undefined
   });
 }
 
-function brokenOff(
+function incompleteDownloadError(
   bucket: RemoteBucket,
   key: string,
   { position, end, failure }: { position: number; end: number; failure: unknown },

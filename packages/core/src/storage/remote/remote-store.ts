@@ -67,7 +67,9 @@ export class RemoteStore implements ObjectStore {
         ? undefined
         : remoteVersions(bucket, options.prefix, options.connectionsMax);
     this.folders = (prefix, call) =>
-      bucket.listFoldersPage === undefined ? this.#foldersOfKeys(prefix, call) : this.#folders(prefix, call);
+      bucket.listFoldersPage === undefined
+        ? this.#foldersFromKeys(prefix, call)
+        : this.#foldersFromBucket(prefix, call);
   }
 
   get description(): string {
@@ -181,7 +183,8 @@ export class RemoteStore implements ObjectStore {
     return Promise.resolve();
   }
 
-  async #foldersOfKeys(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
+  /** Finds folders in a listing of keys, by jumping from each folder to the next. If the order is unreliable, it lists all keys. */
+  async #foldersFromKeys(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     const names = new Set(this.#listings.trustsOrder ? await skipThroughFolders(this, prefix, options) : []);
     // Use this result only if the server still appears to list in byte order. A server that lists `prod/` before `prod-eu/` could have made
     // the search skip a folder.
@@ -193,7 +196,7 @@ export class RemoteStore implements ObjectStore {
     return [...names];
   }
 
-  async #folders(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
+  async #foldersFromBucket(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     assertPrefix(prefix);
     const fullPrefix = this.#options.prefix + prefix;
     const names: string[] = [];
@@ -217,11 +220,13 @@ export class RemoteStore implements ObjectStore {
     const { signal, onProgress } = options;
     const bucket = this.#bucket;
     const { partsInFlightMax, isPaced = false } = this.#options;
-    const wanted = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
+    const neededPartBytes = partBytesFor(bytesMax, this.#options.partBytes, bucket.limits);
     // The parts of a resumable upload must be multiples of 256 KiB.
-    const partBytes = bucket.appendUpload === undefined ? wanted : Math.ceil(wanted / MEBIBYTE) * MEBIBYTE;
+    const partBytes =
+      bucket.appendUpload === undefined ? neededPartBytes : Math.ceil(neededPartBytes / MEBIBYTE) * MEBIBYTE;
     // Read one byte more than expected, to detect a file that has grown.
     const body = await parts.whole(Buffer.allocUnsafeSlow(Math.min(bytesMax + 1, partBytes)), signal);
+    // `body` is set if the whole content has fitted into the buffer.
     if (body !== undefined) {
       await bucket.put(key, body, { signal });
       onProgress?.(body.length);

@@ -25,7 +25,7 @@ export function remoteVersions(bucket: RemoteBucket, storePrefix: string, connec
       // The versions of the last key may go on in the next page.
       const histories = (next === undefined ? groups : groups.slice(0, -1))
         .filter(([key]) => key > after && isKey(key))
-        .map(([key, own]) => oldestFirst({ key, versions: own }));
+        .map(([key, keyVersions]) => oldestFirst({ key, versions: keyVersions }));
       return { histories, isLast: next === undefined };
     },
     async ofKey(key, { signal } = {}) {

@@ -23,12 +23,14 @@ const RENEWAL_MS_MAX = 30_000;
 export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBucket {
   const { credentials } = inner;
   if (credentials === undefined) return inner;
+  // Increases whenever a renewal has changed the credentials.
   let generation = 0;
   let pauseMs = 0;
   let nextRenewalMs = -Infinity;
   let renewal = Promise.resolve();
 
   const renew = async (): Promise<void> => {
+    // After a long time without a rejection, the delay starts from its minimum again.
     const isNewTrouble = monotonicMs(clock) - nextRenewalMs > PAUSE_MS_MAX;
     pauseMs = isNewTrouble ? PAUSE_MS_MIN : nextBackoffMs(pauseMs, PAUSE_MS_MAX);
     // No second renewal starts while this one runs.
@@ -48,6 +50,7 @@ export function renewingCredentials(inner: RemoteBucket, clock: Clock): RemoteBu
       if (!isRefusal(error)) throw error;
       if (generation === sentWith && monotonicMs(clock) >= nextRenewalMs) renewal = renew();
       await unlessAborted(renewal, signal);
+      // Do not repeat the request with the same credentials, or with a body that can be sent only once.
       if (generation === sentWith || isStream) throw error;
       return await send();
     }

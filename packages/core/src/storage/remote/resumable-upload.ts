@@ -34,6 +34,7 @@ export interface ResumableUpload extends WriteOptions {
  */
 export async function uploadResumably(upload: ResumableUpload): Promise<void> {
   const { bucket, key, signal } = upload;
+  // If the response to the last request is lost, only a changed ETag distinguishes the new object from an older one.
   const before = await bucket.stat(key, { signal });
   const uploadId = await bucket.startUpload(key, { signal });
   const session = new Session(upload, uploadId);
@@ -74,6 +75,7 @@ class Session {
     this.#uploadId = uploadId;
   }
 
+  /** Tries to send a whole file in one request. It reads the file once beforehand, because the request carries the checksum. */
   async sendFile(): Promise<void> {
     const { file, signal, onProgress } = this.#upload;
     if (file === undefined) return;
@@ -89,10 +91,12 @@ class Session {
     try {
       await this.#append({ offset: 0, bytes, body: chunksOf(file.handle, bytes, { signal, onProgress }) });
     } catch (error) {
+      // After a retriable failure, `sendPieces` continues the upload.
       if (!isRetriable(error)) throw error;
     }
   }
 
+  /** Sends the content in pieces of `partsPerPiece` parts, unless the upload is complete. A short or empty piece is the last. */
   async sendPieces(): Promise<void> {
     if (this.#isComplete) return;
     const { parts, partBytes, partsPerPiece, signal, onProgress } = this.#upload;
@@ -119,6 +123,7 @@ class Session {
     const isDelivered = (): boolean => this.#isComplete || (!isLast && this.#storedBytes >= offset + piece.length);
     for (let fruitless = 0; !isDelivered();) {
       const from = this.#storedBytes;
+      // Fail if the store is missing earlier bytes, which are no longer in memory, claims more than this piece, or makes no progress.
       if (from < offset || from > offset + piece.length || fruitless >= FRUITLESS_MAX) {
         throw new EtcdOpsError('STORE_FAILED', {
           message: `Writing ${key} failed at ${bucket.description}: the store has kept only ${from} of the ${offset + piece.length} bytes that were sent`,

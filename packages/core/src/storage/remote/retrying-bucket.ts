@@ -48,6 +48,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   // Only a successful request shows that the endpoint and the credentials are correct.
   let hasSucceeded = false;
   let firstFailureMs: number | undefined;
+  // Notes a failure, and returns whether the store has never responded and the shorter deadline for that case has passed.
   const missedFirstAnswer = (error: unknown): boolean => {
     if (!isEtcdOpsError(error, 'STORE_UNREACHABLE')) hasAnswered = true;
     firstFailureMs ??= monotonicMs(clock);
@@ -58,19 +59,21 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
     attempt: (attemptNumber: number) => Promise<Result>,
   ): Promise<Result> => {
     let permanentFailures = 0;
-    const wait = policy.mayOutlastOutages === true && hasSucceeded && READS.has(name) ? currentOutageWait() : undefined;
+    // Set if the caller, such as a restore, waits out outages of the store. Its reads then get a longer deadline.
+    const outageWait =
+      policy.mayOutlastOutages === true && hasSucceeded && READS.has(name) ? currentOutageWait() : undefined;
     const options: RetryOptions = {
       ...policy,
-      ...(wait && OUTAGE_RETRIES),
-      signal: signal ?? wait?.signal,
+      ...(outageWait && OUTAGE_RETRIES),
+      signal: signal ?? outageWait?.signal,
       shouldRetry: (error) =>
         !missedFirstAnswer(error) &&
         isRetriable(error) &&
-        (wait !== undefined || !isLikelyPermanent(error) || ++permanentFailures < LIKELY_PERMANENT_ATTEMPTS_MAX),
+        (outageWait !== undefined || !isLikelyPermanent(error) || ++permanentFailures < LIKELY_PERMANENT_ATTEMPTS_MAX),
       askedDelayMs: (error) => (error instanceof StoreBusyError ? error.retryAfterMs : undefined),
       onRetry: ({ error, elapsedMs }) => {
         policy.onRetry?.(name, isEtcdOpsError(error) ? error.code : 'unknown');
-        if (elapsedMs >= OUTAGE_MS_MIN) wait?.onProgress?.(OUTAGE_PHASE, 0, 0);
+        if (elapsedMs >= OUTAGE_MS_MIN) outageWait?.onProgress?.(OUTAGE_PHASE, 0, 0);
       },
     };
     try {
@@ -79,7 +82,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
       return result;
     } catch (error) {
       // Stop waiting for outages from now on. Later reads only diagnose this failure, and must not wait through the same outage again.
-      if (wait !== undefined && isRetriable(error)) wait.isOver = true;
+      if (outageWait !== undefined && isRetriable(error)) outageWait.isOver = true;
       throw explainDeadline(error, inner, options.signal);
     }
   };
@@ -88,6 +91,7 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
     inner,
     async (request, send) => await withRetries(request, async () => await send()),
   );
+  // Three requests need more than a plain retry, and replace the wrappers from above.
   bucket.put = async (key, body, options) =>
     await withRetries({ name: 'put', signal: options.signal }, async (attemptNumber) => {
       const outcome = await inner.put(key, body, options);
@@ -98,19 +102,21 @@ export function retryingBucket(inner: RemoteBucket, policy: RetryPolicy): Remote
   if (inner.appendUpload !== undefined) {
     bucket.appendUpload = async (piece, options) => {
       const send = async (): Promise<number | 'complete'> => await inner.appendUpload!(piece, options);
+      // A streamed body can be sent only once.
       return piece.body instanceof Uint8Array
         ? await withRetries({ name: 'uploadPart', signal: options.signal }, send)
         : await send();
     };
   }
   bucket.deleteBatch = async (keys, options) => {
-    let left = keys;
+    // Retry only the keys that failed for a temporary reason. Denied keys are returned.
+    let remaining = keys;
     const denied: DeleteFailure[] = [];
     await withRetries({ name: 'delete', signal: options.signal }, async () => {
-      const failures = await inner.deleteBatch(left, options);
+      const failures = await inner.deleteBatch(remaining, options);
       denied.push(...failures.filter((failure) => failure.denied));
       const others = failures.filter((failure) => !failure.denied);
-      left = others.map(({ key }) => key);
+      remaining = others.map(({ key }) => key);
       if (others.length > 0) throw notYetDeleted(inner, others);
     });
     return denied;
@@ -122,6 +128,7 @@ function isLikelyPermanent(error: unknown): boolean {
   return error instanceof WrongAnswerError || error instanceof NoCredentialsError;
 }
 
+/** Returns a retriable error, by reporting the failed deletions with the status 503. */
 function notYetDeleted(bucket: RemoteBucket, failures: readonly DeleteFailure[]): Error {
   const { key, reason } = failures[0]!;
   return storeFailure({

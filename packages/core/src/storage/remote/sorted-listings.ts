@@ -33,6 +33,7 @@ export class SortedListings {
     if (this.#trustsOrder) {
       try {
         const listing = listKeys(this.#bucket, prefix, options);
+        // A caller that reads everything gets nothing until the whole listing has proved to be in order.
         for await (const object of options.readsAll === true ? await collect(listing) : listing) {
           yielded.last = object.key;
           if (isNeeded(object)) yielded.count++;
@@ -45,6 +46,7 @@ export class SortedListings {
       }
     }
     const sorted = await this.#readAndSort(prefix, options);
+    // If the full listing has more keys up to the last yielded one than were yielded, some were skipped and cannot be added now.
     if (sorted.filter((object) => object.key <= yielded.last && isNeeded(object)).length > yielded.count) {
       const message = `Listing ${prefix} failed at ${this.#bucket.description}: the list is out of order, because a later page had earlier keys`;
       throw new EtcdOpsError('STORE_FAILED', { message });
@@ -54,14 +56,14 @@ export class SortedListings {
 
   async #readAndSort(prefix: string, { after = '', pageKeysMax, signal }: ListKeysOptions): Promise<ObjectInfo[]> {
     const found = new Map<string, ObjectInfo>();
-    const tokens = new Set<string | undefined>();
+    const seenTokens = new Set<string | undefined>();
     let next: string | undefined;
     do {
-      if (tokens.has(next)) {
+      if (seenTokens.has(next)) {
         const message = `Listing ${prefix} failed at ${this.#bucket.description}: the list repeats a page`;
         throw new EtcdOpsError('STORE_REFUSED', { message });
       }
-      tokens.add(next);
+      seenTokens.add(next);
       const page = await this.#bucket.listPage(prefix, { next, pageKeysMax, signal });
       for (const object of page.objects) if (object.key > after && isKey(object.key)) found.set(object.key, object);
       ({ next } = page);

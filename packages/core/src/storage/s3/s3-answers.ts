@@ -43,7 +43,7 @@ export function checksumsOf(answer: UploadPartCommandOutput): Record<string, str
   return Object.fromEntries(found);
 }
 
-/** Error codes after which a later attempt may succeed; for all others a retry is useless. */
+/** Error codes after which a later attempt may succeed. Every other failure is reported as `denied`, and is not retried. */
 const TRANSIENT_CODES = ['InternalError', 'SlowDown', 'ServiceUnavailable', 'OperationAborted'];
 
 /** Returns the keys that DeleteObjects failed to delete. A key that did not exist counts as deleted. */
@@ -60,6 +60,7 @@ export function uploadsOf(page: ListMultipartUploadsCommandOutput): UploadsPage 
   const uploads = (page.Uploads ?? []).map(({ Key, UploadId, Initiated }) => ({
     key: Key ?? '',
     uploadId: UploadId ?? '',
+    // An upload without a start time counts as new.
     startedAtMs: Initiated?.getTime() ?? Date.now(),
   }));
   const markers = [page.NextKeyMarker ?? '', page.NextUploadIdMarker ?? ''];

@@ -11,6 +11,7 @@ import { definedOnly, worstTransition } from '../common/lifecycle-rules.ts';
 import { readS3Failure } from './s3-errors.ts';
 
 type Work<Result> = (client: S3Client, bucket: string, options: { abortSignal?: AbortSignal }) => Promise<Result>;
+/** Runs a request with the bucket's client, and converts its failure. `what` names the action in the error. */
 type Ask = <Result>(what: string, work: Work<Result>) => Promise<Result>;
 
 /** The error codes for an absent bucket setting. A server that does not support the request is assumed not to have the setting. */

@@ -48,7 +48,7 @@ import type { S3StoreSpec } from '../common/store-spec.ts';
 
 const MEBIBYTE = 1024 ** 2;
 /** The error codes of servers that do not support conditional puts at all. */
-const UNKNOWN_CONDITION = ['NotImplemented', 'UnsupportedOperation'];
+const CONDITION_UNSUPPORTED = ['NotImplemented', 'UnsupportedOperation'];
 
 /** MinIO lists unfinished uploads only for an exact object key, not for a prefix (ListMultipartUploads in cmd/erasure-multipart.go). */
 const UPLOADS_OF_MINIO =
@@ -88,7 +88,7 @@ export class S3Bucket implements RemoteBucket {
     options: RequestOptions & { ifAbsent?: boolean },
   ): Promise<'created' | 'exists' | 'unsupported'> {
     const command = new PutObjectCommand({
-      ...this.#at(key),
+      ...this.#objectParams(key),
       ...encryptionOf(this.#spec),
       Body: body,
       ContentLength: body.length,
@@ -102,7 +102,7 @@ export class S3Bucket implements RemoteBucket {
         const { status, reason } = readS3Failure(error);
         if (options.ifAbsent !== true) throw error;
         if (status === 412) return 'exists';
-        if (UNKNOWN_CONDITION.includes(reason)) return 'unsupported';
+        if (CONDITION_UNSUPPORTED.includes(reason)) return 'unsupported';
         throw error;
       }
     });
@@ -110,11 +110,12 @@ export class S3Bucket implements RemoteBucket {
 
   async read(key: string, range: RemoteRange, options: RequestOptions & VersionChoice): Promise<RemoteRead> {
     if ('to' in range && range.to !== undefined && range.to <= range.from) return await this.#readNothing(key, options);
-    const command = new GetObjectCommand({ ...this.#at(key, options), Range: rangeHeader(range) });
+    const command = new GetObjectCommand({ ...this.#objectParams(key, options), Range: rangeHeader(range) });
     const answer = await this.#connection.run(`Reading ${key}`, options, async (send) => {
       try {
         return await send((client, request) => client.send(command, request));
       } catch (error) {
+        // 416 means that the range is outside the object.
         if (readS3Failure(error).status === 416) return undefined;
         throw error;
       }
@@ -122,6 +123,7 @@ export class S3Bucket implements RemoteBucket {
     // rclone 1.73 rejects a suffix range that is longer than the object, although RFC 9110 requires it to return the whole object.
     if (answer === undefined && 'last' in range) return await this.read(key, { from: 0 }, options);
     if (answer === undefined) return await this.#readNothing(key, options);
+    // The SDK's abort signal covers only the request, so the body is stopped here.
     const body = answer.Body as unknown as Readable;
     const stop = (): void => void body.destroy();
     options.signal?.addEventListener('abort', stop, { once: true });
@@ -143,21 +145,22 @@ export class S3Bucket implements RemoteBucket {
       ...(options.next === undefined ? {} : { ContinuationToken: options.next }),
       ...(options.after === undefined || options.next !== undefined ? {} : { StartAfter: options.after }),
     });
-    const read = readListHere(command);
+    // Our faster parser takes the response from the SDK, and sets `parsed.page`. If it cannot, the SDK's result is used.
+    const parsed = readListHere(command);
     const page = await this.#connection.request(`Listing ${prefix}`, options, command);
-    return read.page ?? sdkListPage(page, { prefix, store: this.description });
+    return parsed.page ?? sdkListPage(page, { prefix, store: this.description });
   }
 
   async deleteBatch(keys: readonly string[], options: RequestOptions): Promise<DeleteFailure[]> {
     const { bucket: Bucket } = this.#spec;
     if (keys.length === 0) return [];
     return this.limits.deleteKeysMax === 1
-      ? await deleteOne(this.#connection, this.#at(keys[0]!), options)
+      ? await deleteOne(this.#connection, this.#objectParams(keys[0]!), options)
       : await deleteMany(this.#connection, { Bucket, keys }, options);
   }
 
   async startUpload(key: string, options: RequestOptions): Promise<string> {
-    const command = new CreateMultipartUploadCommand({ ...this.#at(key), ...encryptionOf(this.#spec) });
+    const command = new CreateMultipartUploadCommand({ ...this.#objectParams(key), ...encryptionOf(this.#spec) });
     const { UploadId } = await this.#connection.request(`Writing ${key}`, options, command);
     if (UploadId !== undefined) return UploadId;
     throw new EtcdOpsError('STORE_REFUSED', { message: `Writing ${key}: ${this.description} returned no upload id` });
@@ -166,7 +169,7 @@ export class S3Bucket implements RemoteBucket {
   async uploadPart(part: UploadPart, options: RequestOptions): Promise<PartReceipt> {
     const { key, uploadId: UploadId, partNumber, body } = part;
     const command = new UploadPartCommand({
-      ...this.#at(key),
+      ...this.#objectParams(key),
       UploadId,
       PartNumber: partNumber,
       Body: body,
@@ -178,7 +181,7 @@ export class S3Bucket implements RemoteBucket {
 
   async completeUpload(upload: UploadedParts, options: RequestOptions): Promise<void> {
     const command = new CompleteMultipartUploadCommand({
-      ...this.#at(upload.key),
+      ...this.#objectParams(upload.key),
       UploadId: upload.uploadId,
       MultipartUpload: {
         Parts: upload.parts.map(({ partNumber, etag, checksums }) => ({
@@ -192,11 +195,12 @@ export class S3Bucket implements RemoteBucket {
   }
 
   async abortUpload({ key, uploadId }: Upload, options: RequestOptions): Promise<void> {
-    const command = new AbortMultipartUploadCommand({ ...this.#at(key), UploadId: uploadId });
+    const command = new AbortMultipartUploadCommand({ ...this.#objectParams(key), UploadId: uploadId });
     await this.#connection.run(`Aborting the upload of ${key}`, options, async (send) => {
       try {
         await send((client, request) => client.send(command, request));
       } catch (error) {
+        // The upload is already gone.
         if (readS3Failure(error).status !== 404) throw error;
       }
     });
@@ -216,7 +220,7 @@ export class S3Bucket implements RemoteBucket {
 
   async listPartTimes({ key, uploadId: UploadId }: Upload, { next, ...options }: PageOptions): Promise<PartTimesPage> {
     const from = next === undefined ? {} : { PartNumberMarker: next };
-    const command = new ListPartsCommand({ ...this.#at(key), UploadId, ...from });
+    const command = new ListPartsCommand({ ...this.#objectParams(key), UploadId, ...from });
     const page = await this.#connection.request(`Listing the parts of ${key}`, options, command);
     const partsMs = (page.Parts ?? []).map(({ LastModified }) => LastModified?.getTime() ?? Date.now());
     return { partsMs, next: page.IsTruncated === true ? page.NextPartNumberMarker : undefined };
@@ -228,7 +232,7 @@ export class S3Bucket implements RemoteBucket {
   }
 
   async extendLock(key: string, lock: LockExtension, options: RequestOptions & VersionChoice): Promise<void> {
-    await extendS3Lock(this.#connection, this.#at(key, options), lock, options);
+    await extendS3Lock(this.#connection, this.#objectParams(key, options), lock, options);
   }
 
   async listVersionsPage(prefix: string, options: RequestOptions & VersionCursor): Promise<VersionPage> {
@@ -236,7 +240,7 @@ export class S3Bucket implements RemoteBucket {
   }
 
   async hasDeleteMarker(key: string, options: RequestOptions): Promise<boolean> {
-    return await hasS3DeleteMarker(this.#connection, this.#at(key), options);
+    return await hasS3DeleteMarker(this.#connection, this.#objectParams(key), options);
   }
 
   async bucketFacts(options: RequestOptions): Promise<BucketFacts> {
@@ -261,12 +265,12 @@ export class S3Bucket implements RemoteBucket {
     this.#connection.close();
   }
 
-  #at(key: string, { versionId }: VersionChoice = {}): { Bucket: string; Key: string; VersionId?: string } {
+  #objectParams(key: string, { versionId }: VersionChoice = {}): { Bucket: string; Key: string; VersionId?: string } {
     return { Bucket: this.#spec.bucket, Key: key, ...(versionId === undefined ? {} : { VersionId: versionId }) };
   }
 
   async #head(key: string, options: RequestOptions & VersionChoice): Promise<HeadObjectCommandOutput | undefined> {
-    const command = new HeadObjectCommand(this.#at(key, options));
+    const command = new HeadObjectCommand(this.#objectParams(key, options));
     return await this.#connection.run(`Reading ${key}`, options, async (send) => {
       try {
         return await send((client, request) => client.send(command, request));

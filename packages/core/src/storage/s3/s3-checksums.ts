@@ -28,7 +28,10 @@ function replaceCrc32(client: S3Client, checksums: Exclude<UploadChecksums, 'crc
       const { body, headers } = args.request as { body?: unknown; headers: Record<string, string> };
       if (commands.includes(context.commandName ?? '') && (typeof body === 'string' || body instanceof Uint8Array)) {
         headers['content-md5'] = createHash('md5').update(body).digest('base64');
-      } else if (checksums === 'md5-of-small') return await next(args);
+      } else if (checksums === 'md5-of-small') {
+        // A part of a multipart upload keeps its CRC-32, which s3-unsigned-payload.ts may have added.
+        return await next(args);
+      }
       for (const name of Object.keys(headers)) {
         if (/^x-amz-(?:checksum-|sdk-checksum-algorithm)/i.test(name)) delete headers[name];
       }

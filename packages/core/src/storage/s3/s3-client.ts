@@ -71,13 +71,13 @@ export function createS3Client({
   const { endpoint, proxyEnv } = target;
   const tls = settings.insecureSkipVerify ? { rejectUnauthorized: false } : {};
   const ca = settings.ca === undefined ? [] : [settings.ca];
-  const handlerOf = (proxy: S3Target['proxyEnv']) => ({
+  const requestHandlerFor = (proxy: S3Target['proxyEnv']) => ({
     connectionTimeout: stretched(CONNECT_TIMEOUT_MS),
     socketTimeout: stretched(spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT),
     httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: proxy },
     httpsAgent: new TrustingAgent({ keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: proxy, ...tls }, ca),
   });
-  const tokenClient = { requestHandler: handlerOf(tokenProxyOf(settings, target, environment)) };
+  const tokenClient = { requestHandler: requestHandlerFor(tokenProxyOf(settings, target, environment)) };
   const config: S3ClientConfig = {
     maxAttempts: 1,
     followRegionRedirects: false,
@@ -89,7 +89,7 @@ export function createS3Client({
     // would not use our CA for such requests.
     expectContinueHeader: false,
     logger: SILENT,
-    requestHandler: handlerOf(proxyEnv),
+    requestHandler: requestHandlerFor(proxyEnv),
     // Stop the SDK from looking up an endpoint itself. Any endpoint from the environment or a profile is already in our settings.
     ...(endpoint === undefined ? { ignoreConfiguredEndpointUrls: true } : { endpoint }),
     ...(settings.region === undefined ? {} : { region: settings.region }),
@@ -99,6 +99,7 @@ export function createS3Client({
   const client = new S3Client(config);
   useChecksums(client, checksums);
   const isSecure = endpoint === undefined || new URL(endpoint).protocol === 'https:';
+  // Bodies may be unsigned only over TLS, and not if the user has chosen another checksum than CRC-32.
   if (isSecure && (checksums === 'crc32' || spec.checksums === undefined)) {
     leaveLargeBodiesUnsigned(client, { announced: checksums === 'crc32' });
   }
@@ -122,12 +123,13 @@ function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Target): UploadCheck
  */
 function tokenProxyOf({ region = 'us-east-1' }: S3Settings, target: S3Target, env: Environment): S3Target['proxyEnv'] {
   const isProxied = (proxyEnv: object): boolean => Object.keys(proxyEnv).length > 0;
-  const bucket = target.endpoint ?? `https://s3.${region}.amazonaws.com`;
-  if (!isProxied(target.proxyEnv) && isProxied(proxyEnvironment(bucket, env))) return {};
+  const bucketUrl = target.endpoint ?? `https://s3.${region}.amazonaws.com`;
+  if (!isProxied(target.proxyEnv) && isProxied(proxyEnvironment(bucketUrl, env))) return {};
   const sts = env['AWS_ENDPOINT_URL_STS'] || env['AWS_ENDPOINT_URL'] || `https://sts.${region}.amazonaws.com`;
   return URL.canParse(sts) ? proxyEnvironment(sts, env) : target.proxyEnv;
 }
 
+/** Returns the SDK options for one kind of identity: the SDK's own chain, a role, or access keys from our credential files. */
 function credentialsOf(
   settings: S3Settings,
   identity: () => Promise<S3Identity>,

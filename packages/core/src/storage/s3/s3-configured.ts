@@ -30,9 +30,9 @@ export async function configuredAddress(
   const settings: Readonly<Record<string, string | undefined>> = { ...credentialsFile[name], ...configFile[name] };
   const region =
     nonEmpty(environment['AWS_REGION']) ?? nonEmpty(settings['region']) ?? nonEmpty(environment['AWS_DEFAULT_REGION']);
-  const ignored =
+  const ignoresEndpoints =
     nonEmpty(environment['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS']) ?? settings['ignore_configured_endpoint_urls'];
-  if (ignored?.toLowerCase() === 'true') return { region };
+  if (ignoresEndpoints?.toLowerCase() === 'true') return { region };
   const services = configFile[`services.${settings['services'] ?? ''}`];
   const endpoint =
     nonEmpty(environment['AWS_ENDPOINT_URL_S3']) ??
@@ -83,14 +83,16 @@ export function findUnreadableConfiguration(needed: 'credentials' | 'ca'): strin
   const environment = setVariables();
   // A service may have no access to its home directory at all, and then expects nothing there.
   const folder = join(environment['HOME'] ?? '/', '.aws');
-  const shared = (variable: string, name: string) =>
+  // An empty array stands for "no path", and is removed by `flat`.
+  const sharedFile = (variable: string, name: string) =>
     environment[variable] ?? (existsSync(folder) ? join(folder, name) : []);
   const paths =
     needed === 'ca'
       ? [environment['AWS_CA_BUNDLE'] ?? []].flat()
-      : [shared('AWS_SHARED_CREDENTIALS_FILE', 'credentials'), shared('AWS_CONFIG_FILE', 'config')].flat();
+      : [sharedFile('AWS_SHARED_CREDENTIALS_FILE', 'credentials'), sharedFile('AWS_CONFIG_FILE', 'config')].flat();
   return paths.find((path) => {
     try {
+      // `O_NONBLOCK` keeps a FIFO from blocking this call.
       closeSync(openSync(path, constants.O_RDONLY | constants.O_NONBLOCK));
       return false;
     } catch (error) {

@@ -37,8 +37,9 @@ export class S3Connection {
   readonly #spec: S3StoreSpec;
   readonly #source: S3SettingsSource;
   readonly #environment: Environment;
-  #current: Opened | undefined;
-  #opening: { settings: S3Settings; opened: Promise<Opened> } | undefined;
+  #current: OpenedClient | undefined;
+  /** A client that is still being created. Concurrent requests with the same settings wait for it. */
+  #opening: { settings: S3Settings; opened: Promise<OpenedClient> } | undefined;
   /**
    * The SDK's resolved credentials, which are reused by later clients. Until the bucket has been reached, each request creates a new
    * client, and would otherwise resolve the credentials again.
@@ -84,6 +85,7 @@ export class S3Connection {
           return await request(client, options);
         }
         const detailedError = await this.#fetchErrorWithBody(error, client, options);
+        // Repeat the request only if the error names another region. The detailed error is reported only if it blames the credentials.
         if (!this.#adoptRegion(detailedError, settings)) {
           throw this.#failure(action, readS3Failure(detailedError)).code === 'STORE_CREDENTIALS'
             ? detailedError
@@ -168,6 +170,7 @@ export class S3Connection {
     }
     const described = { ...failure, action, store: this.description, secrets: this.#secrets };
     const error = storeFailure(described);
+    // Missing credentials or an untrusted certificate may be due to a configuration file that this user may not read.
     const needed = error instanceof NoCredentialsError ? 'credentials' : error.code === 'STORE_TLS' ? 'ca' : undefined;
     const unreadableFile = needed && findUnreadableConfiguration(needed);
     return unreadableFile === undefined ? error : storeFailure({ ...described, unreadableFile });
@@ -177,7 +180,7 @@ export class S3Connection {
    * Returns a client for the current contents of the credential files. The existing client is reused if nothing has changed, or if only the
    * access keys have.
    */
-  async #connect(action: string, signal: AbortSignal | undefined, mayFollow = true): Promise<Opened> {
+  async #connect(action: string, signal: AbortSignal | undefined, mayFollowRegion = true): Promise<OpenedClient> {
     const settings = inRegion(await this.#source.read(), this.#region);
     this.#rememberSecrets(settings);
     if (this.#current !== undefined && canShareClient(this.#current.settings, settings)) return this.#current;
@@ -193,7 +196,8 @@ export class S3Connection {
     try {
       return await unlessAborted(this.#opening.opened, signal);
     } catch (error) {
-      if (mayFollow && this.#adoptRegion(error, settings)) {
+      // If the search for the bucket has revealed its region, try once more there.
+      if (mayFollowRegion && this.#adoptRegion(error, settings)) {
         return await this.#connect(action, signal, false);
       }
       if (error instanceof EtcdOpsError) throw error;
@@ -202,7 +206,7 @@ export class S3Connection {
   }
 
   /** @throws errors of the SDK, or WrongAnswer when no way to reach the bucket was found. */
-  async #open(settings: S3Settings): Promise<Opened> {
+  async #open(settings: S3Settings): Promise<OpenedClient> {
     const { bucket } = this.#spec;
     const targets = s3Targets(settings, { bucket, env: this.#environment });
     const clientOf = (target: S3Target): S3Client => {
@@ -230,6 +234,7 @@ export class S3Connection {
       return created;
     };
     if (targets.length === 1) return { settings, target: targets[0]!, client: clientOf(targets[0]!) };
+    // Try each candidate with a small listing, and keep the client of the one that works.
     let client: S3Client | undefined;
     const target = await findS3Target(targets, async (candidate) => {
       client?.destroy();
@@ -237,6 +242,7 @@ export class S3Connection {
       const list = async (): Promise<unknown> =>
         await client?.send(new ListObjectsV2Command({ Bucket: bucket, MaxKeys: 1 }));
       await list().catch(async (error: unknown) => {
+        // Repeat once if the SDK has just corrected a clock skew.
         if (!readS3Failure(error).clockCorrected) throw error;
         await list();
       });
@@ -255,13 +261,16 @@ export class S3Connection {
 }
 
 /** A client with the settings from which it was created. */
-interface Opened {
+interface OpenedClient {
   settings: S3Settings;
   target: S3Target;
   client: S3Client;
 }
 
-/** The certificates are compared separately, because encoding a whole bundle would cost more than a request. */
+/**
+ * Returns whether two settings differ at most in their access keys, which a client reads for each request. The certificates are compared
+ * separately, because encoding a whole bundle would cost more than a request.
+ */
 function canShareClient(left: S3Settings, right: S3Settings): boolean {
   const connectionKey = ({ identity, ...rest }: S3Settings): string =>
     JSON.stringify([{ ...rest, ca: undefined }, identity.kind === 'keys' ? 'keys' : identity]);

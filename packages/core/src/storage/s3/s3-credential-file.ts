@@ -23,13 +23,13 @@ const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
   roleARN: [],
   tokenPath: ['webidentitytokenfile'],
 };
-const KNOWN = new Set(Object.entries(SPELLINGS).flat(2).map(normalName));
+const KNOWN_NAMES = new Set(Object.entries(SPELLINGS).flat(2).map(normalName));
 const LABELS_SHOWN_MAX = 10;
-const FORMS = {
+const FORMATS_REMEDY = {
   en: 'Provide the CSV or JSON file downloaded with a new access key, a file like ~/.aws/credentials, lines like AWS_ACCESS_KEY_ID=..., or {"accessKeyID": "...", "secretAccessKey": "..."}.',
   zh: '请提供新建密钥时得到的 CSV 或 JSON、形如 ~/.aws/credentials 的文件、形如 AWS_ACCESS_KEY_ID=... 的行，或 {"accessKeyID": "...", "secretAccessKey": "..."}。',
 };
-const CHOOSE = {
+const CHOOSE_REMEDY = {
   en: 'Keep only one access key in the file, or select a profile with AWS_PROFILE.',
   zh: '请只在文件中保留一个密钥，或用 AWS_PROFILE 指定其 profile。',
 };
@@ -49,20 +49,24 @@ async function parseFile(path: string, content: string, profile: string): Promis
   // Replace comments and Markdown code fences with empty lines instead of removing them, so that the rows of a CSV table keep their
   // numbers.
   const text = content.replaceAll(/^[ \t]*(?:#|\/\/|```).*/gm, '');
-  const records = await parseKeyRecords(text, (name) => KNOWN.has(normalName(name)));
+  const records = await parseKeyRecords(text, (name) => KNOWN_NAMES.has(normalName(name)));
   const isJson = text.trimStart().startsWith('{');
   if (isJson && records.length === 0) {
-    throw unusable(path, { en: 'begins with a brace, but is not JSON', zh: '以花括号开头，但不是 JSON' }, FORMS);
+    throw credentialsError(
+      path,
+      { en: 'begins with a brace, but is not JSON', zh: '以花括号开头，但不是 JSON' },
+      FORMATS_REMEDY,
+    );
   }
-  const top = records.find(({ label }) => label === '')?.fields ?? [];
-  const has = (wanted: string): boolean => top.some(([name]) => name === wanted);
+  const topLevel = records.find(({ label }) => label === '')?.fields ?? [];
+  const has = (wanted: string): boolean => topLevel.some(([name]) => name === wanted);
   // A file in etcd-ops' own JSON format is read without aliases, so that extra fields cannot change its meaning.
   if (isJson && (has('roleARN') || (has('accessKeyID') && has('secretAccessKey')))) {
-    return Object.fromEntries(top.map(([name, value]) => [name, credentialValue(name, value)]));
+    return Object.fromEntries(topLevel.map(([name, value]) => [name, credentialValue(name, value)]));
   }
   const values = chooseRecord(path, records, profile);
   if ('roleARN' in values && !('tokenPath' in values)) {
-    throw unusable(
+    throw credentialsError(
       path,
       { en: 'names a role to assume instead of an access key', zh: '指定了需要扮演的角色' },
       USE_PROFILE,
@@ -88,26 +92,32 @@ function chooseRecord(path: string, records: readonly KeyRecord[], profile: stri
       .slice(0, LABELS_SHOWN_MAX)
       .map(({ label }) => label)
       .join(', ');
-    throw unusable(path, { en: `contains several access keys: ${labels}`, zh: `含有多个密钥：${labels}` }, CHOOSE);
+    throw credentialsError(
+      path,
+      { en: `contains several access keys: ${labels}`, zh: `含有多个密钥：${labels}` },
+      CHOOSE_REMEDY,
+    );
   }
+  // An incomplete record is accepted here, so that the caller can report what it is missing.
   const chosen = named ?? complete[0] ?? candidates[0];
   if (chosen === undefined) {
-    throw unusable(path, { en: 'contains no access key', zh: '中没有 access key' }, FORMS);
+    throw credentialsError(path, { en: 'contains no access key', zh: '中没有 access key' }, FORMATS_REMEDY);
   }
   return chosen.values;
 }
 
+/** Maps a record's fields to our names. For each name, the first spelling that occurs wins. Two different values for it are an error. */
 function valuesOf(path: string, { fields }: KeyRecord): CredentialValues {
   const byName = Map.groupBy(
     fields.filter(([, value]) => value.trim() !== ''),
     ([name]) => normalName(name),
   );
   const values: Record<string, string> = {};
-  for (const [name, others] of Object.entries(SPELLINGS)) {
-    const found = [normalName(name), ...others].map((spelling) => byName.get(spelling)).find(Boolean) ?? [];
+  for (const [name, aliases] of Object.entries(SPELLINGS)) {
+    const found = [normalName(name), ...aliases].map((spelling) => byName.get(spelling)).find(Boolean) ?? [];
     const [value, other] = new Set(found.map(([, text]) => credentialValue(name, text)));
     if (other !== undefined) {
-      throw unusable(
+      throw credentialsError(
         path,
         { en: `has two values for ${name}`, zh: `中的 ${name} 有两个值` },
         { en: 'Keep only one of the two values.', zh: '请只保留一个。' },
@@ -120,6 +130,7 @@ function valuesOf(path: string, { fields }: KeyRecord): CredentialValues {
   return values;
 }
 
+/** Reduces a name to lower-case letters and digits without a vendor prefix: `AWS_ACCESS_KEY_ID` becomes `accesskeyid`. */
 function normalName(name: string): string {
   return name
     .normalize('NFKC')
@@ -128,7 +139,7 @@ function normalName(name: string): string {
     .replace(/^(?:aws|minio|s3)/, '');
 }
 
-function unusable(path: string, { en, zh }: LocalizedText, remedy: LocalizedText): EtcdOpsError {
+function credentialsError(path: string, { en, zh }: LocalizedText, remedy: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('STORE_CREDENTIALS', {
     message: { en: `The credentials file ${path} ${en}`, zh: `凭证文件 ${path} ${zh}` },
     remedy,

@@ -55,14 +55,14 @@ export function refuseWrongAnswers(client: S3Client): void {
   client.middlewareStack.add(
     (next, context) => async (args) => {
       const result = await next(args);
-      await check(context.commandName ?? '', result.response as WireResponse);
+      await checkResponse(context.commandName ?? '', result.response as WireResponse);
       return result;
     },
     { step: 'deserialize', name: 'refuseWrongAnswers', priority: 'low' },
   );
 }
 
-async function check(command: string, response: WireResponse): Promise<void> {
+async function checkResponse(command: string, response: WireResponse): Promise<void> {
   const defined = DEFINED[command];
   if (defined === undefined) throw new Error(`No response is defined for ${command}`);
   const { statusCode: status, headers } = response;

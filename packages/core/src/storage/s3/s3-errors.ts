@@ -24,8 +24,9 @@ export function readS3Failure(error: unknown): S3Failure {
     $response?: { statusCode?: number; headers?: Record<string, string | undefined> };
   };
   const status = thrown.$metadata?.httpStatusCode ?? thrown.$response?.statusCode;
-  const known = [thrown.Code, status === undefined ? thrown.code : undefined, thrown.name];
-  const reason = known.find((word) => word !== undefined && !EMPTY_REASONS.includes(word));
+  // `Code` is S3's error code, and `code` is Node's for a failed connection.
+  const candidates = [thrown.Code, status === undefined ? thrown.code : undefined, thrown.name];
+  const reason = candidates.find((word) => word !== undefined && !EMPTY_REASONS.includes(word));
   return {
     reason: reason ?? (status === undefined ? 'connection' : `HTTP ${status}`),
     detail: thrown.message ?? '',

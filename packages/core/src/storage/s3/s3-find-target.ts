@@ -35,6 +35,7 @@ export async function findS3Target(
   // then does not prove that our bucket is missing.
   const isNameInHost = new Set(targets.map(({ endpoint }) => endpoint)).size > 1;
   for (const [index, target] of targets.entries()) {
+    // The targets behind one proxy share the same object, so this skips all that are left of them.
     if (target.proxyEnv === failedProxy) continue;
     try {
       await read(target);
@@ -42,16 +43,19 @@ export async function findS3Target(
     } catch (error) {
       const verdict = verdictOf(error, { target, isNameInHost });
       if (verdict === 'here') return target;
+      // The caller repeats the search in the region that the error names.
       if (regionToFollow(error, {}) !== undefined) {
         throw error;
       }
       failures.push({ target, error });
       if (verdict === 'another style') continue;
-      const isLastWay = targets.slice(index).every(({ proxyEnv }) => proxyEnv === target.proxyEnv);
-      if (verdict === 'unknown' || isLastWay) throw failures[0]!.error;
+      // The proxy did not reach the store. Give up if no direct connection is left to try.
+      const hasNoOtherRoute = targets.slice(index).every(({ proxyEnv }) => proxyEnv === target.proxyEnv);
+      if (verdict === 'unknown' || hasNoOtherRoute) throw failures[0]!.error;
       failedProxy = target.proxyEnv;
     }
   }
+  // Every style has failed. If something other than S3 has responded, list what each attempt got.
   if (!failures.some(({ error }) => error instanceof WrongAnswer)) throw failures[0]!.error;
   throw new WrongAnswer(failures.map(({ target, error }) => `${describeTarget(target)}: ${textOf(error)}`).join('; '));
 }

@@ -19,6 +19,7 @@ const ASSIGNMENT = /^(?:export |declare -x |set |\$env:)?([a-z][\w .-]{0,63})[=:
  * comment lines. Invalid JSON gives no records. `isKnownName` recognises credential fields, to find the header of a table.
  */
 export async function parseKeyRecords(text: string, isKnownName: (name: string) => boolean): Promise<KeyRecord[]> {
+  // JSON begins with `{`, or with `[{`. A `[` alone may begin an INI section.
   if (/^\s*(?:\[\s*)?\{/.test(text)) {
     try {
       return jsonRecords(JSON.parse(text), '', 0);
@@ -70,6 +71,7 @@ function tableRecords(text: string, isKnownName: (name: string) => boolean): Key
     // A quoted cell may contain delimiters and line breaks. A cell may span lines only if its closing quote is at the end of the cell, so a
     // stray quote cannot swallow the following lines.
     const ends = `${delimiter}\n`;
+    // Each match is the delimiter or line break before a cell, and then the cell: quoted over lines, quoted on one line, or unquoted.
     const cells = new RegExp(
       `([${ends}])( *"(?:[^"]|"")*"(?=\\s*(?:[${ends}]|$))| *"(?:[^"\n]|"")*"|[^${ends}]*)`,
       'g',
@@ -80,12 +82,12 @@ function tableRecords(text: string, isKnownName: (name: string) => boolean): Key
       rows.at(-1)!.push(unquote(cell!.trim()));
     }
     const isHeader = (row: string[]): boolean => row.filter(isKnownName).length >= 2;
-    const at = rows.findIndex(isHeader);
-    if (at >= 0) {
+    const headerIndex = rows.findIndex(isHeader);
+    if (headerIndex >= 0) {
       return rows.flatMap((row, index): KeyRecord[] =>
-        index < at || isHeader(row)
+        index < headerIndex || isHeader(row)
           ? []
-          : [{ label: `#${index + 1}`, fields: row.map((value, column) => [rows[at]![column] ?? '', value]) }],
+          : [{ label: `#${index + 1}`, fields: row.map((value, column) => [rows[headerIndex]![column] ?? '', value]) }],
       );
     }
   }
@@ -96,6 +98,7 @@ function unquote(cell: string): string {
   return /^".*"$/s.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
 }
 
+/** Parses one line into no field or one field. A quoted value is taken with its quotes, and an unquoted one without a ` # comment`. */
 function assignmentIn(line: string): KeyRecord['fields'] {
   const [, name, rest = ''] = ASSIGNMENT.exec(plainValue(line)) ?? [];
   const value = rest.trim();

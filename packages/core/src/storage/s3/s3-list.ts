@@ -16,6 +16,7 @@ export function readListHere(command: ListObjectsV2Command): { page?: ListPage |
     (next) => async (args) => {
       const result = await next(args);
       const response = result.response as WireResponse;
+      // The command may be sent again, so forget the page of an earlier attempt.
       delete read.page;
       if (response.statusCode !== 200) return result;
       read.page = pageOf(await readWhole(response));

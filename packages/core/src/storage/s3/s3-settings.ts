@@ -46,6 +46,7 @@ export class S3SettingsSource {
   async read(): Promise<S3Settings> {
     const spec = this.#spec;
     const values = (await this.#files?.read()) ?? {};
+    // A configured CA file comes first, then a certificate beside the credentials, and AWS_CA_BUNDLE last.
     const caFile = spec.caFile ?? (values['trustedCaCert'] ? undefined : await configuredCaFile(this.#environment));
     return {
       ...(await this.#findAddress(values)),
@@ -63,11 +64,11 @@ export class S3SettingsSource {
    */
   async #findAddress(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
     const spec = this.#spec;
-    const named = withScheme(spec.endpoint ?? values['endpoint']);
-    const configured = isAmazon(named)
+    const givenEndpoint = withScheme(spec.endpoint ?? values['endpoint']);
+    const configured = isAmazon(givenEndpoint)
       ? await (this.#configured ??= configuredAddress(this.#environment, spec.credentials?.profile))
       : {};
-    const endpoint = named ?? withScheme(configured.endpoint);
+    const endpoint = givenEndpoint ?? withScheme(configured.endpoint);
     const region = spec.region ?? values['region'] ?? regionOfEndpoint(endpoint) ?? configured.region;
     // Most servers other than Amazon's have no regions, but a signature needs one.
     return { endpoint, region: region ?? (isAmazon(endpoint) ? undefined : 'us-east-1') };
@@ -91,6 +92,7 @@ export class S3SettingsSource {
       return { kind: 'sdk', ...(profile === undefined ? {} : { profile }) };
     }
     const { roleARN, tokenPath } = values;
+    // A role needs a token, from `tokenPath` or from a file named `token`. Without one, access keys are required.
     if (roleARN !== undefined) {
       const tokenFile = tokenPath ?? (values['token'] === undefined ? undefined : `${files.path}/token`);
       if (tokenFile !== undefined) return { kind: 'role', roleArn: roleARN, tokenFile };
@@ -106,6 +108,7 @@ export class S3SettingsSource {
   }
 }
 
+/** Returns a reader for the configured credential files, or undefined if the SDK is to find the credentials. */
 function credentialFiles(given: StoreCredentials | undefined, environment: Environment): CredentialFiles | undefined {
   if (given?.directory !== undefined) return s3CredentialFiles({ directory: given.directory }, environment);
   if (given?.file !== undefined) return s3CredentialFiles({ file: given.file }, environment);

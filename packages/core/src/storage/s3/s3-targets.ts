@@ -69,6 +69,7 @@ export function s3Targets(settings: S3Endpoint, { bucket, env }: { bucket: strin
   return Object.keys(proxyEnv).length === 0 ? direct : [...styles.map((style) => ({ ...style, proxyEnv })), ...direct];
 }
 
+/** Returns the addressing styles to try, the most likely first. */
 function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Style[] {
   // A bucket name with dots does not work in a host name, because the server's wildcard certificate would not cover that host name.
   const hasDots = bucket.includes('.');
@@ -76,11 +77,13 @@ function stylesOf({ endpoint, forcePathStyle }: S3Endpoint, bucket: string): Sty
   const { hostname } = new URL(endpoint);
   const isCloud = CLOUDS.some((domain) => hostname === domain || hostname.endsWith(`.${domain}`));
   const endpointWithoutBucket = withoutBucket(endpoint, bucket);
+  // The user has given a cloud's URL of the bucket, such as `https://bucket.s3.amazonaws.com`.
   if (isCloud && endpointWithoutBucket !== undefined && SERVICE.test(new URL(endpointWithoutBucket).hostname)) {
     return [{ endpoint: endpointWithoutBucket, pathStyle: forcePathStyle ?? hasDots }];
   }
   const inPath = { endpoint, pathStyle: true };
   const inHost = { endpoint, pathStyle: false };
+  // If the host begins with the bucket name, this style sends requests to exactly the host that the user typed.
   const asTyped = endpointWithoutBucket === undefined ? [] : [{ endpoint: endpointWithoutBucket, pathStyle: false }];
   if (forcePathStyle ?? (hasDots || isBareHost(hostname))) return [inPath];
   if (forcePathStyle === false || isCloud) return [inHost, ...asTyped];

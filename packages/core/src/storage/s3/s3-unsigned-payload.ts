@@ -5,7 +5,7 @@ import { readS3Failure } from './s3-errors.ts';
 /** The smallest body that is sent unsigned. For a smaller body, the SHA-256 for the signature costs less than the rest of the request. */
 const UNSIGNED_BYTES_MIN = 1024 * 1024;
 /** The statuses with which a server rejects an unsigned payload, because of an unknown header or a policy that requires signed payloads. */
-const FORM_REFUSED = [400, 403, 501];
+const UNSIGNED_REFUSED_STATUSES = [400, 403, 501];
 
 /** The fields of the SDK's command inputs and outputs that this file uses. */
 interface Fields {
@@ -23,6 +23,7 @@ type Send<Result> = (input: object, options?: { unsigned: boolean }) => Promise<
  */
 export function leaveLargeBodiesUnsigned(client: S3Client, { announced }: { announced: boolean }): void {
   const uploads = new ChecksummedUploads(announced);
+  // The first middleware decides whether a request is unsigned, and the second sets the header. They share the request's `context`.
   const unsignedRequests = new WeakSet<object>();
   client.middlewareStack.add(
     (next, context) => async (args) =>
@@ -62,28 +63,29 @@ class ChecksummedUploads {
 
   async run<Result extends { output: unknown }>(command: string, input: object, send: Send<Result>): Promise<Result> {
     const { Body: body, UploadId = '' } = input as Fields;
-    if (command === 'CreateMultipartUploadCommand') return await this.#begin(input, send);
+    if (command === 'CreateMultipartUploadCommand') return await this.#startUpload(input, send);
     if (/^(?:Complete|Abort)MultipartUploadCommand$/.test(command)) this.#withCrc32.delete(UploadId);
     const isPart = command === 'UploadPartCommand' && this.#withCrc32.has(UploadId);
-    return isPart && body instanceof Uint8Array ? await this.#write(input, body, send) : await send(input);
+    return isPart && body instanceof Uint8Array ? await this.#uploadPart(input, body, send) : await send(input);
   }
 
   /** Starts a multipart upload that announces CRC-32 checksums. If the server refuses that, it starts the upload without them. */
-  async #begin<Result extends { output: unknown }>(input: object, send: Send<Result>): Promise<Result> {
+  async #startUpload<Result extends { output: unknown }>(input: object, send: Send<Result>): Promise<Result> {
     if (this.#serverEchoesCrc32 === false && !this.#announced) return await send(input);
     try {
       const begun = await send({ ...input, ChecksumAlgorithm: 'CRC32' });
       this.#withCrc32.add((begun.output as Fields).UploadId ?? '');
       return begun;
     } catch (error) {
-      if (this.#announced || !isFormRefused(error)) throw error;
+      if (this.#announced || !isRejectedForm(error)) throw error;
       const begun = await send(input);
       this.#serverEchoesCrc32 = false;
       return begun;
     }
   }
 
-  async #write<Result extends { output: unknown }>(
+  /** Sends a part with its CRC-32. It tries an unsigned request if that is allowed, and falls back to a signed one. */
+  async #uploadPart<Result extends { output: unknown }>(
     input: object,
     body: Uint8Array,
     send: Send<Result>,
@@ -96,7 +98,7 @@ class ChecksummedUploads {
         const result = await send({ ...input, ChecksumCRC32 }, { unsigned: true });
         if (echoesCrc32(result)) return result;
       } catch (error) {
-        if (!isFormRefused(error)) throw error;
+        if (!isRejectedForm(error)) throw error;
       }
     }
     const result = await send({ ...input, ChecksumCRC32 });
@@ -113,6 +115,6 @@ function checksumOf(body: Uint8Array): string {
   return bytes.toString('base64');
 }
 
-function isFormRefused(error: unknown): boolean {
-  return FORM_REFUSED.includes(readS3Failure(error).status ?? 0);
+function isRejectedForm(error: unknown): boolean {
+  return UNSIGNED_REFUSED_STATUSES.includes(readS3Failure(error).status ?? 0);
 }

@@ -59,6 +59,7 @@ export async function applyFleet(
   fleet: Fleet,
   onPlan: (plan: ExplainedPlan) => void,
 ): Promise<ClusterChanges> {
+  // `core` and `ops` are the two NATS accounts. Without credentials for OPS, everything is in CORE.
   await using ops =
     opsOptions(options) === undefined ? undefined : await connect(opsAccess(options, fleet), fleet, 'operator-ops');
   await using core = await connectForApply(options, fleet);
@@ -74,6 +75,7 @@ export async function applyFleet(
     isPruned,
   };
   const stores = new StoreInspector();
+  // `review` shows a plan, and throws if it must not be applied. It may run several times, but checks the new clusters only once.
   let etcdCheck: Promise<LocalizedText[]> | undefined;
   const review = async (plan: FleetPlan, extraWarnings: LocalizedText[] = []): Promise<void> => {
     // Validate the encryption recipients here, because a mistyped recipient would make the backups fail on every host.
@@ -124,6 +126,7 @@ export async function recordApplyFailure(options: ApplyFleetOptions, failure: La
   await using core = await connectForApply(options, empty);
   // On a new NATS, create the streams first. Without streams, the services would never become ready, and could not report the failed
   // `apply`.
+  // The fleet's ID cannot be read as long as its stream is missing.
   const isNew = await fleetId(core).then(() => false, isStreamMissing);
   if (isNew) await applyFleet({ ...options, prune: false }, empty, () => undefined);
   await recordApply(core, failure);
