@@ -29,7 +29,7 @@ export class CatchUpLoop {
     return catchUp;
   }
 
-  /** Runs until the signal is aborted. @throws EtcdOpsError CANCELLED */
+  /** Runs until the signal is aborted. */
   async run(): Promise<never> {
     const { clock, signal, fleetSize } = this.#options;
     const reconcile = async (): Promise<void> => {
@@ -50,7 +50,7 @@ class CatchUp {
   readonly #options: ClusterScheduleOptions;
   readonly #startMs: number;
   #ownDisruptions = 0;
-  /** How many disruptions, such as lost connections to NATS or failed tasks, had been counted when the job was last found up to date. */
+  /** The count of disruptions when the job was last found up to date. It is undefined at first, which forces one check. */
   #reconciledDisruptions: number | undefined;
   /**
    * The job's consecutive failures, from which the backoff is computed. A restart or a change of the cluster's spec resets the count,
@@ -90,17 +90,19 @@ class CatchUp {
       await this.#retry(last);
       return 'behind';
     }
+    // The last task succeeded, if there was one. It is repeated if its result is outdated, or if a later tick was missed.
     this.#failures = undefined;
     if (last !== undefined && isOutdated?.(last) === true) {
       await this.#dispatch({ tickMs: tickAfter(last) });
       return 'behind';
     }
     if (coveredUntilMs === undefined) return 'up-to-date';
-    const untilMs = await coveredUntilMs(last);
-    if (untilMs === undefined) return 'behind';
+    const coveredMs = await coveredUntilMs(last);
+    if (coveredMs === undefined) return 'behind';
+    // Find the newest tick that should have been served by now. A tick is served only after its jitter has passed.
     const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - createJitter(kind, schedule, this.#options)()));
     // `managedUntilMs` is when the spec last changed. Ticks before that change do not count as missed.
-    const isMissed = tickMs !== undefined && tickMs > Math.max(untilMs, last === undefined ? 0 : managedUntilMs);
+    const isMissed = tickMs !== undefined && tickMs > Math.max(coveredMs, last === undefined ? 0 : managedUntilMs);
     if (!isMissed || (await hasWork?.()) === false) return 'up-to-date';
     await this.#dispatch({ tickMs });
     return 'behind';
@@ -119,9 +121,11 @@ class CatchUp {
     const { spec, port, dispatcher, signal } = this.#options;
     const kindFields =
       kind === 'delta'
-        ? { cause: 'period' as const, cutSequence: Math.max(1, (await port.streamState(spec.name)).headSequence) }
+        ? // A delta task uploads everything that is in the stream now. A sequence number must be at least 1.
+          { cause: 'period' as const, cutSequence: Math.max(1, (await port.streamState(spec.name)).headSequence) }
         : { cause: 'schedule' as const };
     await dispatcher.dispatch(
+      // There are no retries (`deadlineMs: 0`), because this loop checks again anyway.
       { kind, cluster: spec.name, destination, deadlineMs: 0, ...kindFields, ...occasion },
       signal,
     );

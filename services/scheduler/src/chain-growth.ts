@@ -59,21 +59,17 @@ export function dueBase(
 ): DueBase | undefined {
   if (chainIsTooLong(stored, limits)) return { kind: 'full', cause: 'delta-bytes', isInterim: false };
   if (!chainIsTooLong(plain, limits)) return undefined;
+  // The deltas have doubled again if half of them would already be too much.
   const isOverdue = chainIsTooLong({ ...plain, deltaBytes: plain.deltaBytes / 2 }, limits);
   if (mayMerge && !isMergeRefused && !isOverdue) return { kind: 'merge', cause: 'request', isInterim: true };
   return { kind: 'full', cause: 'delta-bytes', isInterim: true };
 }
 
-/**
- * Tracks the number and size of each cluster's deltas since its newest full snapshot. The data comes from the history of finished tasks.
- */
+/** Tracks the number and size of each cluster's deltas since its newest full snapshot, from the history of finished tasks. */
 export class ChainGrowths {
   readonly #growths = new Map<string, Growth>();
 
-  /**
-   * Processes one entry of the task history. Entries MUST come in order. A repeated entry for a full snapshot only restarts the count of
-   * deltas.
-   */
+  /** Processes one entry of the task history, in order. A repeated entry for a full snapshot only restarts the count of deltas. */
   note(result: TaskResult): void {
     const { kind, ok, cluster, taskId, summary } = result;
     const growth = this.#growths.get(cluster);
@@ -84,14 +80,15 @@ export class ChainGrowths {
     if (growth === undefined) return;
     if (kind === 'delta' && ok) {
       const delta = readSummary(kind, summary);
-      const deltas = { ...measure(delta), objects: delta.objects ?? 0 };
+      const deltas = { ...sizesOf(delta), objects: delta.objects ?? 0 };
       growth.stored.deltaBytes += deltas.storedBytes;
       addDeltas(growth, deltas);
     } else if (kind === 'merge' && taskId.startsWith(`${INTERIM_TASK_NAME}-`)) {
+      // `base` is the full snapshot that the merge has created, if it has created one.
       const { base } = readSummary(kind, summary);
       if (base?.key === undefined) growth.isMergeRefused = true;
       // Ignore the merged snapshot if a newer full snapshot was uploaded in the meantime.
-      else if (measure(base).revision >= growth.baseRevision) this.#beginChain(result, base, true);
+      else if (sizesOf(base).revision >= growth.baseRevision) this.#beginChain(result, base, true);
     }
   }
 
@@ -110,7 +107,7 @@ export class ChainGrowths {
 
   #beginChain({ cluster, taskId, kind }: TaskResult, full: Uploaded, isInterim: boolean): void {
     const before = this.#growths.get(cluster);
-    const { revision, storedBytes, plainBytes } = measure(full);
+    const { revision, storedBytes, plainBytes } = sizesOf(full);
     const growth: Growth = {
       base: taskId,
       deltas: 0,
@@ -118,6 +115,7 @@ export class ChainGrowths {
       baseRevision: revision,
       revision,
       plain: { deltaBytes: 0, fullBytes: plainBytes },
+      // An interim snapshot does not restart the count of stored bytes.
       stored: isInterim && before !== undefined ? before.stored : { deltaBytes: 0, fullBytes: storedBytes },
       isMergeRefused: false,
       recent: [],
@@ -141,6 +139,6 @@ function addDeltas(growth: Growth, deltas: StoredDeltas): void {
 type Uploaded = Pick<TaskSummary<'full' | 'delta'>, 'revision' | 'bytes' | 'plainBytes'>;
 
 /** Uploaders of version 0.2 do not report the uncompressed size of deltas, so the stored size takes its place. */
-function measure({ revision = 0, bytes = 0, plainBytes = bytes }: Uploaded): Omit<StoredDeltas, 'objects'> {
+function sizesOf({ revision = 0, bytes = 0, plainBytes = bytes }: Uploaded): Omit<StoredDeltas, 'objects'> {
   return { revision, storedBytes: bytes, plainBytes };
 }

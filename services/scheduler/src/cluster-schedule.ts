@@ -12,13 +12,14 @@ import { ticks } from './ticks.ts';
 /** The interval at which event streams are polled grows by this much for each cluster in the fleet. It never exceeds the delta period. */
 const POLL_SPACING_MS = 10;
 /**
- * The poll interval for a stream that has not grown since the last poll, as `each` per cluster up to `max`. It can be long, because polls
- * within a delta period only look for a large backlog, for which the watcher also requests a delta.
+ * The poll interval for a stream that has not grown, as `each` per cluster up to `max`. It can be long, because polls within a delta period
+ * only look for a large backlog, for which the watcher also requests a delta.
  */
 const UNCHANGED_POLL_MS = { each: 100, max: 10_000 };
 
 /** Requests the tasks of one cluster until the signal is aborted: full snapshots, deltas, test restores and maintenance. */
 export async function runClusterSchedule(options: ClusterScheduleOptions): Promise<void> {
+  // `stop` ends all loops, when the caller's signal is aborted or when one loop fails.
   const stop = new AbortController();
   const onAbort = (): void => stop.abort(options.signal.reason);
   options.signal.addEventListener('abort', onAbort, { once: true });
@@ -63,9 +64,7 @@ async function runJob(job: RecurringJob, catchUps: CatchUpLoop, options: Cluster
   }
 }
 
-/**
- * Requests the task for one tick. Returns false if the task was not queued but may still be needed, so that the catch-up loop checks again.
- */
+/** Requests the task for one tick. Returns false if it was not queued but may still be needed, so that the catch-up checks again. */
 async function serveTick(job: RecurringJob, tickMs: number, options: ClusterScheduleOptions): Promise<boolean> {
   try {
     if ((await job.hasWork?.()) === false) return true;
@@ -102,23 +101,24 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
   };
   const jitter = (): number =>
     jitterMs(spec.name, { clusters: options.fleetSize(), jitterMsMax: deltaPeriodMs, periodMs: deltaPeriodMs });
-  let afterMs = clock.now();
-  let latestPollMs = afterMs;
+  let periodStartMs = clock.now();
+  let latestPollMs = periodStartMs;
   let isFailing = false;
   /** Stream sequence up to which a delta was requested. */
   let requestedSequence: number | undefined;
   for await (const pollAtMs of ticks(periodSchedule(pollMs), {
     clock,
     signal,
-    afterMs,
+    afterMs: periodStartMs,
     delayMs: jitter,
     mayRepeat: true,
   })) {
     // Move the start of the period back if the clock has been set back.
-    afterMs = Math.min(afterMs, pollAtMs);
+    periodStartMs = Math.min(periodStartMs, pollAtMs);
     const isRepeatedTime = pollAtMs <= latestPollMs;
     latestPollMs = Math.max(latestPollMs, pollAtMs);
-    const tickMs = dueTick(period, afterMs, pollAtMs);
+    // `tickMs` is set if a delta period has ended since the last one.
+    const tickMs = dueTick(period, periodStartMs, pollAtMs);
     gauges.nextTick.set({ cluster: spec.name, kind: 'delta' }, (period.next(pollAtMs) ?? 0) / 1_000);
     try {
       const state = await port.streamState(spec.name);
@@ -126,13 +126,12 @@ async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOpt
       const { headSequence: cutSequence } = state;
       isUnchanged = cutSequence === polledSequence && state.bytes < deltaBytesMax;
       polledSequence = cutSequence;
-      // If the event stream has grown since the previous delta was requested, there are certainly new events. Only if it has not grown is
-      // it necessary to read how far the uploader has got.
+      // A stream that has grown since the last request certainly has new events. Otherwise, read how far the uploader has got.
       const hasGrown = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasGrown && (await port.isRecorded(spec.name, state)));
       if (isFailing) logger.info('stream-seen');
       isFailing = false;
-      if (tickMs !== undefined) afterMs = tickMs;
+      if (tickMs !== undefined) periodStartMs = tickMs;
       if (isIdle) continue;
       requestedSequence = cutSequence;
       const request = {

@@ -46,17 +46,18 @@ export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: num
  * show whether the new snapshot or the deltas are wrong.
  */
 export function needsTiebreaker(result: TaskResult): boolean {
+  // A snapshot with the cause `proof` is itself a tiebreaker, and must not trigger another one.
   return result.cause !== 'proof' && readSuccess('full', result).edge?.verdict === 'failed';
 }
 
-const FIRST_PAUSE_MS = 30_000;
+const RETRY_PAUSE_MS_FIRST = 30_000;
 const OUTAGE_PAUSE_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 3_600_000;
 /**
  * The errors that make a task fail at its very first request, so that a retry is cheap. Any other error might come after a whole snapshot
  * has been transferred.
  */
-const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
+const OUTAGE_CODES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'ETCD_UNREACHABLE',
   'ETCD_TIMEOUT',
   'ETCD_NO_LEADER',
@@ -68,8 +69,8 @@ const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
 
 /** Returns the delay before a task is requested again, after `count` consecutive tasks have failed all their attempts. */
 function pauseAfterFailure({ summary }: Pick<LastDone, 'summary'>, count: number): number {
-  const isOutage = OUTAGES.has(readFailureFields(summary).code);
-  return backoffMs(count, { firstMs: FIRST_PAUSE_MS, maxMs: isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX });
+  const isOutage = OUTAGE_CODES.has(readFailureFields(summary).code);
+  return backoffMs(count, { firstMs: RETRY_PAUSE_MS_FIRST, maxMs: isOutage ? OUTAGE_PAUSE_MS_MAX : PAUSE_MS_MAX });
 }
 
 /**
@@ -161,11 +162,13 @@ export function mergeIsDue(
   options: { nowMs: number; windowsMs: readonly number[]; settleMs: number; sweepEveryMs: number },
 ): boolean {
   const { nowMs, windowsMs, settleMs, sweepEveryMs } = options;
+  // A merge that has never run, has failed, or has skipped windows is always due.
   if (lastMerge?.ok !== true || readSummary('merge', lastMerge.summary).skipped !== undefined) return true;
   if (nowMs - Date.parse(lastMerge.finishedAt) >= sweepEveryMs) return true;
   if (lastStoredMs === undefined) return false;
   const lastMergeTickMs = Date.parse(lastMerge.tick ?? lastMerge.finishedAt);
   return windowsMs.some((windowMs) => {
+    // Take the end of the newest window that has an upload and has also settled. A merge is due if it settled after the last merge.
     const newestWindowEndMs = (Math.floor(lastStoredMs / windowMs) + 1) * windowMs;
     const settledWindowEndMs = Math.min(newestWindowEndMs, Math.floor((nowMs - settleMs) / windowMs) * windowMs);
     return settledWindowEndMs + settleMs > lastMergeTickMs;
@@ -183,6 +186,7 @@ const GC_PAUSE_MS_PER_BACKUP = 1_000;
  */
 export function gcPauseMs({ summary }: Pick<LastDone, 'summary'>): number {
   const { kept, marked, waiting, held } = readSummary('gc', summary);
+  // `waiting` counts objects in their grace period, and `held` those that are being read.
   const isRoutine = waiting === 0 && held === 0 && marked?.byKind !== undefined && !('full' in marked.byKind);
   return isRoutine ? (kept?.count ?? 0) * GC_PAUSE_MS_PER_BACKUP : 0;
 }

@@ -7,10 +7,11 @@ import { encryptionDigest, readSummary, type ClusterSpec, type LastDone, type Ta
  */
 const SAME_CHANGE_PAUSE_MS = 3_600_000;
 
-interface Observed {
+interface ClusterRecipients {
   specDigest?: string;
   /** The encryption recipients of the newest full snapshot, sorted and joined by spaces. */
   ofChain?: string | undefined;
+  /** When the recipients last changed, or 0 if no change was seen. */
   changedAtMs: number;
   /** The full snapshot that is outdated because the encryption recipients have changed. */
   outdated?: { changedAtMs: number; finishedAt: string };
@@ -24,30 +25,31 @@ interface Observed {
  * changed file from the recipients in the result of the next delta task.
  */
 export class RecipientChanges {
-  readonly #clusters = new Map<string, Observed>();
+  readonly #clusters = new Map<string, ClusterRecipients>();
 
   noteSpec(spec: ClusterSpec, nowMs: number): void {
-    const [observed, digest] = [this.#observed(spec.name), encryptionDigest(spec)];
-    if (observed.specDigest !== undefined && observed.specDigest !== digest) observed.changedAtMs = nowMs;
-    observed.specDigest = digest;
+    const [state, digest] = [this.#stateOf(spec.name), encryptionDigest(spec)];
+    if (state.specDigest !== undefined && state.specDigest !== digest) state.changedAtMs = nowMs;
+    state.specDigest = digest;
   }
 
   /** Processes one entry of the task history. Entries must come in order. Returns whether the entry shows a change of recipients. */
   noteResult(result: Pick<TaskResult, 'kind' | 'ok' | 'cluster' | 'summary' | 'finishedAt'>): boolean {
     const { kind, ok, cluster, summary, finishedAt } = result;
     if (!ok || (kind !== 'full' && kind !== 'delta')) return false;
-    const observed = this.#observed(cluster);
+    const state = this.#stateOf(cluster);
     const recipients = readSummary(kind, summary).recipients?.toSorted().join(' ');
-    if (kind === 'full' || observed.ofChain === undefined) observed.ofChain = recipients;
-    if (recipients === undefined || recipients === observed.ofChain) return false;
+    // A full snapshot sets the chain's recipients. A delta does so only if they are not known yet.
+    if (kind === 'full' || state.ofChain === undefined) state.ofChain = recipients;
+    if (recipients === undefined || recipients === state.ofChain) return false;
     const atMs = Date.parse(finishedAt);
-    const { countedAtMs } = observed;
-    for (const [earlier, sinceMs] of countedAtMs) {
-      if (atMs - sinceMs >= SAME_CHANGE_PAUSE_MS) countedAtMs.delete(earlier);
+    const { countedAtMs } = state;
+    for (const [earlierRecipients, sinceMs] of countedAtMs) {
+      if (atMs - sinceMs >= SAME_CHANGE_PAUSE_MS) countedAtMs.delete(earlierRecipients);
     }
     if (countedAtMs.has(recipients)) return false;
     countedAtMs.set(recipients, atMs);
-    observed.changedAtMs = Math.max(observed.changedAtMs, atMs);
+    state.changedAtMs = Math.max(state.changedAtMs, atMs);
     return true;
   }
 
@@ -58,19 +60,19 @@ export class RecipientChanges {
   isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
     const digest = readSummary('full', summary).encryptionDigest;
     if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
-    const observed = this.#observed(spec.name);
-    if (Date.parse(finishedAt) >= observed.changedAtMs) return false;
+    const state = this.#stateOf(spec.name);
+    if (Date.parse(finishedAt) >= state.changedAtMs) return false;
     // Request only one full snapshot for each change of the recipients. If the uploader's clock is behind, the new snapshot may also seem
     // older than that change, and must not trigger another snapshot.
-    if (observed.outdated?.changedAtMs !== observed.changedAtMs) {
-      observed.outdated = { changedAtMs: observed.changedAtMs, finishedAt };
+    if (state.outdated?.changedAtMs !== state.changedAtMs) {
+      state.outdated = { changedAtMs: state.changedAtMs, finishedAt };
     }
-    return observed.outdated.finishedAt === finishedAt;
+    return state.outdated.finishedAt === finishedAt;
   }
 
-  #observed(cluster: string): Observed {
-    const observed = this.#clusters.get(cluster) ?? { changedAtMs: 0, countedAtMs: new Map() };
-    this.#clusters.set(cluster, observed);
-    return observed;
+  #stateOf(cluster: string): ClusterRecipients {
+    const state = this.#clusters.get(cluster) ?? { changedAtMs: 0, countedAtMs: new Map() };
+    this.#clusters.set(cluster, state);
+    return state;
   }
 }

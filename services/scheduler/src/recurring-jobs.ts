@@ -22,18 +22,15 @@ export interface RecurringJob {
   onReadError?: (error: unknown) => void;
 }
 
-/**
- * The minimum delay before a garbage collection retries objects that it could not delete. If the retention grace period is longer, it is
- * used as the delay instead.
- */
+/** The minimum delay before a garbage collection retries objects that it could not delete. A longer grace period replaces it. */
 const GC_RETRY_MS_MIN = 60_000;
 /** How long the scheduler waits for a watcher to request the first full snapshot of a new cluster. */
 const FIRST_FULL_WAIT_MS = 20_000;
 
 /** Each factory returns a cluster's jobs of one kind, and throws CONFIG_INVALID for an invalid schedule. */
-export const JOB_FACTORIES = [fulls, garbageCollections, proofs, merges, witnesses, copies];
+export const JOB_FACTORIES = [fullJobs, gcJobs, testRestoreJobs, mergeJobs, witnessJobs, copyJobs];
 
-function fulls(options: ClusterScheduleOptions): RecurringJob[] {
+function fullJobs(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
   const startMs = monotonicMs(clock);
   /** Returns whether backups are running although NATS has no record of a full snapshot, for example after NATS has lost its data. */
@@ -43,6 +40,7 @@ function fulls(options: ClusterScheduleOptions): RecurringJob[] {
   const job: RecurringJob = {
     kind: 'full',
     schedule: parseSchedule(spec.snapshots.schedule, spec.timezone),
+    // Without any record, wait for the watcher to request the first snapshot (undefined), unless the record was lost (0).
     coveredUntilMs: async (last) => doneUntilMs(last) ?? ((await isRecordLost()) ? 0 : undefined),
     isOutdated: (last) => options.recipients.isOutdated(spec, last),
     onReadError: (error) => logger.warn('last-full-awaited', { error }),
@@ -63,11 +61,11 @@ function doneUntilMs(last: LastDone | undefined): number | undefined {
  * Builds `coveredUntilMs` for a job that works on existing backups. Until the job has run once, a tick counts as missed only if a full
  * snapshot already existed at that time.
  */
-function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
+function coveredByLastTaskOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
   return async (last) => doneUntilMs(last ?? (await port.lastDone('full', spec.name)));
 }
 
-function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
+function gcJobs(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, settings, port, clock, logger } = options;
   const job: RecurringJob = {
     kind: 'gc',
@@ -81,14 +79,14 @@ function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
       const periods = { sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs };
       return gcIsDue({ lastFullMs, lastGcMs, leftWork }, { nowMs: clock.now(), ...periods });
     },
-    coveredUntilMs: sinceLastOrFull(options),
+    coveredUntilMs: coveredByLastTaskOrFull(options),
     onReadError: (error) => logger.warn('gc-due-unknown', { error }),
   };
   return [job];
 }
 
 /** Returns the job that restores the newest backups as a test, and compares the result with etcd's hashes. */
-function proofs(options: ClusterScheduleOptions): RecurringJob[] {
+function testRestoreJobs(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
   if (!spec.proof.enabled) return [];
   const startMs = clock.now();
@@ -102,6 +100,8 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
         const isScheduled = last.taskId === `verify-${last.tick}` || isRepeatedTask(last.taskId);
         return isScheduled ? doneUntilMs(last) : Date.parse(last.tick);
       }
+      // No test restore is recorded. Ticks count as missed from the time since which the backups are untested. If the last full snapshot
+      // does not report that time, they count from that snapshot or from this schedule's start.
       const full = await port.lastDone('full', spec.name);
       if (full?.ok !== true) return undefined;
       const { unprovenSince } = readSummary('full', full.summary);
@@ -112,7 +112,7 @@ function proofs(options: ClusterScheduleOptions): RecurringJob[] {
   return [job];
 }
 
-function merges(options: ClusterScheduleOptions): RecurringJob[] {
+function mergeJobs(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, settings, port, clock, logger } = options;
   const { enabled, periodMs, windowsMs, settleMs } = spec.merging;
   if (!enabled || spec.snapshots.deltaPeriodMs === 0) return [];
@@ -123,8 +123,8 @@ function merges(options: ClusterScheduleOptions): RecurringJob[] {
       const [full, delta, lastMerge] = await Promise.all(
         (['full', 'delta', 'merge'] as const).map((kind) => port.lastDone(kind, spec.name)),
       );
-      const stored = [full, delta].flatMap((done) => (done === undefined ? [] : [Date.parse(done.finishedAt)]));
-      const lastStoredMs = stored.length === 0 ? undefined : Math.max(...stored);
+      const uploadTimes = [full, delta].flatMap((done) => (done === undefined ? [] : [Date.parse(done.finishedAt)]));
+      const lastStoredMs = uploadTimes.length === 0 ? undefined : Math.max(...uploadTimes);
       const windows = { windowsMs, settleMs, sweepEveryMs: settings.schedulerGcRestsEveryMs };
       return mergeIsDue({ lastStoredMs, lastMerge }, { nowMs: clock.now(), ...windows });
     },
@@ -134,14 +134,14 @@ function merges(options: ClusterScheduleOptions): RecurringJob[] {
 }
 
 /** Returns the job that records etcd's HashKV for later verification. Its tasks also compact etcd's history, if that is configured. */
-function witnesses(options: ClusterScheduleOptions): RecurringJob[] {
+function witnessJobs(options: ClusterScheduleOptions): RecurringJob[] {
   const { proof, compaction } = options.spec;
   if (proof.witnesses === 'off' && compaction === undefined) return [];
   return [{ kind: 'witness', schedule: periodSchedule(proof.witnessPeriodMs) }];
 }
 
 /** Returns one job for each copy destination, so that a destination that is down does not delay the others. */
-function copies(options: ClusterScheduleOptions): RecurringJob[] {
+function copyJobs(options: ClusterScheduleOptions): RecurringJob[] {
   const { destinations = [] } = options.spec;
   return destinations.map((destination) => copyJob(destination, options));
 }
@@ -173,7 +173,7 @@ function copyJob(
       return copyIsDue(state, { nowMs: clock.now(), sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs });
     },
     async coveredUntilMs(last) {
-      const untilMs = await sinceLastOrFull(options)(last);
+      const untilMs = await coveredByLastTaskOrFull(options)(last);
       // The first off-site copy starts without waiting for its schedule.
       return replica && last === undefined && untilMs !== undefined ? 0 : untilMs;
     },

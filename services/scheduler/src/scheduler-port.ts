@@ -17,10 +17,7 @@ import type { SchedulerMetrics } from './metrics.ts';
 
 /** The scheduler's interface to NATS, which tests replace with a fake. */
 export interface SchedulerPort {
-  /**
-   * Queues a task.
-   * @throws EtcdOpsError if NATS fails.
-   */
+  /** Queues a task. JetStream drops a second task with the same `messageId`. */
   dispatch(task: TaskInput, messageId: string): Promise<DispatchOutcome>;
   lastDone(kind: TaskKind, cluster: string, destination?: string): Promise<LastDone | undefined>;
   /** Returns whether a task of this kind is queued or running for the cluster. */
@@ -33,10 +30,7 @@ export interface SchedulerPort {
 export function busPort(bus: Bus): SchedulerPort {
   const lastDoneBucket = lastDone(bus);
   const positionBucket = positions(bus);
-  /**
-   * A cache with one entry per cluster. It holds the newest stream message that is known to be uploaded. It also holds the KV revision that
-   * the uploader's progress record had at that time.
-   */
+  /** For each cluster, the newest stream message that is known to be uploaded, and the KV revision of the uploader's position then. */
   const recordedHeads = new Map<string, { sequence: number; storedAt: string; revision: number }>();
   return {
     dispatch: (task, messageId) => dispatchTask(bus, task, { messageId }),
@@ -52,8 +46,7 @@ export function busPort(bus: Bus): SchedulerPort {
     },
     async isRecorded(cluster, { headSequence, storedAt = '' }) {
       const cached = recordedHeads.get(cluster);
-      // Do not read how far the uploader has got if the stream's last message is unchanged and already known to be uploaded. That is the
-      // usual case, because most clusters are idle.
+      // Most clusters are idle, so skip the read if the stream's last message is unchanged and already known to be uploaded.
       if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
       const position = await positionBucket.get(positionKey(cluster));
       // The same sequence number with a different timestamp means that NATS lost its last messages and reused the number. If the uploader

@@ -20,7 +20,7 @@ import { busPort, measuredPort } from './scheduler-port.ts';
 import { schedulerSettings, type SchedulerSettings } from './settings.ts';
 import { TickDispatcher } from './tick-dispatcher.ts';
 
-const NAME = 'scheduler';
+const SERVICE_NAME = 'scheduler';
 const CHAIN_DISPATCH_DEADLINE_MS = 60_000;
 
 /**
@@ -32,16 +32,17 @@ export function createSchedulerService(
   settings: SchedulerSettings = schedulerSettings.parse({}),
   monitoring: Monitoring = {},
 ): Service {
+  // `withPeers` uses this check to find out whether this machine can send the notifications.
   const check = (): Promise<void> => requireReceivers(settings.schedulerNotifications ?? {});
   return withPeers(
     context,
-    { service: NAME, check },
+    { service: SERVICE_NAME, check },
     (peerContext) => new SchedulerService(peerContext, settings, monitoring),
   );
 }
 
 class SchedulerService implements Service {
-  readonly name = NAME;
+  readonly name = SERVICE_NAME;
   readonly #context: ServiceContext;
   readonly #settings: SchedulerSettings;
   /** For each cluster, a counter of tasks that failed all attempts, and of changes to the encryption recipients. */
@@ -61,7 +62,7 @@ class SchedulerService implements Service {
     const stop = new AbortController();
     const runSignal = AbortSignal.any([signal, stop.signal]);
     const { bus, clock, clusters, metrics } = this.#context;
-    const logger = this.#context.logger.child({ service: NAME });
+    const logger = this.#context.logger.child({ service: SERVICE_NAME });
     const gauges = createSchedulerMetrics(metrics);
     const port = measuredPort(busPort(bus), gauges);
     const stopExposingQueues = metrics.onScrape(async () => {
@@ -104,7 +105,7 @@ class SchedulerService implements Service {
       },
     });
     try {
-      await Promise.all([schedules, this.#followTaskHistory(dispatcher, runSignal), this.#notify(runSignal)]);
+      await Promise.all([schedules, this.#followTaskHistory(dispatcher, runSignal), this.#runAlerting(runSignal)]);
     } finally {
       stop.abort();
       stopExposingQueues();
@@ -119,16 +120,13 @@ class SchedulerService implements Service {
     return { live: this.#state !== 'stopped', ready: this.#state === 'running' && bus.connected, detail };
   }
 
-  async #notify(signal: AbortSignal): Promise<void> {
+  async #runAlerting(signal: AbortSignal): Promise<void> {
     const { schedulerNotifications: settings } = this.#settings;
-    const logger = this.#context.logger.child({ service: NAME });
+    const logger = this.#context.logger.child({ service: SERVICE_NAME });
     await runMonitoring({ ...this.#context, logger }, { ...this.#monitoring, settings }, signal);
   }
 
-  /**
-   * Requests another full snapshot if the last one does not match the deltas before it, to find out whether the snapshot or the deltas are
-   * wrong.
-   */
+  /** Requests another full snapshot if the last one does not match the deltas before it, to find out which of them is wrong. */
   #requestTiebreaker(result: TaskResult, dispatcher: TickDispatcher, signal: AbortSignal): void {
     const { cluster, taskId } = result;
     if (!needsTiebreaker(result) || this.#context.clusters.get(cluster) === undefined) return;
@@ -152,7 +150,7 @@ class SchedulerService implements Service {
    */
   async #followTaskHistory(dispatcher: TickDispatcher, signal: AbortSignal): Promise<void> {
     const { bus, clock, clusters, metrics } = this.#context;
-    const logger = this.#context.logger.child({ service: NAME });
+    const logger = this.#context.logger.child({ service: SERVICE_NAME });
     const growths = new ChainGrowths();
     const lags = new DestinationLags();
     const gauges = createSchedulerMetrics(metrics);
@@ -193,6 +191,7 @@ class SchedulerService implements Service {
       lags.forget(spec.name);
       losses.forget(spec.name);
     });
+    // The history is replayed from its start. This is true once its newest entry has arrived.
     let isCaughtUp = false;
     const onRestart = (): void => {
       growths.clear();
@@ -204,6 +203,7 @@ class SchedulerService implements Service {
     // snapshot has already been taken since.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
+      // A failed task or changed recipients make the cluster's catch-up loop check its jobs.
       if (this.#recipients.noteResult(result) || !result.ok) {
         this.#disruptions.set(result.cluster, (this.#disruptions.get(result.cluster) ?? 0) + 1);
       }

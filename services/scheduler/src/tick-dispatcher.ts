@@ -28,10 +28,7 @@ export interface DispatchRequest<K extends DispatchedKind> {
   deadlineMs: number;
 }
 
-/**
- * The scope of a scheduled test restore. It restores the two newest backup chains. It also compares the earlier chain with the newest full
- * snapshot.
- */
+/** A scheduled test restore covers the two newest chains, and compares the earlier one with the newest full snapshot. */
 const SCHEDULED_PROOF = { depth: 'prove', scope: { kind: 'newest' } };
 
 /** Queues each task once, however many schedulers request it. */
@@ -57,6 +54,7 @@ export class TickDispatcher {
     const name = request.isInterim === true ? INTERIM_TASK_NAME : kind;
     const idPrefix = destination === undefined ? name : `${name}-${destination}`;
     const tick = request.tickMs === undefined ? undefined : new Date(request.tickMs).toISOString();
+    // Duplicates are detected by the message id, which has the occasion. So the task's own id may be random.
     const occasion = tick ?? request.occasion ?? randomUUID();
     const id = `${idPrefix}-${tick ?? randomUUID()}`;
     const task = {
@@ -73,7 +71,7 @@ export class TickDispatcher {
       ...(kind === 'verify' ? SCHEDULED_PROOF : {}),
       // The task's fields depend on `kind`, which the compiler cannot verify here. The `bus` package validates the task at runtime.
     } as TaskInput;
-    const target = destination === undefined ? cluster : `${cluster}/${destination}`;
+    const messageScope = destination === undefined ? cluster : `${cluster}/${destination}`;
     const logFields = {
       cluster,
       kind,
@@ -82,7 +80,7 @@ export class TickDispatcher {
       ...(tick === undefined ? {} : { tick }),
     };
     try {
-      const outcome = await retry(() => this.#queue(task, `${kind}/${target}/${occasion}`), {
+      const outcome = await retry(() => this.#queue(task, `${kind}/${messageScope}/${occasion}`), {
         signal,
         clock: this.#clock,
         deadlineMs: request.deadlineMs,

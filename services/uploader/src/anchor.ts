@@ -27,8 +27,8 @@ export async function findAnchor(
   cluster: string,
   { isWatched }: { isWatched: boolean },
 ): Promise<HistoryAnchor | undefined> {
-  const captured = newer(await capturedAnchor(bus, cluster), await durableAnchor(bus, store, cluster));
-  return captured !== undefined && isWatched ? captured : newer(captured, await repositoryHead(store, cluster));
+  const fromNats = newer(await capturedAnchor(bus, cluster), await durableAnchor(bus, store, cluster));
+  return fromNats !== undefined && isWatched ? fromNats : newer(fromNats, await repositoryHead(store, cluster));
 }
 
 async function capturedAnchor(bus: Bus, cluster: string): Promise<HistoryAnchor | undefined> {
@@ -48,6 +48,6 @@ async function durableAnchor(bus: Bus, store: ObjectStore, cluster: string): Pro
 /** Returns the newer of two points in a cluster's history, or the first argument if both are equal. */
 function newer(one: HistoryAnchor | undefined, other: HistoryAnchor | undefined): HistoryAnchor | undefined {
   if (one === undefined || other === undefined) return one ?? other;
-  const isOther = one.timeline === other.timeline ? other.revision > one.revision : other.timeline > one.timeline;
-  return isOther ? other : one;
+  const isOtherNewer = one.timeline === other.timeline ? other.revision > one.revision : other.timeline > one.timeline;
+  return isOtherNewer ? other : one;
 }

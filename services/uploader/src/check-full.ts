@@ -59,6 +59,7 @@ export async function checkFull({
       `The cluster id has changed from ${anchor.clusterId.toString(16)} to ${clusterId.toString(16)}`,
     );
   }
+  // Read the file back from the disk, and check the structure of its pages.
   await readBack({ path, runs, signal }, (file) => checkBoltFile(file, { signal }));
   using file = BoltFile.open(path);
   const info = readStoreInfo(file);
@@ -86,6 +87,7 @@ export function checkFullAgain(
   { info }: CheckedFull,
   { cluster, before, now }: { cluster: string; before: HistoryAnchor; now: HistoryAnchor },
 ): void {
+  // There is nothing new to compare if no revision was captured meanwhile, or if the snapshot does not have that revision.
   if (now.revision <= before.revision || now.revision > info.revision) return;
   using file = BoltFile.open(path);
   assertContainsAnchor(file, info, cluster, now);

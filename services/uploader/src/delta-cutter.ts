@@ -18,19 +18,14 @@ import {
 export interface CutPosition {
   timeline: number;
   revision: Revision;
-  /**
-   * The RevisionDigest of the rows in `revision`, or null if it is unknown. A digest that was read from an encrypted delta is in its sealed
-   * form.
-   */
+  /** The RevisionDigest of the rows in `revision`, or null if it is unknown. One from an encrypted delta is sealed. */
   digest: string | null;
   /** The sequence of the last stream message that has been uploaded. */
   sequence: number;
 }
 
 export type CutStep =
-  /**
-   * A finished delta. The caller must upload it, then record the new upload position, and then remove the uploaded events from the stream.
-   */
+  /** A finished delta. The caller must upload it, record the new position, and then remove its events from the stream. */
   | {
       kind: 'delta';
       key: string;
@@ -41,10 +36,7 @@ export type CutStep =
     }
   /** Lease records that arrived after the last key change. They are uploaded in the same way as a delta. */
   | { kind: 'leases'; key: string; object: LeaseObject; position: CutPosition }
-  /**
-   * A new history begins after a gap, a restore or the first start, and the previous history ends. `previous` is undefined for a cluster's
-   * first history.
-   */
+  /** A history begins after a gap, a restore or the first start. `previous` is undefined for a cluster's first history. */
   | { kind: 'start'; start: StartEvent; previous: CutPosition | undefined; position: CutPosition };
 
 export interface CutOptions {
@@ -98,7 +90,7 @@ class DeltaCutter {
   #encoder: DeltaEncoder | undefined;
   #rowsSequence = 0;
   /** Lease records that arrived without rows. They go into the next delta, or into a separate object if no key change follows. */
-  readonly #leases: RowsRead[] = [];
+  readonly #waitingLeaseEvents: RowsRead[] = [];
 
   constructor(options: CutOptions) {
     this.#options = options;
@@ -111,6 +103,7 @@ class DeltaCutter {
     // After the stream was lost, capture may resume at a revision that has already been uploaded.
     const isKnown = previous !== undefined && timeline === previous.timeline && revision <= previous.revision;
     if (isKnown) return;
+    // A start on an older timeline cannot continue the history.
     if (previous !== undefined && timeline < previous.timeline) {
       this.#options.onUnanchored(event);
       return;
@@ -123,7 +116,7 @@ class DeltaCutter {
   }
 
   *rows(event: RowsRead): Generator<CutStep> {
-    if (this.#position === undefined || !isAnchored(event, this.#position)) {
+    if (this.#position === undefined || !followsPosition(event, this.#position)) {
       this.#options.onUnanchored(event);
       return;
     }
@@ -131,6 +124,7 @@ class DeltaCutter {
     // ignored too.
     if (event.lastPartSequence <= this.#position.sequence && event.last <= this.#position.revision) return;
     const { rows, rowBlock } = event;
+    // Skip the rows that are already uploaded. If none remain, only the event's lease records are new.
     const fromRow = rows === undefined ? 0 : rows.firstRowAbove(this.#position.revision);
     const rowCount = rows?.rowCount ?? 0;
     if (rows === undefined || fromRow === rowCount) {
@@ -141,7 +135,7 @@ class DeltaCutter {
       yield* this.close();
     }
     this.#encoder ??= this.#newEncoder(event);
-    for (const { leases } of this.#leases.splice(0)) this.#encoder.addLeases(leases);
+    for (const { leases } of this.#waitingLeaseEvents.splice(0)) this.#encoder.addLeases(leases);
     this.#encoder.addRows(rows, fromRow, rowCount);
     this.#options.onRows?.(rows, fromRow, event);
     this.#encoder.addLeases(event.leases);
@@ -170,9 +164,10 @@ class DeltaCutter {
 
   /** Creates lease objects for the pending records. The records from one NATS message are never split across two objects. */
   *closeLeases(): Generator<CutStep> {
-    const waiting = this.#leases.splice(0);
+    const waiting = this.#waitingLeaseEvents.splice(0);
     for (let from = 0, to = 1; from < waiting.length && this.#position !== undefined; from = to++) {
       const records = [...waiting[from]!.leases];
+      // Add whole messages for as long as they fit. `Infinity` ends the loop after the last message.
       while (records.length + (waiting[to]?.leases.length ?? Infinity) <= LEASE_OBJECT_RECORDS_MAX) {
         records.push(...waiting[to++]!.leases);
       }
@@ -194,9 +189,10 @@ class DeltaCutter {
     return new DeltaEncoder({ clusterId, timeline, epoch, codec, ...level });
   }
 
+  /** Adds an event's lease records to the delta that is being built, or keeps them for later if there is none. */
   #addLeases(event: RowsRead): void {
     if (this.#encoder === undefined || this.#position === undefined) {
-      if (event.leases.length > 0) this.#leases.push(event);
+      if (event.leases.length > 0) this.#waitingLeaseEvents.push(event);
       return;
     }
     this.#encoder.addLeases(event.leases);
@@ -204,10 +200,7 @@ class DeltaCutter {
   }
 }
 
-/**
- * Returns whether the event's revisions directly follow the uploaded revisions. The code that reads the stream may not have checked this
- * for the first message that it read.
- */
-function isAnchored({ timeline, first }: RowsRead, position: CutPosition): boolean {
+/** Returns whether the event continues the uploaded revisions. The stream's reader may not have checked its first message. */
+function followsPosition({ timeline, first }: RowsRead, position: CutPosition): boolean {
   return timeline === position.timeline && first <= position.revision + 1;
 }

@@ -33,13 +33,10 @@ export interface DeltaTaskOptions {
   signal: AbortSignal;
 }
 
-/**
- * A task's history entry lists the points at which capture began or resumed (start events). This is their maximum number, and the newest
- * are kept.
- */
+/** The maximum number of start events in a task's history entry. The newest are kept. */
 const STARTS_MAX = 16;
 /** How often this task may lose the race with another uploader to record the upload position. After that, the task returns to the queue. */
-const RACES_MAX = 20;
+const PASSES_MAX = 20;
 /**
  * A delta task older than this is considered late, as after an outage of the store, or behind other clusters. A late task must also upload
  * the events that arrived while it waited, because no other delta task could be queued for its cluster in that time.
@@ -72,17 +69,17 @@ export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOp
 export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): Promise<TaskOutcome<'delta'>> {
   const summary: DeltaSummary = { deltas: [], leases: 0, starts: [], bytes: 0, plainBytes: 0, revision: 0 };
   let previousPass: RecordedPosition | undefined;
-  for (let race = 0; race < RACES_MAX; race++) {
+  for (let pass = 0; pass < PASSES_MAX; pass++) {
     const recorded = await readPosition(task.cluster, options);
     // An uploader always records a new upload position before it removes messages from the stream. If messages disappear while the position
     // is unchanged, NATS must therefore have lost them, and the loss is reported.
     const isPositionUnchanged = previousPass !== undefined && recorded.entryVersion === previousPass.entryVersion;
-    const outcome = await cutOnce(task, recorded, { summary, alone: isPositionUnchanged }, options);
+    const outcome = await uploadOnePass(task, recorded, { summary, alone: isPositionUnchanged }, options);
     if (outcome === 'done') return outcomeOf(summary, options.packing);
     previousPass = recorded;
   }
   throw new EtcdOpsError('BUS_FAILED', {
-    message: `Could not upload the changes of ${task.cluster}, because other uploader processes were uploading changes of the same cluster. All ${RACES_MAX} attempts conflicted with them`,
+    message: `Could not upload the changes of ${task.cluster}, because other uploader processes were uploading changes of the same cluster. All ${PASSES_MAX} attempts conflicted with them`,
   });
 }
 
@@ -100,7 +97,7 @@ interface DeltaSummary {
  * uploader moved it. `alone` is true if the position has not moved since the previous pass. In that case no other uploader has trimmed the
  * stream, so any missing message is lost.
  */
-async function cutOnce(
+async function uploadOnePass(
   task: DeltaTask,
   recorded: RecordedPosition,
   { summary, alone: isPositionUnchanged }: { summary: DeltaSummary; alone: boolean },
@@ -114,18 +111,20 @@ async function cutOnce(
   // Read from the oldest message in the stream instead of from the recorded sequence, because a NATS server that has lost its last messages
   // reuses their sequences. Revisions that are already uploaded are skipped.
   const { disconnects } = bus;
-  const facts = await streamFacts(bus, cluster);
-  const { firstSequence, lastSequence } = facts;
+  const streamState = await streamFacts(bus, cluster);
+  const { firstSequence, lastSequence } = streamState;
   const position = await recoverPosition(recorded, firstSequence, cluster, options);
   const expected = await expectedNextEvent(cluster, position, recorded, options.store);
-  const isRecordMissing = position !== undefined && expected === undefined;
+  // With a position, the next event is unknown only if the repository has no record of the timeline.
+  const isTimelineRecordMissing = position !== undefined && expected === undefined;
   const read = readEvents(bus, cluster, {
     from: firstSequence,
     to: cutSequence,
-    facts,
+    facts: streamState,
     ...(expected === undefined ? {} : { expected }),
     onSkipped: (skipped) => {
       if (isAlarming(skipped)) isAllKnown = false;
+      // A missing message was probably trimmed by another uploader. It counts as lost only if the position has not moved.
       if (skipped.reason === 'missing' && !isPositionUnchanged) wasTrimmedByOther = true;
       else if (isAlarming(skipped)) logger.error('events-skipped', { cluster, skipped });
     },
@@ -138,8 +137,8 @@ async function cutOnce(
     cluster,
     from: position,
     events: withTimelineRecorded(
-      untilTrimmed(read, () => wasTrimmedByOther),
-      isRecordMissing ? position : undefined,
+      throwIfTrimmed(read, () => wasTrimmedByOther),
+      isTimelineRecordMissing ? position : undefined,
       cluster,
       options,
     ),
@@ -156,21 +155,24 @@ async function cutOnce(
     for await (const step of steps) {
       const durable = await makeDurable(step, cluster, options);
       if (step.kind === 'delta') await review?.review(step.delta.facts);
+      // The position remembers the key of the newest delta. A lease object keeps that key, and a start clears it.
       if (durable.step.kind !== 'leases') deltaKey = durable.step.kind === 'delta' ? durable.step.key : undefined;
       // Forget the cluster id when a new timeline begins, so that the next task reads the id from the repository. Another uploader may
       // already have recorded the start of that timeline there, and the earliest record is authoritative.
       if (durable.step.position.timeline !== position?.timeline) clusterId = undefined;
       const next = { position: durable.step.position, clusterId, deltaKey, entryVersion };
       entryVersion = await savePosition(cluster, next, options);
+      // Another uploader has saved a position first.
       if (entryVersion === undefined) return 'overtaken';
       // If the NATS server was down in the meantime, it may have lost messages that it had already reported.
       const { sequence } = durable.step.position;
-      await trimEvents(bus, cluster, sequence, bus.disconnects === disconnects ? facts : undefined);
+      await trimEvents(bus, cluster, sequence, bus.disconnects === disconnects ? streamState : undefined);
       noteStep(durable, cluster, summary, options);
       // The store already had an object under this name, and that object covers fewer events than the one just built. Start another pass
       // over the stream, so that the remaining events go into the next object.
       if (durable.step.position.sequence !== step.position.sequence) return 'overtaken';
     }
+    // Nothing was uploaded in this pass, but the recorded sequence may still need a correction.
     if (entryVersion === recorded.entryVersion && position !== undefined) {
       const sequence = coveredSequence(position.sequence, { cutSequence, lastSequence, isAllKnown });
       if (sequence === undefined) return 'done';
@@ -210,7 +212,7 @@ async function recoverPosition(
  */
 class TrimmedMeanwhile extends Error {}
 
-async function* untilTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => boolean): AsyncGenerator<EventRead> {
+async function* throwIfTrimmed(events: AsyncIterable<EventRead>, isTrimmed: () => boolean): AsyncGenerator<EventRead> {
   for await (const event of events) {
     if (isTrimmed()) throw new TrimmedMeanwhile();
     yield event;
@@ -313,5 +315,6 @@ function outcomeOf(
     revision,
     ...(starts.length > 0 && { starts: starts.slice(-STARTS_MAX) }),
   };
+  // `revision` stays 0 if no step was uploaded.
   return TaskOutcome.of('delta', summary, { changed: revision > 0 });
 }

@@ -11,6 +11,7 @@ export interface StepOptions {
   signal: AbortSignal;
 }
 
+/** Replaces the bytes of a delta after its upload. */
 const RELEASED_BYTES = Buffer.alloc(0);
 
 /** Returns whether a start event begins a new timeline. That happens at the first backup, and after etcd was restored. */
@@ -57,6 +58,7 @@ async function storeDelta(
   // Release the delta's bytes now. The step stays referenced until the next step is created, so two deltas would otherwise be in memory at
   // once.
   step.delta.bytes = RELEASED_BYTES;
+  // The delta got another key, because an unreadable object occupies the intended one.
   if (key !== step.key) {
     logger.error('delta-displaced', { cluster, unreadable: step.key, key });
     return { step: { ...step, key }, storedBytes };
@@ -81,6 +83,7 @@ async function recordStart(
     clusterId,
     revision,
     atMs: observedMs,
+    // With `previous`, the last state of the old timeline is pinned. `after` is the last revision that was captured on it.
     ...(previousTimeline === timeline || after === undefined
       ? {}
       : { previous: { timeline: previousTimeline, revision: after } }),

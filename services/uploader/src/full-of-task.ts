@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/core';
 
 /** Maximum clock difference between the process that requests a full snapshot and the process that takes it. */
-const SKEW_MS_MAX = 3_600_000;
+const CLOCK_SKEW_MS_MAX = 3_600_000;
 const MANIFEST_BYTES_MAX = 1024 * 1024;
 
 export interface FullOfTask {
@@ -33,10 +33,10 @@ export async function findFullOfTask(
   if (after !== undefined) {
     const inventory = await readInventory(store, cluster, { signal });
     const fulls = inventory.timelines.find((one) => one.timeline === timeline)?.fulls ?? [];
-    const own = fulls.find(({ manifest }) => manifest.taskId === id);
-    return own ?? findFullBeyond(inventory, { timeline, revision: after })?.full;
+    const fullOfThisTask = fulls.find(({ manifest }) => manifest.taskId === id);
+    return fullOfThisTask ?? findFullBeyond(inventory, { timeline, revision: after })?.full;
   }
-  const sinceMs = Date.parse(createdAt) - SKEW_MS_MAX;
+  const sinceMs = Date.parse(createdAt) - CLOCK_SKEW_MS_MAX;
   for await (const { key } of store.list(`${timelinePrefix(cluster, timeline)}full/`, { signal })) {
     const parsed = parseObjectKey(key);
     if (parsed?.kind !== 'manifest' || parsed.createdAtMs < sinceMs) continue;

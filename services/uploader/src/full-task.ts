@@ -52,7 +52,7 @@ export interface FullTaskOptions extends SpoolFullOptions {
   isGuest?: boolean | undefined;
   /** True if the process runs only for this backup, and not on a schedule. */
   isOneOff?: boolean | undefined;
-  /** Looks for accidental deletions in the revisions that the watcher service missed, and that `catchUp` extracts from the snapshot. */
+  /** Looks for accidental deletions in the revisions that the watcher missed, which are extracted from the snapshot. */
   review?: DeletionReview | undefined;
 }
 
@@ -73,6 +73,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   const existingFull = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
   if (existingFull !== undefined) {
     logger.info('full-repeated', { cluster: spec.name, key: existingFull.key, task: task.id });
+    // A snapshot that an earlier attempt has kept in the spool is no longer needed.
     await options.kept.take(spec.name)?.[Symbol.asyncDispose]();
     return TaskOutcome.of('full', summaryOf(existingFull));
   }
@@ -81,8 +82,10 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   } catch (thrown) {
     const error = firstFailure(thrown);
     if (!isEtcdOpsError(error, 'CLUSTER_FORKED')) throw error;
+    // The snapshot does not continue the backups. First make sure that the repository does not belong to another cluster.
     const refusal = await refusalOfForeignCluster({ ...options, clusterId: options.etcd.clusterId, signal });
     if (refusal !== undefined) throw refusal;
+    // For a watched cluster, the watcher begins the new timeline. Otherwise this task must do so, with a new snapshot.
     if (isWatched || anchor === undefined) throw error;
     logger.warn('full-forked', { cluster: spec.name, error });
     return await takeFull(task, options, { isWatched, forkedFrom: anchor });
@@ -120,6 +123,7 @@ async function takeFull(task: FullTask, options: FullTaskOptions, history: FullH
   }
 }
 
+/** Checks the history once more, records any restore or new timeline, uploads the snapshot and its manifest, and verifies it. */
 async function storeFull(
   task: FullTask,
   full: SpooledFull,
@@ -144,12 +148,27 @@ async function storeFull(
     forkedFrom === undefined ? (newAnchor?.timeline ?? 1) : await nextTimeline(store, forkedFrom, cluster);
   const guardFields = { timeline, isWatched, compared: checked.compared, revision: checked.info.revision };
   const guardInput = { ...guardFields, anchor: forkedFrom === undefined ? newAnchor : undefined };
+  // `guardFull` throws if this process may not add the snapshot to the repository.
   if (!stale) await guardFull(guardInput, { ...options, clusterId, signal });
-  const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
-  const emptied = await findEmptiedStore(store, cluster, options.context);
-  const tracing = { store, cluster, logger, identities, scratchDir: dirname(spooled.path), signal };
-  const { origins, restored, raisedTo } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
-  const made = { task, spec, source, spooled, checked, timeline, origins, packing, finishedMs: full.finishedMs };
+  const previousFull = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
+  const emptiedStoreFields = await findEmptiedStore(store, cluster, options.context);
+  const originOptions = { store, cluster, logger, identities, scratchDir: dirname(spooled.path), signal };
+  const { origins, restored, raisedTo } = await findOrigins(
+    { path: spooled.path, timeline },
+    previousFull,
+    originOptions,
+  );
+  const manifestInput = {
+    task,
+    spec,
+    source,
+    spooled,
+    checked,
+    timeline,
+    origins,
+    packing,
+    finishedMs: full.finishedMs,
+  };
   const capturedBy = isWatched && !stale ? await orCancelled(fleetId(bus), signal) : undefined;
   const { revision } = checked.info;
   const key = fullKey({
@@ -160,14 +179,23 @@ async function storeFull(
     codec: packing.codec,
     ...encryptionOfPacking(packing),
   });
-  const facts = { cluster, clusterId, atMs: spooled.beganMs };
-  await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: newAnchor === undefined, logger });
+  const clusterFacts = { cluster, clusterId, atMs: spooled.beganMs };
+  await recordBeginning(store, {
+    facts: clusterFacts,
+    timeline,
+    revision,
+    forkedFrom,
+    isFirst: newAnchor === undefined,
+    logger,
+  });
+  // The cluster was restored with a revision bump. Unless nothing was lost by that, pin its last state before the restore.
   if (raisedTo !== undefined && restored?.isLossless !== true) {
     const pin = await keepStateBeforeRaise(store, { cluster, timeline, raisedTo, nowMs: clock.now(), signal });
     if (pin !== undefined) reportPin(logger, pin);
   }
   // Upload the deltas for the missed revisions first. Then the snapshot never appears in the store without the revisions before it.
-  const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
+  const caughtUp = await uploadMissedRevisions(task, { spooled, checked, timeline, clusterId }, options);
+  // This is the revision at which the last restore began, or 0 if there was none.
   const restoredAt = origins?.at(-1)?.startsAt ?? 0;
   if (timeline > 1 || restoredAt > 0) {
     // This module is loaded on demand, because its Kubernetes tables would delay the start of the uploader.
@@ -178,27 +206,33 @@ async function storeFull(
     );
   }
   // Open the file before the upload, because an open file stays readable even if the store moves or deletes it.
-  using proved = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
-  const manifest = await buildManifest({ ...made, capturedBy, stored: await uploadFull(key, full, options) });
-  const loss = findLoss(before, manifest, restored);
+  using fileForEdgeProof = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
+  const manifest = await buildManifest({ ...manifestInput, capturedBy, stored: await uploadFull(key, full, options) });
+  const loss = findLoss(previousFull, manifest, restored);
   // This upload cannot be cancelled, because that would leave the snapshot in the store without its manifest.
   await store.put(manifestKey(key), encodeManifest(manifest));
-  noteStored({ key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs }, options);
+  reportStoredFull(
+    { key, manifest, compared: checked.compared, loss, tookMs: monotonicMs(clock) - startedMs },
+    options,
+  );
   const { isGuest, isOneOff } = options;
   if (isGuest !== true) await keepSpec(spec, { store, bus, isStale: stale, isOneOff, clock, logger, signal });
-  const edge = proved === undefined ? undefined : await proveEdgeOfFull({ key, manifest, file: proved }, options);
+  const edge =
+    fileForEdgeProof === undefined
+      ? undefined
+      : await proveEdgeOfFull({ key, manifest, file: fileForEdgeProof }, options);
   return TaskOutcome.of('full', {
     ...summaryOf({ key, manifest }),
     encryptionDigest: encryptionDigest(spec),
     compared: checked.compared,
     ...loss,
-    ...emptied,
+    ...emptiedStoreFields,
     ...(edge === undefined ? {} : { edge }),
     ...(caughtUp === undefined ? {} : { caughtUpFrom: task.after, deltas: caughtUp.keys.length }),
   });
 }
 
-function noteStored(
+function reportStoredFull(
   full: FullOfTask & { compared: boolean; loss: FoundLoss; tookMs: number },
   { spec: { name: cluster }, metrics, logger }: FullTaskOptions,
 ): void {
@@ -214,10 +248,7 @@ function noteStored(
   logger.error('keys-lost', { cluster, before, keys });
 }
 
-/**
- * Writes `cluster.json`, and the record of a new timeline. A delta task usually writes the timeline's record, but no delta task runs if
- * deltas are disabled.
- */
+/** Writes `cluster.json`, and the record of a new timeline. A delta task usually writes the latter, but deltas may be disabled. */
 async function recordBeginning(
   store: ObjectStore,
   beginning: {
@@ -271,7 +302,7 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
  * Extracts the revisions that the watcher service missed from the snapshot, and uploads them as deltas. This happens only if the task was
  * requested for a catch-up, and if the snapshot contains all of those revisions.
  */
-async function catchUp(
+async function uploadMissedRevisions(
   { after }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },
   { spec, store, packing, deltaObjectBytesMax, metrics, logger, review, context }: FullTaskOptions,

@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/core';
 import type { z } from 'zod';
 
-/** The schema is strict, because a dropped field could hide a loss. The manifest is read instead of a summary that has an invalid field. */
+/** The schema is strict, because a dropped field could hide a loss. If a summary does not pass, the manifest is read instead. */
 const fullBeforeSchema = lazily(() =>
   fullSummarySchema()
     .pick({ clusterId: true, timeline: true, revision: true, keys: true, leasedKeys: true, origins: true })
@@ -27,7 +27,6 @@ export type FoundLoss = Pick<TaskSummary<'full'>, 'lostKeys' | 'otherCluster'>;
 /**
  * Returns the information recorded with the newest full snapshot. It comes from the last task, or from the repository if that task failed
  * or ran on an older version of etcd-ops.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readFullBefore(
   store: ObjectStore,
@@ -49,6 +48,7 @@ export function findLoss(
   restored: Origin | undefined,
 ): FoundLoss {
   const { keys, clusterId } = now;
+  // A restore of the newest state of the previous snapshot's timeline has lost nothing, even if there are fewer keys now.
   const isLossless = restored?.isLossless === true && restored.timeline === before.timeline;
   return defineSummary('full', {
     ...(!isLossless && areMostKeysLost(before, now) ? { lostKeys: { before: before.keys!, now: keys! } } : {}),

@@ -26,6 +26,7 @@ interface ManifestInput {
   origins: Origin[] | undefined;
   packing: Packing;
   finishedMs: number;
+  /** The id of the daemon or fleet that captures this cluster. It is absent if deltas are disabled or the snapshot is stale. */
   capturedBy: string | undefined;
 }
 
@@ -53,6 +54,7 @@ export async function buildManifest({
     timeline,
     revision: info.revision,
     compactRevision: info.compactRevision,
+    // The manifest is not encrypted, so the digest of an encrypted backup is sealed.
     lastRevisionDigest: recipients === undefined || digest === null ? digest : await sealDigest(digest),
     lastRevisionRows: info.lastRevisionRows,
     clusterId: source.clusterId.toString(16),

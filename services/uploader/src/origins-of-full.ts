@@ -47,7 +47,6 @@ interface OriginOptions {
  * The search runs only on a new timeline or after a revision bump. It first compares the snapshot's rows with the backups, within a time
  * limit, and then falls back to recorded digests. Every manifest repeats the origins of its timeline, so that they are not lost when
  * retention deletes the timeline's first snapshot.
- * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findOrigins(
   { path, timeline }: { path: string; timeline: number },
@@ -57,18 +56,20 @@ export async function findOrigins(
   using file = BoltFile.open(path);
   const isSameTimeline = before.timeline === timeline;
   const earlierOrigins = isSameTimeline ? (before.origins ?? []) : [];
-  const raised = raisedTo(file);
-  const mayBeRestored = isSameTimeline ? raised !== undefined && raised > (before.revision ?? 0) : timeline > 1;
+  const bumpedRevision = raisedTo(file);
+  const mayBeRestored = isSameTimeline
+    ? bumpedRevision !== undefined && bumpedRevision > (before.revision ?? 0)
+    : timeline > 1;
   if (!mayBeRestored) return { origins: earlierOrigins };
   const inventory = await readInventory(store, cluster, { signal });
-  const bumpFields = isSameTimeline ? { raisedTo: raised } : {};
+  const bumpFields = isSameTimeline ? { raisedTo: bumpedRevision } : {};
   const withOrigin = (restored: Origin | undefined): FoundOrigins => ({
     origins: [...earlierOrigins, ...(restored === undefined ? [] : [restored])].slice(-ORIGINS_MAX),
     restored,
     ...bumpFields,
   });
   const identities = await loadIdentities?.();
-  const limited = AbortSignal.any([signal, responseTimeout(TRACE_MS_MAX)]);
+  const timeoutSignal = AbortSignal.any([signal, responseTimeout(TRACE_MS_MAX)]);
   const failures: unknown[] = [];
   for (const trace of [traceOrigin, originByDigests]) {
     try {
@@ -77,14 +78,16 @@ export async function findOrigins(
         store,
         inventory,
         { file, timeline },
-        { identities, scratchDir, signal: isExact ? limited : signal },
+        { identities, scratchDir, signal: isExact ? timeoutSignal : signal },
       );
+      // If the exact search finds nothing, that is a result. If the digests find nothing, the origin stays unknown.
       if (origin !== undefined || isExact) return withOrigin(origin);
     } catch (error) {
-      if (signal.aborted || !(isEtcdOpsError(error) || limited.aborted)) throw error;
+      if (signal.aborted || !(isEtcdOpsError(error) || timeoutSignal.aborted)) throw error;
       failures.push(error);
     }
   }
+  // Both searches failed. A bump is still recorded, without its origin.
   logger.debug('origin-unseen', { cluster, reason: describeError(failures[0]) });
-  return isSameTimeline ? withOrigin(untracedBump({ file, timeline }, raised!)) : { origins: undefined };
+  return isSameTimeline ? withOrigin(untracedBump({ file, timeline }, bumpedRevision!)) : { origins: undefined };
 }

@@ -34,19 +34,25 @@ export async function positionFromRepository({
   if (head === undefined) return undefined;
   const deltas = inventory.timelines.find(({ timeline }) => timeline === head.timeline)?.deltas ?? [];
   const atHead = { timeline: head.timeline, revision: head.revision, digest: head.digest, sequence: 0 };
-  const newestDelta = farthest(deltas);
+  const newestDelta = deltaWithLastRevision(deltas);
   if (newestDelta !== undefined && newestDelta.last >= head.revision) return atHead;
-  const { first } = await connectStream(bus, cluster, head, { signal });
+  const { first: firstEvent } = await connectStream(bus, cluster, head, { signal });
   // A start event records the revision after which capture began. If the stream has no start event, its changes are used from the first
   // available revision.
-  const from = first?.kind === 'start' ? 0 : (first?.first ?? Infinity) - 1;
+  const streamStartRevision = firstEvent?.kind === 'start' ? 0 : (firstEvent?.first ?? Infinity) - 1;
   // Continue at `head` if the stream is empty, begins after `head`, or belongs to another timeline.
-  if (first === undefined || from > head.revision || (from > 0 && first.timeline !== head.timeline)) return atHead;
-  if (from > (newestDelta?.last ?? 0)) return { ...atHead, revision: from, digest: null };
-  return newestDelta === undefined ? undefined : await readEnd(newestDelta, { store, head, signal });
+  if (
+    firstEvent === undefined ||
+    streamStartRevision > head.revision ||
+    (streamStartRevision > 0 && firstEvent.timeline !== head.timeline)
+  )
+    return atHead;
+  // The stream begins after the last delta, so continue from where the stream begins. Otherwise, continue from the last delta.
+  if (streamStartRevision > (newestDelta?.last ?? 0)) return { ...atHead, revision: streamStartRevision, digest: null };
+  return newestDelta === undefined ? undefined : await positionAfterDelta(newestDelta, { store, head, signal });
 }
 
-async function readEnd(
+async function positionAfterDelta(
   delta: DeltaEntry,
   { store, head, signal }: { store: ObjectStore; head: RepositoryHead; signal: AbortSignal },
 ): Promise<CutPosition> {
@@ -54,7 +60,7 @@ async function readEnd(
   return { timeline: head.timeline, revision: delta.last, digest: lastRevisionDigest, sequence: 0 };
 }
 
-function farthest(deltas: readonly DeltaEntry[]): DeltaEntry | undefined {
+function deltaWithLastRevision(deltas: readonly DeltaEntry[]): DeltaEntry | undefined {
   return deltas.reduce<DeltaEntry | undefined>(
     (best, delta) => (best === undefined || delta.last > best.last ? delta : best),
     undefined,

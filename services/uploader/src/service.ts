@@ -43,6 +43,7 @@ export interface UploaderOptions extends UploaderSettings {
  * any time is harmless.
  */
 export function createUploaderService(context: ServiceContext, settings: UploaderOptions): Service {
+  // `withPeers` leaves a cluster to another machine if this one is missing a certificate or a key for it.
   const needs = { service: 'uploader', etcd: 'maintenanceAuth', stores: 'first', encrypts: true } as const;
   return withPeers(context, needs, (contextWithPeers) => createUploader(contextWithPeers, settings));
 }
@@ -102,7 +103,7 @@ export async function storeEventStream(
   spec: ClusterSpec,
   signal: AbortSignal,
 ): Promise<TaskOutcome<'delta'>> {
-  const prepare = deltaOptionsOf(context, uploaderSettings.parse({}), createUploaderMetrics(context.metrics));
+  const prepare = createDeltaPreparer(context, uploaderSettings.parse({}), createUploaderMetrics(context.metrics));
   const options = await prepare(spec, signal);
   const task = flushTask(spec.name, (await streamFacts(context.bus, spec.name)).lastSequence, context.clock);
   const { store, packing } = options;
@@ -110,7 +111,8 @@ export async function storeEventStream(
   return await runDeltaTask(task, { ...options, review });
 }
 
-function deltaOptionsOf(
+/** Returns a function that opens a cluster's store and builds the options of a delta task. */
+function createDeltaPreparer(
   context: ServiceContext,
   settings: UploaderOptions,
   metrics: UploaderMetrics,
@@ -120,6 +122,7 @@ function deltaOptionsOf(
   const { deltaObjectBytesMax } = settings;
   return async (spec: ClusterSpec, signal: AbortSignal): Promise<DeltaTaskOptions> => {
     const store = await openStore(spec.store);
+    // Throw if the repository has disappeared, as when its disk is not mounted.
     if (settings.isOnRequest !== true) await presence.require(spec, store);
     return { bus, store, packing: await packingOf(spec), deltaObjectBytesMax, logger, metrics, clock, signal };
   };
@@ -132,7 +135,7 @@ function createDeltaService(
   presence: RepositoryPresence,
 ): Service {
   const { bus, logger, clock } = context;
-  const prepare = deltaOptionsOf(context, settings, metrics, presence);
+  const prepare = createDeltaPreparer(context, settings, metrics, presence);
   const tasks = createTaskService({
     name: 'uploader-delta',
     context,
@@ -148,6 +151,7 @@ function createDeltaService(
       const options = await prepare(spec, signal);
       const { store, packing } = options;
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
+      // `extendLateCut` makes a task that has waited long cover the whole stream.
       const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
       // `keepSpec` saves the cluster's settings in the repository. If `allowStale` is set, the settings may be temporary, because a user
@@ -159,6 +163,7 @@ function createDeltaService(
       return TaskOutcome.of('delta', summary, { changed: alarms.length > 0 || outcome.changed });
     },
   });
+  // Beside the queued tasks, upload the last changes of clusters that were removed from the fleet.
   const drain = (signal: AbortSignal): Promise<void> =>
     drainRemovedClusters(context, async (task, spec) => runDeltaTask(task, await prepare(spec, signal)), signal);
   return { ...tasks, run: (signal) => runTogether([tasks, { run: drain }], signal) };
@@ -187,12 +192,14 @@ function createFullService(
       const store = await openStore(spec.store);
       // Only a snapshot that a user has requested may recreate a repository that has disappeared.
       if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
+      // NATS has no record of an earlier task, so look in the repository. If it has a snapshot that serves this task, take no new one.
       const { full, ...recalled } =
         taskContext.lastDone === undefined ? await recallBackups(task, store, taskContext.signal) : {};
       const summaryFields = { ...recalled, store: store.description };
       if (full !== undefined) {
         return TaskOutcome.of('full', { ...summaryOf(full), ...summaryFields }, { doneAtMs: full.createdAtMs });
       }
+      // Connect to the majority if the configured member is down or has left the cluster.
       await followMajority(spec, context, taskContext.signal);
       return await etcd.use(spec, { signal: taskContext.signal }, async (cluster) => {
         await awaitDefragmentation(cluster, spec, { bus, clock, signal: taskContext.signal });
@@ -206,6 +213,7 @@ function createFullService(
           isCatchUp: true,
           signal: taskContext.signal,
         };
+        // Only a catch-up (`after`) extracts changes from the snapshot that need a review.
         const review = task.after === undefined ? undefined : await startReview(reviewOptions);
         const options = {
           spec,
@@ -227,6 +235,7 @@ function createFullService(
         };
         const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext }).catch(
           (error: unknown) => {
+            // `endWithoutSpace` makes the error final if the task has repeatedly run out of disk space.
             throw endWithoutSpace(error, taskContext.attempt, settings);
           },
         );

@@ -21,14 +21,11 @@ export const TOUCH_EVERY_MS = 20_000;
  * the clocks of hosts that share a volume may differ by minutes.
  */
 const SILENCE_MS_MAX = 10 * 60_000;
-/**
- * The equivalent of `SILENCE_MS_MAX` for older etcd-ops versions, which never update the modification time of their directories. It is
- * longer than the longest upload.
- */
+/** The same limit for older etcd-ops versions, which never touch their directories. It is longer than the longest upload. */
 const OLD_SILENCE_MS_MAX = 24 * 3_600_000;
 
-const NAME = /^uploader-(?<namespace>[0-9a-f]{12})-(?<pid>\d+)-(?<startedMs>\d+)-[0-9a-f-]+$/;
-const OLD_NAME = /^uploader-\d+-\d+-[0-9a-f-]+$/;
+const DIRECTORY_NAME = /^uploader-(?<namespace>[0-9a-f]{12})-(?<pid>\d+)-(?<startedMs>\d+)-[0-9a-f-]+$/;
+const OLD_DIRECTORY_NAME = /^uploader-\d+-\d+-[0-9a-f-]+$/;
 
 export async function thisOwner(): Promise<SpoolOwner> {
   const startedMs = Math.round(performance.timeOrigin);
@@ -41,19 +38,21 @@ export function directoryName({ namespace, pid, startedMs }: SpoolOwner, id: str
 
 /** Returns whether a directory is the spool directory of a process that no longer runs. */
 export async function isAbandoned(name: string, path: string, self: SpoolOwner, nowMs: number): Promise<boolean> {
-  const found = NAME.exec(name)?.groups;
-  if (found?.['namespace'] === self.namespace) return !isAlive(Number(found['pid']), Number(found['startedMs']), self);
-  if (found === undefined && !OLD_NAME.test(name)) return false;
-  const limitMs = found === undefined ? OLD_SILENCE_MS_MAX : SILENCE_MS_MAX;
+  const owner = DIRECTORY_NAME.exec(name)?.groups;
+  if (owner?.['namespace'] === self.namespace) return !isAlive(Number(owner['pid']), Number(owner['startedMs']), self);
+  // The directory is not a spool directory at all.
+  if (owner === undefined && !OLD_DIRECTORY_NAME.test(name)) return false;
+  const limitMs = owner === undefined ? OLD_SILENCE_MS_MAX : SILENCE_MS_MAX;
   // A directory that disappeared meanwhile was removed by another process.
-  const facts = await stat(path).catch(() => undefined);
-  return facts !== undefined && nowMs - facts.mtimeMs > limitMs;
+  const stats = await stat(path).catch(() => undefined);
+  return stats !== undefined && nowMs - stats.mtimeMs > limitMs;
 }
 
 function isAlive(pid: number, startedMs: number, self: SpoolOwner): boolean {
   // A container restarted in the same namespace has the same process id; the start time distinguishes the two processes.
   if (pid === self.pid) return startedMs === self.startedMs;
   try {
+    // Signal 0 only tests for the process. EPERM means that it exists, but belongs to another user.
     process.kill(pid, 0);
     return true;
   } catch (error) {

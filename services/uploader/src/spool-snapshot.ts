@@ -36,6 +36,7 @@ export interface SpoolOptions {
 export async function spoolSnapshot(blobs: AsyncIterable<Buffer>, options: SpoolOptions): Promise<SpooledSnapshot> {
   const { path, expectedBytes, bytesMax } = options;
   if (expectedBytes > bytesMax) throw tooLarge(path, expectedBytes, bytesMax);
+  // Fail early if the disk cannot hold the whole snapshot.
   SpaceGuard.around(path)?.expect(expectedBytes);
   const file = await open(path, 'wx', 0o600).catch((cause: unknown) => {
     throw spoolFailure(path, cause);
@@ -52,9 +53,9 @@ async function copyAndHash(
   file: FileHandle,
   { path, bytesMax, now, onProgress, signal }: SpoolOptions,
 ): Promise<SpooledSnapshot> {
-  const content = createHash('sha256');
+  const contentHash = createHash('sha256');
   const spaceGuard = SpaceGuard.around(path);
-  const runs = new RunSummer();
+  const runChecksums = new RunSummer();
   await using syncing = new SyncBehind(file);
   let beganMs = 0;
   let bytes = 0;
@@ -70,37 +71,38 @@ async function copyAndHash(
     const written = writeFully(file, blob, bytes).catch((cause: unknown) => {
       throw spoolFailure(path, cause);
     });
-    tail = hashBehind(content, tail, blob);
-    runs.update(blob);
+    tail = hashBehind(contentHash, tail, blob);
+    runChecksums.update(blob);
     bytes += blob.length;
     await written;
     await syncing.reached(bytes);
     onProgress(bytes);
   }
-  if (tail.length < TRAILER_BYTES) throw damaged(`the download ended after ${bytes} bytes`);
-  const fileHash = content.copy().update(tail);
-  if (!content.digest().equals(tail)) {
-    throw damaged('the SHA-256 checksum at the end of the snapshot does not match its contents');
+  if (tail.length < TRAILER_BYTES) throw damagedSnapshotError(`the download ended after ${bytes} bytes`);
+  // The hash of the whole file also covers etcd's trailer, which is now in `tail`.
+  const fileHash = contentHash.copy().update(tail);
+  if (!contentHash.digest().equals(tail)) {
+    throw damagedSnapshotError('the SHA-256 checksum at the end of the snapshot does not match its contents');
   }
   await syncing.finish();
   await file.sync();
-  return { path, bytes, sha256: fileHash.digest('hex'), runs: runs.finish(), beganMs };
+  return { path, bytes, sha256: fileHash.digest('hex'), runs: runChecksums.finish(), beganMs };
 }
 
 /**
  * Hashes all data except the last 32 bytes received so far, and returns those 32 bytes. At the end of the stream, they are the checksum
  * that etcd appended.
  */
-function hashBehind(content: Hash, tail: Buffer, blob: Buffer): Buffer {
+function hashBehind(contentHash: Hash, tail: Buffer, blob: Buffer): Buffer {
   const hashableBytes = tail.length + blob.length - TRAILER_BYTES;
   if (hashableBytes <= 0) return Buffer.concat([tail, blob]);
   const bytesFromTail = Math.min(hashableBytes, tail.length);
-  content.update(tail.subarray(0, bytesFromTail)).update(blob.subarray(0, hashableBytes - bytesFromTail));
+  contentHash.update(tail.subarray(0, bytesFromTail)).update(blob.subarray(0, hashableBytes - bytesFromTail));
   return Buffer.concat([tail.subarray(bytesFromTail), blob.subarray(hashableBytes - bytesFromTail)]);
 }
 
 /** Builds a retriable error for a damaged snapshot, because the next snapshot may be intact. */
-function damaged(rule: string): EtcdOpsError {
+function damagedSnapshotError(rule: string): EtcdOpsError {
   const cause = new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', { message: `The snapshot is damaged: ${rule}` });
   return new EtcdOpsError('SNAPSHOT_INCOMPLETE', { message: `The snapshot was received incompletely: ${rule}`, cause });
 }

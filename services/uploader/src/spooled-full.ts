@@ -50,6 +50,7 @@ export interface SpooledFull extends AsyncDisposable {
   checked: CheckedFull;
   /** The compressed or encrypted copy that will be uploaded, if one was written to the spool. */
   packed: PackedFile | undefined;
+  /** Set once the data is in the store, so that a retry does not upload it again. */
   uploaded?: StoredBytes;
 }
 
@@ -71,9 +72,11 @@ export async function spoolFull(
 
   await using files = new AsyncDisposableStack();
   const { path } = files.use(spool.file('full.db', 'snapshot'));
-  const { path: target } = files.use(spool.file('full.packed'));
+  const { path: packedPath } = files.use(spool.file('full.packed'));
+  // A store on the same disk gets the packed file by a rename, so its size needs no limit.
   const shareMax = (await isStoreOnSpoolDisk(options)) ? undefined : PACKED_SHARE_MAX;
-  const packOptions = { target, packing, signal, shareMax };
+  const packOptions = { target: packedPath, packing, signal, shareMax };
+  // The packer compresses and encrypts the file while it is still being downloaded.
   await using packer = isStoredAsIs(packing) ? undefined : new PackBehind(path, packOptions);
   const onWritten = (bytes: number): void => packer?.reached(bytes);
   const { source, spooled } = await takeSnapshot(path, anchor, { ...options, onWritten });
@@ -83,8 +86,9 @@ export async function spoolFull(
   // the file.
   const runs = packer === undefined ? spooled.runs : undefined;
   const checked = await checkFull({ path, runs, cluster: spec.name, anchor, headRevision, clusterId, stale, signal });
+  // Without a packer, the snapshot itself is uploaded. The packer returns undefined if its copy grew beyond `shareMax`.
   const packed = await (packer?.finish(spooled.runs).catch((error: unknown) => {
-    throw spoolFailure(target, error);
+    throw spoolFailure(packedPath, error);
   }) ?? spooled);
   const owned = files.move();
   const full = {
@@ -123,6 +127,7 @@ export async function uploadFull(key: string, full: SpooledFull, options: SpoolF
   if (packed !== undefined) {
     await store.putFile(key, packed.path, { move: await isStoreOnSpoolDisk(options), signal, onProgress });
   }
+  // Without a packed file, the snapshot is compressed and encrypted during the upload.
   full.uploaded = packed ?? (await putPacked(store, key, spooled, { packing, signal, onPlainBytes: onProgress }));
   return full.uploaded;
 }

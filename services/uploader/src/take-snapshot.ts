@@ -44,11 +44,15 @@ export async function takeSnapshot(
   { spec, etcd, spoolBytesMax, logger, clock, context: { signal, progress }, onWritten }: TakeSnapshotOptions,
 ): Promise<{ source: SnapshotSource; spooled: SpooledSnapshot }> {
   const allowStale = spec.snapshots.allowStale === true;
-  const captured = spec.snapshots.deltaPeriodMs > 0 ? anchor?.revision : undefined;
-  const among = allowStale
+  const capturedRevision = spec.snapshots.deltaPeriodMs > 0 ? anchor?.revision : undefined;
+  const majorityEndpoints = allowStale
     ? undefined
-    : await findMajorityEndpoints(etcd, { cluster: spec.name, captured, logger, signal });
-  const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({ signal, allowStale, among });
+    : await findMajorityEndpoints(etcd, { cluster: spec.name, captured: capturedRevision, logger, signal });
+  const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({
+    signal,
+    allowStale,
+    among: majorityEndpoints,
+  });
   const { clusterId, memberId, version, dbBytes } = status;
   if (stale) {
     logger.warn('full-stale', { cluster: spec.name, endpoint: member.endpoint, revision: headRevision });
@@ -56,11 +60,12 @@ export async function takeSnapshot(
     throw forked(spec.name, anchor, `The cluster is only at revision ${headRevision}`);
   }
   using limits = new SnapshotLimits(spec.name, { timeoutMs: spec.timeouts.snapshotMs, dbBytes });
-  const limited = AbortSignal.any([signal, limits.signal]);
+  const limitedSignal = AbortSignal.any([signal, limits.signal]);
+  // The settings are read while the snapshot is downloaded.
   const settings = readMemberSettings(member.endpoint, etcd.access, status);
-  const counts = await countKeys(member, limited);
+  const counts = await countKeys(member, limitedSignal);
   try {
-    const spooled = await spoolSnapshot(limits.watch(member.snapshot({ signal: limited, recycle: true })), {
+    const spooled = await spoolSnapshot(limits.watch(member.snapshot({ signal: limitedSignal, recycle: true })), {
       path,
       expectedBytes: dbBytes,
       bytesMax: spoolBytesMax,
@@ -69,20 +74,21 @@ export async function takeSnapshot(
         onWritten?.(bytesDone);
         progress({ phase: 'snapshot', bytesDone, bytesTotal: Math.max(dbBytes, bytesDone) });
       },
-      signal: limited,
+      signal: limitedSignal,
     });
     return {
       source: { clusterId, memberId, version, member: await settings, headRevision, stale, ...counts },
       spooled,
     };
   } catch (error) {
+    // Report the exceeded limit, and not the cancellation that it caused.
     throw limits.signal.aborted && !signal.aborted ? limits.signal.reason : error;
   }
 }
 
 /**
- * Checks whether the members have different data. If they do, returns the endpoints of the members that form the majority. Large databases
- * are compared only by their revisions, because a member serves no writes while it computes a hash.
+ * Returns the endpoints of the majority if the members have different data, or undefined if any endpoint may be used. Large databases are
+ * compared only by their revisions, because a member serves no writes while it computes a hash.
  * @throws EtcdOpsError PROOF_FAILED if no configured endpoint belongs to the majority.
  */
 async function findMajorityEndpoints(

@@ -23,25 +23,28 @@ export async function readPositionFromDeltas(
   signal?: AbortSignal,
 ): Promise<CutPosition> {
   const inventory = await readInventory(store, cluster, { signal });
-  const newest = inventory.timelines.findLast(({ record, deltas }) => record !== undefined || deltas.length > 0);
-  if (newest === undefined || newest.timeline < position.timeline) return position;
-  const from = newest.timeline === position.timeline ? position.revision : beginningOf(newest);
-  const last = lastDelta(newest.deltas, from);
-  if (last === undefined) {
-    return newest.timeline === position.timeline
+  const newestTimeline = inventory.timelines.findLast(
+    ({ record, deltas }) => record !== undefined || deltas.length > 0,
+  );
+  if (newestTimeline === undefined || newestTimeline.timeline < position.timeline) return position;
+  const from =
+    newestTimeline.timeline === position.timeline ? position.revision : revisionBeforeFirstDelta(newestTimeline);
+  const lastContiguous = lastContiguousDelta(newestTimeline.deltas, from);
+  if (lastContiguous === undefined) {
+    return newestTimeline.timeline === position.timeline
       ? position
-      : { ...position, timeline: newest.timeline, revision: from, digest: null };
+      : { ...position, timeline: newestTimeline.timeline, revision: from, digest: null };
   }
-  const { lastRevisionDigest } = await readDeltaEnd(store, last, signal);
-  return { ...position, timeline: newest.timeline, revision: last.last, digest: lastRevisionDigest };
+  const { lastRevisionDigest } = await readDeltaEnd(store, lastContiguous, signal);
+  return { ...position, timeline: newestTimeline.timeline, revision: lastContiguous.last, digest: lastRevisionDigest };
 }
 
-function beginningOf({ record, deltas }: TimelineInventory): number {
+function revisionBeforeFirstDelta({ record, deltas }: TimelineInventory): number {
   return record?.startedAtRevision ?? (deltas[0]?.first ?? 1) - 1;
 }
 
 /** Returns the last delta of the unbroken sequence that continues from `from`. `deltas` must be sorted by their first revision. */
-function lastDelta(deltas: readonly DeltaEntry[], from: number): DeltaEntry | undefined {
+function lastContiguousDelta(deltas: readonly DeltaEntry[], from: number): DeltaEntry | undefined {
   let last: DeltaEntry | undefined;
   for (const delta of deltas) {
     const reached = last?.last ?? from;

@@ -5,10 +5,7 @@ import type { Metrics } from '@etcd-ops/service-kit';
 const ALARMS = ['NOSPACE', 'CORRUPT'] as const;
 const DAY_MS = 86_400_000;
 
-/**
- * The values that the gauges need from a health assessment, with undefined for unknown. Keeping the whole assessment for a thousand
- * clusters would use too much memory.
- */
+/** The values that the gauges need, with undefined for unknown. Whole assessments of a thousand clusters would use too much memory. */
 interface Health {
   hasLeader: boolean | undefined;
   membersDiffer: boolean | undefined;
@@ -62,14 +59,15 @@ export class HealthMetrics {
 }
 
 function healthOf({ leader, equal, members, majority, alarms }: Assessment): Health {
-  const shares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
+  const quotaShares = members.flatMap(({ quotaShare }) => quotaShare ?? []);
   // The periodic health poll requests no hashes, so it may stay unknown whether the members have equal data. The gauge for diverged members
   // is set to 0 if all voting members report consistent revisions.
   const votersAgree = majority.length > 0 && members.every((member) => member.isLearner || majority.includes(member));
   return {
     hasLeader: leader.value === 'unknown' ? undefined : leader.value === 'yes',
+    // The result is true if the members differ, false if they agree, and undefined if neither is known.
     membersDiffer: equal.value === 'no' || (votersAgree ? false : undefined),
-    quotaShare: shares.length === 0 ? undefined : Math.max(...shares),
+    quotaShare: quotaShares.length === 0 ? undefined : Math.max(...quotaShares),
     // Every member lists the alarms in its status.
     alarms: members.some(({ status }) => status !== undefined) ? alarms.map(({ kind }) => kind) : undefined,
   };

@@ -53,7 +53,7 @@ const OPENING_MS_MAX = 1_000;
  */
 const RENEWAL_PACE_MS = 1_000;
 /** Minimum interval between low-priority jobs, which can wait until all captures have started. */
-const LATER_PERIOD_MS = 250;
+const LOW_PRIORITY_PACE_MS = 250;
 /**
  * The minimum interval between two checks for changed etcd users, across all clusters of a watcher. With 333 clusters, each cluster is
  * checked every 7 s.
@@ -69,6 +69,7 @@ const POLL_PACE_MS = 8;
  * maintains that file, as part of the election between active and standby daemons.
  */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings, fence: FenceKind): Service {
+  // `withPeers` leaves a cluster to another machine if this one is missing a certificate or a key for it.
   return withPeers(context, { service: 'watcher', etcd: 'auth', stores: 'first' }, (peerContext) =>
     createWatcher(peerContext, settings, fence),
   );
@@ -84,24 +85,24 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
       const { bus, clock, clusters, logger } = context;
       const fleet = new Fleet({ bus, watcher, renewMs: settings.ownerRenewMs, clock, logger });
       // This set is updated incrementally, because it is read at every renewal of every cluster.
-      const captured = new Set<string>();
+      const capturedClusterNames = new Set<string>();
       const stopCounting = clusters.subscribe(({ kind, spec }) => {
-        captured[kind !== 'removed' && isCaptured(spec) ? 'add' : 'delete'](spec.name);
+        capturedClusterNames[kind !== 'removed' && isCaptured(spec) ? 'add' : 'delete'](spec.name);
       });
       const share = new FairShare({
-        clusters: () => captured.size,
+        clusters: () => capturedClusterNames.size,
         watchers: () => fleet.size,
         yieldPauseMs: YIELD_PAUSE_MS,
         unownedMsMax: UNOWNED_MS_MAX,
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const budget = new MemoryBudget({ limitBytes: context.memoryBytes, clusterCount: () => captures.size });
-      const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
+      const later = new Pace({ periodMs: LOW_PRIORITY_PACE_MS, clock });
       const authPace = new Pace({ periodMs: AUTH_PACE_MS, clock });
       const authAnswers: AuthAnswers = new Map();
       const pollPace = new Pace({ periodMs: POLL_PACE_MS, clock });
-      const running = fleet.run(signal);
-      const { repositoryLeaseOf, isLast } = repositoryLeasesOf({ context, settings, fleet, share, signal });
+      const fleetRunning = fleet.run(signal);
+      const { repositoryLeaseOf, isLast } = createLeaseFactory({ context, settings, fleet, share, signal });
       await runClusterJobs({
         registry: context.clusters,
         logger: context.logger,
@@ -112,13 +113,13 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
           if (!isCaptured(spec)) {
             return await manageWithoutDeltas({ spec, repositoryLease, fence, context, fleet, isLast }, jobSignal);
           }
-          const start = new FirstStart(spec.name, context);
+          const firstStart = new FirstStart(spec.name, context);
           await contendForOwnership({
             key: createOwnerKey({
               bus: context.bus,
               cluster: spec.name,
               watcher,
-              start,
+              start: firstStart,
               now: () => context.clock.now(),
               facts: () => captures.get(spec.name)?.facts(),
               abandoned: () => fleet.abandoned(spec.name),
@@ -154,7 +155,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
               expectCapture(metrics, spec.name);
               metrics.owned.set({ cluster: spec.name }, 1);
               metrics.watching.set({ cluster: spec.name }, 0);
-              void start.save();
+              void firstStart.save();
               try {
                 await capture.run(ownedSignal);
               } finally {
@@ -168,7 +169,7 @@ function createWatcher(context: ServiceContext, settings: WatcherSettings, fence
       stopCounting();
       // All clusters have been released. Notify the other watchers, so that they do not have to wait for the heartbeat timeout.
       await fleet.depart();
-      await running;
+      await fleetRunning;
     },
     health: () => ({ ...healthOf(captures), readyWithoutClusters: context.bus.connected }),
   };
@@ -180,7 +181,7 @@ interface RepositoryLeases {
   isLast: () => boolean;
 }
 
-function repositoryLeasesOf(options: {
+function createLeaseFactory(options: {
   context: ServiceContext;
   settings: WatcherSettings;
   fleet: Fleet;
@@ -238,10 +239,7 @@ function zeroGauges(metrics: CaptureMetrics, cluster: string, isConfigured: bool
   }
 }
 
-/**
- * Returns whether the cluster's changes are captured. They are not captured if deltas are disabled, because no uploader would empty the
- * event stream.
- */
+/** Returns whether the cluster's changes are captured. Without deltas they are not, because no uploader would empty the stream. */
 function isCaptured({ snapshots }: ClusterSpec): boolean {
   return snapshots.deltaPeriodMs > 0;
 }
@@ -295,17 +293,14 @@ function createOwnerKey(options: {
   now: () => number;
   /** Returns the status of the capture, which is stored in the cluster's ownership key at each renewal. */
   facts?: () => CaptureFacts | undefined;
-  /**
-   * Returns the ownership key that a dead watcher left behind. That key is replaced only if its KV revision has not changed in the
-   * meantime.
-   */
+  /** Returns the ownership key that a dead watcher left behind. It is replaced only if its KV revision is unchanged. */
   abandoned?: () => { revision: number } | undefined;
 }): OwnerKey {
   const { bus, watcher, start, now, facts = () => undefined, abandoned = () => undefined } = options;
   const bucket = owners(bus);
   const key = clusterKey(options.cluster);
   const since = new Date(now()).toISOString();
-  const current = (): Owner => {
+  const currentValue = (): Owner => {
     const capture = facts();
     if (capture !== undefined) void start.note(capture);
     return { version: 1, watcher, since, ...(start.at && { startedAt: start.at }), ...(capture && { capture }) };
@@ -314,7 +309,7 @@ function createOwnerKey(options: {
     async create() {
       // A running capture gets here if its key has expired, for example during an outage of NATS. That is not a new start.
       if (facts() === undefined) await start.read();
-      const value = current();
+      const value = currentValue();
       const abandonedKey = abandoned();
       const takenRevision =
         abandonedKey === undefined ? undefined : await bucket.update(key, value, abandonedKey.revision);
@@ -325,7 +320,7 @@ function createOwnerKey(options: {
       const owner = await bucket.get(key);
       return owner?.value.watcher === watcher ? owner.revision : undefined;
     },
-    renew: (revision) => bucket.update(key, current(), revision),
+    renew: (revision) => bucket.update(key, currentValue(), revision),
     async release(revision) {
       await bucket.delete(key, revision);
     },

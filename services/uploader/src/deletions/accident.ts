@@ -11,7 +11,7 @@ export type Disk = NonNullable<TrackedAlarm['disks']>[number];
 export const WEIGHT = { light: 0, usual: 1, heavy: 2 } as const;
 /** Maximum length of a name in an alarm. A prefix can be as long as a key, but an alarm must fit into one NATS message. */
 const NAME_LENGTH_MAX = 512;
-const NAMED_MAX = 5;
+const OBJECTS_NAMED_MAX = 5;
 
 /** A deletion that may be a mistake, and therefore raises an alarm. Names and keys are latin1 text, with one character for each byte. */
 export interface Accident
@@ -65,9 +65,9 @@ export function weightOf({ weight = WEIGHT.usual }: Pick<DeletionAlarm, 'weight'
 /** Returns the names of the first few objects, in the form that kubectl accepts. */
 export function namesOfObjects(objects: readonly ObjectLocation[]): string[] {
   const names = objects
-    .slice(0, NAMED_MAX)
+    .slice(0, OBJECTS_NAMED_MAX)
     .map((one) => describeLocation(one) + (one.namespace === undefined ? '' : ` -n ${one.namespace}`));
-  return [...names.map(latin1KeyText), ...(objects.length > NAMED_MAX ? ['...'] : [])];
+  return [...names.map(latin1KeyText), ...(objects.length > OBJECTS_NAMED_MAX ? ['...'] : [])];
 }
 
 /** Returns the fields of an alarm that describe what was deleted. */

@@ -14,6 +14,7 @@ export const DISKS_MAX = 100;
  * volume's state cannot be checked then, so only an undelete resolves the deletion alarm.
  */
 export const UNKNOWN_VOLUME = '';
+/** Matches the end of a PersistentVolumeClaim's key, and captures its namespace. */
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
 export interface DiskState {
@@ -36,14 +37,17 @@ export function volumeKeyOfDisk({ claim, volume }: Disk): string {
 export async function readDisks(cluster: ClusterReads, claims: readonly string[], revision: number): Promise<Disk[]> {
   const keys = [...new Set(claims)].slice(0, DISKS_MAX);
   const disks = (await readObjects(cluster, keys, revision)).flatMap((claim, index) => {
+    // `readObjects` gives `unknown` for an object that it cannot read, and undefined for one that does not exist.
     if (typeof claim !== 'object' || isScratchClaim(claim)) return [];
     const volume = textIn(fieldAt(claim, 'spec', 'volumeName'));
+    // A claim that was never bound has no volume name.
     return volume === '' ? [] : { claim: keys[index]!, volume };
   });
   const volumes = await readObjects(cluster, disks.map(volumeKeyOfDisk), revision);
   return disks.filter((_, index) => typeof volumes[index] === 'object');
 }
 
+/** Merges lists of disks, and keeps the first entry for each claim. */
 export function joinDisks(...lists: (readonly Disk[] | undefined)[]): Pick<TrackedAlarm, 'disks'> {
   const byClaim = Map.groupBy(
     lists.flatMap((list) => list ?? []),
@@ -73,6 +77,7 @@ export async function readDiskStates(
     // After a StatefulSet is scaled down, a terminating pod can own the PersistentVolumeClaim. Such a claim does not count as recovered,
     // because it will be deleted with that pod.
     const isBack = claim !== undefined && !isReplaced && !isBeingDeleted && condemningPodOf(claim) === undefined;
+    // The second argument says whether the volume has lost its claim. `endangered` means that Kubernetes will erase it.
     const { state, policy } = judgeVolume(volume, !isBack) ?? {};
     return { isBack, policy, now: state === 'endangered' ? undefined : isReplaced ? 'replaced' : 'safe' };
   });

@@ -9,9 +9,7 @@ import {
 } from './hidden-marks.ts';
 import { standardObjectsOf } from './standard-objects.ts';
 
-/**
- * A namespace is polled for this long after the write that may have started its deletion. Kubernetes begins to empty it after five seconds.
- */
+/** How long a namespace is polled after the write that may have started its deletion. Kubernetes begins to empty it after 5 s. */
 const POLL_UNTIL_MS = 7_000;
 /**
  * The maximum age of a write that is checked in etcd because it may have started a deletion. Encryption at rest hides whether a write has
@@ -38,9 +36,8 @@ interface ConfirmContext {
 export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmContext): Promise<HiddenMarks> {
   if (hidden.suspects.length === 0) return hidden;
   const nowMs = context.clock.now();
-  // Two kinds of write are suspicious enough to be checked. `sizesOf: 'answer'` means that a CRD's size changed twice in the expected way:
-  // first for a deletionTimestamp, and then for the API server's status update. `isLikely` means that a namespace grew by no more than the
-  // size of a deletionTimestamp.
+  // Check a CRD whose size changed twice as in a deletion (`answer`). Check a namespace that grew by at most a deletionTimestamp
+  // (`isLikely`), once its controller should have begun to empty it. Only a namespace has standard objects.
   const isDue = ({ key, atMs, isLikely, sizesOf }: Suspect): boolean =>
     sizesOf === 'answer' ||
     (isLikely &&
@@ -68,9 +65,11 @@ export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmConte
  * That indicates that the CRD is being deleted.
  */
 async function isCrdBeingDeleted({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
-  const first = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];
-  const now = first.length === 0 ? undefined : await cluster.read(first.map((one) => ({ key: one, revision: 0 })));
-  return now?.every((one) => one === undefined || one.modRevision > revision) === true;
+  const firstKeys = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];
+  // Revision 0 reads the current state.
+  const currentValues =
+    firstKeys.length === 0 ? undefined : await cluster.read(firstKeys.map((one) => ({ key: one, revision: 0 })));
+  return currentValues?.every((one) => one === undefined || one.modRevision > revision) === true;
 }
 
 /**
@@ -81,19 +80,20 @@ async function pollNamespace(
   { key, revision, atMs, bytes }: Suspect,
   { cluster, clock }: ConfirmContext,
 ): Promise<boolean> {
-  const standard = standardObjectsOf(key);
-  const atMark = await cluster.read(standard.map((one) => ({ key: one, revision })));
-  const requests = [key, ...standard.filter((_, index) => atMark?.[index] !== undefined)].map((one) => ({
+  const defaultObjectKeys = standardObjectsOf(key);
+  const valuesAtMark = await cluster.read(defaultObjectKeys.map((one) => ({ key: one, revision })));
+  // Poll the namespace, and those of its default objects that existed at the time of the write. Revision 0 is the current state.
+  const requests = [key, ...defaultObjectKeys.filter((_, index) => valuesAtMark?.[index] !== undefined)].map((one) => ({
     key: one,
     revision: 0,
   }));
   for (let wasMissing = false; ; await clock.sleep(POLL_MS)) {
     const answers = await cluster.read(requests);
     if (answers === undefined) return false;
-    const [namespace, ...content] = answers;
+    const [namespace, ...defaultObjects] = answers;
     if (namespace === undefined || namespace.value.length - bytes >= CONDITIONS_BYTES_MIN) return true;
     // In an active namespace, Kubernetes recreates a default object immediately, so the object must be missing in two consecutive polls.
-    const isMissing = content.includes(undefined);
+    const isMissing = defaultObjects.includes(undefined);
     if (isMissing && wasMissing) return true;
     if (!isMissing && clock.now() - atMs >= POLL_UNTIL_MS) return false;
     wasMissing = isMissing;

@@ -51,7 +51,7 @@ import { EVENTS_MAX, reviewChanges, watchBefore } from './review-changes.ts';
 import { updateAlarms } from './update-alarms.ts';
 
 /** Maximum number of compare-and-set attempts. A delta task and a catch-up from a full snapshot may write at the same time. */
-const WRITES_MAX = 5;
+const SAVE_ATTEMPTS_MAX = 5;
 
 export interface ReviewOptions {
   spec: ClusterSpec;
@@ -75,16 +75,18 @@ export class DeletionReview {
   readonly #options: ReviewOptions;
   readonly #scanner: ChangeScanner;
   #times: { revision: number; observedMs: number }[] = [];
-  /** The detection state after the last reviewed delta. Despite its name, it is a document in NATS and not an etcd watch. */
+  /** The detection state after the last reviewed delta. */
   #watch: DeletionWatch | undefined;
 
   constructor(options: ReviewOptions) {
     this.#options = options;
+    // The scanner need not remember earlier writes, because the review reads them from the running cluster.
     this.#scanner = new ChangeScanner({ remembers: false, eventsMax: EVENTS_MAX, setsQueuesApart: true });
   }
 
   /** Discards the collected changes that were not included in any delta. */
   restart(): void {
+    // `take` empties the scanner. Its result is not needed.
     this.#scanner.take(0, 0, []);
     this.#times = [];
   }
@@ -118,16 +120,18 @@ export class DeletionReview {
 
   /** Returns the alarms of this task, including those of an earlier attempt that crashed before it could report them. */
   async alarms({ isRepeated }: { isRepeated: boolean }): Promise<DeletionAlarm[]> {
-    const watch = this.#watch ?? (isRepeated ? (await this.#read())?.value : undefined);
+    const watch = this.#watch ?? (isRepeated ? (await this.#readWatch())?.value : undefined);
     return (watch?.alarms ?? []).filter(({ taskId }) => taskId === this.#options.taskId).map(({ alarm }) => alarm);
   }
 
   async #review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context, store, taskId, isCatchUp = false, signal } = this.#options;
     const { timeline, firstRevision: first, lastRevision: last, lastObservedMs: observedMs, clusterId } = facts;
-    const stored = await this.#read();
+    const stored = await this.#readWatch();
+    // A catch-up does not save its state, so it continues from the one in memory.
     const before = watchBefore((isCatchUp ? this.#watch : undefined) ?? stored?.value, timeline, first);
     this.#watch = before;
+    // This delta was already reviewed, by an earlier attempt.
     if (before.revision >= last) return;
     const changes = this.#scanner.take(first, last, [
       { revision: first - 1, observedMs: before.observedMs },
@@ -139,40 +143,44 @@ export class DeletionReview {
     const { logger, clock } = context;
     const review = await reviewChanges(before, delta, { cluster, settings, clock });
     const { watch, summary } = review;
-    if (summary !== undefined) await this.#store(summary, timeline);
+    if (summary !== undefined) await this.#uploadSummary(summary, timeline);
     const raiseContext = { cluster: spec.name, taskId, settings, store, logger, nowMs: clock.now(), signal };
     const raised = await updateAlarms(review, delta, { ...raiseContext, reads: cluster });
-    const { unreported: _, ...rest } = watch;
-    this.#watch = { ...rest, ...raised };
+    const { unreported: _, ...watchWithoutUnreported } = watch;
+    this.#watch = { ...watchWithoutUnreported, ...raised };
     const newAlarms = raised.alarms.filter((one) => !before.alarms.some(({ alarm }) => alarm.id === one.alarm.id));
     for (const { alarm } of newAlarms) {
       const { id: deletion, accident, what, name, keys, pin } = alarm;
       logger.warn('deletion-alarm', { cluster: spec.name, deletion, accident, what, name, keys, pin });
     }
+    // A catch-up saves only if it has something to report.
     if (!isCatchUp || newAlarms.length > 0 || raised.unreported !== before.unreported) {
-      await this.#save(this.#watch, stored);
+      await this.#saveWatch(this.#watch, stored);
     }
+    // Record ended alarms in the store too, because readers of the repository treat their pins as open alarms.
     await recordUndone(store, { cluster: spec.name, deletions: endedSince(before.alarms, this.#watch.alarms), signal });
   }
 
   /** Saves the detection state, and merges in any alarms that another task has saved in the meantime. */
-  async #save(ownWatch: DeletionWatch, lastRead: Stored<DeletionWatch> | undefined): Promise<void> {
+  async #saveWatch(ownWatch: DeletionWatch, lastRead: Stored<DeletionWatch> | undefined): Promise<void> {
     const { spec, context, isCatchUp } = this.#options;
     const [documents, key] = [deletionWatches(context.bus), deletionWatchKey(spec.name)];
-    for (let writes = 0, stored = lastRead; writes < WRITES_MAX; writes++, stored = await this.#read()) {
+    for (let writes = 0, stored = lastRead; writes < SAVE_ATTEMPTS_MAX; writes++, stored = await this.#readWatch()) {
+      // A catch-up changes only the alarms, and keeps the rest of the stored state.
       const base = isCatchUp === true ? (stored?.value ?? watchBefore(undefined, ownWatch.timeline, 1)) : ownWatch;
       const alarms = joinAlarms(ownWatch.alarms, stored?.value.alarms ?? [], context.clock.now());
       const watch = { ...base, alarms, ...(ownWatch.unreported && { unreported: ownWatch.unreported }) };
       const written = await (stored ? documents.update(key, watch, stored.revision) : documents.put(key, watch));
+      // The update returns no revision if another task has written in between.
       if (written !== undefined) return;
     }
     throw new EtcdOpsError('BUS_FAILED', {
-      message: `Could not update ${key} in NATS, because other uploader processes changed that entry during each of ${WRITES_MAX} attempts`,
+      message: `Could not update ${key} in NATS, because other uploader processes changed that entry during each of ${SAVE_ATTEMPTS_MAX} attempts`,
     });
   }
 
   /** Uploads a summary of deletions. A failed upload must not prevent the alarm. Commands that find no summary scan the deltas instead. */
-  async #store(summary: ChangeSummary, timeline: number): Promise<void> {
+  async #uploadSummary(summary: ChangeSummary, timeline: number): Promise<void> {
     const { spec, store, packing, context, signal } = this.#options;
     try {
       await putSummary(store, summary, { cluster: spec.name, timeline, recipients: packing.recipients, signal });
@@ -183,7 +191,7 @@ export class DeletionReview {
   }
 
   /** Reads the stored state of deletion detection. A document that this version cannot decode counts as absent. */
-  async #read(): Promise<Stored<DeletionWatch> | undefined> {
+  async #readWatch(): Promise<Stored<DeletionWatch> | undefined> {
     try {
       return await deletionWatches(this.#options.context.bus).get(deletionWatchKey(this.#options.spec.name));
     } catch (error) {

@@ -34,9 +34,10 @@ export async function awaitContent(
 ): Promise<TrackedAlarm[]> {
   const updated = [...alarms];
   for (const deletion of deletions.filter(({ isRoutine }) => !isRoutine)) {
-    const index = updated.findLastIndex((one) => isAbout(one, deletion));
+    const index = updated.findLastIndex((one) => isAlarmOfDeletion(one, deletion));
     if (index === -1) continue;
     const tracked = updated[index]!;
+    // `ended` is the revision at which the key was removed. It is undefined while the object is still terminating.
     const removed = deletion.removals.flatMap(({ removal: { key, object, ended } }) =>
       object === undefined || ignored.has(key, object.location) ? [] : { key, ended, location: object.location },
     );
@@ -47,13 +48,14 @@ export async function awaitContent(
       .toSorted((left, right) => Number(right.location.kind === 'Secret') - Number(left.location.kind === 'Secret'))
       .slice(0, Math.max(0, AWAITED_MAX - tracked.awaited.length));
     const disks = joinDisks(tracked.disks, await readDisks(cluster, claims, deletion.revision));
-    const before = await readObjects(
+    const objectsBeforeDeletion = await readObjects(
       cluster,
       candidates.map(({ key }) => key),
       deletion.revision,
     );
-    const unownedObjects = candidates.filter(({ location }, nth) => {
-      const object = before[nth];
+    // An object with an owner is recreated by its controller, so the alarm does not wait for it.
+    const unownedObjects = candidates.filter(({ location }, position) => {
+      const object = objectsBeforeDeletion[position];
       return object === 'unknown'
         ? USUALLY_UNOWNED_KINDS.has(location.kind)
         : isLiveObject(object) && factsOf(object!).owners.length === 0;
@@ -67,7 +69,10 @@ export async function awaitContent(
   return updated;
 }
 
-function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKey }: ListedDeletion): boolean {
+function isAlarmOfDeletion(
+  { alarm, last, awaited }: TrackedAlarm,
+  { id, timeline, firstKey }: ListedDeletion,
+): boolean {
   // Do not add objects to an alarm that combines several deletions. The command that the alarm suggests restores only one key prefix.
   if (alarm.backAt !== undefined || alarm.timeline !== timeline || alarm.isSum === true) return false;
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
@@ -84,10 +89,7 @@ function mustBeRestored(location: ObjectLocation): boolean {
   );
 }
 
-/**
- * Each alarm has a list `awaited` of the keys that must exist again. This function removes the keys that a delta has recreated from these
- * lists, and resolves the alarms whose keys all exist again.
- */
+/** Removes the keys that a delta has recreated from each alarm's `awaited` list, and resolves the alarms whose keys all exist again. */
 export function noteUndeleted(
   alarms: DeletionWatch['alarms'],
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
@@ -100,23 +102,21 @@ export function noteUndeleted(
   const events = changes.events
     .concat(changes.queueTombstones ?? [])
     .toSorted((left, right) => left.revision - right.revision);
-  const removed = new Map(
+  const lastRemovalByHash = new Map(
     events.flatMap(({ key, revision, write }) => (write ? [] : [[hashOfKey(key), revision] as const])),
   );
   return alarms.map((one) => {
     if (one.awaited.length === 0 || one.alarm.timeline > timeline) return one;
     // Ignore the deletion's revision if a new timeline has begun since then. Revisions may be lower after a restore.
     const deletedAfter = one.alarm.timeline === timeline ? one.alarm.revision : 0;
+    // A key counts only if it was created after its last removal in this delta.
     const isBack = (hash: string): boolean =>
-      created.has(hash) && createdAmong([hash], changes, removed.get(hash) ?? deletedAfter).size > 0;
+      created.has(hash) && createdAmong([hash], changes, lastRemovalByHash.get(hash) ?? deletedAfter).size > 0;
     return withKeysBack(one, isBack, observedMs);
   });
 }
 
-/**
- * Removes recreated keys from `awaited`, an alarm's list of keys that must exist again. When the list is empty, the alarm is resolved,
- * unless it also tracks PersistentVolumes or nodes.
- */
+/** Removes recreated keys from an alarm's `awaited` list. An empty list resolves the alarm, unless it also tracks disks or nodes. */
 export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => boolean, atMs: number): TrackedAlarm {
   const awaited = tracked.awaited.filter((hash) => !isBack(hash));
   const { alarm, disks = [], nodes = [] } = tracked;
@@ -138,6 +138,7 @@ export async function checkDisksAndNodes(
   const { awaited, disks = [], nodes = [] } = tracked;
   if (tracked.alarm.backAt !== undefined || disks.length + nodes.length === 0) return tracked;
   const states = await readDiskStates(cluster, disks);
+  // Revision 0 reads the current state.
   const currentNodes = await readObjects(
     cluster,
     nodes.map(({ key }) => key),
@@ -147,12 +148,15 @@ export async function checkDisksAndNodes(
     const node = currentNodes[index];
     return typeof node !== 'object' || settings.some((name) => !nodeSettingNames(node).includes(name));
   });
+  // List the volumes that are or were at risk. If a volume's state cannot be read, its recorded entry stays as it is.
   const volumes = disks.flatMap(({ claim, volume: name }, index) => {
     const [recordedVolume, state] = [tracked.alarm.volumes?.find((one) => one.name === name), states[index]];
     if (state === undefined || (recordedVolume === undefined && state.now === 'safe' && state.policy === undefined)) {
       return recordedVolume ?? [];
     }
+    // If the reclaim policy was never seen, infer it from what has happened to the volume.
     const { now, policy = recordedVolume?.policy ?? (now === 'lost' ? 'Delete' : 'Retain') } = state;
+    // The alarm names a claim as `<namespace>/<name>`.
     return { name, claim: claim.split('/').slice(-2).join('/'), policy, ...(now && { now }) };
   });
   const unrestored = [
@@ -162,6 +166,7 @@ export async function checkDisksAndNodes(
   const missing = new Set([...awaited, ...unrestored.map(hashOfKey)]).size;
   const alarm = { ...tracked.alarm, ...(volumes.length > 0 && { volumes }) };
   if (missing === 0) return { ...tracked, alarm: asEnded(alarm, atMs) };
+  // The count is shown only once some of the keys are back, so it is updated here but never added.
   return { ...tracked, alarm: alarm.missing === undefined ? alarm : { ...alarm, missing } };
 }
 

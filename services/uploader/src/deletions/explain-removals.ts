@@ -4,7 +4,7 @@ import { inferExpiries, type LastWrites } from './infer-expiries.ts';
 import { findUnexplained, type KubernetesContext, type Removal } from './unexplained-removals.ts';
 
 /** The maximum number of deleted keys that are read for one delta. The other keys of a folder are assumed to resemble them. */
-const KEYS_ASKED_MAX = 256;
+const KEYS_READ_MAX = 256;
 const KEYS_PER_REQUEST = 32;
 
 interface ExplainContext extends KubernetesContext {
@@ -25,8 +25,11 @@ interface Explanation {
 export async function explainRemovals(events: readonly KeyEvent[], context: ExplainContext): Promise<Explanation> {
   const removals = findUnexplained(events, context);
   const sampled = sample(removals);
-  const read = await readLastWrites(sampled.flatMap(firstAndLast), context);
-  return { writes: await inferExpiries(removals, read, context.cluster), ownedKinds: findOwnedKinds(sampled, read) };
+  const lastWrites = await readLastWrites(sampled.flatMap(firstAndLast), context);
+  return {
+    writes: await inferExpiries(removals, lastWrites, context.cluster),
+    ownedKinds: findOwnedKinds(sampled, lastWrites),
+  };
 }
 
 /** Returns the events whose keys are read in place of all keys of a removal. */
@@ -34,18 +37,18 @@ function firstAndLast({ events }: Removal): KeyEvent[] {
   return events.length === 1 ? events : [events[0]!, events.at(-1)!];
 }
 
-/** Picks removals from each folder in turn, starting with those that deleted the most keys, until `KEYS_ASKED_MAX` is reached. */
+/** Picks removals from each folder in turn, starting with those that deleted the most keys, until `KEYS_READ_MAX` is reached. */
 function sample(removals: readonly Removal[]): Removal[] {
   const largestFirst = (left: Removal, right: Removal): number => right.events.length - left.events.length;
   const folders = [...Map.groupBy(removals, ({ folder }) => folder).values()]
-    .map((ofFolder) => ofFolder.toSorted(largestFirst))
+    .map((folderRemovals) => folderRemovals.toSorted(largestFirst))
     .toSorted((left, right) => largestFirst(left[0]!, right[0]!));
   const chosen: Removal[] = [];
   let keys = 0;
   for (let turn = 0; chosen.length < removals.length; turn++) {
-    for (const removal of folders.flatMap((ofFolder) => ofFolder[turn] ?? [])) {
+    for (const removal of folders.flatMap((folderRemovals) => folderRemovals[turn] ?? [])) {
       keys += firstAndLast(removal).length;
-      if (keys > KEYS_ASKED_MAX) return chosen;
+      if (keys > KEYS_READ_MAX) return chosen;
       chosen.push(removal);
     }
   }
@@ -66,7 +69,9 @@ async function readLastWrites(
     for (const [index, event] of batch.entries()) {
       const found = answers?.[index];
       if (found === undefined) continue;
+      // A value that is a Kubernetes object reveals the API server's key prefix.
       if (isObjectValue(found.value)) registries.learn(event.key);
+      // `hiddenBytes` is set only for encrypted objects whose size is tracked.
       const hiddenBytes = event.hiddenBytes && found.value.length;
       writes.set(event, { revision: found.modRevision, key: event.key, write: writeOf(found), hiddenBytes });
     }

@@ -22,10 +22,11 @@ import { weighAccident } from './weigh-accident.ts';
 const TALLY_GAP_MS = 60_000;
 const TALLY_AGE_MS = 10 * 60_000;
 const TALLIES_MAX = 32;
-const OPEN_MAX = 16;
+const OPEN_DELETIONS_MAX = 16;
 /** Maximum number of prefixes whose keys are counted for one delta. Each prefix takes two requests that scan etcd's index. */
-const COUNTED_MAX = 8;
+const PREFIXES_COUNTED_MAX = 8;
 const FOLDER_DEPTH_MAX = 6;
+/** A value of `checkAt` that is never reached. It stops the counting for a prefix whose alarm is already raised. */
 const NEVER = Number.MAX_SAFE_INTEGER;
 
 export interface AccidentContext {
@@ -80,6 +81,7 @@ export async function findAccidents(
   for (const deletion of deletions.toReversed()) {
     const accident = deletion.isRoutine ? undefined : await finder.judge(deletion);
     if (accident === undefined) continue;
+    // Only a single deletion with a precise time gets a `span`, by which later deletions can join its alarm.
     const endMs = accident.isSum || closeMs(deletion.time) === undefined ? undefined : deletion.endMs;
     accidents.push(endMs === undefined ? accident : { ...accident, span: { scope: scopeOfDeletion(deletion), endMs } });
   }
@@ -107,15 +109,19 @@ class AccidentFinder {
     this.#ignored = new IgnoredNames(context.settings.ignore);
   }
 
+  /** Decides whether one deletion is an accident. Bulk losses are tried first, then vital objects, and then whole applications. */
   async judge(deletion: ListedDeletion): Promise<Accident | undefined> {
     const isContent = ({ root, removal }: SummaryRemoval): boolean =>
       root !== removal && isContainer(root.object?.location);
-    // `own` leaves out ignored names, and the objects that were deleted together with their namespace or CRD.
-    const own = deletion.removals.filter(
+    // Leave out ignored names, and the objects that were deleted together with their namespace or CRD.
+    const ownRemovals = deletion.removals.filter(
       (one) => !isContent(one) && !this.#ignored.has(one.removal.key, one.removal.object?.location),
     );
-    const lost = own.filter((one) => (one.removal.ended ?? 0) > this.#judgedRevision && this.#isLoss(one));
-    const container = own.find(
+    // A removal has `began` at its first revision, and `ended` once the key is gone. Only what is new in this delta counts.
+    const lostRemovals = ownRemovals.filter(
+      (one) => (one.removal.ended ?? 0) > this.#judgedRevision && this.#isLoss(one),
+    );
+    const container = ownRemovals.find(
       ({ removal: { key, object, began } }) =>
         isContainer(object?.location) && (began > this.#judgedRevision || this.#context.revealed.has(key)),
     );
@@ -126,24 +132,33 @@ class AccidentFinder {
     const earlier = this.#openBeforeDelta.get(deletion.area);
     const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = continues ? earlier.revision : deletion.revision;
-    const newlyRemoved = removedObjects(own.filter(({ removal }) => removal.began > this.#judgedRevision));
+    const newlyRemoved = removedObjects(ownRemovals.filter(({ removal }) => removal.began > this.#judgedRevision));
     const search = { cluster, ignored, since, atMs: observedMs, youngAfter };
     const vital = await findVitalLosses(newlyRemoved, search);
     const accident =
-      (await this.#checkBulkLoss(deletion, { own, lost, container })) ?? this.#vitalAccident(deletion, vital);
+      (await this.#checkBulkLoss(deletion, { own: ownRemovals, lost: lostRemovals, container })) ??
+      this.#vitalAccident(deletion, vital);
     const applications = accident === undefined ? await findApplications(newlyRemoved, search) : [];
     const found = accident ?? this.#vitalAccident(deletion, applications);
-    return found && (await weighAccident(found, { removals: own, vital, applications }, search));
+    return found && (await weighAccident(found, { removals: ownRemovals, vital, applications }, search));
   }
 
   async #checkBulkLoss(
     deletion: ListedDeletion,
-    { own, lost, container }: { own: SummaryRemoval[]; lost: SummaryRemoval[]; container: SummaryRemoval | undefined },
+    {
+      own: ownRemovals,
+      lost: lostRemovals,
+      container,
+    }: { own: SummaryRemoval[]; lost: SummaryRemoval[]; container: SummaryRemoval | undefined },
   ): Promise<Accident | undefined> {
-    if (container !== undefined && own.length === 1) return this.#containerAccident(deletion, container);
-    const share = lost.length === 0 ? undefined : await this.#checkShare(deletion, lost);
-    const record = await findUninstall(own, { after: this.#judgedRevision, cluster: this.#context.cluster });
-    if (record !== undefined) return this.#releaseAccident(deletion, record, lost);
+    // An empty namespace or CRD needs no counting. Otherwise a Helm release is the best description, then a share of a prefix.
+    if (container !== undefined && ownRemovals.length === 1) return this.#containerAccident(deletion, container);
+    const share = lostRemovals.length === 0 ? undefined : await this.#checkShare(deletion, lostRemovals);
+    const releaseRecord = await findUninstall(ownRemovals, {
+      after: this.#judgedRevision,
+      cluster: this.#context.cluster,
+    });
+    if (releaseRecord !== undefined) return this.#releaseAccident(deletion, releaseRecord, lostRemovals);
     return share ?? (container && this.#containerAccident(deletion, container));
   }
 
@@ -158,7 +173,7 @@ class AccidentFinder {
       what: 'keys',
       name: commonFolder(vital.map(({ key }) => key)),
       objects: namesOfObjects(vital.map(({ location }) => location)),
-      keys: this.#count(removals),
+      keys: this.#countKeys(removals),
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
@@ -169,12 +184,13 @@ class AccidentFinder {
     };
   }
 
+  /** Returns the recent deletions and tallies for the next delta. If there are too many, raised and large ones are kept. */
   memory(): Omit<CarriedState, 'revision'> {
     const { observedMs } = this.#context;
     const open = [...this.#open.values()].filter(({ lastMs }) => observedMs - lastMs <= DELETION_GAP_MS);
     const tallies = [...this.#tallies.values()].filter(({ lastMs }) => observedMs - lastMs <= TALLY_GAP_MS);
     return {
-      open: open.toSorted((left, right) => Number(right.isRaised) - Number(left.isRaised)).slice(0, OPEN_MAX),
+      open: open.toSorted((left, right) => Number(right.isRaised) - Number(left.isRaised)).slice(0, OPEN_DELETIONS_MAX),
       tallies: tallies.toSorted((left, right) => right.all.keys - left.all.keys).slice(0, TALLIES_MAX),
     };
   }
@@ -185,7 +201,7 @@ class AccidentFinder {
       id,
       what: kind === 'Namespace' ? 'namespace' : 'definition',
       name,
-      keys: this.#count(removals),
+      keys: this.#countKeys(removals),
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
@@ -213,7 +229,7 @@ class AccidentFinder {
       what: 'keys',
       name: `${record.registry}/`,
       release: { name, namespace },
-      keys: this.#count(removals),
+      keys: this.#countKeys(removals),
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
@@ -224,17 +240,20 @@ class AccidentFinder {
   /** Reports a deletion that removes a large share of the keys below a prefix, either alone or together with other recent deletions. */
   async #checkShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
     const lastRevision = lost.reduce((last, { removal }) => Math.max(last, removal.ended!), 0);
-    const open = this.#continue(deletion, lastRevision);
-    const tallies = [...byPrefix(lost)].map(([prefix, belowPrefix]) => this.#tally(prefix, belowPrefix, open));
+    const open = this.#trackOpenDeletion(deletion, lastRevision);
+    const tallies = [...groupByPrefix(lost)].map(([prefix, belowPrefix]) =>
+      this.#addToTally(prefix, belowPrefix, open),
+    );
     const markRaised = (): undefined => {
       open.isRaised = true;
       for (const { all } of tallies) all.checkAt = NEVER;
       return undefined;
     };
+    // The deletion already has an alarm from an earlier delta.
     if (open.isRaised) return markRaised();
-    for (const { prefix, loss } of dueLosses(tallies)) {
+    for (const { prefix, loss } of lossesToMeasure(tallies)) {
       const isOneTransaction = loss.id === deletion.id && deletion.kind === 'transaction';
-      const measured = await this.#measure(prefix, loss, { lastRevision, isOneTransaction });
+      const measured = await this.#measureLoss(prefix, loss, { lastRevision, isOneTransaction });
       if (measured === undefined) continue;
       markRaised();
       const { id, revision, atMs } = loss;
@@ -247,10 +266,11 @@ class AccidentFinder {
   }
 
   /** Returns the deletion from the previous delta that this deletion continues, or starts tracking a new deletion. */
-  #continue({ area, id, revision, time }: ListedDeletion, lastRevision: number): OpenDeletion {
+  #trackOpenDeletion({ area, id, revision, time }: ListedDeletion, lastRevision: number): OpenDeletion {
     const { times, observedMs } = this.#context;
     const lastMs = times.get(lastRevision)?.ms ?? observedMs;
     const atMs = time?.ms ?? lastMs;
+    // Only the first deletion of an area in this delta can continue one from the previous delta.
     const before = this.#areasSeen.has(area) ? undefined : this.#open.get(area);
     const continues = before !== undefined && atMs - before.lastMs <= DELETION_GAP_MS;
     const open = continues ? { ...before, lastMs } : { area, id, revision, atMs, lastMs, isRaised: false };
@@ -260,12 +280,12 @@ class AccidentFinder {
   }
 
   /** Counts deleted keys. If only a sample of a large deletion was kept, the count includes the keys that were left out of the sample. */
-  #count(removals: readonly SummaryRemoval[]): number {
+  #countKeys(removals: readonly SummaryRemoval[]): number {
     const { omitted } = this.#context;
     return removals.reduce((sum, { removal }) => sum + (omitted?.get(removal.key) ?? 0), removals.length);
   }
 
-  #tally(prefix: string, lost: readonly SummaryRemoval[], { id, revision, atMs, lastMs }: OpenDeletion): Tally {
+  #addToTally(prefix: string, lost: readonly SummaryRemoval[], { id, revision, atMs, lastMs }: OpenDeletion): Tally {
     const newLoss = (): Loss => ({ id, revision, atMs, keys: 0, checkAt: this.#context.settings.keysMin });
     const known = this.#tallies.get(prefix);
     const isRecent =
@@ -274,21 +294,21 @@ class AccidentFinder {
     const tally = { prefix, lastMs, newest, all: isRecent ? known.all : newLoss() };
     // Keys that were created after the deletions began are not counted. Otherwise a busy work queue would look like a large loss.
     for (const loss of [tally.newest, tally.all]) {
-      loss.keys += this.#count(lost.filter(({ removal }) => removal.created <= loss.revision));
+      loss.keys += this.#countKeys(lost.filter(({ removal }) => removal.created <= loss.revision));
     }
     this.#tallies.set(prefix, tally);
     return tally;
   }
 
   /** Counts the keys below a prefix before and after the deletions. If a large share is gone, returns the size of the net loss. */
-  async #measure(
+  async #measureLoss(
     prefix: string,
     loss: Loss,
     { lastRevision, isOneTransaction }: { lastRevision: number; isOneTransaction: boolean },
   ): Promise<Pick<Accident, 'keys' | 'keysBefore'> | undefined> {
     // Allow more etcd requests if the keys were deleted in a single transaction. Otherwise frequent small deletions could use up the
     // requests that are needed to measure one large deletion.
-    if (++this.#measuredPrefixCount > (isOneTransaction ? 4 : 1) * COUNTED_MAX) return undefined;
+    if (++this.#measuredPrefixCount > (isOneTransaction ? 4 : 1) * PREFIXES_COUNTED_MAX) return undefined;
     const { cluster, settings } = this.#context;
     const [before, after] = await Promise.all([
       cluster.count(prefix, loss.revision),
@@ -296,12 +316,15 @@ class AccidentFinder {
     ]);
     if (before === undefined || after === undefined) {
       // If the earlier revision cannot be read, a sequence of deletions cannot be distinguished from the expiry of many leases.
+      // `Infinity` therefore rules out an alarm, unless the keys were deleted in one transaction.
       const remainingKeys = isOneTransaction ? ((await cluster.count(prefix, 0)) ?? 0) : Infinity;
       return loss.keys * 100 >= (loss.keys + remainingKeys) * settings.percentMin ? { keys: loss.keys } : undefined;
     }
+    // Keys that were created again in the meantime are no loss.
     const keys = Math.min(loss.keys, before - after);
     const needed = Math.max(settings.keysMin, Math.ceil((before * settings.percentMin) / 100));
     if (keys >= needed) return { keys, keysBefore: before };
+    // Measure again only when enough further keys are deleted to reach the threshold.
     loss.checkAt = loss.keys + needed - keys;
     return undefined;
   }
@@ -320,8 +343,8 @@ class AccidentFinder {
  * that, the prefixes are sorted by their number of deleted keys, highest first. If nested prefixes lost equally many keys, only the
  * innermost is returned.
  */
-function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
-  const due = (losses: { prefix: string; loss: Loss }[]) =>
+function lossesToMeasure(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] {
+  const selectDue = (losses: { prefix: string; loss: Loss }[]) =>
     losses
       .filter(({ loss }) => loss.keys >= loss.checkAt)
       .filter(
@@ -332,19 +355,21 @@ function dueLosses(tallies: readonly Tally[]): { prefix: string; loss: Loss }[] 
           ),
       )
       .toSorted((left, right) => right.loss.keys - left.loss.keys);
-  const large = tallies.toSorted((left, right) => right.all.keys - left.all.keys).slice(0, TALLIES_MAX);
+  const largestTallies = tallies.toSorted((left, right) => right.all.keys - left.all.keys).slice(0, TALLIES_MAX);
   return [
-    ...due(large.map(({ prefix, newest }) => ({ prefix, loss: newest }))),
-    ...due(large.map(({ prefix, all }) => ({ prefix, loss: all }))).filter(
-      ({ prefix, loss }) => loss.id !== large.find((one) => one.prefix === prefix)!.newest.id,
+    ...selectDue(largestTallies.map(({ prefix, newest }) => ({ prefix, loss: newest }))),
+    // A sum that began with the newest deletion is the same loss as that deletion, so it is not measured twice.
+    ...selectDue(largestTallies.map(({ prefix, all }) => ({ prefix, loss: all }))).filter(
+      ({ prefix, loss }) => loss.id !== largestTallies.find((one) => one.prefix === prefix)!.newest.id,
     ),
   ];
 }
 
-function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]> {
+function groupByPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]> {
   const found = new Map<string, SummaryRemoval[]>();
   for (const one of lost) {
     for (const prefix of prefixesOf(one)) {
+      // Add the removal to the prefix's list, or start that list.
       if (found.get(prefix)?.push(one) === undefined) found.set(prefix, [one]);
     }
   }
@@ -361,6 +386,7 @@ function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): str
     const { kindPrefix, namespace } = object.location;
     return [`${registry}/`, kindPrefix, ...(namespace === undefined ? [] : [`${kindPrefix}${namespace}/`])];
   }
+  // The empty prefix stands for all keys.
   const prefixes = [''];
   for (let end = key.indexOf('/'); end !== -1 && prefixes.length <= FOLDER_DEPTH_MAX; end = key.indexOf('/', end + 1)) {
     prefixes.push(key.slice(0, end + 1));

@@ -44,22 +44,23 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
   );
   const gone: VitalLoss[] = [];
   for (const [index, one] of candidates.entries()) {
-    const [was, is] = [objectsBeforeDeletion[index], currentObjects[index]];
+    const [before, current] = [objectsBeforeDeletion[index], currentObjects[index]];
+    // An encrypted object (`unknown`) shows no owner and no age, so both are guessed.
     if (one.isReadable) {
-      if (isLiveObject(was) && !isLiveObject(is)) gone.push({ ...one, isYoung: isYoung(was, atMs) });
-    } else if (was === 'unknown' && is === undefined && !(await mayHaveOwner(one, objects, cluster))) {
+      if (isLiveObject(before) && !isLiveObject(current)) gone.push({ ...one, isYoung: isYoung(before, atMs) });
+    } else if (before === 'unknown' && current === undefined && !(await mayHaveOwner(one, objects, cluster))) {
       gone.push({ ...one, isYoung: one.created > search.youngAfter });
     }
   }
-  const lost = gone.filter(({ location }) => isGitOps(location));
+  const lostApplications = gone.filter(({ location }) => isGitOps(location));
   const byNamespace = Map.groupBy(
     gone.filter(({ location }) => isWorkloadOrService(location)),
     ({ location }) => location.namespace,
   );
   for (const ofNamespace of [...byNamespace.values()].slice(0, NAMESPACES_MAX)) {
-    if (await checkApplicationLost(ofNamespace, search)) lost.push(...ofNamespace);
+    if (await checkApplicationLost(ofNamespace, search)) lostApplications.push(...ofNamespace);
   }
-  return lost;
+  return lostApplications;
 }
 
 /**
@@ -103,5 +104,6 @@ async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, si
   const workloads = await count(WORKLOAD_FOLDERS, 0);
   // A failed count is NaN, so this comparison is false and no loss is reported.
   if (!(workloads < (await count(WORKLOAD_FOLDERS, since)))) return false;
+  // Some workloads are gone. That is a lost application if none is left, or if a Service went with them.
   return workloads === 0 || (await count(['services/specs'], 0)) < (await count(['services/specs'], since));
 }

@@ -15,8 +15,8 @@ import type { IgnoredNames } from './ignored-names.ts';
 import { objectOf, readObjects } from './read-objects.ts';
 
 /** Maximum number of earlier versions of a StatefulSet to read while searching for the version before the scale-down. */
-const WRITES_MAX = 16;
-const SETS_MAX = 16;
+const VERSIONS_READ_MAX = 16;
+const STATEFUL_SETS_MAX = 16;
 
 interface Search {
   cluster: ClusterReads;
@@ -36,16 +36,17 @@ export async function findScalings(
   const { cluster } = search;
   const accidents: Accident[] = [];
   const bySet = Map.groupBy(await findCondemnedClaims(changes.events, search), ({ set }) => set);
-  for (const [set, claims] of [...bySet].slice(0, SETS_MAX)) {
-    const { key, registry, revision: handedOver } = claims[0]!;
+  for (const [set, claims] of [...bySet].slice(0, STATEFUL_SETS_MAX)) {
+    const { key, registry, revision: condemnedAt } = claims[0]!;
     const location = locateObject(set, registry)!;
-    const revision = await findRevisionBeforeScaling(cluster, { set, location, claim: key, revision: handedOver - 1 });
+    const revision = await findRevisionBeforeScaling(cluster, { set, location, claim: key, revision: condemnedAt - 1 });
     const disks = await readDisks(
       cluster,
       claims.map((one) => one.key),
       revision,
     );
     const volumes = await readObjects(cluster, disks.map(volumeKeyOfDisk), revision);
+    // There is no alarm unless a volume's reclaim policy erases it.
     if (!volumes.some((one) => typeof one === 'object' && erasingPolicyOf(one) !== undefined)) continue;
     const selection = {
       namespace: [location.namespace!],
@@ -55,6 +56,7 @@ export async function findScalings(
     accidents.push({
       id: deletionId(timeline, revision + 1, set),
       what: 'keys',
+      // Without the pod's ordinal, the key is the common prefix of the StatefulSet's claims.
       name: key.replace(/(?<!\d)\d+$/, ''),
       objects: namesOfObjects(claims.map((one) => one.location)),
       keys: claims.length,
@@ -62,7 +64,7 @@ export async function findScalings(
 
       revision,
       registry,
-      atMs: changes.times.get(handedOver)?.ms ?? observedMs,
+      atMs: changes.times.get(condemnedAt)?.ms ?? observedMs,
       isSum: true,
       command: rollbackCommand({ ...selection, revision }, []),
       awaitedKeys: [],
@@ -77,6 +79,7 @@ export async function findScalings(
  * claim's StatefulSet.
  */
 async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
+  // Select the writes of claims that have exactly one owner, and whose name ends with a pod's ordinal.
   const owned = events
     .flatMap(({ key, revision, write }) => {
       if (write?.lifecycle?.ownerUids.length !== 1 || write.lifecycle.isBeingDeleted || !/-\d+$/.test(key)) return [];
@@ -87,6 +90,7 @@ async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignor
         : [];
     })
     .slice(-DISKS_MAX);
+  // The offset -1 reads each claim just before its write, and 0 reads it as written.
   const readOwnerPods = async (offset: number): Promise<(string | undefined)[]> => {
     const claims = await readObjects(
       cluster,
@@ -97,6 +101,7 @@ async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignor
   };
   const [before, after] = [await readOwnerPods(-1), await readOwnerPods(0)];
   return owned.flatMap((one, index) => {
+    // The write must have added the owner. The pod's name without its ordinal is the name of the StatefulSet.
     const name = before[index] === undefined ? after[index]?.replace(/-\d+$/, '') : undefined;
     return name === undefined ? [] : { ...one, set: `${one.registry}/statefulsets/${one.location.namespace}/${name}` };
   });
@@ -110,11 +115,12 @@ async function findRevisionBeforeScaling(
   cluster: ClusterReads,
   { set, location, claim, revision }: { set: string; location: ObjectLocation; claim: string; revision: number },
 ): Promise<number> {
-  for (let writes = 0, at = revision; writes < WRITES_MAX; writes++) {
+  for (let writes = 0, at = revision; writes < VERSIONS_READ_MAX; writes++) {
     const [found] = (await cluster.read([{ key: set, revision: at }])) ?? [];
     const object = objectOf(found);
     if (typeof object !== 'object') break;
     if (claimKeysOf(location, object).includes(claim)) return at;
+    // Go back to the previous version of the StatefulSet.
     at = found!.modRevision - 1;
   }
   return revision;

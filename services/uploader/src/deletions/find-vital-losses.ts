@@ -59,13 +59,13 @@ export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[]
  */
 export async function findVitalLosses(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const ofKind = (kind: string) => objects.filter(({ location }) => location.kind === kind);
-  const system = objects.filter(
+  const systemObjects = objects.filter(
     ({ location: { kind, namespace }, hasOwner }) =>
       namespace === 'kube-system' && !hasOwner && (kind === 'Service' || WORKLOADS.has(kind)),
   );
   const [claims, volumes] = [
-    await readBefore(ofKind('PersistentVolumeClaim'), search),
-    await readBefore(ofKind('PersistentVolume'), search),
+    await readBeforeRemoval(ofKind('PersistentVolumeClaim'), search),
+    await readBeforeRemoval(ofKind('PersistentVolume'), search),
   ];
   const isEncrypted = ({ object, isReadable }: LossWithObject): boolean => object === undefined && !isReadable;
   return [
@@ -76,26 +76,23 @@ export async function findVitalLosses(objects: readonly VitalLoss[], search: Sea
     ...(await findBoundVolumes(volumes, search)),
     ...(await findEncryptedClaims(claims.filter(isEncrypted), search.cluster)),
     ...(await findEncryptedVolumes(volumes.filter(isEncrypted), search.cluster)),
-    ...(await readBefore(system, search)),
-    ...((await checkAllNodesLost(ofKind('Node'), search)) ? await readBefore(ofKind('Node'), search) : []),
+    ...(await readBeforeRemoval(systemObjects, search)),
+    ...((await checkAllNodesLost(ofKind('Node'), search)) ? await readBeforeRemoval(ofKind('Node'), search) : []),
   ];
 }
 
 type LossWithObject = VitalLoss & { object: JsonObject | undefined };
 
-/**
- * Reads each object as it was before its removal. An object that already had a deletionTimestamp is omitted, because its deletion is not
- * new.
- */
-async function readBefore(losses: readonly VitalLoss[], { cluster }: Search): Promise<LossWithObject[]> {
-  const asked = losses.slice(0, DISKS_MAX);
-  const seen = await readObjects(
+/** Reads each object as it was before its removal. One that already had a deletionTimestamp is omitted, since its deletion is not new. */
+async function readBeforeRemoval(losses: readonly VitalLoss[], { cluster }: Search): Promise<LossWithObject[]> {
+  const limitedLosses = losses.slice(0, DISKS_MAX);
+  const objects = await readObjects(
     cluster,
-    asked.map(({ key }) => key),
-    asked.map(({ began }) => began - 1),
+    limitedLosses.map(({ key }) => key),
+    limitedLosses.map(({ began }) => began - 1),
   );
-  return asked.flatMap((one, index): LossWithObject[] => {
-    const object = seen[index];
+  return limitedLosses.flatMap((one, index): LossWithObject[] => {
+    const object = objects[index];
     if (object === 'unknown') return [{ ...one, object: undefined }];
     return isLiveObject(object) ? [{ ...one, object }] : [];
   });
@@ -119,10 +116,12 @@ async function findEndangeredClaims(claims: readonly LossWithObject[], search: S
   let mounted: ReadonlySet<string> | 'unknown' | undefined;
   for (const [index, one] of claims.entries()) {
     const [{ key, object, hasOwner }, volume] = [one, volumes[index]];
+    // If the claim or its volume cannot be read, assume the worst, unless the claim has an owner.
     if (object === undefined || volume === 'unknown') {
       if (!hasOwner) endangered.push(one);
       continue;
     }
+    // No data is at risk unless the volume exists, and its reclaim policy erases it or used to do so.
     if (volume === undefined || judgeVolume(volume, true) === undefined) continue;
     if (isScratchClaim(object) || condemningPodOf(object) !== undefined) continue;
     const hasLastingOwner = factsOf(object).owners.some(({ kind }) => !JOB_KINDS.test(kind));
@@ -136,6 +135,7 @@ async function findEndangeredClaims(claims: readonly LossWithObject[], search: S
   return endangered;
 }
 
+/** Returns the keys of the claims that the namespace's workloads and pods used before the deletion, or `unknown` if not all are known. */
 async function readMountedClaims(
   { registry, location }: VitalLoss,
   { cluster, since }: Search,
@@ -182,5 +182,6 @@ async function findBoundVolumes(
 async function checkAllNodesLost(nodes: readonly VitalLoss[], { cluster }: Search): Promise<boolean> {
   const [first] = nodes;
   if (first === undefined) return false;
+  // A count that fails raises no alarm.
   return nodes.length >= ((await cluster.count(first.location.kindPrefix, first.began - 1)) ?? Infinity);
 }

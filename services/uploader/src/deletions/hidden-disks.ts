@@ -14,11 +14,13 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
     const { key, began, registry, location } = one;
     const [claim] = (await cluster.read([{ key, revision: began - 1 }])) ?? [];
     const words = location.name.split('-');
-    const pods = words.slice(1).map((_, index) => ({
+    // The pod's name may itself contain dashes, so try every prefix of the claim's name: `a-b-c` gives `a` and `a-b`.
+    const possiblePods = words.slice(1).map((_, index) => ({
       key: `${registry}/pods/${location.namespace}/${words.slice(0, index + 1).join('-')}`,
       revision: claim?.createRevision ?? began - 1,
     }));
-    if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
+    if (possiblePods.length > 0 && (await cluster.read(possiblePods))?.some((pod) => pod !== undefined) === true)
+      continue;
     // The creation time of the PersistentVolumeClaim is encrypted, so treat a claim with a generated name as recently created. Remove a
     // StatefulSet's ordinal from the name first, because the ordinal would make the name look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
@@ -32,18 +34,18 @@ export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster:
  * volumes. Normal clean-up never leaves more claims than volumes, because a provisioner deletes a volume only after its claim.
  */
 export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
-  const last = volumes.reduce<VitalLoss | undefined>(
+  const lastDeleted = volumes.reduce<VitalLoss | undefined>(
     (one, other) => (other.began > (one?.began ?? 0) ? other : one),
     undefined,
   );
-  if (last === undefined) return [];
-  const count = (plural: string, revision: number) => cluster.count(`${last.registry}/${plural}/`, revision);
-  const [claims, left] = [
-    await count('persistentvolumeclaims', last.began),
-    await count('persistentvolumes', last.began),
+  if (lastDeleted === undefined) return [];
+  const count = (plural: string, revision: number) => cluster.count(`${lastDeleted.registry}/${plural}/`, revision);
+  const [claimCount, volumeCount] = [
+    await count('persistentvolumeclaims', lastDeleted.began),
+    await count('persistentvolumes', lastDeleted.began),
   ];
-  if (claims === undefined || left === undefined) return [];
+  if (claimCount === undefined || volumeCount === undefined) return [];
   // If there were fewer PersistentVolumes than PersistentVolumeClaims even before the deletion, some claims are pending. The counts then
   // prove nothing.
-  return left < claims && left + volumes.length >= claims ? [...volumes] : [];
+  return volumeCount < claimCount && volumeCount + volumes.length >= claimCount ? [...volumes] : [];
 }

@@ -20,12 +20,14 @@ import { namespaceOfStandardObject } from './standard-objects.ts';
 const MARK_BYTES_MAX = 17;
 /** The minimum growth of a namespace that shows that the controller has written those conditions. */
 export const CONDITIONS_BYTES_MIN = 600;
+/** A little less than those five seconds. */
 export const CONTROLLER_WAITS_MS = 4_000;
 /**
  * The time within which the API server reacts to a deletionTimestamp on a CRD. It immediately adds a status condition, and then deletes the
  * CRD's resources. Source: k8s.io/apiextensions-apiserver, pkg/controller/finalizer/crd_finalizer.go.
  */
 const FINALIZER_MS = 1_000;
+/** Captures the API server's prefix, and the plural and the group of a CRD. */
 const CRD_KEY = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
 /**
  * How long a write is tracked as the possible start of a deletion. The time is long because the namespace controller may have to empty
@@ -57,19 +59,20 @@ export interface HiddenMarks {
  * @param earlier The writes before those of the delta, as read from the cluster.
  */
 export function findHiddenMarks(
-  { suspects: known = [], terminating }: DeletionWatch,
+  { suspects: knownSuspects = [], terminating }: DeletionWatch,
   { changes, observedMs }: { changes: ChangeSummary; observedMs: number },
   { earlier }: { earlier: readonly KeyEvent[] },
 ): HiddenMarks {
-  if (known.length === 0 && changes.events.every(({ hiddenBytes }) => hiddenBytes === undefined)) {
+  // Nothing is encrypted, and no earlier suspect is open.
+  if (knownSuspects.length === 0 && changes.events.every(({ hiddenBytes }) => hiddenBytes === undefined)) {
     return { marks: [], suspects: [] };
   }
-  const suspects = new Map(known.map((one) => [one.key, { ...one }]));
+  const suspects = new Map(knownSuspects.map((one) => [one.key, { ...one }]));
   const marked = new Set(terminating.map(({ key }) => key));
   const sizes = new Map(earlier.map(({ key, hiddenBytes }) => [key, hiddenBytes]));
   const marks: Suspect[] = [];
   /** For each CRD that may be being deleted, maps the key prefix of its custom resources to the key of the CRD. */
-  const folders = new Map(known.flatMap(({ key }) => resourcesOf(key).map((folder) => [folder, key] as const)));
+  const folders = new Map(knownSuspects.flatMap(({ key }) => resourcesOf(key).map((folder) => [folder, key] as const)));
   const confirmMark = (suspect: Suspect): void => {
     marks.push(suspect);
     marked.add(suspect.key);
@@ -82,8 +85,10 @@ export function findHiddenMarks(
 
   const noteCrdWrite = (write: Write, prior: Suspect | undefined): void => {
     const { key, atMs, bytes } = write;
+    // The growth is NaN if the previous size is unknown, and then fails every comparison.
     const growth = bytes - (sizes.get(key) ?? prior?.bytes ?? NaN);
     sizes.set(key, bytes);
+    // A write soon after the suspect is taken as the API server's status update, and does not replace the suspect.
     const isAnswer = prior !== undefined && atMs - prior.atMs <= FINALIZER_MS;
     if (isAnswer && prior.sizesOf === 'mark' && isWithin(growth, DEFINITION_ANSWER_BYTES)) prior.sizesOf = 'answer';
     if (prior?.isLikely === true) return;
@@ -91,7 +96,7 @@ export function findHiddenMarks(
     else if (!isAnswer) suspects.set(key, { ...write, isLikely: false });
   };
 
-  const noteWrite = (write: Write): void => {
+  const noteEncryptedWrite = (write: Write): void => {
     const { key, atMs, bytes } = write;
     const prior = recentSuspect(key, atMs);
     const [folder] = resourcesOf(key);
@@ -99,6 +104,7 @@ export function findHiddenMarks(
       folders.set(folder, key);
       return noteCrdWrite(write, prior);
     }
+    // The key is a namespace. The controller's conditions confirm the suspect, and any other write becomes the new suspect.
     const growth = bytes - (suspects.get(key)?.bytes ?? sizes.get(key) ?? NaN);
     const hasConditions = growth >= CONDITIONS_BYTES_MIN;
     if (prior?.isLikely === true && hasConditions && atMs - prior.atMs >= CONTROLLER_WAITS_MS) confirmMark(prior);
@@ -106,15 +112,18 @@ export function findHiddenMarks(
   };
 
   const noteRemoval = ({ key, revision }: KeyEvent, atMs: number): void => {
-    const removed = recentSuspect(key, atMs);
+    const suspectOfKey = recentSuspect(key, atMs);
     // For a CRD without resources, the size changes are the only evidence of its deletion.
-    if ((removed?.isLikely === true || removed?.sizesOf === 'answer') && CRD_KEY.test(key)) confirmMark(removed);
+    if ((suspectOfKey?.isLikely === true || suspectOfKey?.sizesOf === 'answer') && CRD_KEY.test(key))
+      confirmMark(suspectOfKey);
     marked.delete(key);
     suspects.delete(key);
+    // Custom resources that disappear right after a write to their CRD make that write a likely mark.
     for (const [folder, definition] of folders) {
       const suspect = key.startsWith(folder) ? suspects.get(definition) : undefined;
       if (suspect !== undefined && atMs - suspect.atMs <= 2 * FINALIZER_MS) suspect.isLikely = true;
     }
+    // A default object that is deleted and not recreated shows that its namespace is being emptied.
     const namespaceKey = namespaceOfStandardObject(key);
     const namespace = namespaceKey === undefined ? undefined : recentSuspect(namespaceKey, atMs);
     if (namespace !== undefined && createdAmong([hashOfKey(key)], changes, revision).size === 0) {
@@ -126,7 +135,7 @@ export function findHiddenMarks(
     const { key, revision, write, hiddenBytes: bytes } = event;
     const atMs = changes.times.get(revision)?.ms ?? observedMs;
     if (write === undefined) noteRemoval(event, atMs);
-    else if (bytes !== undefined && !marked.has(key)) noteWrite({ key, revision, atMs, bytes });
+    else if (bytes !== undefined && !marked.has(key)) noteEncryptedWrite({ key, revision, atMs, bytes });
   }
   const open = [...suspects.keys()].flatMap((key) => recentSuspect(key, observedMs) ?? []);
   return { marks, suspects: open.toSorted((left, right) => left.revision - right.revision).slice(-SUSPECTS_MAX) };

@@ -3,6 +3,7 @@ import { isContainer } from '@etcd-ops/undo/deletions';
 
 /** Matches keys against the patterns of --alarm-ignore, which name the namespaces, CRDs and keys whose deletion raises no alarm. */
 export class IgnoredNames {
+  /** Each pattern as latin1 text, like the keys, and split at each `*`. */
   readonly #patterns: readonly string[][];
 
   constructor(patterns: readonly string[]) {
@@ -12,21 +13,23 @@ export class IgnoredNames {
   /** A pattern can match the key, the name of a namespace or CRD, or the namespace of any other object. */
   has(key: string, location: ObjectLocation | undefined): boolean {
     const names = [key, isContainer(location) ? location?.name : location?.namespace];
-    return this.#patterns.some((parts) => names.some((name) => name !== undefined && matches(name, parts)));
+    return this.#patterns.some((parts) => names.some((name) => name !== undefined && matchesGlob(name, parts)));
   }
 }
 
-/** @param parts A glob pattern, split at each `*`. */
-function matches(name: string, parts: readonly string[]): boolean {
+/**
+ * Matches a name against a glob pattern that is split at each `*`. The first and last parts are anchored, and the others follow in order.
+ */
+function matchesGlob(name: string, parts: readonly string[]): boolean {
   if (parts.length === 1) return name === parts[0];
   if (!name.startsWith(parts[0]!)) return false;
-  let at = parts[0]!.length;
+  let position = parts[0]!.length;
   for (const part of parts.slice(1, -1)) {
-    const found = name.indexOf(part, at);
+    const found = name.indexOf(part, position);
     if (found === -1) return false;
-    at = found + part.length;
+    position = found + part.length;
   }
-  return name.length - parts.at(-1)!.length >= at && name.endsWith(parts.at(-1)!);
+  return name.length - parts.at(-1)!.length >= position && name.endsWith(parts.at(-1)!);
 }
 
 /**
@@ -36,8 +39,10 @@ function matches(name: string, parts: readonly string[]): boolean {
  */
 export function patternOfName(name: string): { pattern: string; isGenerated: boolean } {
   const words = name.split('-');
-  const generated = words.findIndex((word, index) => index > 0 && /\d|^[^aeiouy]{5,}$/.test(word));
-  if (generated !== -1) return { pattern: `${words.slice(0, generated).join('-')}-*`, isGenerated: true };
+  const firstGeneratedIndex = words.findIndex((word, index) => index > 0 && /\d|^[^aeiouy]{5,}$/.test(word));
+  if (firstGeneratedIndex !== -1)
+    return { pattern: `${words.slice(0, firstGeneratedIndex).join('-')}-*`, isGenerated: true };
+  // A number directly after the first word, as in `pr417-api`, gives `pr*-api`.
   const numbered = /^([a-z]+)\d+(-.*)?$/.exec(name);
   if (numbered !== null) return { pattern: `${numbered[1]}*${numbered[2] ?? ''}`, isGenerated: true };
   return { pattern: words.length === 1 ? name : `${words.slice(0, -1).join('-')}-*`, isGenerated: false };

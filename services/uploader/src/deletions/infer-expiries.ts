@@ -4,7 +4,7 @@ import type { Removal } from './unexplained-removals.ts';
 
 /** The lease ID that etcd reports for a key without a lease. */
 const NO_LEASE = 0n;
-const LEASES_ASKED_MAX = 16;
+const LEASES_CHECKED_MAX = 16;
 
 /** The last write of a deleted key, by the key's tombstone. Only the keys that were read from etcd have an entry. */
 export type LastWrites = ReadonlyMap<KeyEvent, KeyEvent & { write: KeyWrite }>;
@@ -18,14 +18,15 @@ type SharedLease = bigint | 'none' | 'unread';
  */
 export async function inferExpiries(
   removals: readonly Removal[],
-  read: LastWrites,
+  readWrites: LastWrites,
   cluster: ClusterReads,
 ): Promise<KeyEvent[]> {
-  const hasLeases = [...read.values()].some(({ write }) => write.lease !== NO_LEASE);
-  if (!hasLeases) return [...read.values()];
-  const plain = removals.filter(({ isObject }) => !isObject);
-  const writes = withoutLeases(read, await findLiveLeases(plain, read, cluster));
-  const folders = [...Map.groupBy(plain, ({ folder }) => folder).values()];
+  const hasLeases = [...readWrites.values()].some(({ write }) => write.lease !== NO_LEASE);
+  if (!hasLeases) return [...readWrites.values()];
+  const plainKeyRemovals = removals.filter(({ isObject }) => !isObject);
+  // A key whose lease still exists has not expired, so it is treated as a key without a lease.
+  const writes = withoutLeases(readWrites, await findLiveLeases(plainKeyRemovals, readWrites, cluster));
+  const folders = [...Map.groupBy(plainKeyRemovals, ({ folder }) => folder).values()];
   return [...writes.values(), ...folders.flatMap((ofFolder) => assumeWrites(ofFolder, writes))];
 }
 
@@ -37,7 +38,7 @@ async function findLiveLeases(
 ): Promise<Set<bigint>> {
   const largestFirst = removals.toSorted((left, right) => right.events.length - left.events.length);
   const leases = largestFirst.map((removal) => sharedLease(removal, writes)).filter((one) => typeof one === 'bigint');
-  const asked = [...new Set(leases)].slice(0, LEASES_ASKED_MAX);
+  const asked = [...new Set(leases)].slice(0, LEASES_CHECKED_MAX);
   const areLive = await Promise.all(asked.map((lease) => cluster.isLeaseLive(lease)));
   return new Set(asked.filter((_, index) => areLive[index] === true));
 }
@@ -61,6 +62,7 @@ function assumeWrites(ofFolder: readonly Removal[], writes: LastWrites): KeyEven
     const shared = sharedLease(removal, writes);
     const lease = shared === 'unread' ? folderLease : shared;
     if (lease === 'none') return [];
+    // `created: 0` means that the revision of the creation is unknown.
     const write: KeyWrite = { created: 0, lease };
     const unread = removal.events.filter((event) => !writes.has(event));
     return unread.map(({ key, revision }) => ({ key, revision: revision - 1, write }));

@@ -26,6 +26,7 @@ export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Ac
   return alarm.timeline === timeline && last.scope === span.scope && isClose && isWithinReach;
 }
 
+/** Returns the field `last`, which makes this accident the alarm's most recent deletion. It needs a precise time (`span`). */
 export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'last'> {
   return span === undefined ? {} : { last: { id, atMs, ...span } };
 }
@@ -35,12 +36,14 @@ export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'la
  * deletion by Kubernetes' garbage collector (`isConsequence`) is not counted as an additional deletion.
  */
 export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
+  // The alarm already has this deletion.
   if (tracked.last?.id === accident.id) return tracked;
   const joined = { ...awaitingAlso(tracked, accident), ...lastPartOf(accident) };
   const weight = Math.max(weightOf(tracked.alarm), weightOf(accident));
   if (accident.isConsequence === true) return { ...joined, alarm: { ...joined.alarm, weight } };
   const alarm = { ...joined.alarm, moreDeletions: (joined.alarm.moreDeletions ?? 0) + 1 };
   if (weight === weightOf(alarm)) return { ...joined, alarm };
+  // The new deletion is heavier, so drop the fields that describe the old subject, and name the alarm after the new one.
   const { keysBefore: _keysBefore, release: _release, objects: _objects, ...rest } = alarm;
   const { pattern: _pattern, ...renamed } = joined;
   return { ...renamed, alarm: { ...rest, ...subjectOf(accident), weight } };
@@ -86,6 +89,7 @@ export function noteEnds(alarms: readonly TrackedAlarm[], deletions: readonly Li
     const { last } = tracked;
     const endMs = last && deletions.find(({ id }) => id === last.id)?.endMs;
     if (last === undefined || endMs === undefined) return tracked;
+    // The end only moves forward, and the wait for finalizers counts for at most `FINALIZING_MS`.
     return { ...tracked, last: { ...last, endMs: Math.max(last.endMs, Math.min(endMs, last.atMs + FINALIZING_MS)) } };
   });
 }

@@ -38,10 +38,9 @@ export interface RaiseContext {
 type Alarms = Pick<DeletionWatch, 'alarms' | 'unreported'>;
 
 /**
- * Raises an alarm for each accident. It also pins the revision before the deletion. An accident is added to an open alarm instead if it
- * closely follows that alarm's deletion, or continues a series of similar names such as `ci-*`. Accidents beyond the hourly limit of alarms
- * are only counted, in `unreported`. The weight of an accident is light, usual or heavy.
- * @param watch The detection state that is carried from delta to delta.
+ * Raises an alarm for each accident, and pins the revision before the deletion. An accident is added to an open alarm instead if it closely
+ * follows that alarm's deletion, or continues a series of similar names such as `ci-*`. Accidents beyond the hourly limit of alarms are
+ * only counted, in `unreported`. `watch` is the detection state that is carried from delta to delta.
  */
 export async function raiseAlarms(
   watch: DeletionWatch,
@@ -64,6 +63,7 @@ export async function raiseAlarms(
     const alarm = {
       ...describeAccident(accident, watch.timeline, context.cluster),
       ...(await pinBefore(accident, watch.timeline, { ...context, settings: { ...settings, pinsMax } })),
+      // The alarm names the API server's prefix unless the default prefix is the only one in this etcd.
       ...(accident.registry !== undefined &&
         watch.registries.join() !== REGISTRY_PREFIX && { registryPrefix: accident.registry }),
       ...(alarmsLeft === 1 ? { isLastOfHour: true } : {}),
@@ -95,13 +95,11 @@ async function findVisibleSeries(
   const series = seriesOf(alarms, accident);
   if (series?.alarm.pin === undefined || weightOf(accident) === WEIGHT.light) return series;
   const records = await orError(() => readRetentionRecords(store, cluster, { signal }));
+  // If the pins cannot be read, `records` is an error, and the accident gets an alarm of its own.
   return 'pins' in records && records.pins.some(({ record }) => record.id === series.alarm.pin) ? series : undefined;
 }
 
-/**
- * Adds a suspicious deletion to the alarm for a series of similar deletions, or to the alarm for the deletions that directly preceded it.
- * Returns false if the deletion needs a new alarm.
- */
+/** Adds an accident to its series, or to the alarm that directly preceded it, in place. Returns false if it needs a new alarm. */
 function addToExisting(
   alarms: TrackedAlarm[],
   accident: Accident,
@@ -122,9 +120,8 @@ function addToExisting(
 }
 
 /**
- * Returns two limits for a new alarm: how many more alarms may be raised in this hour (`alarmsLeft`), and how many revisions all alarms may
- * pin. Earlier alarms do not count towards the hourly limit if they are less severe than the new alarm. Alarms with the severity `heavy`
- * have no hourly limit.
+ * Returns how many more alarms may be raised in this hour, and how many revisions all alarms may pin. Less severe alarms do not count
+ * towards the hourly limit of a new alarm, and `heavy` alarms have no hourly limit.
  */
 function limitsFor(
   accident: Accident,
@@ -132,7 +129,7 @@ function limitsFor(
   { settings, nowMs }: RaiseContext,
 ): { alarmsLeft: number; pinsMax: number } {
   const weight = weightOf(accident);
-  const { lighter = [], others = [] } = Object.groupBy(alarms, ({ alarm }) =>
+  const { lighter = [], others: atLeastAsHeavy = [] } = Object.groupBy(alarms, ({ alarm }) =>
     weightOf(alarm) < weight ? 'lighter' : 'others',
   );
   const lightPins = lighter.filter(({ alarm }) => weightOf(alarm) === WEIGHT.light && alarm.pin !== undefined).length;
@@ -140,7 +137,7 @@ function limitsFor(
   const pinsMax = settings.pinsMax + Math.min(lightPins, settings.pinsMax);
   if (weight === WEIGHT.heavy) return { alarmsLeft: Infinity, pinsMax: pinsMax + settings.pinsMax };
   return {
-    alarmsLeft: settings.alarmsPerHourMax - others.filter(({ raisedMs }) => nowMs - raisedMs < HOUR_MS).length,
+    alarmsLeft: settings.alarmsPerHourMax - atLeastAsHeavy.filter(({ raisedMs }) => nowMs - raisedMs < HOUR_MS).length,
     pinsMax,
   };
 }
@@ -173,6 +170,7 @@ export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowM
 function describeAccident(accident: Accident, timeline: number, cluster: string): DeletionAlarm {
   const { id, revision, atMs, isSum, command } = accident;
   const subject = subjectOf(accident);
+  // A sum of several deletions has no id that `undelete` accepts, so its command selects by prefix and revision.
   const selection = isSum ? { prefix: subject.name, revision } : { deletion: accidentId(id) };
   return {
     id,
@@ -206,6 +204,7 @@ async function pinBefore(
       target: { kind: 'revision', revision, timeline },
       reason: `the state before the deletion ${id}`,
       deletion: id,
+      // The pin's id consists of this time and the tag, which is the revision as eight hex digits.
       nowMs: Math.min(atMs, nowMs),
       untilMs: nowMs + settings.pinMs,
       tag: (revision % 2 ** 32).toString(16).padStart(8, '0'),

@@ -12,11 +12,8 @@ import type { Logger } from '@etcd-ops/service-kit';
 import type { TrackedAlarm } from './accident.ts';
 import { endedSince, withKeysBack } from './end-alarms.ts';
 
-/**
- * The maximum number of attempts to save the alarms. An attempt fails if a delta task has updated the same NATS document. After the last
- * attempt, the next full snapshot tries again.
- */
-const WRITES_MAX = 5;
+/** A save fails if a delta task has updated the same NATS document. After the last attempt, the next full snapshot tries again. */
+const SAVE_ATTEMPTS_MAX = 5;
 
 export interface RestoredFull {
   cluster: string;
@@ -34,7 +31,6 @@ export interface RestoredFull {
  * full snapshot for their deleted keys. An error in this function never fails the backup.
  *
  * An alarm's field `awaited` has the hashes of its deleted keys. An alarm is open as long as it has no `backAt`.
- * @throws EtcdOpsError CANCELLED.
  */
 export async function endRestoredAlarms(
   { cluster, timeline, restoredAt, path, atMs }: RestoredFull,
@@ -47,13 +43,14 @@ export async function endRestoredAlarms(
   try {
     const openAlarms = (await documents.get(key))?.value.alarms.filter(isOpenFromBeforeRestore) ?? [];
     if (openAlarms.length === 0) return;
-    const live = await findLiveKeys(new Set(openAlarms.flatMap(({ awaited }) => awaited)), path, signal);
+    const liveHashes = await findLiveKeys(new Set(openAlarms.flatMap(({ awaited }) => awaited)), path, signal);
     const withRestoredKeys = (one: TrackedAlarm): TrackedAlarm =>
-      isOpenFromBeforeRestore(one) ? withKeysBack(one, (hash) => live.has(hash), atMs) : one;
-    for (let writes = 0; writes < WRITES_MAX; writes++) {
+      isOpenFromBeforeRestore(one) ? withKeysBack(one, (hash) => liveHashes.has(hash), atMs) : one;
+    for (let writes = 0; writes < SAVE_ATTEMPTS_MAX; writes++) {
       const stored = await documents.get(key);
       if (stored === undefined) return;
       const watch = { ...stored.value, alarms: stored.value.alarms.map(withRestoredKeys) };
+      // The update returns no revision after a conflict.
       if ((await documents.update(key, watch, stored.revision)) === undefined) continue;
       return await recordUndone(store, { cluster, deletions: endedSince(stored.value.alarms, watch.alarms), signal });
     }
@@ -69,6 +66,7 @@ async function findLiveKeys(hashes: ReadonlySet<string>, path: string, signal: A
   const live = new Set<string>();
   const isSelected = (key: string): boolean => hashes.has(hashOfKey(key));
   for await (const { key, put } of historyOfFile(path, { range: {}, isSelected, signal })) {
+    // The rows come in order, so a key's last row decides whether it exists.
     live[put === undefined ? 'delete' : 'add'](hashOfKey(key.toString('latin1')));
   }
   return live;

@@ -98,45 +98,52 @@ export async function reviewChanges(
 ): Promise<Review> {
   const { cluster, settings } = context;
   const { timeline, changes, observedMs } = delta;
+  // Step 1: complete the delta's events with what only the cluster knows, and with the marks that encryption hides.
   const registries = new KnownRegistries([...before.registries, ...changes.registries]);
   const terminatingKeys = before.terminating.map(({ key }) => key);
-  const relevant = withoutExpiredEvents(before, changes.events, registries.learned);
-  const { writes, ownedKinds } = await explainRemovals(relevant, {
+  const relevantEvents = withoutExpiredEvents(before, changes.events, registries.learned);
+  const { writes, ownedKinds } = await explainRemovals(relevantEvents, {
     cluster,
     registries,
     terminating: terminatingKeys,
   });
   const hidden = await confirmSuspects(findHiddenMarks(before, delta, { earlier: writes }), context);
-  const events = [...hidden.marks.map(markOf), ...writes, ...relevant];
+  const events = [...hidden.marks.map(markOf), ...writes, ...relevantEvents];
   const times = hidden.marks.length === 0 ? changes.times : new Map(changes.times);
   for (const { revision, atMs: ms } of hidden.marks) times.set(revision, { ms, earliestMs: ms, isClose: true });
+  // Step 2: group the events into deletions. Containers that were already terminating explain the removal of their contents.
   const earlierMarks = events.length === 0 ? [] : before.terminating.map(markOf);
   const removals = removalsOf([{ ...changes, events: [...earlierMarks, ...events] }], registries);
   const deletions = await listDeletions(removals, { timeline, times });
   const revealed = new Set(hidden.marks.map(({ key }) => key));
-  // Milestones record the revision at a time. The oldest one within `YOUNG_MS` shows which objects were created recently.
+  // Step 3: find the accidents. The oldest milestone (a revision with its time) within `YOUNG_MS` shows which objects are recent.
   const milestones = (before.milestones ?? []).filter(({ atMs }) => observedMs - atMs < YOUNG_MS);
   if (observedMs - (milestones.at(-1)?.atMs ?? 0) >= MILESTONE_GAP_MS) {
     milestones.push({ revision: changes.last, atMs: observedMs });
   }
-  const known = { times, observedMs, ownedKinds, revealed, omitted: changes.omitted };
+  const deltaFacts = { times, observedMs, ownedKinds, revealed, omitted: changes.omitted };
   const { accidents, open, tallies } = settings.enabled
-    ? await findAccidents(deletions, before, { ...context, ...known, youngAfter: milestones[0]?.revision ?? Infinity })
+    ? await findAccidents(deletions, before, {
+        ...context,
+        ...deltaFacts,
+        youngAfter: milestones[0]?.revision ?? Infinity,
+      })
     : { accidents: [], open: [], tallies: [] };
+  // Step 4: build the summary and the next state. A deliberate deletion of an object may cause others for `CASCADE_MS`.
   const isNewObject = ({ root }: SummaryRemoval): boolean => root.object !== undefined && root.began >= changes.first;
   const hasCascade = deletions.some(({ isRoutine, removals: own }) => !isRoutine && own.some(isNewObject));
   const cascadeUntilMs = hasCascade ? observedMs + CASCADE_MS : before.cascadeUntilMs;
   const kept = keptEvents(events, deletions, {
     isCascade: before.observedMs < cascadeUntilMs && cascadeUntilMs > 0,
   });
-  const { pending: _pending, suspects: _suspects, ...rest } = before;
+  const { pending: _pending, suspects: _suspects, ...unchangedState } = before;
   const { summary, pending } = summarize(before, delta, { ...kept, times, registries: registries.learned });
   const terminating = removals
     .filter(({ removal }) => isContainer(removal.object?.location) && removal.ended === undefined)
     .map(({ removal }) => ({ key: removal.key, revision: removal.began }))
     .toSorted((left, right) => left.revision - right.revision);
   const watch = {
-    ...rest,
+    ...unchangedState,
     revision: changes.last,
     observedMs,
     registries: registries.learned,
@@ -160,13 +167,13 @@ function withoutExpiredEvents(
   events: readonly KeyEvent[],
   registries: readonly string[],
 ): readonly KeyEvent[] {
-  const mayBeContent =
+  const mayBeNamespaceContent =
     terminating.length + suspects.length > 0 || events.some(({ key }) => key.includes('/namespaces/'));
-  if (mayBeContent) return events;
+  if (mayBeNamespaceContent) return events;
   const known = new Set(registries);
   return events.filter(({ key, write }) => {
-    const end = key.indexOf('/events/');
-    return end === -1 || write !== undefined || !known.has(key.slice(0, end));
+    const prefixEnd = key.indexOf('/events/');
+    return prefixEnd === -1 || write !== undefined || !known.has(key.slice(0, prefixEnd));
   });
 }
 
@@ -202,6 +209,7 @@ function keptEvents(
     for (const { key, object } of removals.map(({ removal }) => removal)) {
       const mayBeCascaded = isCascade && object !== undefined && !isTransient(object.location);
       (isRoutine && !mayBeCascaded ? routine : deliberate).add(key);
+      // A routine deletion needs a summary unless the delta alone shows that it is routine.
       needsSummary ||=
         isRoutine &&
         (object === undefined || !object.isRoutine || ['jobs', 'apiservices'].includes(object.location.plural));
@@ -210,13 +218,13 @@ function keptEvents(
   return { events: events.filter(({ key }) => deliberate.has(key) || !routine.has(key)), needsSummary };
 }
 
+/** Returns the summary to upload. While deltas have no deletions, it returns their accumulated state as `pending` instead. */
 function summarize(
   { pending: earlierPending }: DeletionWatch,
   { changes, bytes }: ReviewedDelta,
   { events: reviewed, needsSummary, times: allTimes, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
-  // Upload no summary if only a sample of a large deletion was kept, because the summary would be incomplete. Commands then scan the deltas
-  // instead.
+  // A summary of only a sample of a large deletion would be incomplete. Without a summary, commands scan the deltas.
   if (changes.omitted !== undefined) return {};
   const events = reviewed.concat(changes.queueTombstones ?? []);
   const first = earlierPending?.first ?? changes.first;

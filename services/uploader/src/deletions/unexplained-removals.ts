@@ -27,11 +27,13 @@ export function findUnexplained(
   for (const event of events) {
     const { key, write } = event;
     const isTombstone = write === undefined;
+    // An earlier write in this delta shows the key's lease and owner, so the key need not be read.
     const isExplained = written.has(key) || terminatingKeys.has(key);
     if (isTombstone) written.delete(key);
     else written.add(key);
     const registry = registries.of(key);
     const location = registry === undefined ? undefined : locateObject(key, registry);
+    // There are three cases: a plain key, a namespace or CRD, and any other Kubernetes object.
     if (location === undefined || isForeign(location)) {
       if (isTombstone) addPlainKey(found, event);
     } else if (isContainer(location)) {
@@ -48,13 +50,14 @@ export function findUnexplained(
   return found;
 }
 
+/** Adds a tombstone to the last removal if the same revision deleted it, and otherwise starts a new removal. */
 function addPlainKey(found: Removal[], tombstone: KeyEvent): void {
   const last = found.at(-1);
   if (last?.isObject === false && last.events[0]!.revision === tombstone.revision) last.events.push(tombstone);
   else found.push({ folder: folderOf(tombstone.key), events: [tombstone], isObject: false });
 }
 
-/** Returns the first two path segments of a plain key. */
+/** Returns up to two leading folders of a plain key: `/a/b/` for `/a/b/c/d`, `/a/` for `/a/b`, and `/` for `/a`. */
 function folderOf(key: string): string {
   const first = key.indexOf('/', 1);
   const end = first === -1 ? key.indexOf('/') : Math.max(first, key.indexOf('/', first + 1));

@@ -8,7 +8,7 @@ import { patternOfName } from './ignored-names.ts';
 import { isYoung, objectOf, readObjects } from './read-objects.ts';
 
 const NODES_MAX = 20;
-const SETTINGS_MAX = 50;
+const NODE_SETTINGS_MAX = 50;
 
 interface Lost {
   /** The keys that the deletion removed, excluding the contents of deleted namespaces and CRDs. */
@@ -30,10 +30,11 @@ export async function weighAccident(
   { cluster, youngAfter }: { cluster: ClusterReads; youngAfter: number },
 ): Promise<Accident> {
   const registry = removals.find(({ removal }) => removal.object !== undefined)?.registry;
+  // A deletion of only plain keys keeps the usual weight.
   if (registry === undefined) return accident;
   const { what, name, revision, atMs } = accident;
   const locations = removals.flatMap(({ removal }) => removal.object?.location ?? []);
-  const content = what === 'namespace' ? await readContent(cluster, { registry, name, revision }) : undefined;
+  const content = what === 'namespace' ? await readNamespaceContent(cluster, { registry, name, revision }) : undefined;
   const readableDisks = await readDisks(
     cluster,
     vital.flatMap(({ claim }) => claim ?? []),
@@ -43,10 +44,12 @@ export async function weighAccident(
     claim === undefined || isReadable ? [] : { claim, volume: UNKNOWN_VOLUME },
   );
   const disks = joinDisks(content?.disks, readableDisks, encryptedDisks);
+  // Count the encrypted claims, each only once.
   const unreadClaims = joinDisks(encryptedDisks, content?.unread).disks?.length;
   const deletesDisks = disks.disks !== undefined || unreadClaims !== undefined;
   const deletesWorkloads = content?.hasWorkloads ?? locations.some(({ kind }) => WORKLOADS.has(kind));
 
+  // If the whole deletion is in one namespace, find out whether that namespace was short-lived.
   const [namespaceName, ...others] = new Set(locations.map(namespaceOf));
   const isOneNamespace = namespaceName !== undefined && others.length === 0;
   const key = `${registry}/namespaces/${namespaceName}`;
@@ -63,6 +66,7 @@ export async function weighAccident(
   let weight: number = WEIGHT.usual;
   if (deletesDisks || vital.length > 0) weight = WEIGHT.heavy;
   else if (isShortLived && isGenerated) weight = WEIGHT.light;
+  // A namespace whose contents cannot be read may have had workloads.
   else if (deletesWorkloads || content?.isKnown === false) weight = WEIGHT.heavy;
   return {
     ...accident,
@@ -83,7 +87,7 @@ export async function weighAccident(
  * Reads the contents of a terminating namespace from the cluster. The delta in which the namespace gets its deletionTimestamp does not yet
  * contain the deletion of those contents.
  */
-async function readContent(
+async function readNamespaceContent(
   cluster: ClusterReads,
   { registry, name, revision }: { registry: string; name: string; revision: number },
 ) {
@@ -105,6 +109,7 @@ async function readContent(
   };
 }
 
+/** Reads the names of each deleted node's settings, such as its labels, which must be back before the alarm ends. */
 async function readNodes(
   vital: readonly VitalLoss[],
   revision: number,
@@ -112,7 +117,7 @@ async function readNodes(
 ): Promise<Pick<Accident, 'nodes'>> {
   const keys = vital.flatMap(({ key, location }) => (location.kind === 'Node' ? key : [])).slice(0, NODES_MAX);
   const nodes = (await readObjects(cluster, keys, revision)).flatMap((node, index) =>
-    typeof node === 'object' ? { key: keys[index]!, settings: nodeSettingNames(node).slice(0, SETTINGS_MAX) } : [],
+    typeof node === 'object' ? { key: keys[index]!, settings: nodeSettingNames(node).slice(0, NODE_SETTINGS_MAX) } : [],
   );
   return nodes.length === 0 ? {} : { nodes };
 }

@@ -1,7 +1,4 @@
-/**
- * The maximum number of etcd revisions to remember, each with the time at which it was first seen. At the limit, later revisions are merged
- * into the newest entry.
- */
+/** The maximum number of remembered revisions. At the limit, later revisions are merged into the newest entry. */
 const HEADS_MAX = 128;
 
 export interface ObservedLag {
@@ -18,33 +15,35 @@ export interface ObservedLag {
  * capture keeps up.
  */
 export class CaptureLag {
-  #heads: { revision: number; seenMs: number }[] = [];
+  /** The revisions that etcd has reported and that are not captured yet, oldest first. */
+  #uncapturedHeads: { revision: number; seenMs: number }[] = [];
   #captured: { timeline: number; revision: number } | undefined;
-  #head = 0;
+  #headRevision = 0;
 
   /** If a new timeline has begun, the remembered revisions are discarded, because they belong to the old one. */
   noteCaptured(timeline: number, revision: number): void {
     if (this.#captured !== undefined && this.#captured.timeline !== timeline) {
-      this.#heads = [];
-      this.#head = 0;
+      this.#uncapturedHeads = [];
+      this.#headRevision = 0;
     }
     this.#captured = { timeline, revision };
-    this.#head = Math.max(this.#head, revision);
-    this.#heads = this.#heads.filter((head) => head.revision > revision);
+    this.#headRevision = Math.max(this.#headRevision, revision);
+    this.#uncapturedHeads = this.#uncapturedHeads.filter((head) => head.revision > revision);
   }
 
+  /** Records etcd's current revision, if it is new. */
   noteHead(revision: number, nowMs: number): void {
-    if (revision <= Math.max(this.#head, this.#captured?.revision ?? 0)) return;
-    this.#head = revision;
-    if (this.#heads.length === HEADS_MAX) this.#heads[HEADS_MAX - 1]!.revision = revision;
-    else this.#heads.push({ revision, seenMs: nowMs });
+    if (revision <= Math.max(this.#headRevision, this.#captured?.revision ?? 0)) return;
+    this.#headRevision = revision;
+    if (this.#uncapturedHeads.length === HEADS_MAX) this.#uncapturedHeads[HEADS_MAX - 1]!.revision = revision;
+    else this.#uncapturedHeads.push({ revision, seenMs: nowMs });
   }
 
   /** Returns the lag at this monotonic time, or undefined until something has been captured. */
   at(nowMs: number): ObservedLag | undefined {
     if (this.#captured === undefined) return undefined;
-    const [oldest] = this.#heads;
+    const [oldest] = this.#uncapturedHeads;
     const lagMs = oldest === undefined ? 0 : Math.round(nowMs - oldest.seenMs);
-    return { ...this.#captured, headRevision: this.#head, lagMs };
+    return { ...this.#captured, headRevision: this.#headRevision, lagMs };
   }
 }

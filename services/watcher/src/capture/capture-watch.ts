@@ -19,10 +19,7 @@ import { WatchMemory } from './watch-memory.ts';
 
 export interface CaptureWatchOptions {
   member: EtcdMember;
-  /**
-   * The last captured revision. The watch requests this revision again, and compares its changes with the recorded ones to detect whether
-   * etcd's history has diverged.
-   */
+  /** The last captured revision. The watch requests it again, to detect from its changes whether etcd's history has diverged. */
   anchor: Revision;
   /** The digest that was recorded for the rows in the `anchor`. */
   recorded: string | null;
@@ -71,9 +68,10 @@ export class CaptureWatch implements WatchSink, Disposable {
   #stallTimer: NodeJS.Timeout | undefined;
   #givenUp: CancelReason | undefined;
   /** The first revision of each batch of past revisions. Such a revision may be missing its delete events (see `isBacklogWhole`). */
-  readonly #backlogs: Revision[] = [];
-  #batchFirst = 0;
-  #batchBegins = true;
+  readonly #uncheckedBatches: Revision[] = [];
+  /** The first revision of the batch that is being received, or 0 if there is none. */
+  #batchFirstRevision = 0;
+  #isBatchStart = true;
   #end: WatchEnd | undefined;
   /** The newest revision of the cluster that etcd has reported in a response header. */
   headRevision = 0;
@@ -88,7 +86,7 @@ export class CaptureWatch implements WatchSink, Disposable {
     this.#isFragmented = memory.needsFragments;
     this.overlap = new OverlapCheck(anchor, recorded);
     const onPressure = (paused: boolean): void => {
-      this.#limitPause(paused);
+      this.#updateStallTimer(paused);
       options.onPressure(paused);
     };
     this.gatherer = new FrameGatherer({
@@ -172,18 +170,20 @@ export class CaptureWatch implements WatchSink, Disposable {
 
   /** Returns the first revision of the oldest batch of past revisions that has not yet been checked for lost delete events. */
   takeBacklog(): Revision | undefined {
-    return this.#backlogs.shift();
+    return this.#uncheckedBatches.shift();
   }
 
+  // `created`, `row`, `batch` and `progress` implement `WatchSink`, and are called by the etcd client.
   created(headerRevision: number): void {
     this.headRevision = Math.max(this.headRevision, headerRevision);
   }
 
   row(main: Revision, tombstone: boolean, value: ByteSlice, lease: bigint): void {
-    if (this.#batchBegins) {
-      this.#batchFirst = main;
-      this.#batchBegins = false;
+    if (this.#isBatchStart) {
+      this.#batchFirstRevision = main;
+      this.#isBatchStart = false;
     }
+    // The rows of the anchor are only compared, because they are already captured.
     if (this.overlap.outcome === undefined && this.overlap.takes(main, tombstone, value)) return;
     this.assembler.row(main, tombstone, value);
     this.rowBytes += value.length;
@@ -191,25 +191,27 @@ export class CaptureWatch implements WatchSink, Disposable {
     else if (lease !== 0n) this.#leases.observe(lease, main);
   }
 
+  /** Called at the end of each response. `complete` is false if its last revision continues in the next response. */
   batch(complete: boolean, headerRevision: number): void {
     this.headRevision = Math.max(this.headRevision, headerRevision);
     // Detect a batch of past revisions from the response header. For a new revision, etcd sends a separate response, whose header has that
     // same revision. For a batch of past revisions, the header has etcd's current revision, which is higher. The changes of the last
     // captured revision are not considered here, because `OverlapCheck` checks them.
-    if (this.#batchFirst > 0 && headerRevision > this.#batchFirst) {
-      this.#backlogs.push(Math.max(this.#batchFirst, this.overlap.anchor + 1));
+    if (this.#batchFirstRevision > 0 && headerRevision > this.#batchFirstRevision) {
+      this.#uncheckedBatches.push(Math.max(this.#batchFirstRevision, this.overlap.anchor + 1));
     }
-    this.#batchFirst = 0;
-    this.#batchBegins = complete;
+    this.#batchFirstRevision = 0;
+    this.#isBatchStart = complete;
     this.overlap.endBatch(complete);
     this.assembler.endBatch(complete);
     this.gatherer.endBatch();
     if (complete) this.#buffers.responseEnded();
+    // A revision was skipped, so nothing after it may be captured from this watch.
     if (this.assembler.hole !== undefined) this.#watch.cancel();
-    const hasMoved = complete && this.assembler.lastCompleted > this.overlap.anchor;
+    const hasNewRevision = complete && this.assembler.lastCompleted > this.overlap.anchor;
     // Fragmented responses were enabled only to receive one oversized response, which has now arrived. Turn fragmentation off again,
     // because with it a large deletion keeps etcd busy for minutes.
-    if (this.#isFragmented && hasMoved) this.giveUp('fragments');
+    if (this.#isFragmented && hasNewRevision) this.giveUp('fragments');
   }
 
   progress(headerRevision: number): void {
@@ -221,7 +223,7 @@ export class CaptureWatch implements WatchSink, Disposable {
   }
 
   /** Limits how long the watch stays paused, because etcd buffers the events of a paused watch in memory. */
-  #limitPause(paused: boolean): void {
+  #updateStallTimer(paused: boolean): void {
     clearTimeout(this.#stallTimer);
     if (paused && this.#end === undefined) {
       this.#stallTimer = setTimeout(() => this.giveUp('stalled'), this.#stalledMsMax);
@@ -231,8 +233,10 @@ export class CaptureWatch implements WatchSink, Disposable {
   #close(end: WatchEnd): WatchEnd {
     if (this.#end === undefined) {
       this.#end = end;
+      // If etcd could not send a response because of its size, the next watch asks for fragments.
       this.#memory.needsFragments = isTooLargeToSend(end);
       clearTimeout(this.#stallTimer);
+      // Discard a revision of which only a part has arrived.
       this.assembler.cut();
       this.#buffers.watchEnded();
       this.gatherer.wake();

@@ -19,10 +19,7 @@ const MIB = 1024 * 1024;
 const SAMPLE_BYTES = MIB;
 /** The minimum interval between two samples of the database size, however fast changes arrive. */
 const SAMPLE_MS_MIN = 50;
-/**
- * The lower and upper limit for the interval between two samples while changes arrive. The same limits apply to the interval between two
- * uploads of samples.
- */
+/** The limits for the interval between two samples while changes arrive, and for the interval between two uploads. */
 const PERIOD_MS_MIN = 1_000;
 const PERIOD_MS_MAX = 10_000;
 /** Maximum sampling interval for an idle cluster. Sampling continues, because compaction and defragmentation need no write. */
@@ -69,10 +66,10 @@ export class FactsRecorder {
   /** Interrupts the wait for the next sample. */
   #wake = new AbortController();
   #isIdle = true;
-  #bytes = 0;
+  #bytesSinceSample = 0;
   #latest: FactSample | undefined;
   /** The newest sample that has been uploaded or is waiting for upload. */
-  #kept: FactSample | undefined;
+  #lastKept: FactSample | undefined;
   #pending: FactSample[] = [];
   #storedAtMs = -Infinity;
   #member: Pick<FactsRecord, 'memberId' | 'quotaBytes'> | undefined;
@@ -85,8 +82,8 @@ export class FactsRecorder {
 
   /** Counts the bytes of captured changes. */
   published(bytes: number): void {
-    this.#bytes += bytes;
-    if (this.#bytes >= SAMPLE_BYTES || (this.#isIdle && bytes > 0)) this.#wake.abort();
+    this.#bytesSinceSample += bytes;
+    if (this.#bytesSinceSample >= SAMPLE_BYTES || (this.#isIdle && bytes > 0)) this.#wake.abort();
   }
 
   /**
@@ -97,9 +94,10 @@ export class FactsRecorder {
     this.#stop.abort();
     this.#wake.abort();
     await this.#running;
-    if (isWatched) await this.#sample(responseTimeout(END_TIMEOUT_MS));
-    if (this.#kept !== undefined && this.#latest!.revision > this.#kept.revision) this.#keep(this.#latest!);
-    await this.#store(responseTimeout(END_TIMEOUT_MS));
+    if (isWatched) await this.#takeSample(responseTimeout(END_TIMEOUT_MS));
+    // Keep the last sample too, so that the samples reach up to the end of the watch.
+    if (this.#lastKept !== undefined && this.#latest!.revision > this.#lastKept.revision) this.#keep(this.#latest!);
+    await this.#upload(responseTimeout(END_TIMEOUT_MS));
   }
 
   async #run(): Promise<void> {
@@ -109,13 +107,13 @@ export class FactsRecorder {
     for (;;) {
       await clock.sleep(pauseMs, this.#wake.signal).catch(() => undefined);
       if (signal.aborted) return;
-      const hadRows = this.#bytes > 0;
+      const hadRows = this.#bytesSinceSample > 0;
       const isFirst = this.#latest === undefined;
-      this.#bytes = 0;
+      this.#bytesSinceSample = 0;
       this.#wake = new AbortController();
       this.#isIdle = !hadRows;
-      await this.#sample(signal);
-      if (monotonicMs(clock) - this.#storedAtMs >= this.#periodMs) await this.#store(signal);
+      await this.#takeSample(signal);
+      if (monotonicMs(clock) - this.#storedAtMs >= this.#periodMs) await this.#upload(signal);
       pauseMs = hadRows || this.#pending.length > 0 ? this.#periodMs : nextBackoffMs(pauseMs, IDLE_MS_MAX);
       // If the cluster has had no writes since the watch began, use the longest sampling interval immediately. The jitter keeps many
       // clusters from being sampled at the same time.
@@ -125,19 +123,21 @@ export class FactsRecorder {
     }
   }
 
-  async #sample(signal: AbortSignal): Promise<void> {
-    const { sample: ask, clock, logger, revision } = this.#options;
+  async #takeSample(signal: AbortSignal): Promise<void> {
+    const { sample: readSample, clock, logger, revision } = this.#options;
     const before = this.#latest;
     try {
-      const found = await ask(before?.compactRevision ?? -1, signal);
+      // The compact revision -1 means that none is known yet.
+      const found = await readSample(before?.compactRevision ?? -1, signal);
       // Discard the sample if the cluster's revision has decreased. The sample then describes a different history, as after a restore.
       if (found.revision < (before?.revision ?? revision)) return;
       const sample = { at: new Date(clock.now()).toISOString(), ...found };
       this.#latest = sample;
-      const reference = this.#kept ?? before;
-      const isFirstWithRows = this.#kept === undefined && sample.revision > revision;
+      const reference = this.#lastKept ?? before;
+      // Keep the first sample after a write, and later only those that differ enough, each with the sample before it.
+      const isFirstWithRows = this.#lastKept === undefined && sample.revision > revision;
       if (!isFirstWithRows && (reference === undefined || !hasChanged(reference, sample))) return;
-      if (before !== undefined && before !== this.#kept) this.#keep(before);
+      if (before !== undefined && before !== this.#lastKept) this.#keep(before);
       this.#keep(sample);
     } catch (error) {
       // Log at debug level only, because the code that watches the cluster already reports outages of etcd.
@@ -146,11 +146,11 @@ export class FactsRecorder {
   }
 
   #keep(sample: FactSample): void {
-    this.#kept = sample;
+    this.#lastKept = sample;
     if (this.#pending.push(sample) > FACT_SAMPLES_MAX) this.#pending.shift();
   }
 
-  async #store(signal: AbortSignal): Promise<void> {
+  async #upload(signal: AbortSignal): Promise<void> {
     if (this.#pending.length === 0) return;
     const { cluster, timeline, describeMember, openStore, clock, logger } = this.#options;
     try {

@@ -33,9 +33,10 @@ export class FrameGatherer implements RevisionTarget {
   readonly #onPressure: (pause: boolean) => void;
   readonly #closedFrames: Frame[] = [];
   readonly #builder = new RowBlockBuilder();
-  /** The first and last complete revision in the NATS message that is being built, or 0 if it has no complete revision. */
+  /** The first and last complete revision in the frame that is being built, or 0 if it has none. */
   #first = 0;
   #last = 0;
+  /** The index of the first row of the revision `#last`, from which the frame's digest is computed. */
   #lastRevisionRow = 0;
   /** The index of the first buffered change of the revision that is still incomplete, or -1 if no revision is incomplete. */
   #incompleteFromRow = -1;
@@ -68,6 +69,7 @@ export class FrameGatherer implements RevisionTarget {
     return this.#incompleteFromRow >= 0;
   }
 
+  /** True if a frame can be taken. The frame that is being built qualifies only between two revisions. */
   get readable(): boolean {
     return this.#closedFrames.length > 0 || (this.#last !== 0 && this.#incompleteFromRow < 0);
   }
@@ -87,6 +89,7 @@ export class FrameGatherer implements RevisionTarget {
     this.#builder.appendSlice(main, sub, tombstone, value);
   }
 
+  /** Called when all rows of the revision `main` have arrived. */
   completed(main: Revision): void {
     if (this.#first === 0) {
       this.#first = main;
@@ -106,6 +109,7 @@ export class FrameGatherer implements RevisionTarget {
     if (this.#incompleteFromRow < 0) return;
     const completeRowCount = this.#incompleteFromRow;
     this.#incompleteFromRow = -1;
+    // The builder cannot drop rows, so it is emptied and refilled with the complete ones.
     const block = RowBlock.parse(this.#builder.take());
     for (let row = 0; row < completeRowCount; row++) this.#builder.appendEncoded(block.key(row), block.value(row));
   }
@@ -156,10 +160,7 @@ export class FrameGatherer implements RevisionTarget {
     this.#builder.freeIfEmpty();
   }
 
-  /**
-   * Resolves at the next call of `wake`. Before calling it, check whether a batch of revisions is already available. Only one caller may
-   * wait at a time.
-   */
+  /** Resolves at the next call of `wake`. Check `readable` before calling it. Only one caller may wait at a time. */
   wait(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;

@@ -101,7 +101,7 @@ export class FramePublisher {
    * `busyLingerMs`. Once the timestamp is `BURST_FRAMES` times `busyLingerMs` ahead of the clock, messages are sent at the interval
    * `busyLingerMs`.
    */
-  #pacedMs = -Infinity;
+  #busyUntilMs = -Infinity;
   #isAdmitted = false;
 
   constructor(options: PublisherOptions, point: PublishedPoint) {
@@ -125,6 +125,7 @@ export class FramePublisher {
     try {
       return await this.#run(watch);
     } catch (error) {
+      // The error comes from this class interrupting its own wait for space.
       if (!this.#yielding.signal.aborted) throw error;
       return await this.#yieldMemory(watch);
     } finally {
@@ -139,8 +140,8 @@ export class FramePublisher {
         await watch.gatherer.wait();
       }
       await this.#linger(watch);
-      const overtaken = await this.#checkBacklogs(watch);
-      if (overtaken !== undefined) return { kind: 'overtaken', first: overtaken };
+      const overtakenRevision = await this.#findIncompleteBacklog(watch);
+      if (overtakenRevision !== undefined) return { kind: 'overtaken', first: overtakenRevision };
       const frame = watch.gatherer.take();
       this.#noteTaken();
       const records = leases.take(leaseRecordsPerFrameMax);
@@ -179,18 +180,20 @@ export class FramePublisher {
     const nowMs = performance.now();
     this.#takenAtMs = nowMs;
     // A message that has reached its target size is sent immediately, and must not increase the delay of later messages.
-    this.#pacedMs = Math.min(Math.max(this.#pacedMs, nowMs), nowMs + BURST_FRAMES * busyLingerMs) + busyLingerMs;
+    this.#busyUntilMs =
+      Math.min(Math.max(this.#busyUntilMs, nowMs), nowMs + BURST_FRAMES * busyLingerMs) + busyLingerMs;
   }
 
+  /** Waits until the next frame is due, so that more changes go into it. A full frame or an ended watch does not wait. */
   async #linger(watch: CaptureWatch): Promise<void> {
     const { lingerMs, busyLingerMs } = this.#options;
-    const dueMs = Math.max(this.#takenAtMs + lingerMs, this.#pacedMs - BURST_FRAMES * busyLingerMs);
+    const dueMs = Math.max(this.#takenAtMs + lingerMs, this.#busyUntilMs - BURST_FRAMES * busyLingerMs);
     const leftMs = dueMs - performance.now();
     if (leftMs > 0 && !watch.gatherer.full && watch.end === undefined) await this.#options.clock.sleep(leftMs);
   }
 
-  /** Checks each batch of past revisions for lost delete events. It loops, because another batch may arrive during a check. */
-  async #checkBacklogs(watch: CaptureWatch): Promise<Revision | undefined> {
+  /** Returns the first revision of a batch that may have lost delete events. It loops, because more batches may arrive meanwhile. */
+  async #findIncompleteBacklog(watch: CaptureWatch): Promise<Revision | undefined> {
     for (let first = watch.takeBacklog(); first !== undefined; first = watch.takeBacklog()) {
       if (this.#options.guardBacklogs && !(await isBacklogWhole(watch.member, first))) return first;
     }
@@ -205,11 +208,12 @@ export class FramePublisher {
     const { first, last, rowBlock, observedMs, digest, digestRows } = frame;
     const rowBytes = rowBlock.length;
     this.#frameBytes = rowBytes;
+    // This is the revision up to which no lease TTL is outstanding.
     const leasesAskedTo = this.#options.leases.askedTo(last);
     if (requireSpace !== undefined) await requireSpace(rowBytes);
-    const learned = { leases, leasesAskedTo, observedMs, digest, digestRows };
+    const frameMetadata = { leases, leasesAskedTo, observedMs, digest, digestRows };
     const stored = writer.publish(
-      { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },
+      { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...frameMetadata },
       { signal: this.#publishSignal, onBlocked: (blocked) => this.#onBlocked(blocked, watch) },
     );
     // Free the buffer of changes now. The NATS message contains a copy, and its acknowledgement may take a long time.
@@ -231,6 +235,7 @@ export class FramePublisher {
 
   #onBlocked(blocked: Blocked, watch: CaptureWatch): void {
     this.#logBlocked(blocked);
+    // A frame of which some parts are already stored must be completed.
     const mayGiveUp = blocked.blockedMs >= YIELD_AFTER_BLOCKED_MS && !blocked.isPartlyStored;
     if (mayGiveUp && watch.shouldYieldMemory) this.#yielding.abort();
   }
@@ -244,6 +249,7 @@ export class FramePublisher {
     const { revision, digest, digestRows } = this.#point;
     const rowBlock = new RowBlockBuilder().take();
     return {
+      // `first` above `last` is an empty range of revisions.
       first: revision + 1,
       last: revision,
       rowCount: 0,

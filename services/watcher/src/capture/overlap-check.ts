@@ -30,20 +30,17 @@ export type OverlapOutcome = 'same' | 'other' | 'missing' | 'uncompared';
  */
 export class OverlapCheck {
   readonly anchor: Revision;
-  readonly #recorded: string | null;
+  readonly #recordedDigest: string | null;
   readonly #digest = new RevisionDigest();
-  readonly #key = Buffer.alloc(TOMBSTONE_KEY_BYTES);
+  readonly #keyBuffer = Buffer.alloc(TOMBSTONE_KEY_BYTES);
   readonly #settled = Promise.withResolvers<OverlapOutcome>();
   #outcome: OverlapOutcome | undefined;
   #seen: RevisionMark | null = null;
 
-  /**
-   * `recorded` is the RevisionDigest of the `anchor`. It may be plain, or in the sealed form that encrypted backups store. It is null if no
-   * digest was recorded.
-   */
+  /** `recorded` is the RevisionDigest of the `anchor`, plain or sealed. It is null if no digest was recorded. */
   constructor(anchor: Revision, recorded: string | null) {
     this.anchor = anchor;
-    this.#recorded = recorded;
+    this.#recordedDigest = recorded;
   }
 
   /** Resolves when all changes of the last captured revision have arrived, or when a later revision arrives first. It may never resolve. */
@@ -68,8 +65,9 @@ export class OverlapCheck {
       return false;
     }
     if (main === this.anchor) {
-      const keyBytes = writeRevisionKey(this.#key, 0, main, this.#digest.rowCount, tombstone);
-      this.#digest.update(this.#key.subarray(0, keyBytes), value.view());
+      // The digest covers each row's bbolt key, so rebuild that key. The number of rows so far is this row's sub-revision.
+      const keyBytes = writeRevisionKey(this.#keyBuffer, 0, main, this.#digest.rowCount, tombstone);
+      this.#digest.update(this.#keyBuffer.subarray(0, keyBytes), value.view());
     }
     return true;
   }
@@ -82,7 +80,7 @@ export class OverlapCheck {
   #settle(): void {
     const rowCount = this.#digest.rowCount;
     if (rowCount > 0) this.#seen = { digest: this.#digest.hex(), rowCount };
-    this.#outcome = compare(this.#recorded, this.#seen);
+    this.#outcome = compare(this.#recordedDigest, this.#seen);
     this.#settled.resolve(this.#outcome);
   }
 }

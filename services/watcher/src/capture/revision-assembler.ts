@@ -44,7 +44,7 @@ export class RevisionAssembler {
   }
 
   row(main: Revision, tombstone: boolean, value: ByteSlice): void {
-    if (main !== this.#openRevision && !this.#begin(main)) return;
+    if (main !== this.#openRevision && !this.#tryOpen(main)) return;
     this.#target.row(main, this.#sub++, tombstone, value);
   }
 
@@ -59,7 +59,8 @@ export class RevisionAssembler {
     this.#openRevision = 0;
   }
 
-  #begin(main: Revision): boolean {
+  /** Completes the open revision, and opens `main`. Returns false if the event must be dropped, as a duplicate or after a hole. */
+  #tryOpen(main: Revision): boolean {
     if (this.#hole !== undefined) return false;
     // A duplicate of an older event does not complete the revision that is being assembled. Only an event of a later revision completes it.
     if (main <= this.#lastCompleted || main < this.#openRevision) {

@@ -9,7 +9,7 @@ import type { CaptureTelemetry } from '../metrics.ts';
 const PERIOD_MS = 1_000;
 
 /** A watch is cancelled when its lag has exceeded the limit for this many consecutive seconds. */
-const BEHIND_TICKS = 5;
+const BEHIND_SECONDS_MAX = 5;
 
 /**
  * Updates the lag metrics of a watch once a second, and runs the lease tracker's periodic work. It also cancels a watch that stays far
@@ -18,7 +18,7 @@ const BEHIND_TICKS = 5;
  */
 export class WatchGauge {
   readonly #timer: NodeJS.Timeout;
-  readonly #tick: () => void;
+  readonly #updateMetrics: () => void;
 
   constructor(options: {
     watch: CaptureWatch;
@@ -33,18 +33,19 @@ export class WatchGauge {
     const { metrics } = telemetry;
     const labels = { cluster: telemetry.cluster };
     let droppedReported = 0;
-    let behindTicks = 0;
+    let behindSeconds = 0;
     /** The revision at which the last update found nothing left to capture. */
-    let idleAt: number | undefined;
-    this.#tick = () => {
+    let idleAtRevision: number | undefined;
+    this.#updateMetrics = () => {
       const { timeline, revision: captured } = publisher.point;
       const head = Math.max(watch.headRevision, memory.headRevision, captured);
       const oldestMs = watch.gatherer.oldestObservedMs;
+      // This count of outstanding lease TTLs goes into the capture's status.
       memory.ttls.asking = leases.pendingCount + leases.recordCount;
       const isIdle = head === captured && oldestMs === undefined && watch.assembler.droppedCount === droppedReported;
       // Skip idle clusters. A large fleet runs a thousand of these updates a second, and nearly all of them would set unchanged values.
-      if (isIdle && idleAt === captured) return;
-      idleAt = isIdle ? captured : undefined;
+      if (isIdle && idleAtRevision === captured) return;
+      idleAtRevision = isIdle ? captured : undefined;
       memory.lag.noteHead(head, monotonicMs(clock));
       memory.lag.noteCaptured(timeline, captured);
       metrics.headRevision.set(labels, head);
@@ -55,16 +56,16 @@ export class WatchGauge {
       droppedReported = watch.assembler.droppedCount;
     };
     this.#timer = setInterval(() => {
-      this.#tick();
-      behindTicks = watch.headRevision - watch.assembler.lastCompleted > revisionsBehindMax ? behindTicks + 1 : 0;
-      if (behindTicks === BEHIND_TICKS) watch.giveUp('behind');
+      this.#updateMetrics();
+      behindSeconds = watch.headRevision - watch.assembler.lastCompleted > revisionsBehindMax ? behindSeconds + 1 : 0;
+      if (behindSeconds === BEHIND_SECONDS_MAX) watch.giveUp('behind');
       void leases.listIfDue();
     }, PERIOD_MS);
-    this.#tick();
+    this.#updateMetrics();
   }
 
   stop(): void {
     clearInterval(this.#timer);
-    this.#tick();
+    this.#updateMetrics();
   }
 }

@@ -1,10 +1,7 @@
 import type { FrameGatherer } from './frame-gatherer.ts';
 import type { MemoryBudget, Reservation } from './memory-budget.ts';
 
-/**
- * A watch may use this much memory without reserving it from the shared budget, so that capturing ordinary writes never waits for other
- * clusters.
- */
+/** A watch may use this much memory without a reservation, so that capturing ordinary writes never waits for other clusters. */
 const UNRESERVED_BYTES = 128 * 1024;
 /**
  * The extra memory for copies of keys and values. They are copied when a response is assembled, and again by the NATS client. By default,
@@ -33,7 +30,7 @@ export class WatchMemory implements Disposable {
   /** The size of the response that is arriving, or that waits to be read. */
   #responseBytes = 0;
   /** The callback that resumes reading. It is set while a response has to wait until this watch's buffered changes are published. */
-  #afterOwnRows: (() => void) | undefined;
+  #onRowsPublished: (() => void) | undefined;
   #isQueued = false;
 
   constructor(options: WatchMemoryOptions) {
@@ -62,11 +59,9 @@ export class WatchMemory implements Disposable {
     this.release();
   }
 
-  /**
-   * Stops waiting for memory, because the watch has ended. The memory for the changes that it has delivered stays reserved until they are
-   * published.
-   */
+  /** Stops waiting for memory, because the watch has ended. Its changes keep their memory until they are published. */
   watchEnded(): void {
+    // Disposing of a queued reservation withdraws its request.
     if (this.#isQueued) this.#reservation[Symbol.dispose]();
     this.#isQueued = false;
     this.responseEnded();
@@ -79,7 +74,7 @@ export class WatchMemory implements Disposable {
     const neededBytes = this.#neededBytes();
     if (neededBytes < bytes) this.#reservation.tryResize(neededBytes);
     if (bytes > 0 && neededBytes === 0) this.#options.gatherer.freeIfEmpty();
-    this.#afterOwnRows?.();
+    this.#onRowsPublished?.();
   }
 
   [Symbol.dispose](): void {
@@ -98,12 +93,13 @@ export class WatchMemory implements Disposable {
     if (gatherer.unpublishedBytes > 0) {
       onPressure(true);
       await new Promise<void>((resolve) => {
-        this.#afterOwnRows = () => {
-          if (this.#mayGoOn()) resolve();
+        this.#onRowsPublished = () => {
+          if (this.#mayStopWaiting()) resolve();
         };
       });
-      this.#afterOwnRows = undefined;
+      this.#onRowsPublished = undefined;
       onPressure(false);
+      // A response size of 0 means that the watch has ended in the meantime.
       if (this.#responseBytes === 0 || this.#tryAdmit()) return;
     }
     gatherer.freeIfEmpty();
@@ -112,7 +108,7 @@ export class WatchMemory implements Disposable {
     this.#isQueued = false;
   }
 
-  #mayGoOn(): boolean {
+  #mayStopWaiting(): boolean {
     return this.#responseBytes === 0 || this.#options.gatherer.unpublishedBytes === 0 || this.#tryAdmit();
   }
 
@@ -123,6 +119,7 @@ export class WatchMemory implements Disposable {
     if (segmentsBytes() > 0) return segmentsBytes() + gatheredBytesMax + COPIES_BYTES_MAX;
     const rowBytes = gatherer.unpublishedBytes + this.#responseBytes;
     if (rowBytes <= UNRESERVED_BYTES) return 0;
+    // Reserve for the buffered rows, up to the size at which the watch pauses, and for two copies of them.
     const gatheredBytes = Math.max(gatherer.unpublishedBytes, Math.min(rowBytes, gatheredBytesMax));
     return gatheredBytes + Math.min(2 * rowBytes, COPIES_BYTES_MAX);
   }

@@ -1,7 +1,8 @@
 const HOUR_MS = 3_600_000;
 const HOURS = 24;
 
-interface Hour {
+/** The revisions that were reached at the start (`from`) and the end (`to`) of one hour, which is counted from the epoch. */
+interface HourlyRange {
   hour: number;
   timeline: number;
   from: number;
@@ -10,7 +11,7 @@ interface Hour {
 
 /** Counts the revisions that were written in each hour, for a chart in the console. Hours before the start of capture are unknown. */
 export class WrittenHours {
-  #hours: Hour[] = [];
+  #hours: HourlyRange[] = [];
 
   note({ timeline, revision }: { timeline: number; revision: number }, nowMs: number): void {
     const hour = Math.floor(nowMs / HOUR_MS);
@@ -19,8 +20,8 @@ export class WrittenHours {
       last.to = Math.max(last.to, revision);
       return;
     }
-    // Revisions that were written between two observations are counted in the hour of the second observation. The count restarts when a new
-    // timeline begins, because revision numbers of different timelines cannot be compared.
+    // Continue from the previous hour's last revision. The count restarts after a longer pause, and on a new timeline, whose revisions
+    // cannot be compared with the old ones.
     const from = last?.timeline === timeline && last.hour === hour - 1 ? last.to : revision;
     this.#hours = [...this.#hours.filter((one) => one.hour > hour - HOURS), { hour, timeline, from, to: revision }];
   }
@@ -32,6 +33,7 @@ export class WrittenHours {
     const counts = Array<number | null>(HOURS).fill(null);
     for (const { hour, from, to } of this.#hours) {
       const count = counts[hour - first];
+      // `undefined` is an hour outside the last 24. An hour has several ranges if its timeline changed.
       if (count !== undefined) counts[hour - first] = (count ?? 0) + to - from;
     }
     return counts;

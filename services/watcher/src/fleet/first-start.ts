@@ -17,7 +17,8 @@ export class FirstStart {
   readonly #cluster: string;
   readonly #context: { bus: Bus; clock: Clock; logger: Logger };
   #atMs: number | undefined;
-  #isSaved = false;
+  /** True if NATS may hold the time, so that it has to be deleted later. Only a denied request shows that it does not. */
+  #mayBeSaved = false;
   /** etcd's revision when this capture first reported one. A busy cluster is always ahead of the capture, so the goal must be fixed. */
   #goalRevision: number | undefined;
 
@@ -41,36 +42,37 @@ export class FirstStart {
       ]);
       this.#atMs = Math.min(clock.now(), waitingMs, saved === undefined ? Infinity : Date.parse(saved.value.at));
     } catch (error) {
-      this.#giveUp(error);
+      this.#dropTime(error);
     }
   }
 
   /** Saves the time after this watcher has acquired the cluster. The NATS permissions of version 0.10 do not allow this. */
   async save(): Promise<void> {
     this.#goalRevision = undefined;
-    this.#isSaved = true;
+    this.#mayBeSaved = true;
     const { at } = this;
     if (at === undefined) return;
     await captureStarts(this.#context.bus)
       .put(captureStartKey(this.#cluster), { version: 1, at })
       .catch((error: unknown) => {
-        this.#isSaved = !isNotPermitted(error);
-        this.#giveUp(error);
+        this.#mayBeSaved = !isNotPermitted(error);
+        this.#dropTime(error);
       });
   }
 
   /** Deletes the saved time once the capture has caught up. After a failure, the next call tries again. */
   async note({ watching, revision, headRevision }: CaptureFacts): Promise<void> {
-    if (!this.#isSaved || !watching || revision === undefined) return;
+    if (!this.#mayBeSaved || !watching || revision === undefined) return;
+    // The goal stays at the first reported revision, unless etcd's revision has gone down since.
     this.#goalRevision = Math.min(this.#goalRevision ?? Infinity, headRevision ?? revision);
     if (revision < this.#goalRevision) return;
-    this.#isSaved = false;
+    this.#mayBeSaved = false;
     await captureStarts(this.#context.bus)
       .delete(captureStartKey(this.#cluster))
-      .catch((error: unknown) => (this.#isSaved = !isNotPermitted(error)));
+      .catch((error: unknown) => (this.#mayBeSaved = !isNotPermitted(error)));
   }
 
-  #giveUp(error: unknown): void {
+  #dropTime(error: unknown): void {
     this.#atMs = undefined;
     this.#context.logger.debug('start-not-recorded', { cluster: this.#cluster, reason: describeError(error) });
   }

@@ -17,7 +17,7 @@ export interface ObservedOwner {
  * watcher's own heartbeats still arrive on that watch.
  */
 export class FleetView {
-  readonly #own: string;
+  readonly #ownKey: string;
   readonly #silenceMs: number;
   /** The time of each other watcher's last heartbeat. It is tracked here, because NATS sends no event when a KV key expires. */
   readonly #lastSeenMs = new Map<string, number>();
@@ -25,14 +25,15 @@ export class FleetView {
   /** The times at which clusters lost their owners, and at which watchers disappeared. */
   readonly #freeSinceMs = new Map<string, number>();
   readonly #goneSinceMs = new Map<string, number>();
-  #snapshotMs = 0;
-  #checkedMs = 0;
+  /** When the KV bucket was last read completely. It stands in for the time of anything that happened before. */
+  #settledAtMs = 0;
+  #lastCheckMs = 0;
   readonly #listeners = new Map<string, Set<() => void>>();
   /** The period during which this watcher's own heartbeats have arrived on the KV watch without interruption. */
   #echo: { sinceMs: number; lastMs: number } | undefined;
 
   constructor(options: { own: string; silenceMs: number }) {
-    this.#own = options.own;
+    this.#ownKey = options.own;
     this.#silenceMs = options.silenceMs;
   }
 
@@ -51,15 +52,16 @@ export class FleetView {
   /** Marks that all existing keys of the KV bucket have been read, and restarts the heartbeat timeout of every known watcher. */
   settle(nowMs: number): void {
     for (const key of this.#lastSeenMs.keys()) this.#lastSeenMs.set(key, nowMs);
-    this.#snapshotMs = nowMs;
+    this.#settledAtMs = nowMs;
     this.#notifyAllFree();
   }
 
   heartbeat(key: string, nowMs: number): void {
-    if (key !== this.#own) {
+    if (key !== this.#ownKey) {
       this.#seen(key, nowMs);
       return;
     }
+    // A pause that is longer than `silenceMs` begins a new period.
     const { sinceMs, lastMs } = this.#echo ?? { sinceMs: nowMs, lastMs: nowMs };
     this.#echo = { sinceMs: nowMs - lastMs > this.#silenceMs ? nowMs : sinceMs, lastMs: nowMs };
   }
@@ -67,7 +69,7 @@ export class FleetView {
   setOwner(key: string, owner: ObservedOwner): void {
     this.#owners.set(key, owner);
     this.#freeSinceMs.delete(key);
-    if (owner.watcher !== this.#own) this.#seen(owner.watcher, owner.lastSeenMs);
+    if (owner.watcher !== this.#ownKey) this.#seen(owner.watcher, owner.lastSeenMs);
   }
 
   /** Handles a deleted KV key, which means that a cluster was released or that a watcher is stopping. */
@@ -81,9 +83,10 @@ export class FleetView {
 
   /** Finds watchers without a heartbeat for `silenceMs`, and clusters whose owner key was not renewed for `ownerTtlMs`. */
   checkExpiry(nowMs: number, ownerTtlMs: number): void {
-    const checkedMs = this.#checkedMs;
-    this.#checkedMs = nowMs;
+    const previousCheckMs = this.#lastCheckMs;
+    this.#lastCheckMs = nowMs;
     const echo = this.#echo;
+    // Without its own recent heartbeats, this watcher cannot tell dead watchers from a broken watch.
     if (echo === undefined || nowMs - echo.lastMs > this.#silenceMs) return;
     let anyGone = false;
     for (const [key, lastSeenMs] of this.#lastSeenMs) {
@@ -94,24 +97,26 @@ export class FleetView {
       const lastSeenMs = this.#owners.get(key)?.lastSeenMs;
       if (lastSeenMs === undefined) continue;
       const expiresMs = Math.max(lastSeenMs, echo.sinceMs) + ownerTtlMs;
-      if (expiresMs < nowMs && expiresMs >= checkedMs) this.#notifyFree(key);
+      // Notify only once, at the first check after the expiry.
+      if (expiresMs < nowMs && expiresMs >= previousCheckMs) this.#notifyFree(key);
     }
   }
 
   /** Returns the time since which the cluster appears to have no owner, or undefined while it has an owner. */
   freeSince(key: string, { nowMs, silentMs: ownerTtlMs }: { nowMs: number; silentMs: number }): number | undefined {
     const owner = this.#owners.get(key);
-    if (owner === undefined) return this.#freeSinceMs.get(key) ?? this.#snapshotMs;
-    if (this.#isGone(owner.watcher)) return this.#goneSinceMs.get(owner.watcher) ?? this.#snapshotMs;
+    if (owner === undefined) return this.#freeSinceMs.get(key) ?? this.#settledAtMs;
+    if (this.#isGone(owner.watcher)) return this.#goneSinceMs.get(owner.watcher) ?? this.#settledAtMs;
     const expiresMs = owner.lastSeenMs + ownerTtlMs;
     return nowMs > expiresMs ? expiresMs : undefined;
   }
 
   /** Returns how many watchers rank before this watcher as candidates for a cluster. Watchers with the same view agree on the ranking. */
   rank(key: string): number {
-    return rankOf(key, this.#own, this.#lastSeenMs.keys());
+    return rankOf(key, this.#ownKey, this.#lastSeenMs.keys());
   }
 
+  /** Returns the cluster's owner if that watcher is gone. */
   abandoned(key: string): ObservedOwner | undefined {
     const owner = this.#owners.get(key);
     return owner !== undefined && this.#isGone(owner.watcher) ? owner : undefined;
@@ -131,6 +136,7 @@ export class FleetView {
     this.#goneSinceMs.delete(watcher);
   }
 
+  /** Returns whether the watcher was considered alive until now. */
   #markGone(watcher: string, nowMs: number): boolean {
     this.#goneSinceMs.set(watcher, nowMs);
     return this.#lastSeenMs.delete(watcher);

@@ -46,10 +46,7 @@ const ECHO_TIMEOUT_MS = 2_000;
 const HEARTBEAT_RETRY_MS = 250;
 const REOPEN_MS = 100;
 const REOPEN_MS_MAX = 1_000;
-/**
- * The KV key that names a cluster's owner is treated as expired this long after its TTL has passed. The expiry must be computed, because
- * NATS sends no event when a KV key expires.
- */
+/** An owner's key counts as expired this long after its TTL. NATS sends no event when a KV key expires. */
 const EXPIRY_SLACK_MS = 2_000;
 
 /**
@@ -61,13 +58,11 @@ export class Fleet {
   readonly #options: FleetOptions;
   readonly #view: FleetView;
   readonly #monotonicMs: () => number;
-  /** TTL of a key that is not renewed. */
+  /** The TTL of the bucket's keys. It is 0 while the bucket is not being followed. */
   #ttlMs = 0;
-  /**
-   * The KV revision of this watcher's newest heartbeat that has come back on its own KV watch. The next field tracks the oldest heartbeat
-   * that was stored, but has not come back yet.
-   */
+  /** The KV revision of this watcher's newest heartbeat that has come back on its own KV watch. */
   #echoedRevision = 0;
+  /** The oldest heartbeat that was stored, but has not come back yet. */
   #awaitedEcho: { revision: number; sinceMs: number } | undefined;
   #reopen = new AbortController();
   #checkedMs = 0;
@@ -95,6 +90,7 @@ export class Fleet {
   renewMs(owned: number): number {
     const { renewMs } = this.#options;
     const scaledMs = Math.max(renewMs, (owned * renewMs) / OWNERS_AT_FULL_RATE);
+    // Renew at least four times within the TTL.
     return Math.max(renewMs, Math.min(scaledMs, this.#ttlMs / 4));
   }
 
@@ -104,6 +100,7 @@ export class Fleet {
    */
   renewalPauseMs(owned: number): number {
     const renewMs = this.renewMs(owned);
+    // End the pause on a grid of `RENEWAL_ROUNDS` steps per interval, which all clusters share.
     return Math.min(renewMs, renewMs - (this.#monotonicMs() % (renewMs / RENEWAL_ROUNDS)) + TIMER_SLACK_MS);
   }
 
@@ -125,10 +122,7 @@ export class Fleet {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }
 
-  /**
-   * Returns the KV entry that names a dead watcher as the cluster's owner. The watcher that is first in line for the cluster may replace
-   * that entry.
-   */
+  /** Returns the KV entry that names a dead watcher as the cluster's owner. The watcher that is first in line may replace it. */
   abandoned(cluster: string): ObservedOwner | undefined {
     return this.isFollowed ? this.#view.abandoned(clusterKey(cluster)) : undefined;
   }
@@ -142,7 +136,7 @@ export class Fleet {
   async run(signal: AbortSignal): Promise<void> {
     const checking = setInterval(() => this.#checkExpiry(this.#monotonicMs()), CHECK_MS);
     try {
-      await Promise.all([this.#sendHeartbeats(signal), this.#listen(signal)]);
+      await Promise.all([this.#sendHeartbeats(signal), this.#followWithRetries(signal)]);
     } finally {
       clearInterval(checking);
     }
@@ -193,9 +187,9 @@ export class Fleet {
     if (this.#awaitedEcho !== undefined && revision >= this.#awaitedEcho.revision) this.#awaitedEcho = undefined;
   }
 
-  async #listen(signal: AbortSignal): Promise<void> {
+  async #followWithRetries(signal: AbortSignal): Promise<void> {
     const { clock, logger } = this.#options;
-    await retry(async () => await this.#follow(signal), {
+    await retry(async () => await this.#followOnce(signal), {
       signal,
       clock,
       delayMs: REOPEN_MS,
@@ -207,7 +201,7 @@ export class Fleet {
     });
   }
 
-  async #follow(signal: AbortSignal): Promise<void> {
+  async #followOnce(signal: AbortSignal): Promise<void> {
     const { bus } = this.#options;
     // Reopen the watch explicitly after a reconnect. After a restart of the NATS server, an existing KV watch would take about 15 s to
     // recover by itself.
@@ -218,15 +212,16 @@ export class Fleet {
       if (type === 'reconnected') reopen.abort();
     });
     try {
-      await this.#read(AbortSignal.any([signal, reopen.signal]));
+      await this.#applyBucketChanges(AbortSignal.any([signal, reopen.signal]));
     } finally {
       stopListening();
       this.#ttlMs = 0;
     }
+    // Throw, so that `retry` opens the watch again.
     if (!signal.aborted) throw new Error('The watch on the NATS KV bucket ended');
   }
 
-  async #read(signal: AbortSignal): Promise<void> {
+  async #applyBucketChanges(signal: AbortSignal): Promise<void> {
     const bucket = ownerNames(this.#options.bus);
     const ttlMs = await bucket.ttlMs();
     this.#view.begin();

@@ -36,10 +36,7 @@ export interface Spread {
   released: () => void;
   /** Returns whether the owner should release the cluster, because other watchers own fewer clusters. */
   mustYield: () => boolean;
-  /**
-   * Returns whether the owning watcher should hand the cluster over. It should if it is missing a file that the cluster needs, and another
-   * watcher has that file.
-   */
+  /** Returns whether the owner should hand the cluster over, because it is missing a file that another watcher has. */
   mustGiveUp?: () => boolean;
   /** Returns the time until the next attempt, or undefined if `onFree` will report when to try. */
   delayMs: () => number | undefined;
@@ -97,13 +94,14 @@ async function tryCreate({ logger }: OwnershipOptions, key: OwnerKey): Promise<n
   });
 }
 
+/** Runs the work, and renews the key until the work ends, the key is lost or the cluster is handed over. It then releases the key. */
 async function runAsOwner(firstRevision: number, options: OwnershipOptions): Promise<void> {
   const { key, clock, renewMs, signal } = options;
   const lost = new AbortController();
   const stop = AbortSignal.any([signal, lost.signal]);
   const workEnded = new AbortController();
-  let pause = new AbortController();
-  const renewNow = (): void => pause.abort(WOKEN);
+  let renewalPause = new AbortController();
+  const renewNow = (): void => renewalPause.abort(WOKEN);
   const work = options
     .whileOwned(stop, renewNow)
     .catch((error: unknown) => {
@@ -111,13 +109,14 @@ async function runAsOwner(firstRevision: number, options: OwnershipOptions): Pro
     })
     .finally(() => workEnded.abort());
   let revision: number | undefined = firstRevision;
-  const ending = AbortSignal.any([stop, workEnded.signal]);
-  ending.addEventListener('abort', renewNow, { once: true });
-  while (!ending.aborted) {
-    await clock.sleep(renewMs(), pause.signal).catch(() => undefined);
-    if (ending.aborted) break;
+  const ownershipEnded = AbortSignal.any([stop, workEnded.signal]);
+  // This only wakes the loop, which then ends without a renewal.
+  ownershipEnded.addEventListener('abort', renewNow, { once: true });
+  while (!ownershipEnded.aborted) {
+    await clock.sleep(renewMs(), renewalPause.signal).catch(() => undefined);
+    if (ownershipEnded.aborted) break;
     // Replace the AbortController before the renewal, so that calling `renewNow` during a renewal triggers a further renewal.
-    if (pause.signal.aborted) pause = new AbortController();
+    if (renewalPause.signal.aborted) renewalPause = new AbortController();
     if (options.spread?.mustGiveUp?.() === true) {
       options.logger.info('owner-unable', {});
       lost.abort();

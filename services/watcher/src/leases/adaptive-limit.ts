@@ -1,21 +1,19 @@
-/** The baseline latency is measured again after this many responses or this much time, because the network and etcd's load change. */
+/** A generation ends after this many responses or this time. The baseline is then measured again, because the load changes. */
 const GENERATION_ANSWERS = 2_000;
 const GENERATION_MS = 10_000;
 /** Latencies are averaged over rounds of at least this many responses. On a busy machine, single latencies vary by a factor of 100. */
 const ROUND_ANSWERS_MIN = 8;
-/**
- * etcd is considered busy if the mean latency of a round of responses exceeds this multiple of the lowest mean so far, plus a fixed
- * tolerance.
- */
+/** etcd counts as busy if a round's mean latency exceeds this multiple of the baseline, plus a fixed tolerance. */
 const BUSY_FACTOR = 2;
 const BUSY_SLACK_MS = 1;
-const BACK_OFF = 0.7;
+const BACKOFF_FACTOR = 0.7;
 /**
  * The lowest value of the concurrency limit. A limit below 1 means the fraction of time that may be spent on requests. Requests are then
  * sent one at a time, with pauses between them.
  */
 const LIMIT_MIN = 0.01;
-const RECOVERY = 1.5;
+/** A limit below 1 grows by this factor after each fast round. */
+const RECOVERY_FACTOR = 1.5;
 /**
  * The maximum pause between requests. Ten small requests a second do not burden etcd. With longer pauses, a lease's TTL might not be
  * fetched in time, and a restore would then give the lease a default TTL.
@@ -53,9 +51,11 @@ export class AdaptiveLimit {
 
   /** Returns how long to pause after a response with this latency. */
   delayMs(latencyMs: number): number {
+    // With a limit of 0.25, for example, the pause is three times the latency.
     return this.#limit >= 1 ? 0 : Math.min(PAUSE_MS_MAX, latencyMs * (1 / this.#limit - 1));
   }
 
+  /** Records the latency of a response, and adjusts the limit if that completes a round. */
   answered(latencyMs: number): void {
     const isGenerationOver = this.#now() - this.#generationBeganMs > GENERATION_MS;
     if (++this.#generationAnswers >= GENERATION_ANSWERS || isGenerationOver) this.#beginGeneration();
@@ -69,13 +69,14 @@ export class AdaptiveLimit {
     if (this.#roundAnswers >= ROUND_ANSWERS_MIN) this.#baselineMs = Math.min(this.#baselineMs, meanMs);
     this.#limit =
       meanMs > this.#baselineMs * BUSY_FACTOR + BUSY_SLACK_MS
-        ? Math.max(LIMIT_MIN, this.#limit * BACK_OFF)
-        : Math.min(this.#max, isPausing ? this.#limit * RECOVERY : this.#limit + 1);
+        ? Math.max(LIMIT_MIN, this.#limit * BACKOFF_FACTOR)
+        : Math.min(this.#max, isPausing ? this.#limit * RECOVERY_FACTOR : this.#limit + 1);
     this.#endRound();
   }
 
+  /** Falls back to at most one request at a time. */
   failed(): void {
-    this.#limit = Math.min(1, this.#limit * BACK_OFF);
+    this.#limit = Math.min(1, this.#limit * BACKOFF_FACTOR);
     this.#endRound();
   }
 

@@ -46,16 +46,18 @@ export class LeaseTracker {
   readonly #rechecks = new LeaseQueue(RECHECKS_MAX);
   /** Known leases that were used again after a key deletion, and have not been rechecked yet. */
   readonly #deferred = new Set<bigint>();
+  /** The leases whose TTL requests have failed, and are retried later. */
   readonly #unknown: UnknownLeases;
+  /** The leases whose TTLs are not published yet, with the revisions that use them. */
   readonly #unsettled = new UnsettledLeases();
   readonly #records: LeaseRecord[] = [];
   readonly #concurrency: AdaptiveLimit;
   readonly #rateLimit: RequestRateLimit;
   /** The leases for which a TTL request is in flight. */
   readonly #inFlight = new Set<bigint>();
-  /** Counts the periodic listings of live leases. */
-  #epoch = 0;
-  #tombstonesSeen = false;
+  /** Counts the periodic listings of live leases. Each lease is due for a recheck once per listing. */
+  #listingCount = 0;
+  #hasDeletionsSinceListing = false;
   #keyDeletionCount = 0;
   #earlyRechecks = { sinceMs: -Infinity, count: 0 };
   #nextListingMs: number;
@@ -139,10 +141,12 @@ export class LeaseTracker {
   observe(id: bigint, revision: Revision = 0): void {
     const known = this.#known.get(id);
     if (known !== undefined) {
-      const isDue = known.epoch !== this.#epoch;
-      if (!isDue && known.deletions === this.#keyDeletionCount) return;
-      const isSteady = !isDue && known.confirmations >= CONFIRMATIONS_MAX;
-      if (isSteady || !this.#recheck(id, known, isDue)) {
+      const isRecheckDue = known.epoch !== this.#listingCount;
+      // Without a listing or a key deletion since the last check, the lease cannot have been granted again.
+      if (!isRecheckDue && known.deletions === this.#keyDeletionCount) return;
+      const isSteady = !isRecheckDue && known.confirmations >= CONFIRMATIONS_MAX;
+      // A recheck that cannot run now is deferred to `listIfDue`.
+      if (isSteady || !this.#recheck(id, known, isRecheckDue)) {
         if (this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
         return;
       }
@@ -159,7 +163,7 @@ export class LeaseTracker {
 
   /** Records that a key was deleted, so leases may have ended. This is on the hot path. */
   tombstone(): void {
-    this.#tombstonesSeen = true;
+    this.#hasDeletionsSinceListing = true;
     this.#keyDeletionCount++;
   }
 
@@ -171,7 +175,7 @@ export class LeaseTracker {
     // A negative TTL means that the first request for this lease has not been answered yet.
     if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
     if (!(isDue || this.#mayRecheckEarly()) || !this.#rechecks.push(id)) return false;
-    known.epoch = this.#epoch;
+    known.epoch = this.#listingCount;
     known.deletions = this.#keyDeletionCount;
     this.#deferred.delete(id);
     return true;
@@ -199,12 +203,15 @@ export class LeaseTracker {
   async listIfDue(): Promise<void> {
     const startedMs = this.#now();
     if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
+    // `false` keeps the rate limit for early rechecks. After a new listing has begun, `true` lifts it.
     this.#recheckDeferred(false);
     // `#requestAllTtls` checks this flag too. Checking it here avoids creating one promise per second for each cluster.
     if (this.#needsAllTtls) await this.#requestAllTtls();
-    if (this.#isListing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
-    this.#tombstonesSeen = false;
-    this.#epoch++;
+    // Only the deletion of a key can mean that a lease has ended, so no listing is needed without one.
+    if (this.#isListing || !this.#hasDeletionsSinceListing || this.#known.size === 0 || startedMs < this.#nextListingMs)
+      return;
+    this.#hasDeletionsSinceListing = false;
+    this.#listingCount++;
     this.#recheckDeferred(true);
     await this.#runListing(async () => {
       const live = new Set(await this.#source.leases());
@@ -261,8 +268,9 @@ export class LeaseTracker {
       return false;
     }
     this.#known.set(id, {
+      // -1 stands for a TTL that has not arrived yet.
       grantedTtlSeconds: -1,
-      epoch: this.#epoch,
+      epoch: this.#listingCount,
       deletions: this.#keyDeletionCount,
       confirmations: 0,
     });
@@ -319,6 +327,7 @@ export class LeaseTracker {
 
   #handleResponse(id: bigint, answer: { grantedTtlSeconds: number; ttlSeconds: number; revision: number }): void {
     this.#unknown.answered(id);
+    // etcd reports the TTL -1 for a lease that does not exist.
     const gone = answer.ttlSeconds < 0;
     const grantedTtlSeconds = gone ? 0 : answer.grantedTtlSeconds;
     const known = this.#known.get(id);
@@ -327,12 +336,13 @@ export class LeaseTracker {
     else if (known === undefined) {
       this.#known.set(id, {
         grantedTtlSeconds,
-        epoch: this.#epoch,
+        epoch: this.#listingCount,
         deletions: this.#keyDeletionCount,
         confirmations: 0,
       });
     } else if (known.grantedTtlSeconds === grantedTtlSeconds) {
       known.confirmations++;
+      // The TTL is unchanged, so no new record is needed. If its record still waits for `take`, the lease is settled there.
       if (!this.#records.some((record) => record.id === id)) this.#unsettled.settled(id);
       return;
     } else {
@@ -348,9 +358,9 @@ export class LeaseTracker {
       this.#onError(new Error(`Could not read the TTL of lease ${hex}: ${describeError(error)}`, { cause: error }));
     }
     // A recorded TTL stays valid until a newer response replaces it. A TTL is unknown only if etcd has never returned it.
-    const recorded = this.#known.get(id)?.grantedTtlSeconds ?? -1;
+    const knownTtlSeconds = this.#known.get(id)?.grantedTtlSeconds ?? -1;
     this.#known.delete(id);
-    if (recorded < 0 && !this.#unknown.wasReported(id)) {
+    if (knownTtlSeconds < 0 && !this.#unknown.wasReported(id)) {
       this.#addRecord({ id, grantedTtlSeconds: 0, askedAtRevision: 0, source: 'unknown' });
     }
     this.#unknown.add(id, this.#now());

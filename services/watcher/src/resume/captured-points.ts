@@ -3,6 +3,7 @@ import { readInventory, readInventoryHead, withFreshEnd } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { CapturedPoint, RepositoryPoint } from './resume-point.ts';
 
+/** The mean size of a revision is computed from this many of the newest deltas. */
 const DELTAS_MEASURED_MAX = 100;
 
 /** Returns the last captured revision according to the event stream. */
@@ -29,6 +30,7 @@ export async function readRepositoryPoint(
   spec: ClusterSpec,
 ): Promise<RepositoryPoint | undefined> {
   const store = await context.openStore(spec.store);
+  // `withFreshEnd` makes sure that the newest objects are listed from the store, and not from a cache.
   const inventory = await readInventory(await withFreshEnd(store, spec.name), spec.name);
   const head = await readInventoryHead(store, inventory);
   if (head === undefined) return undefined;

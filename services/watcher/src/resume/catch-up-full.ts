@@ -26,7 +26,7 @@ export interface CaughtUp {
   digest: string | null;
 }
 
-function findCaughtUp(inventory: Inventory, point: CapturedPoint): CaughtUp | undefined {
+function findSuitableFull(inventory: Inventory, point: CapturedPoint): CaughtUp | undefined {
   const beyond = findFullBeyond(inventory, point);
   if (beyond === undefined) return undefined;
   const { compactRevision, lastRevisionDigest: digest } = beyond.full.manifest;
@@ -47,11 +47,12 @@ export async function catchUpByFull(
 ): Promise<CaughtUp | 'forked'> {
   const { context, spec, telemetry, settings, signal } = tools;
   const findInRepository = async (): Promise<CaughtUp | undefined> =>
-    findCaughtUp(await readInventory(await context.openStore(spec.store), spec.name, { signal }), point);
+    findSuitableFull(await readInventory(await context.openStore(spec.store), spec.name, { signal }), point);
   const existing = await findInRepository();
   if (existing !== undefined) return existing;
   const delayMs = settings.fullRequestDelayMs;
   let lastTask: LastDone | undefined;
+  // Reading the repository is costly, so read it only after another full snapshot task has finished. This also updates `lastTask`.
   const findAfterNewTask = async (): Promise<CaughtUp | undefined> => {
     const newest = (await lastDone(context.bus).get(lastDoneKey('full', telemetry.cluster)))?.value;
     if (newest === undefined || newest.finishedAt === lastTask?.finishedAt) return undefined;
@@ -66,15 +67,15 @@ export async function catchUpByFull(
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
   // Limit the wait, so that a busy task queue or an unreachable NATS cannot block the capture of this cluster for ever.
   // oxlint-disable-next-line etcd-ops/no-plain-timeout -- This is the user's limit for a whole snapshot.
-  const limit = AbortSignal.timeout(limitMs);
-  const requestLimits = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, limit]) };
+  const requestTimeout = AbortSignal.timeout(limitMs);
+  const requestLimits = { telemetry, clock: context.clock, delayMs, signal: AbortSignal.any([signal, requestTimeout]) };
   const taskId = await requestFull({ ...request, ...requestLimits }).catch((cause: unknown) => {
-    if (!limit.aborted || signal.aborted) throw cause;
+    if (!requestTimeout.aborted || signal.aborted) throw cause;
     const message = `The continuous backup has fallen behind etcd, and needs a full snapshot to catch up. The snapshot could not be requested within ${limitMs} ms`;
     throw new EtcdOpsError('ETCD_TIMEOUT', { message, cause });
   });
   let hasOwnTaskEnded = false;
-  const probe = async () => {
+  const checkOutcome = async () => {
     caughtUp ??= await findAfterNewTask();
     if (caughtUp !== undefined) return caughtUp;
     hasOwnTaskEnded ||= lastTask !== undefined && lastTask.taskId === taskId;
@@ -85,13 +86,14 @@ export async function catchUpByFull(
     return undefined;
   };
   const polling = { everyMs: settings.catchUpPollMs, timeoutMs: limitMs, signal, clock: context.clock };
-  const outcome = await pollUntil<CaughtUp | 'forked'>(probe, polling);
+  const outcome = await pollUntil<CaughtUp | 'forked'>(checkOutcome, polling);
   if (outcome !== undefined) return outcome;
   throw new EtcdOpsError('ETCD_TIMEOUT', {
     message: `The continuous backup of ${telemetry.cluster} has fallen behind etcd, and needs a full snapshot to catch up. No full snapshot was uploaded within ${spec.timeouts.snapshotMs} ms`,
   });
 }
 
+/** Handles the requested task when it has ended without a suitable snapshot. */
 function forkedOrThrow(done: LastDone): 'forked' {
   const { code, message = 'unknown' } = readFailureFields(done.summary);
   if (code === 'CLUSTER_FORKED') return 'forked';

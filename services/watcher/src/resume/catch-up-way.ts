@@ -19,10 +19,7 @@ export interface BacklogFacts {
   dbBytes: number | undefined;
   /** True if the missing revisions are already compacted. A watch would then end at once and read nothing. */
   isCompacted: boolean;
-  /**
-   * How many revisions capture was behind etcd before the previous attempt to catch up from a full snapshot. It is undefined if the current
-   * catch-up has not used a snapshot yet.
-   */
+  /** The lag before the previous catch-up from a full snapshot, or undefined if this catch-up has not used a snapshot yet. */
   revisionsBehindBefore: number | undefined;
 }
 
@@ -49,11 +46,11 @@ export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits
   // Use one watch if etcd can send all missing revisions in a single batch. Several segments would then not save etcd any reads.
   if (revisionsBehind <= limits.segmentRevisions && bytesBehind <= limits.segmentsBytesMax) return PLAIN;
   if (bytesBehind <= limits.segmentsBytesMax && revisionsBehind <= limits.segmentsRevisionsMax) {
-    return segments(bytesBehind / revisionsBehind, limits);
+    return segmentsStrategy(bytesBehind / revisionsBehind, limits);
   }
   // The last snapshot did not even halve the lag, so the cluster's write rate is too high for another snapshot to help.
   if (revisionsBehindBefore !== undefined && revisionsBehind > revisionsBehindBefore / 2) {
-    return segments(bytesBehind / revisionsBehind, limits);
+    return segmentsStrategy(bytesBehind / revisionsBehind, limits);
   }
   return { way: 'snapshot', reason: bytesBehind > limits.segmentsBytesMax ? 'bytes' : 'revisions' };
 }
@@ -67,7 +64,7 @@ function bytesOfBacklog(
 }
 
 /** Chooses as many segments as fit into the memory limit. */
-function segments(revisionBytes: number, limits: CatchUpLimits): CatchUpStrategy {
+function segmentsStrategy(revisionBytes: number, limits: CatchUpLimits): CatchUpStrategy {
   const segmentBytes = Math.max(1, revisionBytes * limits.segmentRevisions);
   const fitting = Math.floor(limits.segmentsWaitingBytesMax / segmentBytes);
   return { way: 'segments', segmentsMax: Math.max(1, Math.min(fitting, limits.segmentsMax)) };

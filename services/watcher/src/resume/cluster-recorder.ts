@@ -53,13 +53,17 @@ export class ClusterRecorder implements RecordContent {
   readonly #options: Options;
   readonly #repositoryLease: () => LeaseKeeper;
   readonly #head: SeenHead;
-  #cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
-  #recorded: RecordedCluster | undefined;
+  /** The cluster as this process knows it, from etcd or from the previous writer record. */
+  #observed: Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'> | undefined;
+  /** The member list to write into the record. */
+  #recordedMembers: RecordedCluster | undefined;
   /**
    * The member list that etcd reported on the watcher's most recent connection. It is kept until `settle` can read the recorded list from
    * the store and compare the two.
    */
-  #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
+  #unsettledList:
+    | { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean }
+    | undefined;
   /** True once the watcher has connected to etcd and compared it with the backups. */
   #hasCompared = false;
   /** True once the writer record of the previous daemon process has been loaded. */
@@ -74,7 +78,7 @@ export class ClusterRecorder implements RecordContent {
   }
 
   get isKnown(): boolean {
-    return this.#cluster !== undefined;
+    return this.#observed !== undefined;
   }
 
   /** The newest revision that this process has seen in etcd. */
@@ -84,16 +88,16 @@ export class ClusterRecorder implements RecordContent {
 
   /** The last recorded members, which are available without a request to the store. */
   get lastRecorded(): RecordedCluster | undefined {
-    return this.#recorded;
+    return this.#recordedMembers;
   }
 
   /** Returns the members that this process saw most recently. If it has seen none, returns those in the repository. It never throws. */
   async recorded(): Promise<RecordedCluster | undefined> {
-    if (this.#recorded !== undefined) return this.#recorded;
+    if (this.#recordedMembers !== undefined) return this.#recordedMembers;
     const { context, spec } = this.#options;
     const store = await context.openStore(spec.store).catch(() => undefined);
     const stored = store && (await tryReadRecordedCluster(store, spec.name));
-    return (this.#recorded ??= stored);
+    return (this.#recordedMembers ??= stored);
   }
 
   /** Records the revision that etcd has just reported. */
@@ -103,17 +107,15 @@ export class ClusterRecorder implements RecordContent {
 
   /** Records the revision that the watch has reached. It is often newer than the revision that etcd reported in its latest response. */
   noteCaptured({ timeline, revision }: { timeline: number; revision: number }): void {
-    const isRecordedTimeline = timeline === (this.#cluster?.timeline ?? timeline);
+    const isRecordedTimeline = timeline === (this.#observed?.timeline ?? timeline);
     if (isRecordedTimeline && revision > (this.seen?.revision ?? 0)) this.#head.note(revision);
   }
 
-  /**
-   * Saves etcd's newest revision in the store immediately while capture is stalled, because this host may be about to fail. It never
-   * throws.
-   */
+  /** Saves etcd's newest revision immediately while capture is stalled, because this host may be about to fail. It never throws. */
   async noteStalled(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options.context;
     const repositoryLease = this.#repositoryLease();
+    // `due` is the revision that should have been uploaded by now. No write is needed if the record already has it.
     const due = this.#head.noteStalled();
     const isRecorded = (due?.revision ?? 0) <= (repositoryLease.stored?.due?.revision ?? 0);
     if (isRecorded || !repositoryLease.isHeld || monotonicMs(clock) < this.#nextStalledWriteMs) return;
@@ -130,38 +132,41 @@ export class ClusterRecorder implements RecordContent {
    */
   async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
     const { authRevision, authEnabled } = state;
-    if (this.#cluster === undefined || !hasAuthChanged(state, this.#cluster.auth)) return;
+    if (this.#observed === undefined || !hasAuthChanged(state, this.#observed.auth)) return;
     const auth = {
       ...(authRevision === undefined ? {} : { authRevision }),
       ...(authEnabled === undefined ? {} : { authEnabled }),
       since: new Date(this.#options.context.clock.now()).toISOString(),
     };
-    this.#cluster = { ...this.#cluster, auth };
+    this.#observed = { ...this.#observed, auth };
     if (isUrgent) await this.#repositoryLease().renewNow(signal);
   }
 
   /** Records the member list, which must come from a member that has a quorum. A changed list is uploaded immediately. */
   async noteMembers(clusterId: bigint, list: readonly RecordedMember[], signal: AbortSignal): Promise<void> {
-    if (this.#cluster?.clusterId !== clusterId.toString(16) || !this.#hasCompared) return;
-    const before = this.#recorded?.members;
+    // Ignore the list until the watcher has established that it belongs to the cluster of the backups.
+    if (this.#observed?.clusterId !== clusterId.toString(16) || !this.#hasCompared) return;
+    const before = this.#recordedMembers?.members;
     this.#setMembers(clusterId, list);
-    if (!isDeepStrictEqual(before, this.#recorded?.members)) await this.#repositoryLease().renewNow(signal);
+    if (!isDeepStrictEqual(before, this.#recordedMembers?.members)) await this.#repositoryLease().renewNow(signal);
   }
 
+  /** Called when the watcher has connected. The timeline 1 is a placeholder until `noteCompared`. */
   noteConnected({ clusterId, headRevision }: ObservedCluster): void {
     this.noteSeen(headRevision);
-    this.#cluster ??= { timeline: 1, clusterId: clusterId.toString(16) };
+    this.#observed ??= { timeline: 1, clusterId: clusterId.toString(16) };
   }
 
+  /** Called when the watcher has compared etcd with the backups, and so knows the timeline. `isNew` means that a new history begins. */
   noteCompared(
     seen: ObservedCluster,
     { timeline, isNew }: { timeline: number; isNew: boolean },
   ): { isNewTimeline: boolean } {
     const clusterId = seen.clusterId.toString(16);
-    const before = this.#cluster?.clusterId === clusterId ? this.#cluster : { timeline: 1, clusterId };
+    const before = this.#observed?.clusterId === clusterId ? this.#observed : { timeline: 1, clusterId };
     const isNewTimeline = before.timeline !== timeline;
-    this.#cluster = { ...before, timeline };
-    this.#listed = { clusterId: seen.clusterId, members: seen.members(), isNewHistory: isNew };
+    this.#observed = { ...before, timeline };
+    this.#unsettledList = { clusterId: seen.clusterId, members: seen.members(), isNewHistory: isNew };
     this.#hasCompared = true;
     this.#head.noteCompared({ isNewTimeline });
     return { isNewTimeline };
@@ -178,7 +183,8 @@ export class ClusterRecorder implements RecordContent {
    * `--force-new-cluster`, which continues the same history with a new member list.
    */
   async settle(): Promise<void> {
-    const listed = this.#listed;
+    const listed = this.#unsettledList;
+    // There is no new list, and the recorded list has been read already.
     if (listed === undefined && this.#hasLoaded && this.#hasCompared) return;
     const [before, list] = await Promise.all([this.recorded(), listed?.members]);
     if (listed === undefined || list === undefined) return;
@@ -187,7 +193,8 @@ export class ClusterRecorder implements RecordContent {
       !listed.isNewHistory &&
       before !== undefined &&
       (await findMajorityElsewhere(before, list, { endpoints })).length > 0;
-    if (!isPartitioned && this.#listed === listed) this.#setMembers(listed.clusterId, list);
+    // A newer connection may have replaced the list during the awaits.
+    if (!isPartitioned && this.#unsettledList === listed) this.#setMembers(listed.clusterId, list);
   }
 
   fields(): ReturnType<RecordContent['fields']> {
@@ -196,14 +203,11 @@ export class ClusterRecorder implements RecordContent {
     return { cluster: { ...cluster, ...head }, seenAtMs };
   }
 
-  /**
-   * Adopts the member list that the uploader recorded. If deltas are disabled, no watch runs, so the uploader records the members with each
-   * full snapshot.
-   */
+  /** Adopts the member list that the uploader records with each full snapshot if deltas are disabled. */
   #adoptFromUploader(record: WriterRecord | undefined): void {
     if (record?.state !== 'writes') return;
-    this.#cluster = { clusterId: record.clusterId, timeline: record.timeline };
-    this.#recorded = recordedCluster([{ record }]);
+    this.#observed = { clusterId: record.clusterId, timeline: record.timeline };
+    this.#recordedMembers = recordedCluster([{ record }]);
   }
 
   /**
@@ -211,25 +215,27 @@ export class ClusterRecorder implements RecordContent {
    * stays unchanged until etcd responds.
    */
   #continuePrevious(record: WriterRecord | undefined): void {
+    // A record in the state `claims` is from a process that had not begun to write.
     if (record === undefined || record.state === 'claims') return;
     const isFromThisHost = record.renewal === undefined || record.host === hostname();
     this.#head.inherit(record, isFromThisHost);
     if (record.state === 'ended' && (this.seen === undefined || !isFromThisHost)) return;
     const { clusterId, timeline, auth } = record;
-    this.#cluster = { clusterId, timeline, ...(auth && record.state === 'writes' && { auth }), ...this.#cluster };
+    // What this process has already observed takes precedence.
+    this.#observed = { clusterId, timeline, ...(auth && record.state === 'writes' && { auth }), ...this.#observed };
     this.#hasLoaded = true;
   }
 
   #setMembers(clusterId: bigint, list: readonly RecordedMember[]): void {
     const { endpoints } = this.#options.spec;
-    const timeline = this.#cluster?.timeline ?? 1;
-    this.#listed = undefined;
-    this.#recorded = {
+    const timeline = this.#observed?.timeline ?? 1;
+    this.#unsettledList = undefined;
+    this.#recordedMembers = {
       clusterId,
       timeline,
       endpoints,
       localEndpoints: endpoints,
-      ...nextMembership(this.#recorded, list),
+      ...nextMembership(this.#recordedMembers, list),
     };
   }
 
@@ -238,12 +244,13 @@ export class ClusterRecorder implements RecordContent {
    * values that are already in the repository are kept.
    */
   #clusterFields(): ReturnType<RecordContent['fields']>['cluster'] {
-    const observed = this.#cluster ?? { clusterId: '0', timeline: 1 };
-    const recorded = this.#recorded;
+    const observed = this.#observed ?? { clusterId: '0', timeline: 1 };
+    const recorded = this.#recordedMembers;
     if (recorded === undefined) return observed;
     const clusterId = recorded.clusterId.toString(16);
     const isRecordOutdated = this.#hasCompared || observed.timeline > recorded.timeline;
     const cluster = isRecordOutdated ? observed : { ...observed, clusterId, timeline: recorded.timeline };
+    // The recorded members are included only if they belong to this cluster.
     return cluster.clusterId === clusterId ? { ...cluster, ...membershipFields(recorded) } : cluster;
   }
 }

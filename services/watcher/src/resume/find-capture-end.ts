@@ -64,17 +64,19 @@ export async function findCaptureEnd(tail: StreamTail, tools: Tools): Promise<Ca
 async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): Promise<CaptureEnd | undefined> {
   const { context, telemetry, memory, signal } = tools;
   if (last === undefined) return undefined;
-  const [state, names] = await Promise.all([
+  const [state, listing] = await Promise.all([
     readDurablePoint(context.bus, telemetry.cluster),
     tryListRepository(tools),
   ]);
   const stream = pointOfEvent(last);
   if (state !== undefined && isNewer(state, stream)) return undefined;
-  if (!isEtcdOpsError(names)) {
-    const isAhead = names.newestTimeline !== stream.timeline || names.deltasTo > stream.revision;
-    const hasBase = names.fullsTo > 0 && names.fullsTo >= (beginning?.last ?? 0);
-    if (isAhead || !hasBase) return undefined;
+  if (!isEtcdOpsError(listing)) {
+    // `deltasTo` and `fullsTo` are the highest revisions of the deltas and the full snapshots in the newest timeline.
+    const isRepositoryAhead = listing.newestTimeline !== stream.timeline || listing.deltasTo > stream.revision;
+    const hasFullOfHistory = listing.fullsTo > 0 && listing.fullsTo >= (beginning?.last ?? 0);
+    if (isRepositoryAhead || !hasFullOfHistory) return undefined;
   }
+  // `connectStream` follows the stream's messages from the uploaded revision. If they do not reach its end, some are missing.
   const connection = await connectStream(context.bus, telemetry.cluster, state, {
     signal,
     all,
@@ -83,10 +85,10 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
   if (!isReached(connection, stream)) return undefined;
   memory.stream = connection;
   const resume = findResumePoint({ stream, state, repository: undefined });
-  if (isEtcdOpsError(names)) {
-    return { resume, state, repository: undefined, revisionBytes: undefined, writers: [], storeFailure: names };
+  if (isEtcdOpsError(listing)) {
+    return { resume, state, repository: undefined, revisionBytes: undefined, writers: [], storeFailure: listing };
   }
-  const { deltas, writers = [] } = names;
+  const { deltas, writers = [] } = listing;
   return { resume, state, repository: 'as-named', revisionBytes: meanRevisionBytes(deltas), writers };
 }
 
@@ -111,6 +113,7 @@ async function findByContent(last: LastEvent | undefined, tools: Tools): Promise
     // Read the last uploaded revision again. The uploader removes messages from the stream after uploading them, and that is not a loss.
     const stateAfter = await readDurablePoint(context.bus, cluster);
     if (stateAfter?.revision !== state?.revision && attempt < ATTEMPTS_MAX) continue;
+    // The stream has a hole. Resume at the last revision before it, and make the writer continue from there.
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);
     logger.error('stream-hole', { captured: stream.revision, durable: durable?.revision, reached: reached?.revision });
     writer.writeFor(connection.expected);

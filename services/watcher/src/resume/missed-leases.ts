@@ -16,10 +16,11 @@ export async function askMissedLeases(
   { context, telemetry, leases, memory }: Pick<SessionTools, 'context' | 'telemetry' | 'leases' | 'memory'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const kept = memory.takeLeases();
-  const askedTo = last === undefined ? undefined : leasesAskedTo(last);
+  const idsFromLastSession = memory.takeLeases();
+  const askedTo = last === undefined ? undefined : ttlsRequestedUpTo(last);
   const after = Math.min(askedTo ?? 0, resumeRevision);
-  if (after === resumeRevision && kept.length === 0) return;
+  // Nothing is missing.
+  if (after === resumeRevision && idsFromLastSession.length === 0) return;
   leases.markIncomplete(after);
   let leaseIds: Set<bigint> | undefined;
   let reason: string | undefined;
@@ -37,7 +38,7 @@ export async function askMissedLeases(
     reason,
   });
   if (leaseIds === undefined) leases.askAll();
-  else leases.missed([...kept, ...leaseIds]);
+  else leases.missed([...idsFromLastSession, ...leaseIds]);
 }
 
 /**
@@ -54,15 +55,14 @@ export function leaveLeases({
   const askedTo = leases.askedTo(captured);
   const pendingIds = leases.stop();
   memory.keepLeases(pendingIds);
+  // Warn only if the process is stopping while TTLs are outstanding.
   if (!signal.aborted || askedTo >= captured) return;
   const facts = { captured, asked: askedTo, leases: pendingIds.length };
   telemetry.logger.warn('leases-left', facts);
 }
 
-/**
- * Returns the revision up to which the TTLs of all leases had been requested, as of the given event. Returns undefined if that is unknown.
- */
-function leasesAskedTo({ kind, cause, last, leasesAskedTo: recorded }: LastEvent): Revision | undefined {
+/** Returns the revision up to which all lease TTLs had been requested as of the given event, or undefined if that is unknown. */
+function ttlsRequestedUpTo({ kind, cause, last, leasesAskedTo: recorded }: LastEvent): Revision | undefined {
   // If capture began for one of these causes, a full snapshot follows, which contains all leases that exist at that time.
   const bringsFull = kind === 'start' && (cause === 'first' || cause === 'fork' || cause === 'gap');
   return recorded ?? (bringsFull ? last : undefined);

@@ -7,10 +7,7 @@ import { sampleBacklog } from './sample-backlog.ts';
 import type { NewHistory, OpenWatch, SessionTools, Tools } from './session-tools.ts';
 import { settleAnchor } from './settle-anchor.ts';
 
-/**
- * The forks that were already logged. While another daemon uses the repository, the watcher detects the same fork each time it reconnects
- * to etcd, but one warning is enough.
- */
+/** The last fork that was logged for each cluster. While another daemon uses the repository, each reconnect finds the same fork. */
 const REPORTED_FORKS = new WeakMap<SessionTools['telemetry'], string>();
 
 type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
@@ -25,9 +22,11 @@ type ResumeTools = CatchUpTools & Tools<'memory' | 'budget' | 'takeHead' | 'open
  * captured.
  */
 export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Promise<OpenWatch | NewHistory> {
+  // The repository already has a later timeline, so this history cannot be continued.
   if (resume.timeline < resume.newestTimeline) return fork(resume, 'timeline-begun', tools);
   let point = resume;
   let behindBefore: number | undefined;
+  // A catch-up from a snapshot moves the resume point, and the remaining lag is then assessed again.
   for (;;) {
     const { evidence, ...seen } = await checkBeforeWatch(point, tools);
     if (evidence !== undefined) return fork(point, evidence, tools);
@@ -41,6 +40,7 @@ export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Pr
         continue;
       }
     }
+    // After a snapshot that suggests a fork, the watch decides whether there is one.
     return await watchFrom(point, seen, strategy, tools);
   }
 }
@@ -81,18 +81,18 @@ async function watchFrom(
     way: strategy.way,
     behind: Math.max(0, headRevision - revision),
   };
-  // Publish a start event, so that readers of an empty event stream know which revision precedes the first changes in it.
+  // If the event stream does not lead up to this point, a start event tells its readers which revision precedes the next changes.
   const anchorDigest = plainDigest(digest) ?? watch.overlap.seen?.digest ?? null;
   if (source !== 'stream') {
     await publishStart({ ...point, digest: anchorDigest }, { cause: 'resume', after: revision, clusterId }, tools);
   }
   const digestRows = watch.overlap.seen?.rowCount ?? 0;
   const inSegments = segments !== undefined;
-  const next = { timeline, clusterId, revision, digest: anchorDigest, digestRows };
+  const publishedPoint = { timeline, clusterId, revision, digest: anchorDigest, digestRows };
   const logResumed = (): void => {
     telemetry.logger.info(settled.proven ? 'capture-resumed' : 'capture-resumed-unproven', logFields);
   };
-  return { watch, point: next, inSegments, isCompared: settled.proven, version, logResumed };
+  return { watch, point: publishedPoint, inSegments, isCompared: settled.proven, version, logResumed };
 }
 
 async function chooseStrategyFrom(
@@ -108,7 +108,8 @@ async function chooseStrategyFrom(
     revisionsBehindBefore: behindBefore,
   };
   let strategy = chooseCatchUpStrategy(facts, settings);
-  // The missed revisions cannot be larger than the whole database.
+  // The estimate of a revision's size may be too low, so sample the missed revisions. A small database needs no samples, because the missed
+  // revisions cannot be larger than it.
   if (strategy.way !== 'snapshot' && (dbBytes ?? Infinity) > settings.plainBytesMax) {
     for await (const sampled of sampleBacklog(member, { after: revision, headRevision, budget, signal })) {
       facts.revisionBytes = Math.max(sampled, facts.revisionBytes ?? settings.revisionBytesGuess);
@@ -117,6 +118,7 @@ async function chooseStrategyFrom(
     }
   }
   if (strategy.way === 'plain') return strategy;
+  // The costlier strategies are useless if the revisions are compacted, which only a read shows.
   return chooseCatchUpStrategy({ ...facts, isCompacted: (await member.readAt(revision)) === 'compacted' }, settings);
 }
 
@@ -157,6 +159,7 @@ async function catchUpBySnapshot(
   return next;
 }
 
+/** Checks the cluster id, the revision and the raft index for evidence of a fork, before a watch is opened. */
 async function checkBeforeWatch(
   resume: ResumePoint,
   { member, memory, takeHead }: Tools<'member' | 'memory' | 'takeHead'>,
@@ -175,6 +178,7 @@ async function checkBeforeWatch(
     throw error;
   });
   const raft: RaftProgress = status === undefined ? 'unknown' : memory.compareRaftIndex(memberId, status.raftIndex);
+  // `BEFORE_WATCH` is the decision table for these three observations.
   const decided = BEFORE_WATCH[identity][head][raft];
   const seen = { clusterId, headRevision: revision, dbBytes: status?.dbInUseBytes, version: status?.version };
   if (decided.decision === 'fork') return { ...seen, evidence: decided.evidence };

@@ -5,10 +5,7 @@ export interface CapturedPoint {
   /** The number of the cluster's timeline. */
   timeline: number;
   revision: Revision;
-  /**
-   * The RevisionDigest of the rows in `revision`, or null if it is unknown. If the digest was read from an encrypted object, it is still in
-   * the sealed form in which it was stored.
-   */
+  /** The RevisionDigest of the rows in `revision`, or null if it is unknown. One from an encrypted object is still sealed. */
   digest: string | null;
   /** The id of the etcd cluster, or undefined if the source does not record it. */
   clusterId: bigint | undefined;
@@ -26,6 +23,7 @@ export interface RepositoryPoint extends CapturedPoint {
   revisionBytes?: number;
 }
 
+/** Where the point comes from: the event stream, the uploader's position in NATS (`state`), or the backups. */
 export type ResumeSource = 'stream' | 'state' | 'repository';
 
 export interface ResumePoint extends CapturedPoint {
@@ -67,12 +65,12 @@ export function findResumePoint(sources: ResumeSources): ResumePoint | undefined
   if (newest === undefined) return undefined;
   const { source, point } = newest;
   const { timeline, revision, digest } = point;
+  // If the chosen point has no cluster id, take it from another source on the same timeline.
   const clusterId = point.clusterId ?? [stream, repository].find((other) => other?.timeline === timeline)?.clusterId;
   const newestTimeline = Math.max(timeline, state?.timeline ?? 0, repository?.newestTimeline ?? 0);
   return { timeline, revision, digest, clusterId, source, newestTimeline };
 }
 
-/** Returns whether the first point is later than the second. */
 export function isNewer(point: CapturedPoint, other: CapturedPoint): boolean {
   return point.timeline === other.timeline ? point.revision > other.revision : point.timeline > other.timeline;
 }

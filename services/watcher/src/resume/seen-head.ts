@@ -6,13 +6,11 @@ type HeadFields = Pick<WriterRecord, 'headRevision' | 'silentMs' | 'due'>;
 /** Tracks etcd's newest revision, which the daemon saves in the store. A restore compares this revision with the end of the backups. */
 export class SeenHead {
   readonly #clock: Clock;
-  readonly #storingMs: number;
+  readonly #uploadDelayMs: number;
   #last: Sample | undefined;
-  /**
-   * The observed revision that will next be recorded as `due`. A revision is due once enough time has passed that it should have been
-   * uploaded.
-   */
+  /** The observed revision that becomes `#due` next, once enough time has passed that it should have been uploaded. */
   #aging: Sample | undefined;
+  /** The newest revision that should have been uploaded by now. */
   #due: SeenRevision | undefined;
   /** The values that an earlier process recorded. They are used until this process has compared etcd with the backups. */
   #inherited: { timeline: number; seen: SeenRevision; isOwn: boolean } | undefined;
@@ -20,7 +18,7 @@ export class SeenHead {
 
   constructor(clock: Clock, deltaPeriodMs: number) {
     this.#clock = clock;
-    this.#storingMs = storingMs(deltaPeriodMs);
+    this.#uploadDelayMs = storingMs(deltaPeriodMs);
   }
 
   /** The last revision that etcd reported to this process. */
@@ -28,11 +26,12 @@ export class SeenHead {
     return this.#last?.seen;
   }
 
+  /** Records etcd's current revision. If the aging sample is old enough, it becomes due, and this one starts to age. */
   note(revision: number): void {
     const nowMs = monotonicMs(this.#clock);
     this.#last = { seen: { revision, at: new Date(this.#clock.now()).toISOString() }, monotonicMs: nowMs };
-    if (this.#aging !== undefined && nowMs - this.#aging.monotonicMs < this.#storingMs) return;
-    this.#due = higher(this.#due, this.#aging?.seen);
+    if (this.#aging !== undefined && nowMs - this.#aging.monotonicMs < this.#uploadDelayMs) return;
+    this.#due = withHigherRevision(this.#due, this.#aging?.seen);
     this.#aging = this.#last;
   }
 
@@ -41,12 +40,12 @@ export class SeenHead {
    * skipped, because a stalled capture will not upload the revision.
    */
   noteStalled(): SeenRevision | undefined {
-    return (this.#due = higher(this.#due, this.last));
+    return (this.#due = withHigherRevision(this.#due, this.last));
   }
 
   /** Forgets the revisions that the cluster no longer has, as after a restore. */
   noteCompared({ isNewTimeline }: { isNewTimeline: boolean }): void {
-    const due = higher(this.#due, this.#inherited?.seen);
+    const due = withHigherRevision(this.#due, this.#inherited?.seen);
     this.#due = isNewTimeline || (due?.revision ?? 0) > (this.last?.revision ?? 0) ? undefined : due;
     this.#aging = this.#last;
     this.#inherited = undefined;
@@ -59,7 +58,7 @@ export class SeenHead {
    * in the record as evidence that this host has written to the repository.
    */
   inherit({ timeline, headRevision: revision, seenAt: at, due }: WriterRecord, isOwn: boolean): void {
-    const seen = higher(revision === undefined ? undefined : { revision, at }, due);
+    const seen = withHigherRevision(revision === undefined ? undefined : { revision, at }, due);
     if (seen !== undefined && !this.#hasCompared) this.#inherited = { timeline, seen, isOwn };
   }
 
@@ -67,7 +66,7 @@ export class SeenHead {
   fields(timeline: number): HeadFields & { seenAtMs: number } {
     const inherited = this.#inherited?.timeline === timeline ? this.#inherited : undefined;
     const seen = this.last ?? (inherited?.isOwn === true ? inherited.seen : undefined);
-    const due = higher(this.#due, inherited?.seen);
+    const due = withHigherRevision(this.#due, inherited?.seen);
     return {
       seenAtMs: seen === undefined ? 0 : Date.parse(seen.at),
       ...(seen && { headRevision: seen.revision }),
@@ -77,6 +76,6 @@ export class SeenHead {
   }
 }
 
-function higher(left: SeenRevision | undefined, right: SeenRevision | undefined): SeenRevision | undefined {
+function withHigherRevision(left: SeenRevision | undefined, right: SeenRevision | undefined): SeenRevision | undefined {
   return (right?.revision ?? -1) > (left?.revision ?? -1) ? right : left;
 }

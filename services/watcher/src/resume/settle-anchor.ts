@@ -49,7 +49,9 @@ export async function settleAnchor(
     // slow, so wait for the maximum time before checking for a compaction.
     const keepsWaiting = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLastWait;
     if (keepsWaiting) continue;
+    // Matching rows or a reported compaction are decisive. Any other answer may be due to a compaction, which must be checked.
     const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await checkCompaction(watch);
+    // `AT_FIRST_ANSWER` is the decision table for these two observations.
     const decided = AT_FIRST_ANSWER[answer][compaction];
     if (decided.decision !== 'wait') {
       return { ...decided, answer, ...(compactRevision === undefined ? {} : { compactRevision }) };
@@ -78,6 +80,7 @@ export async function learnAnchor(
   }
 }
 
+/** Waits for the comparison of the anchor's rows. The answer is `nothing` after a timeout, and `compacted` if etcd ends the watch. */
 async function awaitFirstAnswer(
   watch: CaptureWatch,
   { clock, anchorWaitMs, onWaiting, signal }: AnchorOptions,
@@ -99,16 +102,16 @@ async function awaitFirstAnswer(
     () => 'nothing' as const,
   );
   try {
-    const first: OverlapOutcome | 'nothing' | WatchEnd = await Promise.race([
+    const earliest: OverlapOutcome | 'nothing' | WatchEnd = await Promise.race([
       watch.overlap.settled,
       watch.closed,
       timer,
     ]);
     if (signal.aborted) throw cancelled(signal.reason);
-    if (typeof first === 'string') return { answer: first };
+    if (typeof earliest === 'string') return { answer: earliest };
     // The watch's first events may have arrived in the same turn of the event loop in which the watch ended.
     if (watch.overlap.outcome !== undefined) return { answer: watch.overlap.outcome };
-    return { answer: 'compacted', compactRevision: compactRevisionOf(first) };
+    return { answer: 'compacted', compactRevision: compactRevisionOf(earliest) };
   } finally {
     waiting.abort();
   }

@@ -36,9 +36,7 @@ export interface AuthFollowerOptions {
 
 /** On etcd 3.4, a check for changed users has to read all of etcd's metrics, so it runs only once in this many poll intervals. */
 const POLLS_PER_METRICS = 3;
-/**
- * After etcd has denied a check, this many poll intervals are skipped. Even a denied check causes a raft proposal and a line in etcd's log.
- */
+/** After etcd has denied a check, this many poll intervals are skipped. Even a denied check causes a raft proposal and a log line. */
 const POLLS_PER_REFUSAL = 20;
 /** Maximum delay between full snapshots while users keep changing. A failed snapshot is also requested again after this time. */
 const FULL_PAUSE_MS_MAX = 300_000;
@@ -83,9 +81,12 @@ export class AuthFullPauses {
   admits(state: AuthState, nowMs: number): boolean {
     const last = this.#last;
     const waitedMs = nowMs - (last?.atMs ?? -Infinity);
+    // Switching authentication on or off is always admitted. A further change waits for the pause, and a repetition of the same request for
+    // the maximum pause.
     if (last !== undefined && state.authEnabled === last.state.authEnabled) {
       if (waitedMs < (authDiffers(state, last.state) ? last.pauseMs : FULL_PAUSE_MS_MAX)) return false;
     }
+    // The pause grows while requests follow each other closely, and otherwise starts again at its first value.
     const isSeries = last !== undefined && waitedMs < Math.min(4 * last.pauseMs, 2 * FULL_PAUSE_MS_MAX);
     const pauseMs = isSeries ? nextBackoffMs(last.pauseMs, FULL_PAUSE_MS_MAX) : this.#firstMs;
     this.#last = { state, atMs: nowMs, pauseMs };
@@ -118,9 +119,12 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
         await using loan = await etcd.borrow(spec, { signal });
         answer = { memberId, raftIndex, ...(await loan.cluster.authState({ signal })) };
         authAnswers.set(accessKey, answer);
+        // An answer without a raft proposal came from etcd's metrics, which are costly to read.
         if (!answer.isProposal) intervalsToWait = POLLS_PER_METRICS;
       }
-      if (recorded === undefined || authFullIsDue(answer, recorded)) recorded = await readRecorded(recorded, options);
+      // Read the newest snapshot's state again before acting on a difference, because a snapshot may have been taken since.
+      if (recorded === undefined || authFullIsDue(answer, recorded))
+        recorded = await readSnapshotAuth(recorded, options);
       const isDue = recorded !== undefined && authFullIsDue(answer, recorded);
       await recorder.noteAuth(answer, { isUrgent: isDue, signal });
       if (!isDue || !pauses.admits(answer, monotonicMs(clock))) continue;
@@ -128,7 +132,8 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       telemetry.logger.info('auth-changed', { authRevision, authEnabled, recorded: recorded!.authRevision });
       const [wanted, delayMs] = [answer, settings.fullRequestDelayMs];
       // A snapshot that is already running may have started after the users changed, and so may already contain the new users.
-      const isStored = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
+      const isStored = async (): Promise<boolean> =>
+        !authFullIsDue(wanted, (await readSnapshotAuth(recorded, options))!);
       await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isStored, signal });
     } catch (thrown) {
       const error = firstFailure(thrown);
@@ -151,13 +156,14 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
  * Reads the auth state of the newest full snapshot. The result of a failed snapshot task is ignored. Returns undefined if there is no
  * snapshot yet. The first snapshot will contain the current users anyway.
  */
-async function readRecorded(
+async function readSnapshotAuth(
   known: AuthState | undefined,
   { spec, context, signal }: AuthFollowerOptions,
 ): Promise<AuthState | undefined> {
   const done = (await lastDone(context.bus).get(lastDoneKey('full', spec.name)))?.value;
   const { authRevision, authEnabled } = readSummary('full', done?.summary);
   const recorded = authRevision === undefined ? known : { authRevision, authEnabled };
+  // If a task has finished but reported no auth state, read it from the newest manifest.
   if (recorded !== undefined || done === undefined) return recorded;
   const store = await withFreshEnd(await context.openStore(spec.store), spec.name, signal);
   return newestFullOf(await readInventory(store, spec.name, { signal }))?.manifest ?? {};

@@ -69,8 +69,8 @@ export interface SessionOptions {
 export async function runCaptureSession(options: SessionOptions): Promise<PublishEnd> {
   const { context, settings, telemetry, signal } = options;
   // When the service stops, buffered events get a short grace period in which they can still be published.
-  const flush = new AbortController();
-  const stopFlushTimer = abortLater(flush, signal, settings.flushTimeoutMs);
+  const flushDeadline = new AbortController();
+  const stopFlushTimer = abortLater(flushDeadline, signal, settings.flushTimeoutMs);
   const background = new BackgroundWork(options);
   const { writer, ...tail } = await EventWriter.open(context.bus, telemetry.cluster, { signal });
   let watch: CaptureWatch | undefined;
@@ -80,6 +80,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
     watch = createWatch(options, leases, { anchor, recorded, segments });
     return watch;
   };
+  // The header from the choice of the member can be used once in place of a new read.
   let head: ResponseHeader | undefined = options.head;
   const takeHead = (): ResponseHeader | undefined => {
     const taken = head;
@@ -94,18 +95,21 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
       headRevision: options.head.revision,
       members: () => listMembers(options.member).catch(() => undefined),
     };
+    // `next` is either an open watch that continues the captured history, or the description of a new history.
     let next = await planResume(tools, background, { ...tail, seen });
     if (!('watch' in next) && next.cause !== 'first') {
       await options.beforeNewHistory();
       next.logForked?.();
     }
+    // Take the right to write to the repository, which needs the store.
     if (!('isWithoutStore' in next)) await options.repositoryLease.enter(next, seen, signal);
     if (options.repositoryLease.isHeld) options.memory.awaitsAdmission = false;
     if ('watch' in next) next.logResumed?.();
+    // A gap begins a new history within the same session. Any other end of the watch ends the session.
     for (;;) {
       const open = 'watch' in next ? next : await beginHistory(next, tools);
       options.onWatching();
-      const { end, revision } = await capture(open, tools, flush.signal);
+      const { end, revision } = await publishUntilWatchEnds(open, tools, flushDeadline.signal);
       const gap = gapAfter(end, revision, options.memory);
       if (gap === undefined || open.isWithoutStore === true) return end;
       next = { cause: 'gap', timeline: open.point.timeline, after: revision, ...gap };
@@ -121,6 +125,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
 
 /** Returns a gap if the reason why the watch ended shows that the next revisions will never arrive. */
 function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
+  // Skipped revisions are a gap, without a known compact revision, only if the previous watch has skipped them too.
   if (end.kind === 'hole') return memory.isHolePermanent(end.hole) ? {} : undefined;
   // Detect that etcd was compacted past the last captured revision. This matters only if that revision has no recorded digest. With a
   // digest, the check at the start of the watch has already detected the compaction.
@@ -138,6 +143,7 @@ async function planResume(
   const { context, spec, memory, repositoryLease } = tools;
   const { last, beginning } = tail;
   const { resume, state, repository, revisionBytes, writers, storeFailure } = await findCaptureEnd(tail, tools);
+  // Without the store, it is unknown who writes to the repository. Do not capture then if another writer was last seen there.
   if (storeFailure === undefined) {
     await repositoryLease.poll(writers, seen, tools.signal);
     memory.awaitsAdmission = writers.length > 0 && !repositoryLease.isHeld;
@@ -146,7 +152,7 @@ async function planResume(
   if (resume === undefined) return { cause: 'first', timeline: 1 };
   background.run((signal) => askMissedLeases(last, resume.revision, tools, signal));
   const next = await resumeCapture(resume, tools);
-  if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, background);
+  if (storeFailure !== undefined) return continueWithoutStore(next, storeFailure, tools, background);
   // There is no need to check for a missing full snapshot if a new history begins, or if capture has caught up from a snapshot. Both cases
   // request a full snapshot themselves.
   if (!('watch' in next) || next.point.revision !== resume.revision) return next;
@@ -166,7 +172,7 @@ async function planResume(
  * @throws the store's error if a new history must begin. That needs the repository, both to number the new timeline and to store its first
  * full snapshot.
  */
-function withoutStore(
+function continueWithoutStore(
   next: OpenWatch | NewHistory,
   error: EtcdOpsError,
   tools: SessionTools,
@@ -181,7 +187,7 @@ function withoutStore(
 }
 
 /** Publishes from an open watch until it ends. */
-async function capture(
+async function publishUntilWatchEnds(
   open: OpenWatch,
   tools: SessionTools,
   flush: AbortSignal,
@@ -197,7 +203,7 @@ async function capture(
   });
   const guardBacklogs = backlogNeedsGuard(open.version ?? (await readVersion(member)));
   const { leaseRecordsPerFrameMax, lingerMs } = settings;
-  const facts = recordFacts(open.point, tools);
+  const factsRecorder = recordFacts(open.point, tools);
   const publisher = new FramePublisher(
     {
       writer,
@@ -216,7 +222,7 @@ async function capture(
       },
       requireSpace: (bytes) => context.requireStreamSpace?.(spec.name, bytes),
       onLeases: (records, sequence) => memory.ttls.published(records, sequence),
-      onRows: (bytes) => facts.published(bytes),
+      onRows: (bytes) => factsRecorder.published(bytes),
       signal: flush,
     },
     open.point,
@@ -244,7 +250,7 @@ async function capture(
     memory.lag.noteCaptured(publisher.point.timeline, publisher.point.revision);
     tools.recorder.noteCaptured(publisher.point);
     memory.rememberRows({ revisionCount, rowBytes });
-    await facts.end({ isWatched: tools.signal.aborted });
+    await factsRecorder.end({ isWatched: tools.signal.aborted });
   }
 }
 
@@ -337,10 +343,10 @@ function recordFacts(
     timeline,
     revision,
     deltaPeriodMs: spec.snapshots.deltaPeriodMs,
-    sample: async (known, signal) => {
+    sample: async (knownCompactRevision, signal) => {
       // Keep the order of these two reads. Otherwise a database size from before a defragmentation could be recorded for a revision after
       // it.
-      const compaction = await findCompactRevision(member, known, { signal });
+      const compaction = await findCompactRevision(member, knownCompactRevision, { signal });
       status = await member.status({ signal });
       return { ...compaction, databaseBytes: status.dbBytes };
     },

@@ -84,13 +84,13 @@ export class ClusterCapture {
   #idleHeadTimer: NodeJS.Timeout | undefined;
   #watching = false;
   #detail = 'starting';
-  #lastErrorText = '';
+  #lastErrorDescription = '';
   #failure: CaptureFacts['failure'];
   #failingSince: string | undefined;
   #repositoryGoneSince: string | undefined;
   readonly #written = new WrittenHours();
   readonly #idleTimes = new IdleTimes();
-  #etcd: EtcdFacts | undefined;
+  #etcdFacts: EtcdFacts | undefined;
   /** The endpoints to watch while some members have diverged from the majority. */
   #preferredEndpoints: readonly string[] | undefined;
   /** The endpoints whose history was found to differ from the captured history. The set is cleared when capture runs again. */
@@ -135,7 +135,7 @@ export class ClusterCapture {
       ...lag,
       ...(seen === undefined ? {} : { seen }),
       ...ttlCounts(this.#memory.ttls),
-      ...(this.#etcd === undefined ? {} : { etcd: this.#etcd }),
+      ...(this.#etcdFacts === undefined ? {} : { etcd: this.#etcdFacts }),
       ...(written === undefined ? {} : { written }),
       ...(idle === undefined ? {} : { idle }),
       ...(clockSkew === undefined ? {} : { clockSkew }),
@@ -155,8 +155,8 @@ export class ClusterCapture {
       followFence({ spec, context, repositoryLease, fence, signal: background }),
     ]);
     const { logger, metrics } = this.#telemetry;
-    const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
-    const onDiverged = (endpoints: readonly string[]): void => this.#avoid(endpoints);
+    const onFacts = (facts: EtcdFacts): void => void (this.#etcdFacts = facts);
+    const onDiverged = (endpoints: readonly string[]): void => this.#avoidDiverged(endpoints);
     using health = new HealthFollower({
       spec,
       context,
@@ -204,6 +204,7 @@ export class ClusterCapture {
       await polling;
       await repository;
       await leaseAndFence;
+      // DISK_FAILED means that capture is paused for lack of disk space.
       if (this.#lastErrorCode === 'DISK_FAILED') await this.#noteLastHead().catch(() => undefined);
       await repositoryLease.leave({ isLast: isLast() });
     }
@@ -224,7 +225,7 @@ export class ClusterCapture {
    * Moves the watch away from members whose data differs from the majority's. Full snapshots come from the majority, so changes captured
    * from a diverged member would not match the snapshots.
    */
-  #avoid(diverged: readonly string[]): void {
+  #avoidDiverged(diverged: readonly string[]): void {
     const others = this.#endpoints().filter((endpoint) => !diverged.includes(endpoint));
     this.#preferredEndpoints = diverged.length === 0 || others.length === 0 ? undefined : others;
     const { endpoint = '', leave } = this.#watched ?? {};
@@ -243,10 +244,12 @@ export class ClusterCapture {
     // Compare hashes only after the members were found to have different data. Some differences show only in hashes, but hashing is too
     // expensive to repeat at every retry during an outage.
     const hash = this.#lastErrorCode === 'PROOF_FAILED' ? 'auto' : 'never';
+    // Choose again after an error of etcd or of its data, and while fallback endpoints are in use.
     if (hash === 'auto' || this.#lastErrorCode.startsWith('ETCD_') || before !== this.#options.spec.endpoints) {
       await this.#members.reroute(hash, signal);
     }
     this.#lastErrorCode = '';
+    // Drop a preference for endpoints that are no longer in use.
     if (this.#preferredEndpoints?.some((endpoint) => this.#endpoints().includes(endpoint)) === false) {
       this.#preferredEndpoints = undefined;
     }
@@ -260,6 +263,7 @@ export class ClusterCapture {
   async #tryOtherSides(endpoint: string, signal: AbortSignal): Promise<void> {
     const { facts, equal, majority } = await this.#members.requireMajority(endpoint, signal);
     this.#rejectedEndpoints.add(endpoint);
+    // The candidates are the sides of a split brain, or else the majority if the members' data differs.
     const groups = facts.sides?.map(({ members }) => members) ?? (equal.value === 'no' ? [majority] : []);
     const untried = groups
       .map((members) =>
@@ -295,9 +299,10 @@ export class ClusterCapture {
     const { logger, metrics, cluster } = this.#telemetry;
     metrics.sessions.add({ cluster });
     const leave = new AbortController();
-    const lost = AbortSignal.any([repositoryLease.watchLoss(), leave.signal]);
+    const mustLeave = AbortSignal.any([repositoryLease.watchLoss(), leave.signal]);
     using slot = await slots.take(signal);
     this.#firstTurn.resolve();
+    // Fallback endpoints are searched only at the first failure. If some are found, that failure is not reported.
     const mayFallBack = this.#failingSince === undefined && context.etcd.fallbackEndpoints(spec) === undefined;
     try {
       await this.#chooseEndpoints(signal);
@@ -309,6 +314,7 @@ export class ClusterCapture {
       await member.requireWholeKeySpace({ signal });
       // The writer record in the store must show that etcd responds, even while capture is waiting for free disk space.
       recorder.noteSeen(head.revision);
+      // Throw if the disk has no space for the event stream.
       await context.requireStreamSpace?.(spec.name, 0);
       using _head = this.#followHead(member);
       const end = await runCaptureSession({
@@ -327,21 +333,22 @@ export class ClusterCapture {
         onWatching: () => {
           this.#rejectedEndpoints.clear();
           this.#members.noteWatching();
+          // The start is over, so the next cluster may start.
           slot[Symbol.dispose]();
           this.#setWatching(true, 'watching');
-          this.#lastErrorText = '';
+          this.#lastErrorDescription = '';
           this.#failingSince = undefined;
         },
         onWaiting: (what) => this.#setWatching(false, what),
-        signal: AbortSignal.any([signal, lost]),
+        signal: AbortSignal.any([signal, mustLeave]),
       });
-      lost.throwIfAborted();
+      mustLeave.throwIfAborted();
       this.#setWatching(false, 'the watch ended');
       if (!signal.aborted) this.#logEnd(end);
     } catch (thrown) {
       // The watch may have been aborted because this daemon may no longer write to the repository, or may no longer use the member. Report
       // that cause, instead of the errors that followed.
-      const error: unknown = lost.aborted && !signal.aborted ? lost.reason : firstFailure(thrown);
+      const error: unknown = mustLeave.aborted && !signal.aborted ? mustLeave.reason : firstFailure(thrown);
       this.#setWatching(false, describeError(onThisMachine(error)));
       const needsFallback = mayFallBack && !signal.aborted && isEtcdOpsError(error, 'ETCD_UNREACHABLE');
       if (needsFallback && (await this.#members.findFallback(signal))) return;
@@ -355,11 +362,11 @@ export class ClusterCapture {
       void recorder.noteStalled(signal);
       // Log one warning per outage. Later attempts that fail in the same way are logged at a lower level.
       const description = describeError(error);
-      if (description !== this.#lastErrorText && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
+      if (description !== this.#lastErrorDescription && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
         logger.error('repository-in-use', { error });
-      } else logger[description === this.#lastErrorText ? 'debug' : 'warn']('capture-reopened', { error });
-      if (description !== this.#lastErrorText) this.#options.onFailure();
-      this.#lastErrorText = description;
+      } else logger[description === this.#lastErrorDescription ? 'debug' : 'warn']('capture-reopened', { error });
+      if (description !== this.#lastErrorDescription) this.#options.onFailure();
+      this.#lastErrorDescription = description;
     }
   }
 
@@ -386,21 +393,25 @@ export class ClusterCapture {
       this.#options.recorder.noteSeen(revision);
       this.#memory.headRevision = revision;
       this.#memory.lag.noteHead(revision, monotonicMs(this.#options.context.clock));
+      // An open watch updates these metrics itself, and 0 means that nothing has been captured yet.
       const captured = this.#memory.capturedRevision;
       if (this.#watching || captured === 0) return;
       metrics.headRevision.set(labels, revision);
       metrics.lagRevisions.set(labels, Math.max(0, revision - captured));
     };
     let timer: NodeJS.Timeout | undefined;
-    const wait = (): void => {
+    const scheduleNextPoll = (): void => {
       const isIdle = this.#watching && this.#memory.lag.at(monotonicMs(this.#options.context.clock))?.lagMs === 0;
-      const again = (): void => {
-        if (!ended.signal.aborted) wait();
+      const continuePolling = (): void => {
+        if (!ended.signal.aborted) scheduleNextPoll();
       };
-      timer = setTimeout(() => void poll().then(again, again), isIdle ? IDLE_HEAD_POLL_MS : HEAD_POLL_MS);
+      timer = setTimeout(
+        () => void poll().then(continuePolling, continuePolling),
+        isIdle ? IDLE_HEAD_POLL_MS : HEAD_POLL_MS,
+      );
       this.#idleHeadTimer = isIdle ? timer : undefined;
     };
-    wait();
+    scheduleNextPoll();
     return {
       [Symbol.dispose]: () => {
         ended.abort();
@@ -427,7 +438,7 @@ export class ClusterCapture {
 
   #setWatching(watching: boolean, detail: string): void {
     // A new watch shows that etcd responds again. Clear the outage now, because the next poll of the members may be a minute away.
-    if (watching && !this.#watching && this.#etcd?.silentSince !== undefined) this.#etcd = undefined;
+    if (watching && !this.#watching && this.#etcdFacts?.silentSince !== undefined) this.#etcdFacts = undefined;
     this.#watching = watching;
     this.#detail = detail;
     this.#telemetry.metrics.watching.set({ cluster: this.#telemetry.cluster }, watching ? 1 : 0);

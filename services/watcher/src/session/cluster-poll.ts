@@ -34,7 +34,7 @@ export interface ClusterPollOptions {
  */
 export class ClusterPoll {
   readonly #options: ClusterPollOptions;
-  #next: PromiseWithResolvers<MemberStatus> | undefined;
+  #nextStatus: PromiseWithResolvers<MemberStatus> | undefined;
   #lastStatus: MemberStatus | undefined;
   /** The member, leader and alarms in the last status, or `silent` after a failed request. A change starts a reading. */
   #fingerprint: string | undefined;
@@ -49,7 +49,7 @@ export class ClusterPoll {
   /** Returns the result of the next status request. It rejects if that request fails, or if the poll ends. */
   async nextStatus(): Promise<MemberStatus> {
     this.#options.signal.throwIfAborted();
-    return await (this.#next ??= Promise.withResolvers()).promise;
+    return await (this.#nextStatus ??= Promise.withResolvers()).promise;
   }
 
   async run(): Promise<void> {
@@ -63,7 +63,7 @@ export class ClusterPoll {
       else if (horizonMs >= this.#statusDueMs) await this.#tick();
     };
     await repeatEvery(poll, { everyMs: tickMs, clock, signal });
-    this.#next?.reject(signal.reason);
+    this.#nextStatus?.reject(signal.reason);
     await this.#reading;
   }
 
@@ -72,15 +72,16 @@ export class ClusterPoll {
     const before = this.#fingerprint;
     try {
       await pace.turn(signal);
-      this.#note(await askStatus());
+      this.#noteStatus(await askStatus());
     } catch (error) {
       if (isEtcdOpsError(error, 'ETCD_AUTH')) {
         this.#statusDueMs = monotonicMs(clock) + POLLS_PER_REFUSAL * statusEveryMs;
       }
       this.#fingerprint = 'silent';
-      this.#next?.reject(error);
-      this.#next = undefined;
+      this.#nextStatus?.reject(error);
+      this.#nextStatus = undefined;
     }
+    // `before` is undefined at the first poll, which shows no change.
     if (before !== undefined && before !== this.#fingerprint && !signal.aborted) this.#beginReading();
   }
 
@@ -96,19 +97,20 @@ export class ClusterPoll {
     this.#readingDueMs = this.#dueWithJitter(pauseMs);
     // Prefer the member that answered the previous poll, because raft positions can be compared only if they come from the same member.
     const status = statuses.find(({ memberId }) => memberId === this.#lastStatus?.memberId) ?? statuses[0];
+    // The reading also serves as the status poll, if that is due within half a tick.
     if (status !== undefined && monotonicMs(clock) + Math.min(statusEveryMs, TICK_MS_MAX) / 2 >= this.#statusDueMs) {
-      this.#note(status);
+      this.#noteStatus(status);
     }
   }
 
-  #note(status: MemberStatus): void {
+  #noteStatus(status: MemberStatus): void {
     const { statusEveryMs, onStatus, clock } = this.#options;
     this.#lastStatus = status;
     this.#fingerprint = [status.memberId, status.leaderId, ...status.errors.toSorted()].join();
     this.#statusDueMs = monotonicMs(clock) + statusEveryMs;
     onStatus(status);
-    this.#next?.resolve(status);
-    this.#next = undefined;
+    this.#nextStatus?.resolve(status);
+    this.#nextStatus = undefined;
   }
 
   /** Returns the next due time with jitter, which spreads the polls when a watcher takes over many clusters at once. */

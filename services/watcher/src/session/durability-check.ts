@@ -45,6 +45,7 @@ export class DurabilityCheck {
     while (!this.#stop.signal.aborted) {
       try {
         await context.clock.sleep(periodMs, this.#stop.signal);
+        // An idle cluster needs no new poll.
         const now = before !== undefined && this.#isAtRest(before) ? before : await this.#poll();
         const hasHole = before !== undefined && isStuck(before, now) && (await this.#hasHole(before.captured));
         if (hasHole || (await this.#hasLostTail())) {
@@ -85,6 +86,7 @@ export class DurabilityCheck {
   async #hasLostTail(): Promise<boolean> {
     const { context, telemetry, writer } = this.#options;
     const { disconnects } = context.bus;
+    // The writer is unusable after a disconnect, until it has checked the stream again.
     if (writer.usable || disconnects === this.#verifiedDisconnects) return false;
     const { lastSequence, messages } = await streamFacts(context.bus, telemetry.cluster);
     if (messages === 0 || lastSequence < writer.lastSequence) return true;
@@ -121,8 +123,8 @@ interface Poll {
  * Returns true if uploads are stuck. That means that there were events to upload, and a delta task has succeeded since the previous check,
  * but the uploaded position has not moved.
  */
-function isStuck(before: Poll, { durable, cut }: Poll): boolean {
-  const hasNewDelta = cut !== undefined && cut !== before.cut;
+function isStuck(before: Poll, { durable, cut: lastDeltaAt }: Poll): boolean {
+  const hasNewDelta = lastDeltaAt !== undefined && lastDeltaAt !== before.cut;
   const isUnmoved = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;
   const isBehind =
     durable === undefined ||

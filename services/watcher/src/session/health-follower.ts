@@ -23,14 +23,11 @@ const PAUSE_MS_MIN = 5_000;
 const PAUSE_MS_MAX = 60_000;
 /** Maximum interval between health checks while the cluster has a problem. */
 const TROUBLE_PAUSE_MS = 10_000;
-const CERTIFICATES_MS = 600_000;
+const CERTIFICATES_PERIOD_MS = 600_000;
 /** The interval for reading peer certificates. It is long because etcd rejects the TLS handshake at a peer URL, and logs each rejection. */
-const PEER_CERTIFICATES_MS = 3_600_000;
-/**
- * The interval for reading a certificate that expires soon. It is short, so that the expiry warning disappears soon after the certificate
- * is renewed.
- */
-const EXPIRING_MS = 60_000;
+const PEER_CERTIFICATES_PERIOD_MS = 3_600_000;
+/** The interval for reading a certificate that expires soon. It is short, so that the warning ends soon after a renewal. */
+const EXPIRING_PERIOD_MS = 60_000;
 
 export interface HealthFollowerOptions {
   spec: ClusterSpec;
@@ -50,8 +47,8 @@ export interface HealthFollowerOptions {
 export class HealthFollower implements Disposable {
   readonly #options: HealthFollowerOptions;
   /** The cached expiry times (`ends`) of the certificates on client connections, and when they were read. */
-  readonly #clientCertificates = { atMs: -Infinity, everyMs: CERTIFICATES_MS, ends: [] as CertificateEnd[] };
-  readonly #peerCertificates = { atMs: -Infinity, everyMs: PEER_CERTIFICATES_MS, ends: [] as CertificateEnd[] };
+  readonly #clientCertificates = { atMs: -Infinity, everyMs: CERTIFICATES_PERIOD_MS, ends: [] as CertificateEnd[] };
+  readonly #peerCertificates = { atMs: -Infinity, everyMs: PEER_CERTIFICATES_PERIOD_MS, ends: [] as CertificateEnd[] };
   #facts: EtcdFacts | undefined;
   #unreadableFile: string | undefined;
 
@@ -68,6 +65,7 @@ export class HealthFollower implements Disposable {
     const { spec, context, logger, metrics, members, signal, onDiverged, watched } = this.#options;
     const { clock, etcd, clusters } = context;
     const startedAt = new Date(clock.now()).toISOString();
+    // Fallback endpoints are searched only at the first failure. If some are found, the read is repeated with them.
     const mayFallBack = etcd.fallbackEndpoints(spec) === undefined && this.#facts?.silentSince === undefined;
     try {
       // Read the certificates before querying the members, because the query fails once the certificates have expired.
@@ -76,6 +74,7 @@ export class HealthFollower implements Disposable {
       this.#unreadableFile = findUnreadableTlsFile(loan.cluster.access);
       const assessment = await members.read(loan.cluster, signal);
       metrics.assessed(spec.name, assessment);
+      // Carry over from the previous facts when each silent member last responded, and since when each problem has existed.
       this.#publish(withProblemTimes(withLastAnswers(describeEtcd(assessment), this.#facts), this.#facts));
       onDiverged(divergedEndpoints(assessment, watched()));
       const peerUrls = assessment.members.flatMap((member) => member.peerUrls);
@@ -104,6 +103,7 @@ export class HealthFollower implements Disposable {
    */
   #noteFailure(error: unknown, at: string): void {
     if (this.#facts === undefined) return;
+    // The start of an outage is kept from the first failure. Any other error clears it, because etcd has then responded.
     const { silentSince = at, silentBecause: _earlier, problemsSince: _, ...facts } = this.#facts;
     const isSilent = isEtcdOpsError(error, 'ETCD_UNREACHABLE') || isEtcdOpsError(error, 'ETCD_TIMEOUT');
     this.#publish(isSilent ? { ...facts, silentSince, silentBecause: failureOf(error) } : facts);
@@ -115,7 +115,7 @@ export class HealthFollower implements Disposable {
   ): Promise<void> {
     const { spec, context, metrics } = this.#options;
     const nowMs = context.clock.now();
-    const everyMs = cache.ends.some(({ endMs }) => expiresSoon(endMs, nowMs)) ? EXPIRING_MS : cache.everyMs;
+    const everyMs = cache.ends.some(({ endMs }) => expiresSoon(endMs, nowMs)) ? EXPIRING_PERIOD_MS : cache.everyMs;
     if (monotonicMs(context.clock) - cache.atMs < everyMs) return;
     cache.atMs = monotonicMs(context.clock);
     const current = await read(await context.etcd.accessOf(spec));
@@ -149,8 +149,8 @@ export class HealthFollower implements Disposable {
  * watches, because only a user may decide which side is right.
  */
 function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
-  const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
-  const diverged = others?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
+  const otherSides = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
+  const diverged = otherSides?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
   return diverged.flatMap(({ endpoint }) => endpoint ?? []);
 }
 
@@ -162,6 +162,7 @@ function pauseFor(clusters: number, isWell: boolean): number {
 export function withLastAnswers(facts: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
   const members = facts.members.map((member) => {
     const previous = before?.members.find(({ name }) => name === member.name);
+    // If the member responded in the previous poll, that poll's time is its last response. Otherwise the older time is kept.
     const answeredAt = previous?.version === undefined ? previous?.answeredAt : before?.at;
     return member.version !== undefined || answeredAt === undefined ? member : { ...member, answeredAt };
   });

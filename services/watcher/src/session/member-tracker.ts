@@ -25,11 +25,8 @@ export interface MemberTrackerOptions {
   onWatchedDiverged: (reason: EtcdOpsError) => void;
 }
 
-const TIMEOUT_MS = 5_000;
-/**
- * The object that queries the members is replaced when it reaches this age. That refreshes the cached quotas, and closes the connections to
- * removed members.
- */
+const MEMBER_TIMEOUT_MS = 5_000;
+/** The reader of the members is replaced at this age, to refresh the cached quotas and close connections to removed members. */
 const READER_AGE_MS_MAX = 3_600_000;
 /**
  * How long a network partition must last before this daemon gives up the role of the active daemon. This is longer than a member restart or
@@ -73,7 +70,11 @@ export class MemberTracker implements Disposable {
     const nowMs = monotonicMs(context.clock);
     if (this.#polled?.cluster !== cluster || nowMs - this.#polled.sinceMs >= READER_AGE_MS_MAX) {
       this[Symbol.dispose]();
-      const reader = new MemberReader(cluster, { timeoutMs: TIMEOUT_MS, isPolling: true, quotas: new QuotaCache() });
+      const reader = new MemberReader(cluster, {
+        timeoutMs: MEMBER_TIMEOUT_MS,
+        isPolling: true,
+        quotas: new QuotaCache(),
+      });
       this.#polled = { cluster, reader, sinceMs: nowMs };
     }
     const { reader } = this.#polled;
@@ -85,7 +86,9 @@ export class MemberTracker implements Disposable {
     if (facts.failure !== undefined && facts.elsewhere === undefined) throw facts.failure;
     const assessed = assessCluster({ ...facts, atMs: context.clock.now() });
     const { endpoints } = cluster.access;
+    // A linearizable read (`readRevision`) succeeds only with a quorum.
     const hasQuorum = facts.endpoints.some(({ readRevision }) => readRevision !== undefined);
+    // If the members differ and others would be a better source, end the watch. Otherwise record a member list that can be trusted.
     if (assessed.equal.value === 'no' && chooseFallback(assessed, { endpoints, recorded }) !== undefined) {
       onWatchedDiverged(divergedError(endpoints));
     } else if (hasQuorum && assessed.listed.value === 'yes' && facts.elsewhere === undefined) {
@@ -104,6 +107,7 @@ export class MemberTracker implements Disposable {
     }
     const stored = await recorder.recorded();
     const hasFallback = context.etcd.fallbackEndpoints(spec) !== undefined;
+    // `fallbackRecord` returns the recorded members only if they can provide fallback endpoints.
     const recorded = fallbackRecord(stored, hasFallback);
     if (recorded === undefined && !hasFallback) return;
     const { facts } = await this.#inspectAndRoute(recorded, hash, signal);
@@ -132,12 +136,14 @@ export class MemberTracker implements Disposable {
     const { context, spec, recorder } = this.#options;
     const assessment = await this.#inspectAndRoute(await recorder.recorded(), 'auto', signal);
     const { facts, members, majority } = assessment;
+    // The inspection has chosen fallback endpoints that exclude this member.
     if (context.etcd.fallbackEndpoints(spec)?.includes(endpoint) === false) {
       this.#isRerouted = true;
       throw divergedError([endpoint]);
     }
-    const id = [...facts.endpoints, ...members].find((candidate) => candidate.endpoint === endpoint)?.status?.memberId;
-    const hasDiverged = members.some((member) => member.id === id && member.sound.value === 'no');
+    const memberId = [...facts.endpoints, ...members].find((candidate) => candidate.endpoint === endpoint)?.status
+      ?.memberId;
+    const hasDiverged = members.some((member) => member.id === memberId && member.sound.value === 'no');
     const isMajorityUnreachable = hasDiverged && majority.every(({ status }) => status === undefined);
     if (facts.elsewhere === undefined && !isMajorityUnreachable) return assessment;
     await this.#notePartitioned();
