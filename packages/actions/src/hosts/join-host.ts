@@ -17,6 +17,7 @@ import { hostOfUrl } from './reach/destinations.ts';
  */
 const JOIN_CONFIG = 'etcd-ops-join.yml';
 
+/** The scripts that start etcd with the temporary manifest or drop-in in `$text`. Their functions are in host-functions.ts. */
 const START = {
   pod: 'printf %s "$text" | put "$id"',
   unit: 'drop_ins "$id"; printf %s "$text" | put "$join"; launch_unit "$id"',
@@ -30,25 +31,28 @@ const START = {
 export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: Wait): Promise<void> {
   const { etcd } = host;
   const { kind, id } = etcd.service;
-  const own = cluster.members.find((member) => isSameMember(member, host))!;
+  const self = cluster.members.find((member) => isSameMember(member, host))!;
   await stopKubernetes(host);
   await stopEtcd(host);
   // Keep the data if it is from an interrupted join of this same member. The leader tracks how much of the log the member has, so the
   // member must not lose that log.
-  if ((await readDisk(host.shell, etcd, wait.signal)).identity?.memberId !== own.id) {
+  if ((await readDisk(host.shell, etcd, wait.signal)).identity?.memberId !== self.id) {
     const label = `lost-${new Date().toISOString().replaceAll(/[-:]/g, '')}`;
     await host.change('mkdir -p -m 700 "$data"; chown "$owner" "$data/"; set_aside "$label"', { label });
   }
   // Use the ids as the names of the other members. A joining etcd compares only the peer URLs, but requires distinct names.
-  const members = cluster.members.map((one) => ({ ...one, name: one === own ? host.name : one.id.toString(16) }));
+  const members = cluster.members.map((one) => ({ ...one, name: one === self ? host.name : one.id.toString(16) }));
   const { text, config } = joinSettings(etcd, members);
+  // First start: with the settings for joining.
   const file = `"$data/${JOIN_CONFIG}"`;
   if (config !== undefined) await host.change(`printf %s "$config" | put ${file}; chown "$owner" ${file}`, { config });
   await host.change(START[kind as keyof typeof START], { id, text });
-  const hasJoined = (seen: RunningCluster): boolean => seen.members.some((one) => one.id === own.id && one.name !== '');
+  // A member has a name in the member list only once it has started.
+  const hasJoined = (seen: RunningCluster): boolean =>
+    seen.members.some((one) => one.id === self.id && one.name !== '');
   await awaitEtcd(host, wait, hasJoined);
-  // Stop the pod explicitly, instead of waiting for the kubelet to notice the changed manifest and restart the pod. The restart must be
-  // complete before the member is promoted to a voter.
+  // Second start: with the host's own settings. A pod is stopped explicitly instead of waiting for the kubelet to notice the changed
+  // manifest, because the restart must be complete before the member is promoted to a voter.
   if (kind === 'pod') await stopEtcd(host);
   if (config !== undefined) await host.change(`rm ${file}`);
   await startService(host, etcd.service);
@@ -63,6 +67,7 @@ export function joinSettings(
   { service, flags, configText, name }: HostEtcd,
   members: readonly MemberSpec[],
 ): { text: string; config: string | undefined } {
+  // Discovery flags are cleared, because etcd rejects them together with `--initial-cluster`.
   const discovery = [...flags.keys()].filter((flag) => /^discovery(?:-srv|-token)?$/.test(flag));
   const changes = new Map([
     ['initial-cluster', initialClusterOf(members)],
@@ -73,12 +78,13 @@ export function joinSettings(
   const options = { version: '1.1', uniqueKeys: false, logLevel: 'silent' } as const;
   const config = configText === undefined ? undefined : parseDocument(configText, options);
   for (const [key, value] of changes) config?.set(key, value);
-  const added = config
+  // With a configuration file, the changes are in its temporary version, and only `--config-file` is overridden.
+  const overrides = config
     ? [['config-file', posix.join(flags.get('data-dir') ?? `${name}.etcd`, JOIN_CONFIG)] as const]
     : [...changes];
   // If a flag is repeated, etcd uses its last value. But etcd rejects a flag that is also set by an environment variable.
-  const words = added.map(([flag, value]) => `--${flag}=${value}`);
-  const variables = added.map(([flag]) => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
+  const words = overrides.map(([flag, value]) => `--${flag}=${value}`);
+  const variables = overrides.map(([flag]) => `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`);
   const text =
     service.kind === 'pod'
       ? manifestWith(service.text, words, variables)
@@ -98,6 +104,7 @@ function manifestWith(text: string, words: readonly string[], unsetVariables: re
 }
 
 function dropInWith(words: readonly string[], unsetVariables: readonly string[]): string {
+  // Doubling `$` and `%` keeps systemd from expanding them. The empty `ConditionPathExists=` lifts the hold on the unit.
   const command = words.map((word) => JSON.stringify(word).replaceAll(/[$%]/g, '$&$&')).join(' ');
   return `[Unit]
 ConditionPathExists=

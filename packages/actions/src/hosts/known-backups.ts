@@ -58,13 +58,18 @@ export function mayBeLater(
   timeline: number | undefined,
   { inventory, recorded }: Pick<KnownBackups, 'inventory' | 'recorded'>,
 ): boolean {
-  const timelines = inventory?.timelines.filter((one) => one.timeline > (timeline ?? Infinity)) ?? [];
-  const ids = clusterIdsOf({ timelines });
-  if (identity === undefined) return ids.length > 0;
+  const laterTimelines = inventory?.timelines.filter((one) => one.timeline > (timeline ?? Infinity)) ?? [];
+  const laterClusterIds = clusterIdsOf({ timelines: laterTimelines });
+  // If the WAL cannot be read, any later timeline may be the directory's.
+  if (identity === undefined) return laterClusterIds.length > 0;
   const { clusterId, memberId } = identity;
-  const sources = timelines.flatMap(({ fulls }) => fulls.map(({ manifest }) => BigInt(`0x${manifest.memberId}`)));
-  const isLeftBehind = recorded?.former.some(({ id }) => id === memberId) === true && !sources.includes(memberId);
-  return ids.includes(clusterId) && !isLeftBehind;
+  const laterMemberIds = laterTimelines.flatMap(({ fulls }) =>
+    fulls.map(({ manifest }) => BigInt(`0x${manifest.memberId}`)),
+  );
+  // A former member from which no later snapshot was taken still has the earlier timeline's data.
+  const isLeftBehind =
+    recorded?.former.some(({ id }) => id === memberId) === true && !laterMemberIds.includes(memberId);
+  return laterClusterIds.includes(clusterId) && !isLeftBehind;
 }
 
 /**
@@ -77,7 +82,9 @@ export function refuseOtherCluster(
   ids: readonly bigint[],
   record: HostRecord | undefined,
 ): void {
+  // Without ids from the backups, there is nothing to compare with.
   if (ids.length === 0) return;
+  // The clusters before and after the last recovery are accepted too, if that recovery is unfinished or involves a backed-up cluster.
   const idsInRecord =
     record === undefined
       ? []

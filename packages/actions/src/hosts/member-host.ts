@@ -70,7 +70,9 @@ export async function examineHost(
   if (etcd === undefined || (way !== 'pod' && way !== 'unit')) throw unsupported(shell, way);
   const { name, peerUrls, dataDir, walDir, listenPeerUrls } = etcd;
   const logDir = walDir === `${dataDir}/member/wal` ? undefined : walDir;
+  // A `$(NAME)` that is left in the settings is a pod variable whose value is unknown.
   const isUnresolved = /\$\(\w+\)/.test([name, dataDir, walDir, ...peerUrls, ...listenPeerUrls].join(' '));
+  // A recovery needs all these settings as host paths and URLs. A separate WAL must not be inside `member`, which is moved aside.
   if (
     !dataDir ||
     !walDir ||
@@ -81,11 +83,13 @@ export async function examineHost(
   ) {
     throw unsupported(shell, 'settings');
   }
-  const paths = [etcd.tls.server, etcd.tls.peer, client.tls ?? {}].flatMap((one) => Object.values<string>({ ...one }));
-  const [disk, files] = await Promise.all([readDisk(shell, etcd, signal), readHostFiles(shell, paths, signal)]);
+  const tlsPaths = [etcd.tls.server, etcd.tls.peer, client.tls ?? {}].flatMap((one) =>
+    Object.values<string>({ ...one }),
+  );
+  const [disk, files] = await Promise.all([readDisk(shell, etcd, signal), readHostFiles(shell, tlsPaths, signal)]);
   if (disk.program === 'script') throw unsupported(shell, 'process');
   const obstacle =
-    obstacleOf(facts, disk, tls) ?? paths.map((path) => checkTlsFile(path, files.get(path))).find(Boolean);
+    findObstacle(facts, disk, tls) ?? tlsPaths.map((path) => checkTlsFile(path, files.get(path))).find(Boolean);
   if (obstacle !== undefined) throw failedOn(shell, obstacle);
   const textsOf = ({ caFile = '', certFile = '', keyFile = '' }: ClientTls = {}) => ({
     ca: files.get(caFile),
@@ -96,9 +100,13 @@ export async function examineHost(
     client: ownPort(shell, client.endpoints[0]!, tls?.certFile ? readTlsFiles(tls) : textsOf(client.tls)),
     peer: ownPort(shell, listenPeerUrls[0], textsOf(etcd.tls.peer)),
   };
-  const own = { holder, data: dataDir, log: logDir, peer: peerUrls.join(','), owner: disk.owner };
+  // The shell variables that `HOST_FUNCTIONS` and `WHILE_LOCKED` read.
+  const hostValues = { holder, data: dataDir, log: logDir, peer: peerUrls.join(','), owner: disk.owner };
   const change: MemberHost['change'] = (script, values) =>
-    runScript(shell, `${WHILE_LOCKED}umask 022\n${HOST_FUNCTIONS}${script}`, { values: { ...own, ...values }, signal });
+    runScript(shell, `${WHILE_LOCKED}umask 022\n${HOST_FUNCTIONS}${script}`, {
+      values: { ...hostValues, ...values },
+      signal,
+    });
   return {
     name,
     peerUrls,
@@ -172,6 +180,7 @@ const KEEP_OTHER_RECORD = `if [ -n "$other" ] && grep -qsF "$other" "$root${RECO
 fi
 `;
 
+/** Saves a recovery's progress on a host. `stopFiles` are the files whose existence shows that the services are still stopped. */
 export async function writeRecord(host: MemberHost, record: HostRecord): Promise<void> {
   const stopFile = (service: HostService): string => stopFileOf(host.shell, service);
   const kubernetes = host.facts.services.filter((one) => programOf(one).startsWith('kube-')).map(stopFile);
@@ -225,7 +234,8 @@ export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
   return duplicateErrors(/^kube-(?:apiserver|controller-manager|scheduler)$/).map((one) => failureTexts(one).message);
 }
 
-function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {
+/** Returns why a recovery could not stop, start or check this host's etcd. `given` is the user's client certificate. */
+function findObstacle(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {
   const { service, flags, dataDir, tls } = facts.etcd!;
   if (facts.way === 'pod' && !facts.isKubeletRunning) {
     return {
@@ -235,12 +245,14 @@ function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | und
   }
   if (disk.program === 'missing') return { en: `${service.words[0]} is missing`, zh: `缺少 ${service.words[0]}` };
   if (!disk.isWritable) return { en: `${dataDir} is read-only`, zh: `${dataDir} 是只读的` };
+  // etcd accepts `1`, `t` and `true` as true.
   if (/^[1t]/i.test(flags.get('force-new-cluster') ?? '')) {
     return {
       en: `${service.id} sets force-new-cluster, so this member would form a cluster of its own when it starts`,
       zh: `${service.id} 设置了 force-new-cluster，该成员启动时会脱离其他成员`,
     };
   }
+  // etcd requires a client certificate, but neither the host nor the user has one.
   if (tls.server.caFile && facts.client?.tls && !facts.client.tls.certFile && !given?.certFile) {
     return {
       en: `no valid client certificate was found in the directory of ${tls.server.certFile}; renew the certificates, or pass --cert and --key`,
@@ -266,6 +278,7 @@ const OTHER_WAYS: Readonly<Record<string, LocalizedText>> = {
   none: { en: 'no static pod and no systemd unit runs etcd', zh: '没有运行 etcd 的静态 Pod 或 systemd unit' },
 };
 
+/** Builds the error for a host that a recovery cannot manage. A `way` that is not in `OTHER_WAYS` is a distribution, such as k3s. */
 export function unsupported(
   { label }: HostShell,
   way: HostFacts['way'] | 'settings',

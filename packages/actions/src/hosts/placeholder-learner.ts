@@ -16,6 +16,7 @@ export function isPlaceholderLearner(
   member: Pick<RunningCluster['members'][number], 'name' | 'isLearner' | 'peerUrls'>,
   absent: readonly MemberSpec[],
 ): boolean {
+  // A member has no name until it has started.
   return member.isLearner && member.name === '' && absent.some((one) => isSameMember(one, member));
 }
 
@@ -33,6 +34,7 @@ export async function addPlaceholderLearner(
   if (absent.length === 0) return;
   using session = quietSession(site, hosts, context);
   const cluster = await session.assess();
+  // An absent member may have rejoined in the meantime. It then has a name in the member list.
   const missing = absent.filter(
     (one) => !cluster.members.some((member) => member.name !== '' && isSameMember(member, one)),
   );
@@ -61,6 +63,7 @@ export async function removePlaceholderLearner(
   if (member !== undefined) await performStep({ kind: 'remove', member }, cluster, session, CHANGE_MS_MAX);
 }
 
+/** Opens a session that reports no progress and takes no backup, which adding or removing a learner does not need. */
 function quietSession(site: HostSite, hosts: readonly MemberHost[], { signal }: HostsContext): ClusterSession {
   const takeFull: MemberContext['takeFull'] = () => Promise.reject(new Error('a learner needs no backup'));
   return new ClusterSession({ access: site.accessTo(hosts), signal, takeFull, onProgress: () => undefined });

@@ -58,6 +58,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   await using opened = new AsyncDisposableStack();
   const site = opened.use(new HostSite(request, context));
   const known = await readKnownBackups(context);
+  // Connect to all hosts, and observe the state of the cluster.
   const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
   await site.enter([...given, ...(known.recorded?.members ?? [])], new BlankHosts(known, request, context));
   const absent = await findHosts(site, known, request, context.confirmStopped);
@@ -74,6 +75,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
     liveRevision,
     standIns: findStandIns(site, known, request),
   };
+  // A recovery is planned first. An undo is planned only after the check for Kubernetes, on which it depends.
   const recovery = request.action === 'undo' ? undefined : await planRecovery(observed, opened, context);
   const kubernetes = site.hosts.some(({ disk }) => disk.usedBytes > 0)
     ? await inspectKubernetes(
@@ -83,12 +85,14 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
       )
     : { isKubernetes: false, otherApiServers: undefined };
   const planned = recovery ?? planUndo(observed, kubernetes);
+  // An undo builds its data from the kept directories, so it restores 0 bytes from the backups.
   if (request.action === 'undo' && planned.steps.includes('build')) await refuseFullDisks(observed, 0, context);
   const v2 = planned.steps.includes('swap')
     ? await findV2Keys(site, context, planned.record.undoes?.keptAs)
     : undefined;
   const hosts = planned.record.members.flatMap((member) => site.hosts.find((host) => isSameMember(host, member)) ?? []);
   const hasKubernetes = hosts.some((host) => kubernetesOf(host).length > 0);
+  // Drop the steps that have nothing to do on these hosts.
   const steps = planned.steps
     .filter((step) => hasKubernetes || !step.endsWith('-kubernetes'))
     .filter((step) => hosts.some(({ restoredFiles }) => restoredFiles) || step !== 'restore-files')
@@ -113,10 +117,13 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
 
 /** Returns the warnings of a recovery. If `isDone` is set, they say what was lost, and to which directory the old v2 keys were moved. */
 export function rebuildWarnings({ warnings, v2, record }: RebuildPlan, isDone: boolean): Warning[] {
-  const open = isDone
+  // `encryptionKeysUnread` suggests a check before the recovery, so it is dropped afterwards.
+  const ofRestore = isDone
     ? warningsAtStage(warnings, 'recovered').filter(({ id }) => id !== 'encryptionKeysUnread')
     : warnings;
-  return v2 === undefined ? open : [...open, warningOfFinding(v2, v2.keptAs ?? (isDone ? record.token : undefined))];
+  return v2 === undefined
+    ? ofRestore
+    : [...ofRestore, warningOfFinding(v2, v2.keptAs ?? (isDone ? record.token : undefined))];
 }
 
 export function describeRebuild(plan: RebuildPlan, isDone = false): HostsResult {
@@ -163,6 +170,7 @@ export function describeHost({
   };
 }
 
+/** Plans `recover cluster` or `recover quorum`: resumes an interrupted run, or checks the hosts and creates a new progress record. */
 async function planRecovery(
   observed: ObservedState,
   opened: AsyncDisposableStack,
@@ -174,11 +182,13 @@ async function planRecovery(
   const isContinued = shouldResume(judgeUnfinished(observed, Date.now()), request);
   const resumed = isContinued ? planResume(observed) : undefined;
   if (resumed !== undefined) return resumed;
+  // A stand-in that has never been used may have any cluster id.
   const withData = hosts.filter((host) => !standIns.hosts.includes(host) || !isUnused(host, statuses));
   if (request.allowOtherCluster !== true) {
     refuseOtherCluster(withData, known.clusterIds, earlier);
   }
   await refuseRunningOriginals(standIns);
+  // A cluster that an earlier recovery has partly stopped may still have a quorum, but must be rebuilt anyway.
   const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
   if (action === 'quorum' && !isHalted && (await probeQuorum(observed))) {
     // Make sure that the outage is necessary: `readLastState` throws if the cluster can be repaired while it keeps running. If the members
@@ -214,15 +224,17 @@ async function planRecovery(
     version: 1,
     serial: earlier?.serial ?? 0,
     action,
+    // `wish` has the flags that selected the state, by which a later run recognises the same command.
     wish: [...request.targetFlags],
     step: 'build',
     token,
+    // `keptAs` names the folder with the data that `recover undo` returns to. Keep the unused recovery's folder, if it has one.
     keptAs:
       unusedRecovery !== undefined &&
       (hasSwapped(unusedRecovery.step) || unusedRecovery.keptAs !== unusedRecovery.token)
         ? unusedRecovery.keptAs
         : token,
-    previousId: idOfDisks(observed, restore)?.toString(16),
+    previousId: replacedClusterId(observed, restore)?.toString(16),
     members,
     absent: [...absent.values()].filter(
       (one) => !hosts.some((host) => host.name === one.name || isSameMember(host, one)),
@@ -230,6 +242,7 @@ async function planRecovery(
     state: action === 'cluster' ? { timeline: restore!.plan.timeline, revision: restore!.plan.revision } : undefined,
     liveRevision: observed.liveRevision,
     cluster: known.inventory?.cluster,
+    // A new backup cannot appear in a past view of the store, so the recovery does not wait for one.
     hadDaemon: (hasDaemon || unusedRecovery?.hadDaemon === true) && context.storeAsOfMs === undefined,
     storeAsOf: context.storeAsOfMs === undefined ? undefined : new Date(context.storeAsOfMs).toISOString(),
   };
@@ -243,6 +256,7 @@ async function planRecovery(
   };
 }
 
+/** Plans the restore from the backups. Returns undefined if there is no backup, but `recover quorum` can use the data directories. */
 async function planBackups(
   observed: ObservedState,
   isContinued: boolean,
@@ -255,6 +269,7 @@ async function planBackups(
   } = observed;
   const { signal, onRestoreProgress: onProgress } = context;
   if (isEtcdOpsError(backups)) throw backups;
+  // A resumed run restores the revision that the interrupted run chose, because a time could resolve differently now.
   const resumedState = isContinued && request.wanted.to.kind === 'time' ? site.record?.state : undefined;
   const wanted = {
     ...request.wanted,
@@ -279,17 +294,20 @@ async function planBackups(
  * Returns the id of the cluster that is being replaced. Only data directories with this id may be used. The id normally comes from the
  * backups. The exception is a cluster that an earlier recovery created, and that is not backed up yet.
  */
-function idOfDisks(
+function replacedClusterId(
   { site: { hosts, record }, known }: ObservedState,
   restore: PlannedRestore | undefined,
 ): bigint | undefined {
   const onDisks = hosts.flatMap(({ disk }) => disk.identity?.clusterId ?? []);
   const recoveredId = record && currentClusterId(record);
   const isRecoveredOnDisks = recoveredId !== undefined && (onDisks.includes(recoveredId) || record?.step === 'swap');
+  // The recovered cluster is not in the backups yet.
   if (isRecoveredOnDisks && !known.clusterIds.includes(recoveredId)) return recoveredId;
   const timelines = known.inventory?.timelines.filter(({ timeline }) => timeline === restore?.plan.timeline) ?? [];
   const ofBackups = clusterIdsOf({ timelines }).at(-1);
+  // The backups decide, unless the disks have only the recovered cluster.
   if (ofBackups !== undefined && (onDisks.includes(ofBackups) || !isRecoveredOnDisks)) return ofBackups;
+  // Without an id from the backups or a recovery, use the id of the disks if they all agree.
   return isRecoveredOnDisks ? recoveredId : new Set(onDisks).size === 1 ? onDisks[0] : undefined;
 }
 
@@ -298,11 +316,13 @@ function idOfDisks(
  * @throws EtcdOpsError HOST_FAILED
  */
 export function refuseFullHost({ shell, dataDir, disk }: MemberHost, bytes: number): void {
+  // The data that an interrupted recovery has staged will be deleted, so it counts as free.
   if (disk.freeBytes + disk.stagedBytes < bytes) {
     throw failedOn(shell, describeDiskShortage(dataDir, bytes, disk.freeBytes));
   }
 }
 
+/** Checks the free space on each host, and on this machine, which holds the new database and the copies of the old data directories. */
 async function refuseFullDisks(
   { request, site }: ObservedState,
   restoredBytes: number,

@@ -37,7 +37,9 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
   const zh = `recover ${action} 在步骤 ${record.step}${time} 被中断`;
   const isSwapped = hasSwapped(record.step);
   const isSameCommand = action === request.action && record.wish.join('\0') === request.targetFlags.join('\0');
+  // Clients cannot have written since the interruption if the cluster is still down, or if the record is recent and shows no writes.
   const isUnchanged = isHalted(observed) || (isRecent(record, nowMs) && !mayHaveWritten(observed, record));
+  // A different command or --restart begins a new recovery. That is refused while only some hosts may have swapped their data.
   if (!isSameCommand || request.restart === true) {
     const hasStarted =
       hasServed(record) || record.step === 'await-members' || (record.step === 'start-etcd' && !isHalted(observed));
@@ -53,10 +55,12 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
       },
     });
   }
+  // The same command is being repeated.
   if (isUnchanged) return { kind: 'interrupted' };
   // If a recovery was interrupted before it began replacing the members' data directories, it simply repeats all its steps. With --time, it
   // keeps the point in time that the interrupted run selected.
   if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
+  // The swapped data cannot be used any more, so there is nothing to resume.
   if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
   const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
   return { kind: 'diverged', message, command };
@@ -68,13 +72,16 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
  */
 export function planResume({ site: { record, hosts } }: ObservedState): StepPlan | undefined {
   if (record === undefined || record.step === 'done' || !hasSwapped(record.step)) return undefined;
+  // The new data is either in place, or still staged in the folder that is named after the token.
   const hasNewData = ({ disk }: MemberHost): boolean =>
     disk.identity?.clusterId === newClusterId(record) || disk.entries.includes(record.token);
   const allHaveNewData = record.members.every((member) =>
     hosts.some((host) => isSameMember(host, member) && hasNewData(host)),
   );
-  const own = hosts.filter((host) => hasNewData(host) && host.running !== undefined);
-  const isLostAgain = record.action === 'quorum' && hasServed(record) && 2 * own.length <= record.members.length;
+  const runningOnNewData = hosts.filter((host) => hasNewData(host) && host.running !== undefined);
+  // If the recovered cluster has already run and has lost its majority again, `recover quorum` must start over.
+  const isLostAgain =
+    record.action === 'quorum' && hasServed(record) && 2 * runningOnNewData.length <= record.members.length;
   return allHaveNewData && !isLostAgain
     ? { record, steps: stepsLeft(record.action, record.step), isContinued: true }
     : undefined;
@@ -103,5 +110,6 @@ function mayHaveWritten({ liveRevision, site: { hosts } }: ObservedState, record
   if (liveRevision !== undefined) {
     return liveRevision !== (hasSwapped(record.step) ? record.raisedTo : record.liveRevision);
   }
+  // With a majority of the members running, the cluster could accept writes.
   return hasServed(record) || 2 * hosts.filter(({ running }) => running !== undefined).length > hosts.length;
 }

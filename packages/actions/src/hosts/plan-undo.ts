@@ -27,6 +27,7 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
       message: { en: 'There is no recovery to undo on these hosts', zh: '这些主机上没有可以撤销的恢复' },
     });
   }
+  // An interrupted undo continues at its recorded step. An undo with a bump is recorded as a recovery that has `undoes`.
   if (record.action === 'undo') return { record, steps: stepsLeft('undo', record.step as StepName), isContinued: true };
   const { undoes } = record;
   const resumed = shouldResume({ kind: undoes ? 'interrupted' : 'none' }, observed.request)
@@ -47,8 +48,10 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
       !isFounder(host) && host.disk.identity?.clusterId === (undoes ? currentClusterId(record) : newClusterId(record)),
   );
   const keptFolder = `member.lost-${(undoes ?? record).keptAs}`;
+  // During the swap, some hosts may still have their old data in place, and so have no kept folder yet.
   const isKept = record.step === 'swap' || hosts.some(({ disk }) => disk.entries.includes(keptFolder));
   if (joined === undefined && isKept) {
+    // An unfinished undo with a bump could not be resumed above, so it starts over.
     if (undoes !== undefined) return planUndoWithBump(record, undoes, hosts);
     const putBack = { record: undo, steps: stepsLeft('undo'), isContinued: false };
     if (!isKubernetes || !wasInUse(observed, record)) return putBack;

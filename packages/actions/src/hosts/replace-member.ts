@@ -71,8 +71,8 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   const known = await readKnownBackups(context);
   const recorded = known.recorded?.members ?? [];
   await site.enter(recorded);
-  const live = () => site.hosts.flatMap(({ running }) => running?.members ?? []);
-  await site.locateAll(() => [...live(), ...recorded].filter(({ name }) => name !== ''));
+  const liveMembers = () => site.hosts.flatMap(({ running }) => running?.members ?? []);
+  await site.locateAll(() => [...liveMembers(), ...recorded].filter(({ name }) => name !== ''));
   const targets: Target[] = [];
   for (const word of request.members) {
     const target = await findTarget(word, site, known, request);
@@ -81,6 +81,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   checkManifests(targets.flatMap(({ host }) => host ?? []));
   const sound = healthyHosts(site, targets, request);
   const cluster = sound[0]!.running!;
+  // Each host that will rejoin needs space for the data. A host that was never a member must not have another cluster's data.
   for (const { host } of targets) {
     if (host === undefined) continue;
     if (!isJoining(host, cluster)) refuseFullHost(host, sound[0]!.disk.usedBytes + WAL_START_BYTES);
@@ -99,11 +100,12 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     ...targets.map((one) => ({ ...one, clientUrls: one.host ? [] : kubeadmClientUrls(one) })),
   ]);
   const replacement = { request, site, targets, sound };
+  // etcd accepts only one learner. If that place is taken, the changes are planned later, once `applyReplacement` has freed it.
   const isDeferred =
     cluster.members.some((member) => isPlaceholderLearner(member, othersAbsent(replacement))) ||
     targets.some(({ host }) => host !== undefined && isJoining(host, cluster));
   const planned = isDeferred ? undefined : await orError(() => planChanges(replacement, context));
-  // If an earlier run was interrupted after it promoted the new member to a voter, only the cleanup remains to be done.
+  // An earlier run may have been interrupted after it promoted the new member. Its snapshot or its outdated record is then still there.
   const needsCleanup =
     sound.some(({ disk }) => disk.hasSnapshot) || othersAbsent(replacement).length < (site.record?.absent.length ?? 0);
   if (isEtcdOpsError(planned) && !(planned.code === 'NOTHING_TO_DO' && needsCleanup)) throw planned;
@@ -127,6 +129,7 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const wait = { timeoutMs: request.timeoutMs, signal: context.signal };
   const hosts = targets.flatMap(({ host }) => host ?? []);
   const absent = othersAbsent(plan);
+  // Finish an interrupted join, and remove the placeholder, so that the deferred changes can be planned.
   for (const host of hosts.filter((one) => one.etcd.service.isDisabled && isJoining(one, sound[0]!.running!))) {
     await joinHost(host, sound[0]!.running!, wait);
   }
@@ -136,12 +139,12 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  // If other members are still missing, add a placeholder for them: a learner that never starts, and so triggers the alert about missing
-  // members. The placeholder is added without waiting for the API server to start.
+  // Add the placeholder for other missing members at once, without waiting for the API servers to start.
   await onEach(
     [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
     (work) => work,
   );
+  // Delete the safety snapshot, and remove the replaced members from the record's list of absent members.
   const { record } = site;
   await onEach([...sound, ...hosts], async (host) => {
     await host.change(`rm -f "$root${SNAPSHOT_FILE}"`);
@@ -150,6 +153,7 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   return { ...result, isPlan: false };
 }
 
+/** Resolves a member's name, hex id or peer URL (`word`) to the member and its host. */
 async function findTarget(
   word: string,
   site: HostSite,
@@ -163,6 +167,7 @@ async function findTarget(
     ...(recorded?.former.toReversed() ?? []),
   ];
   const listed = knownMembers.find(({ name, id, peerUrls }) => [name, id?.toString(16), ...peerUrls].includes(word));
+  // A member that has not started has no name in the live list, so its name is taken from another entry with the same peer URL.
   const name =
     listed?.name || (knownMembers.find((one) => one.name !== '' && listed && isSameMember(one, listed))?.name ?? word);
   // A host that the user has specified may have a new address.
@@ -184,6 +189,7 @@ async function findTarget(
     });
   }
   if ('failure' in visit) throw visit.failure;
+  // The host is blank. Only a kubeadm cluster, which runs etcd as a pod, can set it up with `kubeadm join`.
   if (site.hosts[0]!.facts.way !== 'pod') throw unsupported(visit.blank, 'none');
   return { name, peerUrls, host: undefined };
 }
@@ -195,11 +201,11 @@ async function findTarget(
 function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
   const running = hosts.filter((host) => host.running !== undefined);
   const others = running.filter((host) => !targets.some((target) => target.host === host));
-  const recovered = record && currentClusterId(record);
+  const recoveredId = record && currentClusterId(record);
   const isRecoveredOnDisks =
-    recovered !== undefined && hosts.some(({ disk }) => disk.identity?.clusterId === recovered);
-  const id = isRecoveredOnDisks && record!.absent.length > 0 ? recovered : others[0]?.running!.clusterId;
-  const sound = others.filter((host) => host.running!.clusterId === id);
+    recoveredId !== undefined && hosts.some(({ disk }) => disk.identity?.clusterId === recoveredId);
+  const currentId = isRecoveredOnDisks && record!.absent.length > 0 ? recoveredId : others[0]?.running!.clusterId;
+  const sound = others.filter((host) => host.running!.clusterId === currentId);
   if (sound.length > 0) return sound;
   const words = ['recover', 'quorum', '--ssh', ssh.join(',')];
   throw new AdvisedError('MEMBER_CHANGE_REFUSED', {
@@ -233,6 +239,7 @@ function othersAbsent({ site, targets }: Replacement): MemberSpec[] {
   );
 }
 
+/** Guesses the client URLs of a host that has not joined yet. kubeadm uses the peer address with port 2379. */
 function kubeadmClientUrls({ peerUrls }: MemberSpec): string[] {
   return peerUrls.map((url) => url.replace(/:\d+$/, ':2379'));
 }
@@ -256,11 +263,13 @@ async function planChanges(replacement: Replacement, context: HostsContext): Pro
 function memberContext(replacement: Replacement, context: HostsContext): MemberRecoveryContext {
   const { site, sound, targets, request } = replacement;
   const { clusterId } = sound[0]!.running!;
+  // The members to replace are queried too, if they still run in this cluster and have not formed a cluster of their own.
   const comparable = site.hosts.filter(({ running }) => running?.clusterId === clusterId && running.members.length > 1);
   return {
     ...context,
     access: site.accessTo([...new Set([...sound, ...comparable])]),
     takeFull: (wanted) => keepSnapshot(replacement, wanted, context.signal),
+    // The event `start` asks the user to start the added member. Over SSH, that is done here instead.
     async onProgress(event) {
       if (event.kind !== 'start') return await context.onProgress(event);
       const target = targets.find((one) => isSameMember(one, { peerUrls: event.start.advertisePeerUrls }))!;
@@ -273,6 +282,7 @@ function memberContext(replacement: Replacement, context: HostsContext): MemberR
         zh: `正在停止 ${name}，移开其旧数据，并用空的数据目录重新启动`,
       };
       await context.onProgress({ kind: 'note', text });
+      // The added member has no name yet. Not every healthy member may list it yet, so all of them are asked.
       const isAdded = (seen?: RunningCluster) =>
         seen?.members.some((one) => one.name === '' && isSameMember(one, host));
       const cluster = (await Promise.all(sound.map(fetchMemberList))).find(isAdded);
@@ -284,6 +294,7 @@ function memberContext(replacement: Replacement, context: HostsContext): MemberR
   };
 }
 
+/** This script saves its standard input as the snapshot file, if the disk has more than `$kib` KiB free. */
 const SAVE_SNAPSHOT = `umask 077; mkdir -p "$root${RECORD_FOLDER}"; file=$root${SNAPSHOT_FILE}
 [ "$(df -Pk "$root${RECORD_FOLDER}" | awk 'NR == 2 { print $4 }')" -gt "$kib" ] || { echo "not enough disk space for $file" >&2; exit 1; }
 cat >"$file"; sync "$file"`;

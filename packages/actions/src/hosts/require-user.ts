@@ -37,15 +37,15 @@ export async function requireUser(
   });
 }
 
-/**
- * Checks whether etcd rejects the host's client certificate as a login with the root role. Logging in with a certificate requires
- * --client-cert-auth.
- */
+/** Returns true if a login with the host's client certificate would certainly not have the root role. */
 async function probeRejection({ site }: ObservedState, signal: AbortSignal): Promise<boolean> {
   const host = site.hosts.find(({ running }) => running !== undefined) ?? site.hosts[0]!;
+  // Without --client-cert-auth (`1`, `t` or `true`), etcd never accepts a certificate as a login.
   if (!/^[1t]/i.test(host.etcd.flags.get('client-cert-auth') ?? '')) return true;
+  // A stopped etcd cannot be asked.
   if (host.running === undefined) return false;
   const access = site.accessTo([host]);
   using member = new EtcdMember(access.endpoints[0]!, access);
+  // HashKV requires the root role. Only the kind of error matters, so any revision will do.
   return isEtcdOpsError(await orError(() => member.hashKV(1, { signal })), 'ETCD_AUTH');
 }

@@ -29,23 +29,26 @@ export function findStandIns(
   // former members.
   const isRecorded = (one: MemberSpec): boolean =>
     [...members, ...(recorded?.former ?? [])].some((member) => isSameMember(member, one));
-  const hosts = site.hosts.filter(
+  // A new host has an unknown address, and no data of a backed-up cluster. Only `recover cluster` can introduce one. Other actions accept
+  // it only if an earlier recovery has made it a member.
+  const newHosts = site.hosts.filter(
     (host) =>
       !isRecorded(host) &&
       !clusterIds.some((id) => id === host.disk.identity?.clusterId) &&
       (action === 'cluster' || site.record?.members.some((member) => isSameMember(member, host)) === true),
   );
-  const isAllNew = hosts.length === site.hosts.length && !hosts.flatMap(configuredMembers).some(isRecorded);
-  const names = new Set([
-    ...[...hosts, ...hosts.flatMap(configuredMembers).filter((one) => !isRecorded(one))].map(({ name }) => name),
+  const isAllNew = newHosts.length === site.hosts.length && !newHosts.flatMap(configuredMembers).some(isRecorded);
+  // The names that the new hosts claim: their own, those of the new members in their settings, and those given in `--ssh member=host`.
+  const claimedNames = new Set([
+    ...[...newHosts, ...newHosts.flatMap(configuredMembers).filter((one) => !isRecorded(one))].map(({ name }) => name),
     ...ssh
       .map(parseNamedHost)
-      .flatMap(({ member, destination }) => (hosts.some(({ shell }) => shell.label === destination) ? member : [])),
+      .flatMap(({ member, destination }) => (newHosts.some(({ shell }) => shell.label === destination) ? member : [])),
   ]);
   const replaced = members.filter(
-    (member) => (isAllNew || names.has(member.name)) && !site.hosts.some((host) => isSameMember(host, member)),
+    (member) => (isAllNew || claimedNames.has(member.name)) && !site.hosts.some((host) => isSameMember(host, member)),
   );
-  return { hosts: replaced.length === 0 ? [] : hosts, replaced };
+  return { hosts: replaced.length === 0 ? [] : newHosts, replaced };
 }
 
 /** Returns the members that a host's etcd lists, or would list at its first start. */
@@ -60,6 +63,7 @@ export function configuredMembers({ running, etcd }: MemberHost): MemberSpec[] {
  */
 export function isUnused({ disk }: MemberHost, statuses: readonly MemberStatus[]): boolean {
   const status = statuses.find(({ memberId }) => memberId === disk.identity?.memberId);
+  // A new etcd starts at revision 1.
   return status === undefined ? disk.record !== undefined && disk.record.step !== 'done' : status.revision <= 1;
 }
 

@@ -32,16 +32,18 @@ export class KeyOwners {
     if (this.#cached === undefined || nowMs - this.#cached.atMs > CACHE_MS) {
       const registries = this.#findRegistries();
       this.#cached = { atMs: nowMs, registries };
+      // A failed search is not cached.
       registries.catch(() => (this.#cached = undefined));
     }
     return await this.#cached.registries;
   }
 
-  /** Returns how to change the object with kubectl; undefined if the key does not belong to an API server. */
+  /** Returns undefined if no API server owns the key. Otherwise returns the object's kubectl commands, or `{}` for an unknown kind. */
   async ownerOf(key: Uint8Array): Promise<LiveValue['owner']> {
     const name = Buffer.from(key).toString('latin1');
-    const usual = (await this.registries()).find((one) => name.startsWith(`${one}/`));
-    const registry = usual ?? (await this.#others.above(name));
+    const commonRegistry = (await this.registries()).find((one) => name.startsWith(`${one}/`));
+    // `above` looks for a registry with another name among the key's parent folders.
+    const registry = commonRegistry ?? (await this.#others.above(name));
     if (registry === undefined) return undefined;
     const location = locateIn(name, [registry]);
     // The console may write custom resources. They are plain JSON, and after their CRD is deleted they can be changed only in etcd.
@@ -57,8 +59,11 @@ export class KeyOwners {
     if (first === undefined) return false;
     const name = Buffer.from(prefix).toString('latin1');
     const firstName = Buffer.from(first).toString('latin1');
-    const usual = (await this.registries()).find((one) => `${one}/`.startsWith(name) || name.startsWith(`${one}/`));
-    const registry = usual ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
+    const commonRegistry = (await this.registries()).find(
+      (one) => `${one}/`.startsWith(name) || name.startsWith(`${one}/`),
+    );
+    // The prefix may lie inside a registry (`above`), or contain one (`below`).
+    const registry = commonRegistry ?? (await this.#others.above(firstName)) ?? (await this.#others.below(prefix));
     if (registry === undefined) return false;
     if ((await this.ownerOf(first)) !== undefined) return true;
     // The first key with the prefix is a custom resource, which the console may write. The other keys with the prefix may be written too,
@@ -74,8 +79,7 @@ export class KeyOwners {
         try {
           return (await this.#etcd.read(key)).pair !== undefined;
         } catch (error) {
-          // The etcd user may not read the key that would show whether an API server uses this prefix, but may still be allowed to write
-          // below the prefix. To be safe, assume that an API server uses the prefix.
+          // This user may not read the key, but may still write below the prefix. To be safe, assume that an API server uses the prefix.
           if (isEtcdOpsError(error) && error.code === 'ETCD_AUTH') return this.#etcd.user !== undefined;
           throw error;
         }

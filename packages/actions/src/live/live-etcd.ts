@@ -39,7 +39,7 @@ export class LiveEtcd implements AsyncDisposable {
     return this.#options.read;
   }
 
-  /** @throws EtcdOpsError ETCD_... */
+  /** Makes one etcd call with a timeout, and converts its errors to EtcdOpsError ETCD_*. `name` is the call's name in those errors. */
   async call<Answer>(
     name: string,
     ask: (client: Etcd3, options: CallOptions) => Promise<Answer>,
@@ -84,6 +84,7 @@ export class LiveEtcd implements AsyncDisposable {
     const facts = {
       source: this.endpoints.join(', '),
       revision: at,
+      // The real compact revision is not looked up. A read of a compacted revision fails by itself.
       compactRevision: 1,
       leasesUnknown: [],
       warnings: [],
@@ -101,6 +102,7 @@ export class LiveEtcd implements AsyncDisposable {
     if (known !== undefined) return await known;
     const client = openEtcd3(access);
     this.#clients.set(access, client);
+    // A failed connection is not cached.
     client.catch(() => this.#clients.delete(access));
     return await client;
   }

@@ -25,9 +25,11 @@ import { liveUsage } from './live-usage.ts';
 
 const VERSIONS_MAX = 100;
 
+/** Answers the console's queries about the keys of a running cluster. */
 export class LiveKeys {
   readonly #etcd: LiveEtcd;
   readonly #owners: KeyOwners;
+  /** The object counts of the most recently requested revision. They are cached, because counting reads every Kubernetes key. */
   #outline: { revision: number; objects: Promise<ObjectOutline> } | undefined;
   /** Measurements in progress. */
   readonly #usages = new Map<string, Promise<Usage>>();
@@ -46,7 +48,7 @@ export class LiveKeys {
 
   async tree({ by, node, separator, revision, after, limit }: LiveTreeQuery): Promise<TreePage> {
     const moment = await this.#etcd.moment(revision);
-    const from = after === undefined ? undefined : Buffer.from(after, 'base64url');
+    const afterKey = after === undefined ? undefined : Buffer.from(after, 'base64url');
     if (by === 'object') {
       const at = moment.facts.revision;
       if (this.#outline?.revision !== at) {
@@ -54,11 +56,12 @@ export class LiveKeys {
         this.#outline = { revision: at, objects };
         objects.catch(() => (this.#outline = undefined));
       }
-      return await objectTree(moment, await this.#outline.objects, { node, after: from, limit, now: undefined });
+      return await objectTree(moment, await this.#outline.objects, { node, after: afterKey, limit, now: undefined });
     }
     try {
-      return await liveTree(moment, { prefix: Buffer.from(node, 'base64url'), separator, after: from, limit });
+      return await liveTree(moment, { prefix: Buffer.from(node, 'base64url'), separator, after: afterKey, limit });
     } catch (error) {
+      // A user who may not read all keys gets the permitted folders as the top level.
       if (node !== '' || !isEtcdOpsError(error) || error.code !== 'ETCD_AUTH') throw error;
       const permitted = await permittedFolders(this.#etcd);
       if (permitted.items.length === 0) throw error;
@@ -71,9 +74,9 @@ export class LiveKeys {
    * cancelled.
    */
   async usage(query: LiveUsageQuery): Promise<Usage> {
-    const question = JSON.stringify(query);
-    const running = this.#usages.get(question) ?? this.#measure(query).finally(() => this.#usages.delete(question));
-    this.#usages.set(question, running);
+    const queryKey = JSON.stringify(query);
+    const running = this.#usages.get(queryKey) ?? this.#measure(query).finally(() => this.#usages.delete(queryKey));
+    this.#usages.set(queryKey, running);
     return await running;
   }
 
@@ -108,6 +111,7 @@ export class LiveKeys {
     const bytes = keyBytes(key);
     const moment = await this.#etcd.moment();
     const entries: HistoryEntry[] = [];
+    // `entries` are newest first. etcd records no times.
     for await (const { revision, put } of moment.versions(bytes)) {
       entries.push({ revision, put, key: bytes, storedBytes: put?.value.length ?? 0, isTimeClose: false });
       if (entries.length === VERSIONS_MAX) break;
@@ -118,6 +122,7 @@ export class LiveKeys {
       entries.push(...deleted.slice(0, VERSIONS_MAX));
     }
     const oldest = entries.at(-1);
+    // A running cluster has no timeline.
     const { versions, isSecret = isSecretKey(bytes) } = await describeHistory(oldestFirst(entries), {
       timeline: 0,
     });
@@ -127,6 +132,7 @@ export class LiveKeys {
         : entries.length === VERSIONS_MAX
           ? 'cut'
           : 'compacted';
+    // The changed fields of a Secret would show its values.
     return { begins, versions: isSecret ? versions.map((version) => ({ ...version, changes: [] })) : versions };
   }
 
@@ -163,6 +169,7 @@ async function permittedFolders(etcd: LiveEtcd): Promise<TreePage> {
   );
   const prefixes = answers
     .flatMap(({ perm }) => perm)
+    // Keep the permissions that allow reading and cover exactly one prefix.
     .filter(
       ({ permType, key, range_end: end }) => permType !== 'Write' && end.equals(prefixRange(key).to ?? Buffer.alloc(0)),
     )

@@ -18,6 +18,7 @@ const FRESH_MS_PER_LEASE = 40;
 export class LeaseAdmin {
   readonly #etcd: LiveEtcd;
   readonly #owners: KeyOwners;
+  /** The cached list. While it is being read, `untilMs` is Infinity, so that concurrent requests share the read. */
   #listed: { untilMs: number; leases: Promise<LiveLeases> } | undefined;
 
   constructor(etcd: LiveEtcd, owners: KeyOwners) {
@@ -41,6 +42,7 @@ export class LeaseAdmin {
     }
   }
 
+  /** Grants, renews or revokes a lease, and drops the cached list. */
   async act(action: LeaseAction): Promise<{ id: string }> {
     try {
       return await this.#act(action);
@@ -81,11 +83,13 @@ export class LeaseAdmin {
       );
       return { id: hexOf(ID) };
     }
+    // etcd3 takes a lease id as a decimal string.
     const ID = BigInt(`0x${action.id}`).toString();
     if (action.action === 'renew') {
       await this.#renew(ID);
       return { id: action.id };
     }
+    // The action is a revocation, which deletes the lease's keys. Refuse it if their number is not what the user saw (`action.keys`).
     const { TTL, keys } = await this.#timeToLive(ID);
     // An expired lease is not treated as an error here, because etcd reports that error itself when the lease is revoked.
     const hasEnded = Number(TTL) < 0;
@@ -121,8 +125,7 @@ export class LeaseAdmin {
           const answered = once(stream as unknown as NodeJS.EventEmitter, 'data') as Promise<[ILeaseKeepAliveResponse]>;
           stream.write({ ID });
           const [{ TTL }] = await answered;
-          // KeepAlive reports an expired lease with a TTL of 0 or less. Throw the same error that other lease calls return for an expired
-          // lease.
+          // KeepAlive reports an expired lease with a TTL of 0 or less. Throw the error that other lease calls return in that case.
           if (Number(TTL) <= 0) throw new Error('5 NOT_FOUND: etcdserver: requested lease not found');
         } finally {
           stream.end();
@@ -133,6 +136,7 @@ export class LeaseAdmin {
   }
 }
 
+/** Converts etcd's signed decimal lease id to unsigned hex. */
 function hexOf(id: string): string {
   return BigInt.asUintN(64, BigInt(id)).toString(16);
 }

@@ -24,22 +24,24 @@ export async function liveTree(
   const endsMs = monotonicMs() + pageMsMax;
   const children: Child[] = [];
   let from = after === undefined ? start : endOfChild(after, separator);
+  // Each pass lists keys until a folder turns out to be large. That folder is counted instead, and the next pass starts after it.
   while (from !== undefined) {
-    let next: Uint8Array | undefined;
+    let resumeAt: Uint8Array | undefined;
     for await (const { key } of moment.keys({ from, to })) {
       let child = children.at(-1);
       if (child === undefined || !contains(child, key)) {
+        // A new child begins. End the page before it if the page is full or the time is up.
         if (child !== undefined && (children.length === limit || monotonicMs() > endsMs)) {
           return { ...pageOf(children, prefix), next: child.start.toString('base64url') };
         }
         children.push((child = childOf(key, prefix.length, separator)));
       }
       if (++child.keys < READ_OF_FOLDER_MAX || !child.isFolder) continue;
-      next = endOfChild(child.start, separator);
-      child.keys += await moment.count({ from: keyAfter(key), to: next });
+      resumeAt = endOfChild(child.start, separator);
+      child.keys += await moment.count({ from: keyAfter(key), to: resumeAt });
       break;
     }
-    from = next;
+    from = resumeAt;
   }
   return pageOf(children, prefix);
 }

@@ -30,6 +30,7 @@ export interface MeasurableKeys {
  */
 export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
   const { groups, rest } = await countKeys(moment, level);
+  // The small folders that are not tracked individually (`rest`) count only towards the total.
   const restSizes = await readSizes(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
   let valuesRead = restSizes.length;
   let bytesRead = sumOf(restSizes);
@@ -41,6 +42,7 @@ export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit
   for (const [index, group] of groups.entries()) {
     const { count } = group.sample;
     const valuesLeft = VALUES_READ_MAX - valuesRead;
+    // Share the remaining reads evenly among the remaining groups.
     const share = Math.max(VALUES_OF_PART_MIN, Math.floor(valuesLeft / (groups.length - index)));
     const chosen = valuesLeft <= 0 ? [] : group.sample.list(share);
     const sizes = await readSizes(
@@ -54,6 +56,7 @@ export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit
     isEstimated ||= chosen.length < count;
     total.keys += count;
     total.bytes += bytes;
+    // All single keys form one group, but each sampled key is shown as an entry of its own.
     if (group.part.isKey) {
       parts.push(...chosen.map(({ part }, at) => ({ ...part.describe(), keys: 1, bytes: sizes[at]! })));
     } else parts.push({ ...group.part.describe(), keys: count, bytes });
@@ -103,6 +106,7 @@ export async function countKeys(
     }
     group.sample.add({ key, part });
     keys++;
+    // Halve the samples when they could together exceed the limit.
     const sampledKeysMax = Math.min(keys, groups.size * sampleMax);
     if (sampledKeysMax > SAMPLED_KEYS_MAX && sampleMax > VALUES_OF_PART_MIN) {
       sampleMax = Math.max(VALUES_OF_PART_MIN, Math.floor(sampleMax / 2));
@@ -112,6 +116,7 @@ export async function countKeys(
   return { groups: [...groups.values()].toSorted((left, right) => left.sample.count - right.sample.count), rest };
 }
 
+/** Keeps the `FOLDERS_MAX` folders with the most keys, and adds all others to `rest`. */
 function sumUpSmallest(groups: Groups, rest: Rest): void {
   const folders = [...groups].filter(([, { part }]) => !part.isKey);
   const smallest = folders.toSorted(([, left], [, right]) => right.sample.count - left.sample.count).slice(FOLDERS_MAX);

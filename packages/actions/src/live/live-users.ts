@@ -13,6 +13,7 @@ type Auth = Etcd3['auth'];
 const NEEDS = 'the root role';
 const ZERO_BYTE = Buffer.alloc(1);
 
+/** Lists and changes the users and roles of a running cluster. */
 export class UserAdmin {
   readonly #etcd: LiveEtcd;
 
@@ -49,6 +50,7 @@ export class UserAdmin {
     });
   }
 
+  /** Returns whether authentication is enabled, or undefined if that cannot be determined. */
   async #isEnforced(): Promise<boolean | undefined> {
     await using cluster = await EtcdCluster.connect(this.#etcd.access);
     return (await cluster.authState()).authEnabled;
@@ -95,6 +97,7 @@ function rangeOf({ key, kind, end }: Pick<LivePermission, 'key' | 'kind' | 'end'
   return { key: from, range_end: Buffer.from(prefixRange(bytes).to ?? ZERO_BYTE) };
 }
 
+/** The inverse of `rangeOf`. */
 function permissionOf({ permType: access, key, range_end: end }: IPermission): LivePermission {
   if (end.length === 0) return { access, key: keyText(key), kind: 'key', end: '' };
   if (key.equals(ZERO_BYTE) && end.equals(ZERO_BYTE)) return { access, key: '', kind: 'prefix', end: '' };

@@ -22,12 +22,13 @@ export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: Watc
   try {
     newest = await readableRevision(etcd, range);
   } catch (error) {
+    // A reconnect (`after` is set) ends without an error, so that the browser keeps reconnecting until etcd responds.
     if (after === undefined || isEtcdOpsError(error, 'ETCD_AUTH')) throw error;
-    // The browser keeps reconnecting until etcd responds.
     return;
   }
   let isGap = false;
   let from = (after === undefined ? newest : Number(after)) + 1;
+  // An empty event tells the browser the revision from which to reconnect.
   yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap });
   while (!signal.aborted) {
     const queue = new ChangeQueue();
@@ -42,6 +43,7 @@ export async function* watchKeys(etcd: LiveEtcd, { prefix, after, signal }: Watc
       void watcher.cancel().catch(() => undefined);
     }
     if (queue.end !== 'compacted') return;
+    // The revision to continue from is compacted. Skip to the present, and report the gap.
     from = (await etcd.revision()) + 1;
     isGap = true;
     yield eventOf({ revision: from - 1, changes: [], lost: 0, isGap });
@@ -59,6 +61,7 @@ interface WatchedRange {
 
 function rangeOf(prefix: string): WatchedRange {
   const key = keyBytes(prefix);
+  // etcd writes the open start and the open end of a range as a zero byte.
   return { start: key.length === 0 ? Buffer.alloc(1) : key, end: Buffer.from(prefixRange(key).to ?? [0]) };
 }
 
@@ -97,6 +100,7 @@ class ChangeQueue {
   #changes: Change[] = [];
   #revision = 0;
   #lost = 0;
+  /** Aborting this controller wakes up `take`. */
   #wake = new AbortController();
 
   add({ events }: IWatchResponse): void {

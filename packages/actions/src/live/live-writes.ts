@@ -54,6 +54,7 @@ export class LiveWrites {
     }));
     const values = await Promise.all(keys.map(async (key, index) => await this.#valueOf(key, changes[index]!)));
     const success = keys.map((key, index) => operationOf(key, values[index], changes[index]!));
+    // If a comparison fails, etcd returns the current mod revisions, which show the keys that have changed. 0 means no key.
     const failure = keys.map((key) => ({ request_range: { key, keys_only: true } }));
     const answer = await this.#etcd.call(
       'Txn',
@@ -106,8 +107,7 @@ export class LiveWrites {
     const key = keyBytes(prefix);
     const range = { key, range_end: Buffer.from(prefixRange(key).to ?? [0]) };
     const compare: ICompare[] = [{ ...range, target: 'Mod', result: 'Less', mod_revision: revision + 1 }];
-    // Ask etcd to return the deleted keys. They may differ from the keys that the user saw, because other clients may have deleted some
-    // since.
+    // Ask etcd to return the deleted keys, because other clients may have deleted some of the keys that the user saw.
     const success: IRequestOp[] = [{ request_delete_range: { ...range, prev_kv: canUndo } }];
     const answer = await this.#etcd.call('Txn', async ({ kv }, call) => await kv.txn({ compare, success }, call), {
       writes: true,
@@ -133,7 +133,10 @@ export class LiveWrites {
     return true;
   }
 
-  /** @throws EtcdOpsError ETCD_COMPACTED or USAGE if etcd does not have the older value that a change refers to. */
+  /**
+   * Returns the bytes to write, or undefined for a deletion. A change may refer to the key's value at an older revision.
+   * @throws EtcdOpsError ETCD_COMPACTED or USAGE if etcd does not have that value.
+   */
   async #valueOf(key: Buffer, { put }: LiveChange): Promise<Buffer | undefined> {
     if (put === undefined) return undefined;
     if ('text' in put) return Buffer.from(put.text);
@@ -155,6 +158,7 @@ export class LiveWrites {
 
 function operationOf(key: Buffer, value: Buffer | undefined, { lease, expect }: LiveChange): IRequestOp {
   if (value === undefined) return { request_delete_range: { key, prev_kv: true } };
+  // An `expect` of 0 means a new key, for which etcd rejects `ignore_lease`.
   const keepsLease = lease === undefined && expect !== 0;
   return {
     request_put: {
@@ -166,18 +170,20 @@ function operationOf(key: Buffer, value: Buffer | undefined, { lease, expect }: 
   };
 }
 
+/** Returns the change that reverts a change. `before` is the key's previous version, and `revision` is that of the write. */
 function undoOf(
   { key, put, lease }: LiveChange,
   { before, revision }: { before: IKeyValue | null | undefined; revision: number },
 ): LiveChange {
   const expect = put === undefined ? 0 : revision;
+  // The key did not exist, so the undo is a deletion, which is a change without `put`.
   if (before === undefined || before === null) return { key, expect };
   const previousLease = BigInt(before.lease).toString(16);
   return {
     key,
     expect,
     put: { base64: before.value.toString('base64') },
-    // A deleted key has no lease to keep.
+    // The old lease is named if the change has deleted the key or has set a lease. Otherwise the key still has it.
     ...(put === undefined || lease !== undefined ? { lease: previousLease } : {}),
   };
 }

@@ -27,6 +27,7 @@ export class OtherRegistries {
   /** Returns the prefix of the API server that owns this key. API servers start every prefix with a slash. */
   async above(key: string): Promise<string | undefined> {
     if (!key.startsWith('/')) return undefined;
+    // The candidates are the key's parent folders: `/a/b/c` gives '', `/a` and `/a/b`.
     const names = key.split('/', DEPTH_MAX + 2).slice(0, -1);
     return await this.#firstRegistry(names.map((_name, index) => names.slice(0, index + 1).join('/')));
   }
@@ -36,6 +37,7 @@ export class OtherRegistries {
     if (prefix.length > 0 && prefix[0] !== SLASH) return undefined;
     const wanted = { prefix: Buffer.from(prefix), after: undefined, limit: FOLDERS_MAX };
     const { items } = await liveTree(await this.#etcd.moment(), wanted, { pageMsMax: SEARCH_MS_MAX });
+    // Only a folder has a `node`, which is its prefix in base64url. `slice` removes the final slash.
     const folders = items.flatMap(({ node }) =>
       node === undefined ? [] : [Buffer.from(node, 'base64url').toString('latin1').slice(0, -1)],
     );
@@ -54,12 +56,14 @@ export class OtherRegistries {
     if (this.#cache.size >= CACHED_MAX) this.#cache.clear();
     const isRegistry = this.#hasNamespace(folder);
     this.#cache.set(folder, { atMs: nowMs, isRegistry });
+    // A failed read is not cached.
     isRegistry.catch(() => this.#cache.delete(folder));
     return await isRegistry;
   }
 
   async #hasNamespace(folder: string): Promise<boolean> {
     try {
+      // `REGISTRY_WITNESS` is `/namespaces/default`.
       const { pair } = await this.#etcd.read(Buffer.from(folder + REGISTRY_WITNESS, 'latin1'));
       return pair !== undefined && isStoredNamespace(pair.value);
     } catch (error) {

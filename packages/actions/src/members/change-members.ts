@@ -40,7 +40,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
   if (change.kind === 'add') newMember(change.name, change.peerUrls);
   using session = new ClusterSession(context);
   let cluster = await session.assess();
-  if (change.kind === 'promote' && mayGetName(cluster, change.member)) {
+  if (change.kind === 'promote' && mayBeUnnamedLearner(cluster, change.member)) {
     const { member } = change;
     await session.tell('waiting', {
       en: `waiting for the new member to report its name, because etcd does not know the name of ${member} yet`,
@@ -48,24 +48,27 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
     });
     await pollCluster(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {
       cluster = await session.assess();
-      return mayGetName(cluster, member) ? undefined : true;
+      // Polling continues while the result is undefined.
+      return mayBeUnnamedLearner(cluster, member) ? undefined : true;
     });
   }
-  const hash = hashFor(request, planChange(cluster, change).steps, cluster);
+  // A first plan shows whether the change needs a hash comparison. If so, the change is planned again with the hashes.
+  const hash = chooseHashMode(request, planChange(cluster, change).steps, cluster);
   if (hash !== 'never') cluster = await session.assess(hash);
   const planned = planChange(cluster, change);
   if (change.kind === 'add' && planned.steps.length > 0) await checkJoin(cluster, context);
+  // For an `add`, the start settings are shown even if an earlier run has already added the member.
   const added = change.kind === 'add' ? change : planned.steps.find((step) => step.kind === 'add-learner');
-  const others = cluster.members.filter(
+  const remaining = cluster.members.filter(
     (one) => !planned.steps.some((step) => step.kind === 'remove' && step.member === one),
   );
   const start =
     added &&
     planJoin(
-      { members: others },
+      { members: remaining },
       newMember(added.name, added.peerUrls),
       request,
-      await learnSettings(others, context.access, added),
+      await learnSettings(remaining, context.access, added),
     );
   return { ...planned, request, cluster, start, result: describePlan(change, planned, start) };
 }
@@ -81,6 +84,7 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   // With several members, the quorum already shows that their peer URLs work.
   const [only, ...others] = cluster.members.filter(({ isLearner }) => !isLearner);
   if (only === undefined || others.length > 0) return;
+  // `urlsFromHere` keeps the peer URLs that can be tested from this machine, and `askAddresses` probes their ports.
   const answers = [...(await askAddresses(urlsFromHere(only.peerUrls, access.endpoints))).values()];
   if (answers.includes('listens')) return;
   if (answers.length > 0 && only.peerUrls.every(dialsOwnHost)) throw notListening(only);
@@ -92,11 +96,8 @@ async function checkJoin(cluster: Assessment, { access, onProgress }: MemberCont
   await onProgress({ kind: 'note', text });
 }
 
-/**
- * Returns whether the member name in `word` may belong to a learner that has just started. A new learner's name is not in the member list
- * yet.
- */
-function mayGetName({ members }: Assessment, word: string): boolean {
+/** Returns whether `word` may name a learner that has just started, and whose name is not in the member list yet. */
+function mayBeUnnamedLearner({ members }: Assessment, word: string): boolean {
   const found = findMember(members, word);
   return (found === undefined ? members : [found]).some(({ name, isLearner }) => name === '' && isLearner);
 }
@@ -106,7 +107,7 @@ function mayGetName({ members }: Assessment, word: string): boolean {
  * takes, because the learner will copy the leader's data. Before a leader transfer or a backup, the user's `--hash` mode applies. With
  * `--hash never`, the hashes are not compared in either case.
  */
-function hashFor(
+function chooseHashMode(
   { hash, backup }: SettledChangeRequest,
   steps: readonly ChangeStep[],
   { votes }: Assessment,
@@ -132,6 +133,7 @@ export async function applyMemberChange(plan: MemberChangePlan, context: MemberC
   using session = new ClusterSession(context, plan.cluster);
   const full = request.backup && plan.steps.some(changesVotes) ? await session.backUp(plan.cluster) : undefined;
   // The cluster is assessed again, because a member may have failed or become the leader during the prompt or the backup.
+  // The hashes are compared again only for a leader transfer, whose choice of the new leader depends on them.
   let cluster = await session.assess(
     plan.steps.some(({ kind }) => kind === 'move-leader') && plan.cluster.facts.isHashed ? 'always' : 'never',
   );

@@ -38,20 +38,16 @@ export interface ListedCluster {
   failure?: EtcdOpsError;
 }
 
-/**
- * How many clusters are queried in parallel. A query of an unreachable cluster takes seconds, but does not delay the other parallel
- * queries.
- */
+/** How many clusters are queried in parallel, so that an unreachable cluster does not delay the others. */
 const CLUSTERS_MAX = 16;
 
-/**
- * Reads and assesses the members of each cluster. If a cluster cannot be read, its error is returned in the result instead of being thrown.
- */
+/** Reads and assesses the members of each cluster. The error of an unreadable cluster is returned in the result, and is not thrown. */
 export async function listMembers(
   clusters: readonly ClusterToList[],
   options: ReaderOptions & ObserveOptions,
 ): Promise<ListedCluster[]> {
   const listed: ListedCluster[] = [];
+  // All workers share one iterator, so each cluster is taken by exactly one of them.
   const sharedQueue = clusters.entries();
   const worker = async (): Promise<void> => {
     for (const [index, cluster] of sharedQueue) listed[index] = await listCluster(cluster, options);
@@ -92,21 +88,18 @@ export function describeMember(member: AssessedMember): {
   return { name: member.name || member.word, role: roleOf(member), fragmentation: fragmentationOf(member) };
 }
 
-/**
- * Returns the notes that are printed below the table of members. They describe the quorum, give advice, and say which members' data was not
- * compared.
- */
+/** Returns the notes below the table of members: the quorum, advice, and which members' data was not compared. */
 export function membersNotes(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
   const { equal, facts, advice, members } = cluster;
   // In a split brain, the notes only describe each side of the split. The repair commands are in the error that is printed after the table.
   if (facts.sides !== undefined) return splitSentences(facts.sides);
   const { en, zh } = equal.reason;
-  const hasFailed =
+  const isPartlyCompared =
     facts.isHashed && equal.value === 'unknown' && members.some(({ hash, hashFailure }) => hash ?? hashFailure);
   return [
     describeVotes(cluster),
     ...advice.map((one) => describeAdvice(one, flags)),
-    ...(hasFailed ? [{ en: `Not all members were compared (${en}).`, zh: `未能比较全部成员（${zh}）。` }] : []),
+    ...(isPartlyCompared ? [{ en: `Not all members were compared (${en}).`, zh: `未能比较全部成员（${zh}）。` }] : []),
   ];
 }
 
@@ -127,7 +120,7 @@ function failureOfCluster(
   hash: HashMode,
 ): EtcdOpsError | undefined {
   const facts = cluster === undefined ? {} : { ofCluster: cluster };
-  const named = (error: EtcdOpsError | undefined): EtcdOpsError | undefined => {
+  const withClusterName = (error: EtcdOpsError | undefined): EtcdOpsError | undefined => {
     if (cluster === undefined || error === undefined) return error;
     const { code, message, remedy, cause } = error;
     return EtcdOpsError.relayed(code, {
@@ -137,14 +130,16 @@ function failureOfCluster(
       cause,
     });
   };
-  if (assessment === undefined) return named(failure);
+  if (assessment === undefined) return withClusterName(failure);
   const { sides } = assessment.facts;
   if (sides !== undefined) {
     const wayOut = wayOutOf(assessment, 'split');
-    return named(new AdvisedError('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags));
+    return withClusterName(
+      new AdvisedError('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags),
+    );
   }
   const accessFailure = accessFailureOf(assessment);
-  if (accessFailure !== undefined) return named(accessFailure);
+  if (accessFailure !== undefined) return withClusterName(accessFailure);
   const { quorum, equal, members } = assessment;
   const name = cluster === undefined ? 'The cluster' : `The cluster ${cluster}`;
   if (quorum.value !== 'yes') {
@@ -157,16 +152,17 @@ function failureOfCluster(
     return new AdvisedError('ETCD_NO_LEADER', { message, wayOut, facts }, flags);
   }
   if (equal.value === 'no') {
-    const words = members.flatMap(({ word, sound }) => (sound.value === 'no' ? [word] : []));
+    const differing = members.flatMap(({ word, sound }) => (sound.value === 'no' ? [word] : []));
     const message = {
-      en: `${name} has members with different data${words.length === 0 ? '' : `: ${words.join(', ')}`}`,
-      zh: `各成员的数据不一致${words.length === 0 ? '' : `：${words.join('、')}`}`,
+      en: `${name} has members with different data${differing.length === 0 ? '' : `: ${differing.join(', ')}`}`,
+      zh: `各成员的数据不一致${differing.length === 0 ? '' : `：${differing.join('、')}`}`,
     };
     const wayOut = wayOutOf(assessment, 'member-differs', 'members-differ');
     return new AdvisedError('PROOF_FAILED', { message, wayOut, facts }, flags);
   }
+  // With `--hash always`, it is an error if a healthy voter could not be hashed.
   const unhashed = members.find(
     ({ hashFailure, state, isLearner }) => hashFailure && state === 'healthy' && !isLearner,
   );
-  return hash === 'always' ? named(unhashed?.hashFailure) : undefined;
+  return hash === 'always' ? withClusterName(unhashed?.hashFailure) : undefined;
 }

@@ -77,6 +77,7 @@ export class ClusterSession implements Disposable {
     this.reader[Symbol.dispose]();
   }
 
+  /** Reads the members' health, and waits for an election that is in progress. */
   async assess(hash: HashMode = 'never'): Promise<Assessment> {
     const { signal } = this.context;
     return await readAfterElection(async () => assessCluster(await this.reader.read({ signal, hash })), signal);

@@ -40,6 +40,7 @@ export async function performStep(
   const { signal, onProgress } = session.context;
   const client = session.reader.clientOf(chooseRecipient(step, cluster));
   const startedMs = performance.now();
+  // Phase 1: send the change, and retry the refusals that are temporary. Each distinct refusal is reported once.
   for (let reportedMessage = ''; ; await pause(PAUSE_MS, signal)) {
     try {
       await perform(step, client, signal);
@@ -55,6 +56,7 @@ export async function performStep(
         : undefined;
       if (learner !== undefined) throw learnerLimitError(learner, cluster);
       const isUnhealthy = UNHEALTHY.test(error.message);
+      // Any other refusal is final, and gets no time for retries.
       const retryMsMax = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;
       if (performance.now() - startedMs >= retryMsMax) {
         const lost = isUnhealthy && step.kind === 'add-learner' ? disconnectedVoters(await session.assess()) : [];
@@ -67,6 +69,7 @@ export async function performStep(
       reportedMessage = error.message;
     }
   }
+  // Phase 2: wait until the members report the change. `listed` says whether the member list could be read.
   const after = await pollCluster(EFFECT_MS_MAX, signal, async () => {
     const now = await session.assess();
     return now.listed.value === 'yes' && isDone(step, now) ? now : undefined;

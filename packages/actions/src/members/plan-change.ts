@@ -49,6 +49,7 @@ export function hasFix({ members }: Assessment, fix: Fix): boolean {
     if (status === undefined) return true;
     const [, minor = 0, patch = 0] = status.version.split(/[.-]/, 3).map(Number);
     const fixedPatch = fix[minor];
+    // A minor version without an entry has the fix only if it is newer than all entries.
     return fixedPatch === undefined ? Object.keys(fix).every((line) => Number(line) < minor) : patch >= fixedPatch;
   });
 }
@@ -95,11 +96,11 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
     en: `${name} joins as a learner: it has no vote yet, so the quorum stays ${votes.needed} of ${votes.voters}`,
     zh: `${name} 以 learner 身份加入：尚无投票权，投票成员仍为 ${votes.voters} 个，法定人数仍为 ${votes.needed}`,
   };
-  const same = members.find((member) => hasUrls(member, peerUrls));
+  const atSameUrls = members.find((member) => hasUrls(member, peerUrls));
   // An earlier call has already added this member, which may not have started yet.
-  if (same !== undefined && (same.name === name || same.name === '')) return { steps: [], why };
+  if (atSameUrls !== undefined && (atSameUrls.name === name || atSameUrls.name === '')) return { steps: [], why };
   const taken =
-    same ??
+    atSameUrls ??
     members.find((member) => member.name === name) ??
     peerUrls.map((url) => findMember(members, url)).find(Boolean);
   if (taken !== undefined) {
@@ -121,6 +122,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
 export function requireReachablePeers(cluster: Assessment, peerUrls: readonly string[]): void {
   const wrong = cluster.advice.find(({ problem }) => problem === 'member-address');
   if (wrong !== undefined) {
+    // `slice` removes the final full stop.
     throw refused({ en: wrong.message.en.slice(0, -1), zh: wrong.message.zh.slice(0, -1) }, wrong);
   }
   const [only, ...others] = cluster.members;
@@ -176,10 +178,11 @@ function unstartedHint(members: readonly AssessedMember[]): LocalizedText | unde
 export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
   const { facts, equal, majority, members, votes } = cluster;
   if (votes.voters === 1 || (!facts.isHashed && equal.value !== 'no')) return [];
-  const sound = facts.isHashed ? majority.filter((member) => member.sound.value === 'yes') : majority;
+  // `equal` says whether all members have the same data. A member is `sound` if it has the majority's data.
+  const soundMembers = facts.isHashed ? majority.filter((member) => member.sound.value === 'yes') : majority;
   const from = leaderOf(cluster);
-  if (from !== undefined && sound.includes(from)) return [];
-  const to = chooseNextLeader(sound, from);
+  if (from !== undefined && soundMembers.includes(from)) return [];
+  const to = chooseNextLeader(soundMembers, from);
   if (from?.status !== undefined && to !== undefined) return [{ kind: 'move-leader', from, to }];
   const denied = members.map(({ hashFailure }) => hashFailure).find(isAccessFailure);
   if (denied !== undefined) throw denied;
@@ -206,7 +209,7 @@ export function leaderOf({ members }: Assessment): AssessedMember | undefined {
 
 function planPromote(cluster: Assessment, member: AssessedMember): ChangeSteps {
   const name = memberName(member);
-  if (!member.isLearner) return done({ en: `${name} is a voting member`, zh: `${name} 已是投票成员` });
+  if (!member.isLearner) return noSteps({ en: `${name} is a voting member`, zh: `${name} 已是投票成员` });
   if (member.name === '') {
     const start = manual('start-members', {
       en: 'Start etcd on the host of that member first.',
@@ -214,7 +217,7 @@ function planPromote(cluster: Assessment, member: AssessedMember): ChangeSteps {
     });
     throw refused({ en: `${name} has not been started yet`, zh: `${name} 尚未启动` }, { manual: start });
   }
-  const why = weigh(cluster, { voters: 1, healthy: 1 }, { en: `promoting ${name}`, zh: `提升 ${name} ` });
+  const why = requireQuorumAfter(cluster, { voters: 1, healthy: 1 }, { en: `promoting ${name}`, zh: `提升 ${name} ` });
   return { steps: [{ kind: 'promote', member }], why };
 }
 
@@ -231,9 +234,12 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
     });
   }
   const why = weighRemoval(cluster, [member]);
-  const heir = member.status?.isLeader === true ? chooseNextLeader(cluster.members, member) : undefined;
+  const nextLeader = member.status?.isLeader === true ? chooseNextLeader(cluster.members, member) : undefined;
   // Moving the leadership first avoids an election, during which the cluster takes no writes.
-  return { steps: heir === undefined ? steps : [{ kind: 'move-leader', from: member, to: heir }, ...steps], why };
+  return {
+    steps: nextLeader === undefined ? steps : [{ kind: 'move-leader', from: member, to: nextLeader }, ...steps],
+    why,
+  };
 }
 
 /**
@@ -244,13 +250,13 @@ export function weighRemoval(cluster: Assessment, members: readonly AssessedMemb
   const names = members.map(memberName);
   const voters = members.filter(({ isLearner }) => !isLearner);
   const what = { en: `removing ${names.join(', ')}`, zh: `移除 ${names.join('、')} ` };
-  return weigh(cluster, { voters: -voters.length, healthy: -voters.filter(hasVote).length }, what);
+  return requireQuorumAfter(cluster, { voters: -voters.length, healthy: -voters.filter(hasVote).length }, what);
 }
 
 /** Plans a change of peer URLs. A wrong URL disconnects the member, so the others must have a quorum without it. */
 function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: readonly string[]): ChangeSteps {
   const name = memberName(member);
-  if (hasUrls(member, peerUrls)) return done({ en: `${name} already has this address`, zh: `${name} 已使用该地址` });
+  if (hasUrls(member, peerUrls)) return noSteps({ en: `${name} already has this address`, zh: `${name} 已使用该地址` });
   const other = cluster.members.find((one) => one !== member && one.peerUrls.some((url) => peerUrls.includes(url)));
   if (other !== undefined) {
     const owner = memberName(other);
@@ -266,7 +272,7 @@ function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: reado
     return { steps: [{ kind: 'update', member, peerUrls }], why };
   }
   const what = { en: `disconnecting ${name} until it listens at its new address`, zh: `${name} 在新地址监听之前离线` };
-  const why = weigh(cluster, { voters: 0, healthy: hasVote(member) ? -1 : 0 }, what);
+  const why = requireQuorumAfter(cluster, { voters: 0, healthy: hasVote(member) ? -1 : 0 }, what);
   return { steps: [{ kind: 'update', member, peerUrls }], why };
 }
 
@@ -313,7 +319,7 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
   }
   const to = word === undefined ? chooseNextLeader(members, from) : requireMember(members, word);
   if (to === from) {
-    return done({ en: `${memberName(from)} is already the leader`, zh: `${memberName(from)} 已是 leader` });
+    return noSteps({ en: `${memberName(from)} is already the leader`, zh: `${memberName(from)} 已是 leader` });
   }
   if (to === undefined) {
     throw refused({
@@ -321,16 +327,16 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
       zh: '没有其他健康的投票成员可接任 leader',
     });
   }
-  const [old, heir] = [memberName(from), memberName(to)];
+  const [oldName, nextName] = [memberName(from), memberName(to)];
   if (!hasVote(to) || to.sound.value === 'no') {
     throw refused({
-      en: `${heir} cannot become the leader, because it is not a healthy voting member`,
-      zh: `${heir} 不能接任 leader：需要健康的投票成员`,
+      en: `${nextName} cannot become the leader, because it is not a healthy voting member`,
+      zh: `${nextName} 不能接任 leader：需要健康的投票成员`,
     });
   }
   const why = {
-    en: `${heir} replaces ${old} as the leader; the voting members do not change`,
-    zh: `${heir} 接替 ${old}；投票成员不变`,
+    en: `${nextName} replaces ${oldName} as the leader; the voting members do not change`,
+    zh: `${nextName} 接替 ${oldName}；投票成员不变`,
   };
   return { steps: [{ kind: 'move-leader', from, to }], why };
 }
@@ -356,19 +362,26 @@ function hasUrls(member: AssessedMember, urls: readonly string[]): boolean {
  * Describes the votes after a change: `3 voting members, 2 healthy: removing m3 leaves 2 of 2, a quorum without a spare member`.
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no quorum is known to remain.
  */
-function weigh(cluster: Assessment, change: { voters: number; healthy: number }, what: LocalizedText): LocalizedText {
+function requireQuorumAfter(
+  cluster: Assessment,
+  change: { voters: number; healthy: number },
+  what: LocalizedText,
+): LocalizedText {
   const { members, votes } = cluster;
-  const before = members.filter(hasVote).length;
-  const [voters, healthy] = [votes.voters + change.voters, before + change.healthy];
+  const healthyBefore = members.filter(hasVote).length;
+  const [voters, healthy] = [votes.voters + change.voters, healthyBefore + change.healthy];
   const spare = healthy - votesNeeded(voters);
   const result = {
     en: spare < 0 ? 'which is not a quorum' : spare === 0 ? 'a quorum without a spare member' : `so ${spare} may fail`,
     zh: spare < 0 ? '不足法定人数' : spare === 0 ? '达到法定人数，但没有余量' : `还可容忍 ${spare} 个成员故障`,
   };
-  const isKnown = !members.some((member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member));
+  // A voter that is unreachable only from here may still be healthy, so the count is then a lower bound.
+  const isCountExact = !members.some(
+    (member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member),
+  );
   const description = {
-    en: `${votes.voters} voting members, ${before} ${isKnown ? '' : 'known to be '}healthy: ${what.en} leaves ${healthy} of ${voters}, ${result.en}`,
-    zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后，${voters} 个投票成员中有 ${healthy} 个健康，${result.zh}`,
+    en: `${votes.voters} voting members, ${healthyBefore} ${isCountExact ? '' : 'known to be '}healthy: ${what.en} leaves ${healthy} of ${voters}, ${result.en}`,
+    zh: `${votes.voters} 个投票成员，${isCountExact ? '' : '已知 '}${healthyBefore} 个健康：${what.zh}后，${voters} 个投票成员中有 ${healthy} 个健康，${result.zh}`,
   };
   if (spare >= 0) return description;
   throw refused(
@@ -377,7 +390,7 @@ function weigh(cluster: Assessment, change: { voters: number; healthy: number },
   );
 }
 
-function done(text: LocalizedText): ChangeSteps {
+function noSteps(text: LocalizedText): ChangeSteps {
   return { steps: [], why: text };
 }
 

@@ -49,6 +49,7 @@ export async function promoteLearner(
     if (isCompared) cluster = await compareLearner(findLearner, session, options);
     await performStep({ kind: 'promote', member: findLearner(cluster) }, cluster, session, options.timeoutMs);
   }
+  // The comparison before the promotion may have been impossible. In that case, it is made now, once the member is healthy.
   let isSound = findLearner(cluster).sound.value === 'yes';
   await pollCluster(EFFECT_MS_MAX, signal, async () => {
     cluster = await session.assess();
@@ -58,6 +59,7 @@ export async function promoteLearner(
   if (isCompared && !isSound) cluster = await session.assess('always');
   const member = findLearner(cluster);
   const { word, sound, state } = member;
+  // If the members differ and there is no majority, the new member's data cannot be trusted either.
   if (sound.value === 'no' || (!isSound && cluster.equal.value === 'no' && cluster.majority.length === 0)) {
     throw differsError(member);
   }
@@ -90,6 +92,7 @@ async function compareLearner(
   const deadline = performance.now() + timeoutMs;
   for (let inconclusiveCount = 0, isWaitReported = false; ; isWaitReported = true) {
     const startedMs = performance.now();
+    // A learner that is still copying cannot match yet, so no hashes are requested.
     const isCopying = ['behind', 'cut-off'].includes(findLearner(await session.assess()).state);
     const cluster = await session.assess(isCopying ? 'never' : 'always');
     requireChangeable(cluster);
@@ -100,18 +103,20 @@ async function compareLearner(
     if (state === 'lost') {
       throw refused({ en: `${word} is lost`, zh: `${word} 已丢失` }, wayOutOf(cluster, 'member-lost'));
     }
-    const denied = cluster.members.map((member) => member.hashFailure).find(isAccessFailure);
-    if (denied !== undefined) throw denied;
+    const accessFailure = cluster.members.map((member) => member.hashFailure).find(isAccessFailure);
+    if (accessFailure !== undefined) throw accessFailure;
     const voters = cluster.members.filter(({ isLearner }) => !isLearner);
+    // There is no verdict yet. Give up in three cases, each after some attempts. First: no voter is known to have correct data.
     if (!isCopying && !voters.some((voter) => voter.sound.value === 'yes') && ++inconclusiveCount >= COMPARISONS_MAX) {
       throw uncompared(learner, cluster);
     }
     if (!isCopying && hash === undefined && (hashFailure === undefined || hashFailure.code === 'ETCD_UNREACHABLE')) {
-      // The learner's hash cannot be read, because its peer URL is unreachable from here. The learner copied its data from a leader, so
-      // that data is correct if all voters agree. The learner is compared after its promotion instead.
+      // Second: the learner's hash cannot be read, because it is unreachable from here. It copied its data from a leader, so that data
+      // is correct if all voters agree. It is then compared after its promotion instead.
       if (isSourceSound || cluster.equal.value === 'yes') return cluster;
       if (cluster.equal.value === 'no' || ++inconclusiveCount >= COMPARISONS_MAX) throw uncompared(learner, cluster);
     }
+    // Third: the learner has caught up and still cannot be compared. The deadline ends the wait in any case.
     if ((lag === 0 && ++inconclusiveCount >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
       throw uncompared(learner, cluster);
     }
@@ -183,6 +188,7 @@ async function shrinkJoined(member: AssessedMember, { members }: Assessment, ses
     const ownAlarms = (await session.assess()).facts.alarms.filter(({ memberId }) => memberId === id);
     await disarm(client, 'NOSPACE', ownAlarms, { signal });
   }
+  // If the cluster is still short of space within its quota, suggest the command that frees it.
   const { room } = await session.assess();
   if (room.value !== 'no') return;
   await onProgress({ kind: 'command', text: room.reason, words: ['recover', 'space'] });

@@ -56,10 +56,10 @@ export async function applyMirrorRequest(
   return { status: await readMirrorStatus(context), notes };
 }
 
+/** How each simple request changes the stored requests. `take-back` drops all of them, including the promotion. */
 const CHANGES = {
   pause: (requests) => ({ ...requests, paused: true }),
-  // `resume` also cancels a pending promotion. Otherwise a mirror with a configured delay would keep ignoring that delay, as it does while
-  // a promotion is pending.
+  // `resume` also cancels a pending promotion. Otherwise the mirror would keep ignoring its configured delay.
   resume: (requests) => {
     const { paused: _, promoteAt: __, promoteTimeline: ___, ...others } = requests;
     return others;

@@ -4,10 +4,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import type { LoadedMirror } from './mirror-context.ts';
 
 const POLL_MS = 200;
-/**
- * If the mirror's checkpoint does not advance for this long, the mirror process may have stopped. A running mirror polls for requests every
- * second.
- */
+/** If the checkpoint stands still for this long, the mirror process may have stopped. A running one polls for requests every second. */
 const UNATTENDED_MS = 5_000;
 
 /**
@@ -22,6 +19,7 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
     return void (await target.load());
   }
   const deadline = monotonicMs() + waitMs;
+  // `isJudged` is set once promoting without the mirror has been tried at this checkpoint. It is tried again only at the deadline.
   let lastAdvance = { revision: target.checkpointRevision, atMs: monotonicMs(), isJudged: false };
   while (target.requests.promotedMs === undefined) {
     const nowMs = monotonicMs();
@@ -53,7 +51,9 @@ export async function awaitPromotion(context: LoadedMirror): Promise<void> {
 async function promoteWithoutMirror(context: LoadedMirror, { isOverdue }: { isOverdue: boolean }): Promise<boolean> {
   const { target, source, onProgress } = context;
   const { checkpoint, requests } = target;
+  // During the initial copy, the target has no complete revision.
   if (checkpoint === undefined || checkpoint.copying === true) return false;
+  // `latest` stands for the source's current revision, if the source still responds.
   const head = requests.promoteAt === 'latest' ? await source.liveHead(checkpoint) : undefined;
   const goal =
     head === undefined ? requests : { ...requests, promoteAt: head.revision, promoteTimeline: head.timeline };
@@ -63,6 +63,7 @@ async function promoteWithoutMirror(context: LoadedMirror, { isOverdue }: { isOv
     return false;
   }
   const promoted = { ...requests, promotedMs: systemClock.now() };
+  // The write fails if the mirror process has moved the checkpoint in the meantime.
   if ((await target.writeRequests(promoted, { isAtCheckpoint: true })) !== 'done') return false;
   onProgress?.({
     en: `no mirror process responded, so mirroring ends and the target cluster is promoted as it is: keys whose lease has expired are missing${isConsistent ? '' : ', and other keys may differ from the source'}`,

@@ -10,10 +10,7 @@ import {
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { ResolvedMoment } from '../moment/resolve-moment.ts';
 
-/**
- * The maximum number of attempts to write a user's request to a mirror, such as pause or promote, if there are write conflicts. Conflicts
- * are rare: the mirror only reads requests, so a conflict needs a second user who writes at the same time.
- */
+/** How often a request to a mirror is written after conflicts. They are rare, because they need a second user at the same time. */
 const REQUEST_TRIES_MAX = 5;
 const TARGET_DEADLINE_MS = 10_000;
 
@@ -25,9 +22,7 @@ export interface SourceHead {
 
 export interface MirrorBackups {
   inventory(): Promise<Inventory>;
-  /**
-   * Resolves a restore target with `resolveMoment`. It first requests the upload of all captured changes, and lists the repository again.
-   */
+  /** Resolves a restore target with `resolveMoment`, after it has flushed the backlog and listed the repository again. */
   resolve(target: RestoreTarget): Promise<ResolvedMoment>;
 }
 
@@ -146,6 +141,7 @@ export async function storedTimelines({
   }
 }
 
+/** Returns the newest revision in the backups of a timeline. */
 export function storedEnd({ fulls, deltas }: Pick<StoredTimeline, 'fulls' | 'deltas'>): number {
   const ofDeltas = deltas.reduce((end, { last }) => Math.max(end, last), 0);
   return fulls.reduce((end, { revision }) => Math.max(end, revision), ofDeltas);

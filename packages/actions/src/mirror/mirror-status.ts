@@ -60,10 +60,10 @@ async function observeState(
   const { checkpoint, requests } = mirror.target;
   if (requests.promotedMs !== undefined) return { state: 'promoted' };
   if (checkpoint === undefined) return { state: 'new' };
-  // Read the mirror's heartbeats. Mirrors of earlier etcd-ops releases send none (`givesSigns` is unset), so it is unknown whether they are
-  // running.
+  // The signs of life are the mirror's heartbeats. Earlier releases send none (`givesSigns` is unset), so `isRunning` is then undefined.
   const signs = await readSignsOfLife(keys, name);
   const isRunning = signs.length > 0 || (checkpoint.givesSigns === true ? false : undefined);
+  // `changedKey` is a mirrored key that another client has written in the target.
   if (checkpoint.changedKey !== undefined) return { state: 'stopped', reason: 'foreign-write', isRunning };
   if (requests.paused === true) return { state: 'paused', isRunning };
   if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };

@@ -54,9 +54,11 @@ export async function planSkips(
     request.kind === 'skip'
       ? request.revisions.map((named) => skipOfRevision(named, range))
       : [skipOfDeletions(request.prefix, beforeMs, range)];
+  // A mirror without backups replays changes only as long as it can resume its watch.
   if (mirror.source.backups === undefined && !(await canResumeWatch(mirror, range))) throw notReplayed();
   const notes =
     request.kind === 'skip' ? notesOfFuture(request.revisions, range) : await notesOfPrefix(request.prefix, mirror);
+  // Nothing could be read about the source, so the checks above had no data.
   if (range.live === undefined && (range.timelines?.length ?? 0) === 0) {
     notes.push(unchecked(checkpoint.source.timeline));
   }
@@ -69,20 +71,27 @@ export async function planSkips(
  */
 export function skipOfRevision({ revision, timeline: namedTimeline }: NamedRevision, range: ReplayRange): Skip {
   const { checkpoint, timelines } = range;
-  const own = checkpoint.source.timeline;
+  const mirrorTimeline = checkpoint.source.timeline;
   const newest = newestTimeline(range);
   const stored = timelines?.find(({ timeline }) => timeline === newest);
-  const isOnNewest = newest === own || stored === undefined || hasBegun(stored, revision - 1);
-  const skip = { revision, timeline: namedTimeline ?? (isOnNewest ? newest : own) };
+  // A revision without a timeline belongs to the newest timeline, unless that timeline's backups begin only after the revision.
+  const isOnNewest = newest === mirrorTimeline || stored === undefined || hasBegun(stored, revision - 1);
+  const skip = { revision, timeline: namedTimeline ?? (isOnNewest ? newest : mirrorTimeline) };
   requireAhead(skip, checkpoint);
   if (skip.timeline > newest) throw noTimeline(skip.timeline, newest);
-  if (skip.timeline < newest) throw forked(own, newest);
-  if (newest > own && (stored?.fulls.length ?? 0) === 0) {
-    throw timelines === undefined ? forked(own, newest) : notStored(newest);
+  if (skip.timeline < newest) throw forked(mirrorTimeline, newest);
+  // The mirror switches to a new timeline by copying a full snapshot, so the skip can be checked only once there is one.
+  if (newest > mirrorTimeline && (stored?.fulls.length ?? 0) === 0) {
+    throw timelines === undefined ? forked(mirrorTimeline, newest) : notStored(newest);
   }
+  // A revision after the end of the backups comes from the event stream, change by change.
   if (stored === undefined || revision > replayedEnd(stored, range)) return skip;
   // The mirror reaches the preceding revision either by replaying changes from its current position, or by copying a full snapshot.
-  const starts = [...stored.fulls.map((full) => full.revision), ...(newest === own ? [checkpoint.revision] : [])];
+  const starts = [
+    ...stored.fulls.map((full) => full.revision),
+    ...(newest === mirrorTimeline ? [checkpoint.revision] : []),
+  ];
+  // Take the latest start before the revision (-1 if there is none), and require unbroken deltas from there.
   const start = starts.reduce((latest, one) => (one < revision ? Math.max(latest, one) : latest), -1);
   if (start < 0 || chooseDeltas(stored.deltas, start, replayedEnd(stored, range)) === undefined) throw notReplayed();
   return skip;
@@ -94,9 +103,10 @@ export function skipOfRevision({ revision, timeline: namedTimeline }: NamedRevis
  */
 export function skipOfDeletions(deletionsBelow: string, beforeMs: number, range: ReplayRange): Skip {
   const { checkpoint, live, timelines } = range;
-  const own = checkpoint.source.timeline;
-  if (newestTimeline(range) > own) throw forked(own, newestTimeline(range));
-  const stored = timelines?.find(({ timeline }) => timeline === own);
+  const mirrorTimeline = checkpoint.source.timeline;
+  if (newestTimeline(range) > mirrorTimeline) throw forked(mirrorTimeline, newestTimeline(range));
+  const stored = timelines?.find(({ timeline }) => timeline === mirrorTimeline);
+  // `chooseDeltas` returns undefined if the deltas have a gap.
   const isReplayed =
     stored === undefined || chooseDeltas(stored.deltas, checkpoint.revision, replayedEnd(stored, range)) !== undefined;
   if (!isReplayed) throw notReplayed();
@@ -117,12 +127,15 @@ function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
 
 /** Returns whether a mirror of a running cluster can resume with a watch, instead of copying the source's newest state. */
 async function canResumeWatch({ source, target }: LoadedMirror, { checkpoint, live }: ReplayRange): Promise<boolean> {
+  // A pending comparison or repair makes the mirror copy the source's newest state.
   if (checkpoint.mustCompare === true || isRepairRequested(target)) return false;
   if (live === undefined) return true;
+  // `open` returns undefined if the source has compacted the mirror's revision.
   await using state = await source.open(checkpoint);
   return state !== undefined;
 }
 
+/** Warns about revisions that the source has not reached yet. */
 function notesOfFuture(revisions: readonly NamedRevision[], { live }: ReplayRange): LocalizedText[] {
   const future = revisions
     .map(({ revision }) => revision)
@@ -142,9 +155,11 @@ function notesOfFuture(revisions: readonly NamedRevision[], { live }: ReplayRang
  */
 async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Promise<LocalizedText[]> {
   const { checkpoint } = target;
-  const there = atTarget(keyBytes(prefix), new KeyMapping(checkpoint!.prefix, checkpoint!.toPrefix));
-  const hasKeys = there !== undefined && (await keys.scan(there, { keysOnly: true }).next()).done !== true;
+  const targetPrefix = atTarget(keyBytes(prefix), new KeyMapping(checkpoint!.prefix, checkpoint!.toPrefix));
+  const hasKeys =
+    targetPrefix !== undefined && (await keys.scan(targetPrefix, { keysOnly: true }).next()).done !== true;
   if (hasKeys) return [];
+  // The user may have meant a pattern, such as `/app/*`. That is an error instead of a warning.
   refusePattern(prefix, '--deletions-below');
   return [
     {

@@ -30,6 +30,7 @@ export async function planPromotion(
   mirror: LoadedMirror,
 ): Promise<PromotionPlan> {
   const kind = 'promote';
+  // The mirror is already promoted, so there is nothing to plan.
   if (mirror.target.requests.promotedMs !== undefined) return { kind, goal: {} };
   if (timeMs !== undefined) return promotionTo(await awaitTime(mirror, timeMs));
   if (pin !== undefined) return promotionTo(await requireBackups(mirror).resolve({ kind: 'snapshot', key: pin }));
@@ -37,6 +38,7 @@ export async function planPromotion(
     // Read the backups only if this process copies the remaining changes itself. A running mirror reads the NATS event stream instead, and
     // its promotion must work even if the store was lost with the source.
     const newest = mirror.source.catchUp && (await mirror.source.backups?.resolve({ kind: 'latest' }));
+    // Only the warnings are taken from the backups. The goal stays `latest`.
     return { ...(newest && promotionTo(newest)), kind, goal: { promoteAt: 'latest' } };
   }
   return {
@@ -60,6 +62,7 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
       remedy: 'For an earlier state, run `etcd-ops mirror --from-repository --revision N --replace`.',
     });
   }
+  // A promotion also ends a pause, and replaces the goal of an earlier promotion.
   await changeRequests(target, (requests) => {
     const { paused: _, promoteTimeline: __, ...others } = requests;
     return { ...others, ...goal };
@@ -75,6 +78,7 @@ async function findTimeline(mirror: LoadedMirror, revision: number): Promise<num
   const position = mirror.target.checkpoint!;
   if (revision === position.revision) return position.source.timeline;
   const found = (await storedTimelines(mirror))?.findLast((stored) => hasBegun(stored, revision));
+  // The mirror never returns to an earlier timeline.
   return Math.max(found?.timeline ?? 0, position.source.timeline);
 }
 
@@ -106,6 +110,7 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
     });
   }
   const backups = requireBackups(mirror);
+  // The end of the backups at the last attempt, as revision@timeline.
   let backupsEnd: string | undefined;
   const probe = async (): Promise<ResolvedMoment | undefined> => {
     const resolved = await backups.resolve({ kind: 'time', timeMs });
@@ -132,12 +137,14 @@ async function awaitTime(mirror: LoadedMirror, timeMs: number): Promise<Resolved
 /** Returns whether changes from before the requested time may be missing: the source is ahead of the backups, or its state is unknown. */
 async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedMirror): Promise<boolean> {
   const { store, inventory } = backups;
+  // Changes can be missing only if the time lies after the end of the backups, so that it has resolved to their newest state.
   const isAfterEnd = plan.warnings.some(({ id }) => id === 'timeAfterLastCapture' || id === 'newerTimelineTooYoung');
   if (!isAfterEnd || !isNewestState(plan, inventory)) return false;
   const live = await mirror.source.liveHead(mirror.target.checkpoint!);
   if (live === undefined && unstoredWarnings(backups).length > 0) return true;
   const writer = writerOf(await readBackupWriters(store, inventory, mirror.signal), plan.timeline);
   if ((writer?.record.headRevision ?? 0) > plan.revision) return true;
+  // The source is ahead if it is on a later timeline, or at a later revision of the same one.
   return live !== undefined && (live.timeline - plan.timeline || live.revision - plan.revision) > 0;
 }
 
@@ -145,7 +152,7 @@ async function mayLackChanges({ plan, backups }: ResolvedMoment, mirror: LoadedM
 export async function clientChanges({ endpoints, target, keys, name }: LoadedMirror): Promise<ClientChanges> {
   const { prefix, toPrefix, revision } = target.checkpoint!;
   const leases = await readLeaseRecords(keys, name);
-  const kubernetes = new KeyMapping(prefix, toPrefix).toTarget(Buffer.from(KUBERNETES_KEY));
+  const kubernetesKey = new KeyMapping(prefix, toPrefix).toTarget(Buffer.from(KUBERNETES_KEY));
   return {
     endpoints,
     ...(prefix === toPrefix ? {} : { prefix, toPrefix }),
@@ -156,6 +163,6 @@ export async function clientChanges({ endpoints, target, keys, name }: LoadedMir
     ...(leases.length === 0
       ? {}
       : { leaseSecondsMin: leases.reduce((min, { ttlSeconds }) => Math.min(min, ttlSeconds), Infinity) }),
-    isKubernetes: kubernetes !== undefined && (await keys.read([kubernetes])).length > 0,
+    isKubernetes: kubernetesKey !== undefined && (await keys.read([kubernetesKey])).length > 0,
   };
 }

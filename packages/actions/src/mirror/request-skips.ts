@@ -22,6 +22,7 @@ export async function requestSkips(target: MirrorTarget, added: readonly Skip[])
   return added.flatMap((skip) => noteOfLateness(skip, atRequest) ?? noteOfPart(skip, atRequest) ?? []);
 }
 
+/** Warns if a skip of deletions has no effect, because the mirror has already copied all revisions up to `upTo`. */
 function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | undefined {
   if ('revision' in skip || skip.upTo === undefined || isAhead(skip.upTo, checkpoint)) return undefined;
   return {
@@ -48,9 +49,10 @@ function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): Localiz
  * are dropped.
  */
 function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: Checkpoint): Skip[] {
+  // The map removes duplicates.
   const all = [...new Map([...skips, ...added].map((skip) => [JSON.stringify(skip), skip])).values()];
-  const passed = all.filter((one) => 'revision' in one && !isAhead(one, checkpoint));
-  const dropped = new Set(passed.slice(0, Math.max(0, all.length - SKIPS_MAX)));
+  const finished = all.filter((one) => 'revision' in one && !isAhead(one, checkpoint));
+  const dropped = new Set(finished.slice(0, Math.max(0, all.length - SKIPS_MAX)));
   if (all.length - dropped.size <= SKIPS_MAX) return all.filter((one) => !dropped.has(one));
   throw new EtcdOpsError('LIMIT_EXCEEDED', {
     message: `A mirror can have at most ${SKIPS_MAX} pending requests to skip changes`,
@@ -59,6 +61,7 @@ function withSkips(skips: readonly Skip[], added: readonly Skip[], checkpoint: C
   });
 }
 
+/** Returns whether the mirror has not reached this revision yet. */
 function isAhead(skip: Extract<Skip, { revision: number }>, { revision, source }: Checkpoint): boolean {
   const { timeline = source.timeline } = skip;
   return timeline === source.timeline ? skip.revision > revision : timeline > source.timeline;

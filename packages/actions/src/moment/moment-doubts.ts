@@ -6,6 +6,7 @@ import { readWriterRecords, type WriterRecords } from './writer-records.ts';
 import type { ListedBackups } from './listed-backups.ts';
 import { dependsOnLater, formerEndWarnings, unstoredWarnings } from './unstored-changes.ts';
 
+/** The warnings that question whether a point in time has resolved to the intended state. */
 const DOUBTS: readonly WarningId[] = [
   'changesNotStored',
   'writerUnreachable',
@@ -43,6 +44,7 @@ export async function momentDoubts(
   if (to.kind === 'revision' || to.kind === 'snapshot') return [];
   const { inventory } = backups;
   const records = given ?? (await readWriterRecords(backups, signal));
+  // If etcd is known to have been unchanged up to the requested time, what the daemons saw later does not matter.
   const isTimeCovered = to.kind === 'time' && to.timeMs <= unchangedUntilMs(found, records);
   const doubts: Warning[] = unstoredWarnings(backups, isTimeCovered ? undefined : records, nowMs).filter(({ facts }) =>
     dependsOnLater(to, found, facts),
@@ -74,6 +76,7 @@ function deletionWarnings({ retention }: Inventory, found: State, nowMs: number)
   const pins = retention?.pins ?? [];
   const activeAlarmPins = alarmPins(pins, nowMs)
     .filter(({ at }) => (found.latestObservedMs ?? nowMs) - Date.parse(at) < DELETION_ALARM_MS)
+    // An alarm's pin keeps the revision just before the deletion.
     .map(({ pin }) => pins.find(({ record }) => record.id === pin)!.record)
     .filter(({ timeline, revision }) => timeline === found.timeline && revision < found.revision)
     .toSorted((left, right) => left.revision - right.revision);

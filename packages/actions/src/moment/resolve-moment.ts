@@ -53,6 +53,7 @@ export async function resolveMoment(
   const { signal, allowOlder } = options;
   // Read the writer records while the restore is being planned, because planning often needs a round trip to the store too.
   const readRecords = lazily(async () => options.records ?? (await readWriterRecords(backups, signal)));
+  // An exact revision or backup needs no records. The `catch` avoids an unhandled rejection if planning fails first.
   const reading = to.kind === 'revision' || to.kind === 'snapshot' ? undefined : readRecords();
   reading?.catch(() => undefined);
   try {

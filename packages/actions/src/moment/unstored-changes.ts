@@ -27,39 +27,44 @@ export function unstoredWarnings(
   const range = restorableRanges(inventory).at(-1);
   if (range === undefined) return [];
   const { timeline, to: revision } = range;
+  // There are two sources of evidence: the writer records, and the result of the flush (`unstored`).
   const { reached: reachedPerRecords, hosts, last: lastWriter } = compareWithEnd(records, range, nowMs);
   const end = { ...describeEnd(range), hosts };
+  // The flush result is ignored if a daemon has seen etcd after the result's time, `leftAt`.
   const isFlushOutdated =
     unstored?.leftAt !== undefined && lastWriter !== undefined && lastWriter.seen.at > unstored.leftAt;
   const flush = isFlushOutdated ? undefined : unstored;
   const { reached: reachedPerFlush, unreachable, captured, isPaused = false, reason = '' } = flush ?? {};
+  // The last captured change is on a later timeline than the backups, or at a later revision.
   const isCapturedAhead = captured !== undefined && (captured.timeline - timeline || captured.revision - revision) > 0;
-  // If a later revision was captured, use it instead of the revision that etcd last reported, because the capture is more recent.
+  // What etcd reported counts only if it is above `knownTo`. A captured revision is the more recent evidence, so it raises that limit.
   const knownTo = !isCapturedAhead ? revision : captured.timeline === timeline ? captured.revision - 1 : Infinity;
   const isBehind = newestAbove(knownTo, [reachedPerFlush, reachedPerRecords]) !== undefined;
   const reached = isBehind ? findSeenAfterEnd({ inventory, unstored: flush }, range, records) : undefined;
+  // A flush result without any details means that the daemon responded, but could not upload.
   const hasFlushFailed = flush !== undefined && unreachable === undefined && captured === undefined;
-  const lacks: MissingChangesWarning[] = [];
+  const warnings: MissingChangesWarning[] = [];
   if (reached !== undefined || isCapturedAhead || isPaused || hasFlushFailed) {
     const known = { ...(captured && { captured }), ...(reached && { reached }), ...(isPaused && { isPaused }) };
-    lacks.push(new Warning('changesNotStored', { ...end, ...known, reason: unreachable === undefined ? reason : '' }));
+    warnings.push(
+      new Warning('changesNotStored', { ...end, ...known, reason: unreachable === undefined ? reason : '' }),
+    );
   }
   if (unreachable !== undefined) {
     const heard = lastWriter && { heard: lastWriter.heard };
-    lacks.push(
+    warnings.push(
       new Warning('writerUnreachable', { ...end, ...heard, cluster: inventory.cluster, place: unreachable, reason }),
     );
   }
-  if (lacks.length > 0 || lastWriter === undefined) return lacks;
+  // Without evidence of missing changes, warn only if the daemon's state leaves it unknown whether there are any.
+  if (warnings.length > 0 || lastWriter === undefined) return warnings;
   const { state, heard, seen } = lastWriter;
   if (state === 'silent') return [new Warning('writerSilent', { ...end, heard })];
   if (state === 'restarted') return [new Warning('writerWithoutEtcd', { ...end, heard: { ...heard, at: seen.at } })];
   return [];
 }
 
-/**
- * Warns about changes that are missing at the end of an earlier timeline. Users restore an earlier timeline after etcd has restarted empty.
- */
+/** Warns about changes that are missing at the end of an earlier timeline, which users restore after etcd has restarted empty. */
 export function formerEndWarnings(
   inventory: Inventory,
   timeline: number,
@@ -71,8 +76,8 @@ export function formerEndWarnings(
   if (range === undefined || range === ranges.at(-1)) return [];
   // Standby daemons are ignored, because they do not know which timeline their revisions belong to.
   const records = { writers, standbys: [] };
-  const { reached: due, hosts } = compareWithEnd(records, range, nowMs);
-  const reached = due && findSeenAfterEnd({ inventory }, range, records);
+  const { reached: overdue, hosts } = compareWithEnd(records, range, nowMs);
+  const reached = overdue && findSeenAfterEnd({ inventory }, range, records);
   return reached === undefined
     ? []
     : [new Warning('changesNotStored', { ...describeEnd(range), hosts, reached, reason: '' })];
@@ -91,10 +96,11 @@ export function findSeenAfterEnd(
   const isNewest = restorableRanges(inventory).at(-1)?.timeline === end.timeline;
   const recorded = findResponses({ writers, standbys: isNewest ? standbys : [] }, end.timeline);
   const { reached, captured } = unstored ?? {};
+  // If the capture has moved on to a later timeline, the flush result is not about this one either.
   if (!isNewest || (captured?.timeline ?? 0) > end.timeline) return newestAbove(end.to, recorded);
   const { timeline, revision = 0, at } = captured ?? {};
-  const received = timeline === end.timeline && at !== undefined ? { revision, at } : undefined;
-  return newestAbove(end.to, [...recorded, reached, received]);
+  const capturedRevision = timeline === end.timeline && at !== undefined ? { revision, at } : undefined;
+  return newestAbove(end.to, [...recorded, reached, capturedRevision]);
 }
 
 function describeEnd({ timeline, to: revision, toTimeMs }: RestorableRange) {

@@ -24,10 +24,7 @@ export interface WriterRecords {
 
 /** What the writer records reveal about changes that were made after the newest backup. */
 export interface AfterEnd {
-  /**
-   * A revision that etcd reached, but that is missing from the backups. It is not set if the revision is only waiting for the next regular
-   * upload.
-   */
+  /** A revision that etcd reached, but that is missing from the backups. Not set if it is only waiting for the next regular upload. */
   reached?: SeenRevision | undefined;
   /** The hosts whose state directories may contain a backlog. */
   hosts: string[];
@@ -70,12 +67,16 @@ export function compareWithEnd({ writers, standbys }: WriterRecords, end: Restor
   if (lastWriter === undefined) return { hosts: [] };
   const { record, seen, heard } = lastWriter;
   const state = stateOf(lastWriter, nowMs);
+  // While the daemon runs, a revision after the end is reported only once its upload is overdue.
   const uploadDelayMsMax = storingMs(record.deltaPeriodMs ?? DELTA_PERIOD_MS);
+  // The time since etcd's last response is the age of the record plus the time for which etcd had then been silent.
   const isUploadOverdue = state !== 'running' || nowMs - lastWriter.heardMs + lastWriter.silentMs > uploadDelayMsMax;
   const ofStandbys = seenByStandbysAfter(lastWriter, standbys).filter(
     ({ at }) => state !== 'running' || nowMs - Date.parse(at) > uploadDelayMsMax,
   );
+  // `record.due` is a revision that the daemon itself has recorded as overdue for upload.
   const reached = newestAbove(end.to, [isUploadOverdue ? seen : undefined, ...ofStandbys, record.due]);
+  // A backlog may be with the last daemon, with one that saw a later revision, and with one that went silent after the backups' end.
   const hosts = ofTimeline
     .filter(
       (one) =>
@@ -119,11 +120,14 @@ export function findLastSeen({ writers, standbys }: WriterRecords, timeline: num
 
 /** Returns the daemons that have written a timeline, sorted so that the daemon with the most recent response from etcd comes first. */
 function writersOfTimeline(writers: readonly WriterEntry[], timeline: number): Writer[] {
-  return writers
-    .map((entry) => asOfTimeline(entry, timeline))
-    .filter(({ record }) => record.state !== 'claims' && record.timeline === timeline)
-    .flatMap((entry) => describeWriter(entry) ?? [])
-    .toSorted((left, right) => right.seenMs - left.seenMs);
+  return (
+    writers
+      .map((entry) => asOfTimeline(entry, timeline))
+      // A daemon in the state `claims` has not begun to write yet.
+      .filter(({ record }) => record.state !== 'claims' && record.timeline === timeline)
+      .flatMap((entry) => describeWriter(entry) ?? [])
+      .toSorted((left, right) => right.seenMs - left.seenMs)
+  );
 }
 
 /** Returns the revisions of the same cluster that standbys saw after the active daemon's last response from etcd, newest first. */
@@ -148,13 +152,14 @@ function asOfTimeline(entry: WriterEntry, timeline: number): WriterEntry {
 type Writer = NonNullable<ReturnType<typeof describeWriter>>;
 
 /**
- * Summarises what a writer record says about etcd. Returns undefined if the record has no revision, for example because the daemon takes
- * no deltas.
+ * Summarises a writer record. `seen` is the daemon's last response from etcd, and `heard` is its last renewal of the record. Returns
+ * undefined if the record has no revision, for example because the daemon takes no deltas.
  */
 function describeWriter(entry: WriterEntry) {
   const { record } = entry;
   const seen = record.headRevision === undefined ? record.due : { revision: record.headRevision, at: record.seenAt };
   if (seen === undefined) return undefined;
+  // Correct for the daemon's clock skew, so that the times of different daemons can be compared.
   const aheadMs = record.skew?.isOver === false ? record.skew.aheadSeconds * 1_000 : 0;
   // Use the later of two times. The record's modification time may be outdated, because it comes from a listing that services cache.
   const heardMs = Math.max(entry.modifiedAtMs, Date.parse(seen.at) + (record.silentMs ?? 0));
@@ -173,6 +178,7 @@ function stateOf({ entry }: Writer, nowMs: number): WriterState {
   const { state, isRemoved, silentMs, due } = entry.record;
   if (isRemoved === true) return 'ended';
   if (state === 'writes' && (!isLiveWriter(entry, nowMs) || renewalDueMs(entry) < nowMs)) return 'silent';
+  // `silentMs` is recorded only after etcd has responded to this process.
   if (due !== undefined && silentMs === undefined) return 'restarted';
   return state === 'ended' ? 'ended' : 'running';
 }

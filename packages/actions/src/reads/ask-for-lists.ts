@@ -33,6 +33,7 @@ export async function askForHistory(
   }
   const { first, pages } = await askRestorers({ read: 'history', answer: historyAnswerSchema }, request, context);
   receiveWarnings(first, context);
+  // `joinEntries` reassembles a value that was too large for one message.
   async function* entries(): AsyncGenerator<NotedEntry, void, undefined> {
     for await (const one of joinEntries(
       entriesOf(pages, (page) => page.history),
@@ -52,6 +53,7 @@ export async function askForHistory(
       } = one;
       const key = keyBytes(one.key);
       const value = decodeValue(one.value) ?? Buffer.alloc(0);
+      // The restorer sends `time` if it is close, and otherwise `before` as an upper bound.
       const reachedAt = time ?? before;
       yield {
         revision,
@@ -85,8 +87,10 @@ export async function askForDiff(request: DiffReadRequest, context: RemoteReadCo
   const message = { ...request, from: encodeWord(request.from), to: encodeWord(request.to) };
   const { first, pages } = await askRestorers({ read: 'diff', answer: diffAnswerSchema }, message, context);
   receiveWarnings(first, context);
+  // The values arrive with each change, and are kept until the caller has dropped that change.
   const values = new WeakMap<KeyChange, ValuesOfChange>();
   async function* changes(): AsyncGenerator<KeyChange, void, undefined> {
+    // `joinEntries` reassembles values that were too large for one message.
     for await (const one of joinEntries(
       entriesOf(pages, (page) => page.changes),
       'before',
@@ -109,6 +113,7 @@ export async function askForDiff(request: DiffReadRequest, context: RemoteReadCo
   };
 }
 
+/** The defaults for the amounts at `since`, which a response omits if there is no `since`. */
 const NOTHING_BEFORE = { keysBefore: 0, liveBytesBefore: 0 };
 
 /** Asks the restorer service over NATS to measure the space that keys use. */

@@ -27,6 +27,7 @@ export async function askRestorers<Answer extends Page>(
   };
   const rest = readPages(bus, read, message, { answer, signal, ...(onOpening && { onProgress: onOpening }) });
   const { value } = await rest.next().finally(onAnswer);
+  // `value` is void if the response has no page.
   const first = required(value || undefined);
   async function* pages(): AsyncGenerator<Answer, void, undefined> {
     yield first;
@@ -83,11 +84,14 @@ export function missingExplainer(
   return async ({ isEmpty }) => {
     const { key, end, fromKey, namespace, kind, objectName, registryPrefix, destination } = request;
     const isOneKey = key !== undefined && end === undefined && fromKey !== true;
+    // A kind such as `deployment/web` names an object too.
     const names = [...(objectName ?? []), ...(kind?.filter((word) => word.includes('/')) ?? [])];
+    // Only a single key, an object name or a namespace can be checked for a typo.
     if (!isEmpty || (!isOneKey && names.length === 0 && namespace === undefined)) return;
     const named = names.length === 0 ? { key, namespace } : { namespace, kind, objectName };
     const history = { read: 'history' as const, answer: historyAnswerSchema };
     const { pages } = await askRestorers(history, { ...named, registryPrefix, destination }, context);
+    // One entry in the whole history is enough to show that the name exists.
     for await (const _ of entriesOf(pages, (page) => page.history)) return;
     const what = key ?? (names.length === 0 ? namespace! : names).join(', ');
     context.onHint?.({

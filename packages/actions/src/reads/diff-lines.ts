@@ -24,6 +24,7 @@ function indentJson(text: string): string | undefined {
   if (tryParseJson(text) === undefined) return undefined;
   let depth = 0;
   const lineBreak = (): string => `\n${'  '.repeat(depth)}`;
+  // The tokens are: a string, an empty array or object, a punctuation mark, or whitespace, which is dropped.
   return text.trim().replaceAll(/"(?:[^"\\]|\\.)*"|[[{]\s*[\]}]|[[{\]},:]|\s+/g, (part) => {
     if (part.startsWith('"') || /^[[{]\s*[\]}]$/.test(part)) return part;
     if (part === ':') return ': ';

@@ -50,6 +50,7 @@ export async function readDiff(request: DiffReadRequest, context: ReadContext): 
   return {
     before,
     after,
+    // `known` drops the keys that only look deleted, because an API server does not show them.
     changes: servedSide?.known(changes) ?? changes,
     explainMissing,
     assertComplete: servedSide && (() => servedSide.assertComplete()),
@@ -83,6 +84,7 @@ async function compareInFile(
 ): Promise<Compared> {
   const { from, to } = request;
   const file = await context.backups.open({});
+  // The live side may need the other side. If both sides are live, the file's newest state takes that place.
   const momentAt = async (word: MomentWord, other: MomentWord): Promise<Moment> => {
     if (word.kind === 'live') {
       return await openLive(() => momentAt(other.kind === 'live' ? { kind: 'latest' } : other, word));
@@ -126,9 +128,11 @@ async function compareInRepository(
   const [before, after] = [await planFor(from), await planFor(to)];
   // The warning `fullCut` is dropped, because it concerns only leases and users, which a diff does not show.
   onWarnings?.(distinctWarnings(before?.warnings ?? [], after?.warnings ?? []).filter(({ id }) => id !== 'fullCut'));
+  // Each side is opened at most once, and only when it is needed. An undefined plan stands for the running cluster.
   const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
   const open = (plan: RestorePlan | undefined): Promise<Moment> => {
     if (!opening.has(plan)) {
+      // The live side may need the other side. If both sides are live, the newest backup takes that place.
       const openOther = (): Promise<Moment> =>
         (before ?? after) === undefined ? backups.open({}) : open(before ?? after);
       opening.set(plan, plan === undefined ? openLive(openOther) : backups.openPlanned(plan));
@@ -137,12 +141,12 @@ async function compareInRepository(
   };
   const { selection, explainMissing } = await selectInBoth(request, [() => open(after), () => open(before)], context);
   const onBytes = (done: number, total: number): void => progress?.update('deltas', done, total);
-  const states = { store, inventory, identities, signal, selection, values: needsValues, before, after, open, onBytes };
+  const sides = { store, inventory, identities, signal, selection, values: needsValues, before, after, open, onBytes };
   try {
     const compared =
       to.kind === 'latest' && from.kind !== 'live' && timeline === undefined
-        ? await compareToLatest({ ...states, from, before: before!, after: after! })
-        : await compareStates(states);
+        ? await compareToLatest({ ...sides, from, before: before!, after: after! })
+        : await compareStates(sides);
     return { compared, explainMissing };
   } finally {
     progress?.clear?.();

@@ -74,10 +74,7 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
   };
 }
 
-/**
- * Returns the warnings about the start and the end of a history. The history can be read even if one of these two points cannot be
- * restored.
- */
+/** Returns the warnings about the start and the end of a history. It is not an error if one of these points cannot be restored. */
 async function warningsOfEnds(
   { since, time, revision, timeline, live }: HistoryReadRequest,
   repository: BackupRepository,
@@ -86,6 +83,7 @@ async function warningsOfEnds(
   const ends: RestoreTarget[] = [since, time].flatMap((one) =>
     one === undefined ? [] : { kind: 'time', timeMs: Date.parse(one) },
   );
+  // A history without an end runs to the newest backup.
   if ((time ?? revision) === undefined && live !== true) ends.push({ kind: 'latest' });
   const warnings: Warning[] = [];
   for (const end of ends) {
@@ -126,6 +124,7 @@ export async function openHistory(
   };
 }
 
+/** Yields the backed-up history, followed by the running cluster's changes after the revision `newest`. */
 async function* withLive(
   stored: AsyncIterable<HistoryEntry>,
   selection: KeySelection,

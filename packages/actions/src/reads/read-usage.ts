@@ -36,13 +36,16 @@ async function openEarlier(
   const { compactRevision, revision: measured, timeline } = moment.facts;
   const namedTimeline = word.timeline === undefined ? {} : { timeline: word.timeline };
   if (word.kind === 'time') return await backups.open({ ...namedTimeline, time: new Date(word.timeMs).toISOString() });
-  const own = { ...(timeline !== undefined && { timeline }), ...namedTimeline };
-  if (word.kind === 'latest') return await backups.open(own);
+  const inTimeline = { ...(timeline !== undefined && { timeline }), ...namedTimeline };
+  if (word.kind === 'latest') return await backups.open(inTimeline);
   const { revision } = word;
-  if (own.timeline === timeline && compactRevision <= revision && revision <= measured) return moment.at(revision);
+  // The measured state's database still has this revision, so no second restore is needed.
+  if (inTimeline.timeline === timeline && compactRevision <= revision && revision <= measured)
+    return moment.at(revision);
   try {
-    return await backups.open({ ...own, revision });
+    return await backups.open({ ...inTimeline, revision });
   } catch (error) {
+    // The revision may belong to an earlier timeline. Search all timelines, unless the user has named one.
     if (word.timeline !== undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
     return await backups.open({ revision });
   }

@@ -57,6 +57,7 @@ export async function selectAtMoment<Opened extends Moment>(
   context: LocalReadContext,
 ): Promise<ReadSelection & { moment: Opened }> {
   const history = request.live === true ? undefined : historyOfBackups(context);
+  // The usual case: the point in time is known. It is opened once, on first use.
   if (request.beforeDeleteSelected !== true) {
     let opening: Promise<Opened> | undefined;
     const openNamed = (): Promise<Opened> => (opening ??= open(request));

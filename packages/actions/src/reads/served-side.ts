@@ -51,6 +51,7 @@ export class ServedSide {
     for await (const change of changes) {
       const [served, name] = [this.#served!, change.key.toString('latin1')];
       if (served.shows(name)) yield change;
+      // Count the hidden keys that are neither objects nor internal, and remember the first of them for the error.
       else if (!served.isObject(name) && !isInternalKey(name, served.root) && this.#plainKeys.count++ === 0) {
         this.#plainKeys.first = keyText(change.key);
       }
@@ -94,19 +95,22 @@ export class ServedSide {
    * unchanged, and otherwise its current JSON.
    */
   async #valueOf({ key, value, modRevision }: ServedPair, other: Moment): Promise<Uint8Array> {
-    const then = await other.get(key);
-    if (then === undefined) return value;
-    const { stored } = openValue(key, Buffer.from(then.value), this.#context.encryption);
+    const backedUp = await other.get(key);
+    if (backedUp === undefined) return value;
+    // `stored` has no `object` if the backed-up value cannot be decrypted or decoded.
+    const { stored } = openValue(key, Buffer.from(backedUp.value), this.#context.encryption);
     const listed = objectIn(parseJson(value));
     // An equal modRevision shows that an object is unchanged, even if it is encrypted or a newer API server adds defaults to it.
     const hasSameUid = !('object' in stored) || factsOf(stored.object).uid === factsOf(listed).uid;
-    if (hasSameUid && then.modRevision === modRevision) return then.value;
+    if (hasSameUid && backedUp.modRevision === modRevision) return backedUp.value;
     if (!('object' in stored)) return value;
+    // Compare in the API version in which the object was stored, because its fields differ between versions.
     const version = textIn(toServedVersion(structuredClone(stored.object))['apiVersion']);
     const current = version === listed['apiVersion'] ? listed : ((await this.#readIn(version, key)) ?? listed);
-    return isAsStored(current, stored.object) ? then.value : jsonValue(asStored(current));
+    return isAsStored(current, stored.object) ? backedUp.value : jsonValue(asStored(current));
   }
 
+  /** Reads an object in a given API version. Returns undefined if the API server refuses that. */
   async #readIn(apiVersion: string, key: Buffer): Promise<ServedObject | undefined> {
     const path = objectPath(apiVersion, locateObject(key.toString('latin1'), this.#served!.root)!);
     return await this.#api.get<ServedObject>(path).catch((error: unknown) => void refusalInPlan(error));

@@ -4,6 +4,7 @@ import type { RestoreBackups } from '../restore/restore-request.ts';
 import { requireCreatable } from '../start-files/require-creatable.ts';
 import type { SettledQuorumRequest } from './recover-request.ts';
 
+/** Returns the restore target for the newest state, in the requested timeline if there is one. */
 export function newestOf({ timeline }: SettledQuorumRequest): { kind: 'latest'; timeline?: number } {
   return { kind: 'latest', ...(timeline === undefined ? {} : { timeline }) };
 }
@@ -20,9 +21,11 @@ export async function checkRebuild(
 ): Promise<void> {
   checkDirectories(request, stateDir);
   if (isEtcdOpsError(backups) && backups.code !== 'NO_BACKUP') throw backups;
+  // Only an etcd-ops repository can be encrypted with a key.
   if (isEtcdOpsError(backups) || backups.kind !== 'repository') return;
   const { store, inventory, identities } = backups;
   const plan = await orError(async () => planRestore(inventory, newestOf(request), { allowOlder: true }));
+  // A failed plan is an error only if the user has asked for a specific timeline.
   if (!isEtcdOpsError(plan)) await requireIdentity(store, plan, { identities, signal });
   else if (request.timeline !== undefined) throw plan;
 }
@@ -33,8 +36,7 @@ export async function checkRebuild(
  */
 export function checkDirectories({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
   if (owner !== undefined) parseOwner(owner);
-  // A path with `{name}` is not checked here. Each member then has its own directory, which may already exist even if its parent is not
-  // writable.
+  // A path with `{name}` is not checked, because each member's directory may already exist even if its parent is not writable.
   if (!dataDir.includes('{name}')) requireCreatable(dataDir, '--data-dir');
   requireCreatable(stateDir, '--state-dir');
 }

@@ -32,7 +32,7 @@ export async function compareWithBackups(
     return { value: 'unknown', reason: { en: 'there is no backup', zh: '没有备份' } };
   }
   const { store, inventory, identities } = backups;
-  const found = await orError(async () => {
+  const comparison = await orError(async () => {
     const { hash, revision, compactRevision } = await hashAt(backupsEnd);
     await using scratch = await makeScratch(tempDir);
     const { proofs } = await verifyRepository({
@@ -41,22 +41,26 @@ export async function compareWithBackups(
       identities,
       depth: 'prove',
       scope: { kind: 'newest' },
+      // etcd reports -1 as the compact revision of a member that was never compacted.
       clusterHashes: [{ with: 'cluster', hash, revision, compactRevision: compactRevision > 0 ? compactRevision : -1 }],
+      // Compare with the member's hash only, and not with stored witnesses.
       witnessesMax: 0,
       scratchDir: scratch.path,
       signal,
     });
     return proofs.flatMap(({ comparisons = [] }) => comparisons).find((one) => one.with === 'cluster');
   });
-  if (isEtcdOpsError(found) || found === undefined || found.outcome === 'unusable') {
-    const why = (isEtcdOpsError(found) ? found.message : found?.reason) ?? 'the backups cannot be read on this machine';
+  if (isEtcdOpsError(comparison) || comparison === undefined || comparison.outcome === 'unusable') {
+    const why =
+      (isEtcdOpsError(comparison) ? comparison.message : comparison?.reason) ??
+      'the backups cannot be read on this machine';
     const reason = {
       en: `its data cannot be compared with the backups at revision ${backupsEnd}: ${why}`,
       zh: `无法在 revision ${backupsEnd} 与备份比较（${why}）`,
     };
     return { value: 'unknown', reason };
   }
-  return found.outcome === 'equal'
+  return comparison.outcome === 'equal'
     ? {
         value: 'yes',
         reason: {

@@ -76,7 +76,9 @@ export class DirectoryStates implements AsyncDisposable {
    */
   constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
-      backups?.kind === 'repository' ? { ...backups, inventory: upTo(timeline, backups.inventory) } : backups;
+      backups?.kind === 'repository'
+        ? { ...backups, inventory: withoutTimelinesAfter(timeline, backups.inventory) }
+        : backups;
     this.#context = context;
   }
 
@@ -95,7 +97,7 @@ export class DirectoryStates implements AsyncDisposable {
     return { dataDir, clusterId, database, info: readStoreInfo(file), revision: startRevision, end };
   }
 
-  /** @throws EtcdOpsError DISK_FAILED, CANCELLED; the errors of the store. */
+  /** Rebuilds a directory's state in a temporary folder. With `isDatabaseDistrusted`, the directory's own database is not used. */
   async salvage(
     { dataDir, walDir }: MemberPaths,
     isDatabaseDistrusted = false,
@@ -114,6 +116,7 @@ export class DirectoryStates implements AsyncDisposable {
       signal,
     }).catch((thrown: unknown) => {
       const cause = firstFailure(thrown);
+      // A disk error is reported with advice about the temporary folder.
       if (!isEtcdOpsError(cause, 'DISK_FAILED') && !(cause instanceof Error && 'syscall' in cause)) throw cause;
       throw new EtcdOpsError('DISK_FAILED', { ...DIRECTORY_TEXTS.noScratch(dataDir, dirname(scratchDir)), cause });
     });
@@ -130,6 +133,7 @@ export class DirectoryStates implements AsyncDisposable {
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
     const { value, reason } = await this.#compare(state);
     const isAlarmed = usesOwnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
+    // `value` says whether the state has the same data as the backups: yes, no or unknown.
     return value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
   }
 
@@ -144,7 +148,8 @@ export class DirectoryStates implements AsyncDisposable {
    */
   async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
     if (!usesOwnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
-    const { state: rebuilt } = await this.salvage(state, true);
+    const isDatabaseDistrusted = true;
+    const { state: rebuilt } = await this.salvage(state, isDatabaseDistrusted);
     return rebuilt !== undefined && (await this.doubtAbout(rebuilt)) === undefined ? rebuilt : state;
   }
 
@@ -162,14 +167,12 @@ export class DirectoryStates implements AsyncDisposable {
     return comparison;
   }
 
-  /**
-   * Yields the newest full snapshots that a WAL can be replayed onto. Such a snapshot must have its original raft index, which `etcd-ops
-   * compact` does not preserve.
-   */
+  /** Yields the newest full snapshots that a WAL can be replayed onto. They need their original raft index, which `compact` loses. */
   async *#fulls(clusterId: bigint | undefined, scratchDir: string): AsyncGenerator<{ key: string; path: string }> {
     const backups = this.#backups;
     const { signal, tempDir } = this.#context;
     if (backups === undefined || backups.kind === 'file') return;
+    // Another tool's backups are first converted to a temporary repository.
     await using adopted =
       backups.kind === 'foreign'
         ? await adoptRepository(backups.store, backups.repository, { scope: { kind: 'latest' }, tempDir, signal })
@@ -203,10 +206,11 @@ export function hasNewerUsers({ info }: Pick<DirectoryState, 'info'>, { users }:
   return authRevisionsAhead > 0 || (authRevisionsAhead === 0 && info.authEnabled && users.authEnabled !== true);
 }
 
-function upTo(last: number, inventory: Inventory): Inventory {
+function withoutTimelinesAfter(last: number, inventory: Inventory): Inventory {
   return { ...inventory, timelines: inventory.timelines.filter(({ timeline }) => timeline <= last) };
 }
 
+/** Returns whether a state is built on the directory's own database. That is so for an intact directory, which has no `salvage`. */
 function usesOwnDatabase({ salvage }: DirectoryState): boolean {
   const kind = salvage?.state?.source.kind;
   return kind !== 'log' && kind !== 'backup' && kind !== 'deltas';

@@ -156,22 +156,37 @@ export function describeSalvage(
   dataDir: string,
   { state, missing, mayBeStored, disagreement }: Salvage,
 ): LocalizedText[] {
+  // The WAL entries after `appliedIndex` exist, but could not be applied.
   const gap = missing.lastIndex > missing.appliedIndex ? [describeGap(missing)] : [];
   if (gap.length > 0 && mayBeStored === true) gap.push(MAY_BE_STORED);
   if (state === undefined) return gap;
   const { info, source, appliedEntries, doubts } = state;
-  const proved = SOURCES[source.kind]({ dataDir, revision: info.revision, name: source.name, entries: appliedEntries });
-  const whole = {
+  const sourceNote = SOURCES[source.kind]({
+    dataDir,
+    revision: info.revision,
+    name: source.name,
+    entries: appliedEntries,
+  });
+  const endReached = {
     en: `the WAL was applied up to its last entry, ${missing.lastIndex}, and no file indicates a later entry`,
     zh: `WAL 已应用到最后一个条目 ${missing.lastIndex}，没有文件显示还有更晚的条目`,
   };
-  const openEnd = {
+  const endUnknown = {
     en: `the end of the WAL is damaged or lost, so writes after revision ${info.revision} may be missing`,
     zh: `WAL 的末尾已损坏或丢失，revision ${info.revision} 之后的写入可能缺失`,
   };
-  const inDoubt = (Object.entries(doubts) as [keyof Doubts, number][]).map(([reason, count]) => DOUBTS[reason](count));
-  const end = missing.isEndKnown ? (gap.length === 0 ? [whole] : []) : [openEnd];
-  return [proved, ...gap, ...end, ...(disagreement ? [describeDisagreement(dataDir, disagreement)] : []), ...inDoubt];
+  const doubtNotes = (Object.entries(doubts) as [keyof Doubts, number][]).map(([reason, count]) =>
+    DOUBTS[reason](count),
+  );
+  // A known end needs no note if `gap` already says which entries are missing.
+  const end = missing.isEndKnown ? (gap.length === 0 ? [endReached] : []) : [endUnknown];
+  return [
+    sourceNote,
+    ...gap,
+    ...end,
+    ...(disagreement ? [describeDisagreement(dataDir, disagreement)] : []),
+    ...doubtNotes,
+  ];
 }
 
 function describeDisagreement(

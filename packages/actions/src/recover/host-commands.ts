@@ -50,6 +50,7 @@ folder_of() {
 [ "$log" != "$data/member/wal" ] || log=
 `;
 
+/** This shell code stops etcd, swaps in the new data unless it is already in place, and starts etcd. */
 const EXCHANGE = String.raw`[ -n "$new" ] || new=$data/$token
 if ! has_data "$token"; then
   [ -d "$new/member" ] || fail "the new data is missing: $new"
@@ -85,6 +86,7 @@ export function hostScript(
   const values = { data: startDataDir, usual: startDataDir ?? DATA_DIR, new: isOnHosts ? made : '', token, peer, root };
   // ssh takes an IPv6 address without brackets, and rsync only with them.
   const ssh = `ssh ${shellWord(`root@${hostname.replaceAll(/[[\]]/g, '')}`)}`;
+  // `on_host find` prints the folder to copy the data to, or nothing. `on_host exchange` installs the data.
   const copy = `# Copy the new data, unless it is in place already.
 to=$(on_host find)
 [ -z "$to" ] || rsync -aSs ${shellWord(`${made}/`)} ${shellWord(`root@${hostname}:`)}"$to/"

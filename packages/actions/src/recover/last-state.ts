@@ -45,6 +45,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     return { cluster, backup: { en: `no old member can be queried (${en})`, zh: `无法访问任何旧成员（${zh}）` } };
   }
   const { quorum, equal, majority, votes, alarms, members, facts } = cluster;
+  // A cluster with a quorum is rebuilt only if its members differ without a majority, or if its only voter is corrupt.
   const isUndecided = equal.value === 'no' && majority.length === 0;
   const isCorrupt = alarms.some(({ kind }) => kind === 'CORRUPT');
   if (quorum.value === 'yes' && !isUndecided && !(isCorrupt && votes.voters === 1)) {
@@ -60,6 +61,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
       'the last state of the running members is not backed up, because none of them is known to have intact data';
     return { cluster, backup: { en, zh: '无法确定哪个存活成员的数据完好，因此不备份其最后状态' } };
   }
+  // Back up only the majority if the members differ. If the member list is unknown, use the given endpoints.
   const candidates = equal.value === 'no' ? majority : [...members, ...(members.length === 0 ? facts.endpoints : [])];
   const endpoints = candidates.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!]));
   return { cluster, backup: { endpoints, allowStale: true, isWithoutUser } };
@@ -115,6 +117,7 @@ async function askOldMembers(
   const cluster = await read(access);
   if (!isEtcdOpsError(cluster, 'ETCD_NO_LOGIN')) return { cluster, isWithoutUser: false };
   const retried = access.tls?.certFile === undefined ? cluster : await read(withoutUser(access));
+  // If the retry fails too, the original login error is the more useful one.
   if (retried instanceof EtcdOpsError) throw cluster;
   return { cluster: retried, isWithoutUser: true };
 }

@@ -59,6 +59,7 @@ export async function findNewCluster(
 ): Promise<NewClusterState> {
   const access = accessTo(wanted, given);
   const found = await probeClientUrls(wanted, access, signal);
+  // No client URL responds.
   if (!isEtcdOpsError(found)) return found;
   const state = await probePeerUrls(wanted, access.tls);
   if (state !== 'over') return state;
@@ -83,16 +84,19 @@ async function probeClientUrls(
   if (isEtcdOpsError(facts)) {
     if (facts.code === 'ETCD_WRONG_CLUSTER') throw oldMemberBesideError(facts);
   } else if (facts.clusterId !== clusterId) {
+    // Another cluster responds at these URLs.
     return 'absent';
   } else if (assessCluster(facts).quorum.value === 'yes') {
     return 'running';
   }
+  // No quorum was confirmed. Ask each endpoint without a login.
   const statuses = await readStatuses(access, signal);
   if (statuses.length === 0) return isEtcdOpsError(facts) ? facts : 'running';
   const own = statuses.filter((status) => status.clusterId === clusterId);
   if (own.length === 0) return 'absent';
   // If there is a leader, the cluster has a quorum, even if the login fails or the other members are unreachable from this machine.
   if (own.some(({ leaderId }) => leaderId !== 0n)) return 'running';
+  // A revision above the start shows that the cluster has accepted writes before it lost its leader.
   return Math.max(...own.map(({ revision }) => revision)) > startRevision ? 'over' : 'starting';
 }
 
@@ -140,6 +144,7 @@ export async function compareNewMembers(
     assessCluster(await readMembers(access, { signal, hash, quotas: false }));
   try {
     let missing: string[] = [];
+    // The probe returns undefined to keep waiting, true when all members run, or an error. A thrown retriable error would be retried.
     const outcome = await pollCluster<true | EtcdOpsError>(timeoutMs, signal, async () => {
       const cluster = await read('never');
       const { members, facts, quorum } = cluster;

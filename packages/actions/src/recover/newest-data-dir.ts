@@ -42,38 +42,46 @@ export interface DataDirChoice {
 export async function newestDataDir(search: DataDirSearch, signal: AbortSignal): Promise<DataDirChoice> {
   const { states, newest } = search;
   const notes: LocalizedText[] = [];
+  // The user may also name the `member` folder or the database file.
   const named = new Set(search.named.map((path) => resolve(path).replace(/\/member(?:\/snap\/db)?$/, '')));
   const candidates = (await readCandidates(search, named, notes, signal)).sort(newestFirst);
-  let doubted: DirectoryState | undefined;
-  const lostBeyond = (used = Infinity): LocalizedText[] =>
-    doubted !== undefined && doubted.revision > used ? [TEXTS.onlyThere(doubted.dataDir, used, doubted.revision)] : [];
+  // The best directory that was rejected as untrustworthy. The user is told about the revisions that only this directory has.
+  let bestRejected: DirectoryState | undefined;
+  const notesOfLoss = (used = Infinity): LocalizedText[] =>
+    bestRejected !== undefined && bestRejected.revision > used
+      ? [TEXTS.onlyThere(bestRejected.dataDir, used, bestRejected.revision)]
+      : [];
+  // Try the candidates in order. `tried` counts the rejected ones. The entries from that index on may be reordered.
   for (let candidate = candidates[0], tried = 0; candidate !== undefined; candidate = candidates[tried]) {
+    // The best candidate is not ahead of the backups, so the backups are used, unless its rank is misleading.
     if (!isNewerThanBackups(candidate, newest)) {
       if (await hasRestartedEmpty(candidate, candidates.slice(tried + 1), search)) {
+        // Move it to the end of the list.
         candidates.push(...candidates.splice(tried, 1));
         continue;
       }
-      return { notes: [...notes, ...lostBeyond(newest?.revision), ...describeChoice(candidate, newest)] };
+      return { notes: [...notes, ...notesOfLoss(newest?.revision), ...describeChoice(candidate, newest)] };
     }
     const rebuilt = await states.withoutDoubtfulDatabase(candidate);
     const doubt = await states.doubtAbout(candidate);
     if (rebuilt !== candidate) {
       notes.push(TEXTS.notUsed(candidate.database, doubt!), ...describeSalvage(rebuilt.dataDir, rebuilt.salvage!));
+      // Replace the candidate by its rebuilt state, which may rank lower.
       candidates.push(...[rebuilt, ...candidates.splice(tried).slice(1)].sort(newestFirst));
       continue;
     }
-    if (doubt !== undefined) doubted ??= candidate;
+    if (doubt !== undefined) bestRejected ??= candidate;
     else if (await isBackedByMost(candidate, candidates, { states, newest, named, signal })) {
       return {
         found: candidate,
-        notes: [...notes, ...lostBeyond(candidate.revision), ...describeChoice(candidate, newest)],
+        notes: [...notes, ...notesOfLoss(candidate.revision), ...describeChoice(candidate, newest)],
       };
     }
     notes.push(TEXTS.notUsed(candidate.dataDir, doubt ?? TEXTS.outvoted));
     tried++;
   }
   if (named.size > 0) throw noneUsable(notes, newest);
-  return { notes: [...notes, ...lostBeyond(newest!.revision), TEXTS.noDirectory(newest!.revision)] };
+  return { notes: [...notes, ...notesOfLoss(newest!.revision), TEXTS.noDirectory(newest!.revision)] };
 }
 
 /**
@@ -96,7 +104,9 @@ async function hasRestartedEmpty(
   { states, newest }: DataDirSearch,
 ): Promise<boolean> {
   for (const other of others.filter((one) => isNewerThanBackups(one, newest))) {
+    // An intact database has more revisions.
     if (other.salvage === undefined && other.info.revision > first.revision) return true;
+    // The first directory lacks backed-up revisions, which the other one has.
     if (first.revision < newest!.revision && (await states.isConfirmed(other))) return true;
   }
   return false;
@@ -111,11 +121,12 @@ async function readCandidates(
   // Without a backup, there is no cluster id to check a directory against, so only the directories that the user specified are used.
   const unnamed = newest?.clusterId === undefined ? [] : usual.map((path) => resolve(path));
   const candidates: DirectoryState[] = [];
-  let expected = newest?.clusterId;
+  let expectedClusterId = newest?.clusterId;
   for (const dataDir of new Set([...named, ...unnamed])) {
     const isNamed = named.has(dataDir);
     const found = await inspectCandidate(dataDir, isNamed, signal);
     if (found === undefined) continue;
+    // A text is the reason why the directory cannot be used.
     if ('en' in found) {
       notes.push(TEXTS.notUsed(dataDir, found));
       continue;
@@ -125,9 +136,9 @@ async function readCandidates(
         ? { salvage: undefined, state: await states.ofIntact(dataDir, found.facts) }
         : await states.salvage({ dataDir });
     const clusterId = state?.clusterId ?? salvage?.clusterId;
-    expected ??= clusterId;
-    if (clusterId !== undefined && clusterId !== expected) {
-      if (isNamed) throw foreign(dataDir, clusterId, expected!);
+    expectedClusterId ??= clusterId;
+    if (clusterId !== undefined && clusterId !== expectedClusterId) {
+      if (isNamed) throw foreign(dataDir, clusterId, expectedClusterId!);
       continue;
     }
     if (found.kind === 'broken') {
@@ -135,6 +146,7 @@ async function readCandidates(
     } else if (found.warnings.some(({ id }) => id === 'logEndTorn')) {
       notes.push(TEXTS.tornLog(dataDir, state!.revision));
     }
+    // A directory without a cluster id is used only if the user has named it.
     if (state !== undefined && (isNamed || clusterId !== undefined)) candidates.push(state);
     else notes.push(TEXTS.notUsed(dataDir, state === undefined ? TEXTS.nothingProved : TEXTS.unknownCluster));
   }
@@ -193,6 +205,7 @@ async function isBackedByMost(
     if (isEqual !== false || other.info.revision <= confirmedTo) continue;
     if ((await states.doubtAbout(other)) === undefined) differing.push(other);
   }
+  // In a tie, the side with a directory that the user has named wins.
   const isNamed = (side: readonly DirectoryState[]): number => Number(side.some((one) => named.has(one.dataDir)));
   const votesAhead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
   if (votesAhead === 0) throw undecided(candidate, differing);

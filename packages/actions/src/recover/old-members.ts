@@ -23,25 +23,17 @@ export interface OldCluster {
    */
   clientUrls?: readonly string[] | undefined;
   endpoints: readonly string[];
-  /**
-   * The addresses of the members that responded to a client request. These members are running, even if a firewall hides their peer URLs.
-   */
+  /** The addresses of the members that responded to a client request. They are running, even if a firewall hides their peer URLs. */
   answering: readonly string[];
   /** The error, if no member could be queried for its last state. */
   unsaved: EtcdOpsError | undefined;
   /** True if the members that could not be queried may have a quorum. */
   mayHaveQuorum: boolean;
-  /**
-   * The values of `--stopped`. Each is a member that the user has confirmed to be stopped, or a URL that the user has confirmed not to be
-   * an etcd.
-   */
+  /** The values of `--stopped`: members that the user has confirmed to be stopped, and URLs that are confirmed not to be an etcd. */
   stopped: readonly string[];
 }
 
-/**
- * The result of probing an address. `foreign` means that an etcd of another cluster responds, and `ours` that a member of the old cluster
- * responds.
- */
+/** The result of probing an address. `foreign` is an etcd of another cluster, and `ours` is a member of the old cluster. */
 export type AddressAnswer = PeerAnswer | 'foreign' | 'ours';
 
 /** How long a TCP load balancer may take to close a connection that it has accepted but cannot forward. */
@@ -57,6 +49,7 @@ export async function askOldAddresses(
     askAddresses(endpoints, { stayOpenMs: BALANCER_MS }),
   ]);
   const identify = async ([url, answer]: [string, PeerAnswer]): Promise<[string, AddressAnswer]> => {
+    // Another cluster may have taken over an old address. A new member's address must be free in any case, so it is not identified.
     const isOldOnly = !members.some(({ peerUrls }) => peerUrls.includes(url));
     const found = answer === 'listens' && isOldOnly ? await readPeerCluster(url, tls) : undefined;
     if (found === undefined) return [url, answer];
@@ -91,19 +84,21 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
       },
     });
   }
-  const having = (answer: AddressAnswer, urls: readonly string[]): string[] =>
+  const urlsThatAre = (answer: AddressAnswer, urls: readonly string[]): string[] =>
     urls.filter((url) => answers.get(url) === answer);
+  // Classify the addresses. A `hanging` one accepts connections, but could not be identified.
   const newUrls = members.flatMap((member) => member.peerUrls);
-  const running = [...new Set([...answering, ...having('ours', peerUrls), ...having('listens', newUrls)])];
-  const hanging = having('listens', peerUrls).filter((url) => !running.includes(url) && !isDeclaredStopped(url));
-  const silent = all.filter((member) => having('silent', member.peerUrls).some((url) => !isDeclaredStopped(url)));
-  // For the hosts of known members, only the peer URLs are considered.
+  const running = [...new Set([...answering, ...urlsThatAre('ours', peerUrls), ...urlsThatAre('listens', newUrls)])];
+  const hanging = urlsThatAre('listens', peerUrls).filter((url) => !running.includes(url) && !isDeclaredStopped(url));
+  const silent = all.filter((member) => urlsThatAre('silent', member.peerUrls).some((url) => !isDeclaredStopped(url)));
+  // An endpoint counts only if the old members are unknown, and its host has no peer URL that was probed.
   const hosts = new Set(peerUrls.map(hostOf));
-  const silentEndpoints = having('silent', endpoints).filter(
+  const silentEndpoints = urlsThatAre('silent', endpoints).filter(
     (url) => oldMembers.length === 0 && !hosts.has(hostOf(url)),
   );
+  // Each refusal suggests the command to run next, with the silent members added to --stopped.
   const assumedStopped = [...new Set([...stopped, ...silent.map(({ name }) => name), ...silentEndpoints])];
-  const again = (more: readonly string[] = []): string[] => [
+  const nextCommand = (more: readonly string[] = []): string[] => [
     'recover',
     'quorum',
     '--initial-cluster',
@@ -111,13 +106,14 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     ...(assumedStopped.length + more.length === 0 ? [] : ['--stopped', [...assumedStopped, ...more].join(',')]),
     ...(old.clientUrls === undefined ? [] : ['--client-urls', old.clientUrls.join(',')]),
   ];
-  const refuse = (message: LocalizedText, step: LocalizedText, words = again()): EtcdOpsError =>
+  const refuse = (message: LocalizedText, step: LocalizedText, words = nextCommand()): EtcdOpsError =>
     new AdvisedError('DATA_DIR_IN_USE', {
       message,
       wayOut: {
         manual: manual('check-hosts', { en: step.en, zh: step.zh }),
         command: runCommand(words, { en: 'Then run', zh: '然后执行' }),
       },
+      // `isStep` marks the error as an expected step of the recovery.
       facts: { isStep: 1 },
       cause: old.unsaved,
     });
@@ -125,6 +121,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     old,
     assumedStopped.filter((word) => !stopped.includes(word)),
   );
+  // Refuse for the first of three reasons: a member runs, a host is silent, or an endpoint still accepts connections.
   if (running.length + hanging.length > 0) return refuse(stillRuns([...running, ...hanging], old), stopAdvice);
   const unconfirmed = [
     ...silent.filter(({ name }) => !stopped.includes(name)).map((one) => `${one.name} (${one.peerUrls.join(', ')})`),
@@ -138,7 +135,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     };
     return refuse(message, stopAdvice);
   }
-  const stillListening = having('listens', endpoints).filter((url) => !isDeclaredStopped(url));
+  const stillListening = urlsThatAre('listens', endpoints).filter((url) => !isDeclaredStopped(url));
   if (stillListening.length === 0) return undefined;
   const message = {
     en: `${stillListening.join(', ')} accepts connections but does not respond: it may be an old member that hangs and could resume`,
@@ -148,7 +145,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     en: 'Stop etcd at that address, or make sure that it is only a proxy or load balancer with no running member behind it.',
     zh: '请停止那里的 etcd，或确认那里只是没有后端成员的代理或负载均衡器。',
   };
-  return refuse(message, step, again(stillListening));
+  return refuse(message, step, nextCommand(stillListening));
 }
 
 function stillRuns(urls: readonly string[], { unsaved }: OldCluster): LocalizedText {
@@ -165,7 +162,7 @@ function stillRuns(urls: readonly string[], { unsaved }: OldCluster): LocalizedT
 }
 
 function stopAllAdvice({ mayHaveQuorum }: OldCluster, silent: readonly string[]): LocalizedText {
-  const off =
+  const hostsOff =
     silent.length === 0
       ? { en: '', zh: '' }
       : {
@@ -179,8 +176,8 @@ function stopAllAdvice({ mayHaveQuorum }: OldCluster, silent: readonly string[])
       }
     : { en: 'Stop etcd on every host', zh: '请在每台主机上停止 etcd' };
   return {
-    en: `${first.en}${off.en}. The members' data directories may contain later writes than the backups, so pass a copy of each with --from-data-dir.`,
-    zh: `${first.zh}${off.zh}。数据目录中可能有比备份更新的写入：请用 --from-data-dir 给出各目录的副本。`,
+    en: `${first.en}${hostsOff.en}. The members' data directories may contain later writes than the backups, so pass a copy of each with --from-data-dir.`,
+    zh: `${first.zh}${hostsOff.zh}。数据目录中可能有比备份更新的写入：请用 --from-data-dir 给出各目录的副本。`,
   };
 }
 

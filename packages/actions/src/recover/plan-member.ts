@@ -91,19 +91,21 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
       },
     });
   }
-  const asked = wanted.members.map((word) => planRejoin(cluster, word, wanted));
-  const all = [...new Map(asked.map((one) => [one.member?.id ?? one.name, one])).values()];
-  // etcd accepts one learner at a time.
+  const perWord = wanted.members.map((word) => planRejoin(cluster, word, wanted));
+  // Several words may name the same member.
+  const all = [...new Map(perWord.map((one) => [one.member?.id ?? one.name, one])).values()];
+  // etcd accepts one learner at a time, so a member that is already a learner goes first.
   const rejoins = all
     .filter(({ steps }) => steps.length > 0)
     .toSorted((left, right) => Number(right.member?.isLearner ?? 0) - Number(left.member?.isLearner ?? 0));
   const isCorrupt = cluster.alarms.some(({ kind }) => kind === 'CORRUPT');
   if (rejoins.length === 0) return planAlarm(cluster, all, isCorrupt);
-  const isAdded = rejoins.some(({ steps }) => steps.includes('add'));
+  const addsMember = rejoins.some(({ steps }) => steps.includes('add'));
   // Run these checks before any change. Otherwise the lost member would be removed, and adding its replacement would then fail.
   const learner = cluster.members.find((one) => one.isLearner && !rejoins.some(({ member }) => member === one));
-  if (isAdded && learner !== undefined) throw learnerLimitError(learner, cluster);
-  if (isAdded && rejoins.every(({ member }) => member?.actualPeerUrls === undefined)) {
+  if (addsMember && learner !== undefined) throw learnerLimitError(learner, cluster);
+  // `actualPeerUrls` is set for a member that runs at another address than the listed one. Replacing it corrects that address.
+  if (addsMember && rejoins.every(({ member }) => member?.actualPeerUrls === undefined)) {
     requireReachablePeers(
       cluster,
       rejoins.flatMap(({ peerUrls }) => peerUrls),
@@ -112,30 +114,34 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   // The plan is discarded. The call throws if no possible leader is known to have the majority's data.
   if (rejoins.some(({ steps }) => steps.includes('start'))) planMajorityLeader(cluster);
   const removed = rejoins.flatMap(({ member, steps }) => (steps.includes('remove') ? [member!] : []));
-  const others = isAdded ? othersToRemove(cluster, removed, wanted) : [];
+  const otherLost = addsMember ? othersToRemove(cluster, removed, wanted) : [];
   const needed = new Set<MemberStep>([
     ...rejoins.flatMap(({ steps }) => steps),
-    ...(others.length > 0 ? ALL_STEPS : []),
+    ...(otherLost.length > 0 ? ALL_STEPS : []),
     ...(isCorrupt ? (['disarm'] as const) : []),
   ]);
-  const words = others.map(({ word }) => word);
+  const otherNames = otherLost.map(({ word }) => word);
   const reasons = [
     ...rejoins.map(({ why }) => why),
-    ...(others.length === 0
+    ...(otherLost.length === 0
       ? []
       : [
           {
-            en: `${words.join(', ')} must be removed too, because etcd would otherwise refuse to add a member`,
-            zh: `${words.join('、')} 也已丢失，etcd 因此不允许添加成员，须一并移除`,
+            en: `${otherNames.join(', ')} must be removed too, because etcd would otherwise refuse to add a member`,
+            zh: `${otherNames.join('、')} 也已丢失，etcd 因此不允许添加成员，须一并移除`,
           },
         ]),
-    ...([...removed, ...others].some(({ isLearner }) => !isLearner)
-      ? [weighRemoval(cluster, [...removed, ...others])]
+    ...([...removed, ...otherLost].some(({ isLearner }) => !isLearner)
+      ? [weighRemoval(cluster, [...removed, ...otherLost])]
       : []),
   ];
   return {
     rejoins,
-    alsoRemoved: others.map((member) => ({ ...addressOf(cluster, member), steps: ALL_STEPS, why: lost(member.word) })),
+    alsoRemoved: otherLost.map((member) => ({
+      ...addressOf(cluster, member),
+      steps: ALL_STEPS,
+      why: lost(member.word),
+    })),
     steps: MEMBER_STEPS.filter((step) => needed.has(step)),
     why: joinTexts(reasons),
   };
@@ -145,9 +151,9 @@ function lost(name: string): LocalizedText {
   return { en: `${name} is lost`, zh: `${name} 已丢失` };
 }
 
+/** Returns the name and URLs with which a listed member rejoins. */
 function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin, 'steps' | 'why'> {
-  // If another member has the same name, use this member's id as its new name. Otherwise, if the user repeated the command, the name would
-  // select the other member.
+  // `word` is the member's id if another member has the same name. A repeated command then still selects the right member.
   return {
     name: member.word,
     peerUrls: member.peerUrls,
@@ -156,71 +162,76 @@ function addressOf({ members }: Assessment, member: AssessedMember): Omit<Rejoin
   };
 }
 
-/**
- * Returns those client URLs of a member that are on the member's own host. Other URLs may belong to a load balancer, and the member could
- * not listen on them.
- */
+/** Returns the client URLs that are on the member's own host. Other URLs may belong to a load balancer, so it cannot listen on them. */
 export function keptClientUrls(member: RecordedMember, all: readonly RecordedMember[]): string[] | undefined {
   const hostOf = (url: string): string | undefined => (dialsOwnHost(url) ? 'localhost' : URL.parse(url)?.hostname);
   const own = ownClientUrls(member, all).filter((url) => member.peerUrls.map(hostOf).includes(hostOf(url)));
   return own.length === 0 ? undefined : own;
 }
 
+/** Finds the member that `word` refers to, and plans the steps that remain for it. */
 function planRejoin(cluster: Assessment, word: string, wanted: Wanted): Rejoin {
   const { members } = cluster;
   const isRemoved = (one: RecordedMember): boolean =>
     one.name === word && !members.some((member) => member.name === word || sharesPeerUrl(member, one));
+  // The peer URLs come from --peer-urls, or else from the backups' record of a member that an interrupted run has removed.
   const removed = urlsOf(word, wanted.peerUrls) === undefined ? wanted.recorded?.findLast(isRemoved) : undefined;
-  const given = removed?.peerUrls ?? urlsOf(word, wanted.peerUrls);
-  // A member has no name in the list before its first start.
+  const knownPeerUrls = removed?.peerUrls ?? urlsOf(word, wanted.peerUrls);
+  // A member has no name before its first start. It is then found by its URLs, or as the only unstarted learner.
   const unstarted = members.filter(({ state, isLearner }) => state === 'unstarted' && isLearner);
   const member =
     findMember(members, word) ??
-    (given === undefined
+    (knownPeerUrls === undefined
       ? unstarted.find(() => unstarted.length === 1 && wanted.members[0] === word)
-      : given.map((url) => findMember(members, url)).find(Boolean));
+      : knownPeerUrls.map((url) => findMember(members, url)).find(Boolean));
   if (member === undefined) {
-    if (given === undefined) throw unknownMember(members, word, IF_REMOVED);
+    if (knownPeerUrls === undefined) throw unknownMember(members, word, IF_REMOVED);
     const why = { en: `${word} is not in the cluster`, zh: `集群中没有 ${word}` };
     const clientUrls = urlsOf(word, wanted.clientUrls) ?? (removed && keptClientUrls(removed, members));
-    return { name: word, peerUrls: given, clientUrls, member, steps: ['add', 'start', 'promote'], why };
+    return { name: word, peerUrls: knownPeerUrls, clientUrls, member, steps: ['add', 'start', 'promote'], why };
   }
   const listed = addressOf(cluster, member);
+  // A member without a name gets `word` as its name, unless `word` is a URL or an id.
   const name = member.name === '' && !word.includes('://') && word !== member.id.toString(16) ? word : listed.name;
-  const peerUrls = given ?? listed.peerUrls;
+  const peerUrls = knownPeerUrls ?? listed.peerUrls;
+  // The member rejoins at a different address.
   const isMoved = !peerUrls.some((url) => findMember([member], url) !== undefined);
   const clientUrls = urlsOf(word, wanted.clientUrls) ?? (isMoved ? undefined : listed.clientUrls);
-  return { name, peerUrls, clientUrls, member, ...stepsOf(cluster, member, { name, isMoved, wanted }) };
+  return { name, peerUrls, clientUrls, member, ...remainingSteps(cluster, member, { name, isMoved, wanted }) };
 }
 
-function stepsOf(
+function remainingSteps(
   cluster: Assessment,
   member: AssessedMember,
   { name, isMoved, wanted }: { name: string; isMoved: boolean; wanted: Wanted },
 ): Pick<Rejoin, 'steps' | 'why'> {
   const { state, isLearner, sound, failure } = member;
   // A learner has no vote, so its removal needs no backup.
-  const anew = isLearner ? ALL_STEPS.slice(1) : ALL_STEPS;
+  const replacementSteps = isLearner ? ALL_STEPS.slice(1) : ALL_STEPS;
   if (state === 'unstarted') {
     const at = member.peerUrls.join(', ');
     const why = {
       en: `${name} was added at ${at}, and has not been started`,
       zh: `${name} 已添加（${at}），但尚未启动`,
     };
-    return { steps: isMoved ? anew : isLearner ? ['start', 'promote'] : ['start'], why };
+    return { steps: isMoved ? replacementSteps : isLearner ? ['start', 'promote'] : ['start'], why };
   }
   if (sound.value === 'no') {
     return {
-      steps: anew,
+      steps: replacementSteps,
       why: { en: `the data of ${name} differs from the majority`, zh: `${name} 的数据与多数成员不同` },
     };
   }
-  if (state === 'lost' || isDeclaredStopped(member, wanted)) return { steps: anew, why: lost(name) };
+  if (state === 'lost' || isDeclaredStopped(member, wanted)) return { steps: replacementSteps, why: lost(name) };
   if (isLearner) return { steps: ['promote'], why: { en: `${name} is a learner`, zh: `${name} 是 learner` } };
   if (state === 'unreachable') throw isAccessFailure(failure) ? failure : notKnownLost(member);
   if (state !== 'healthy') {
-    return { steps: anew, why: { en: `${name} cannot serve linearizable reads`, zh: `${name} 无法完成一致性读` } };
+    return {
+      steps: replacementSteps,
+      why: { en: `${name} cannot serve linearizable reads`, zh: `${name} 无法完成一致性读` },
+    };
   }
+  // The member is healthy. It is left alone only if its data is not in question.
   if (cluster.equal.value === 'no' && cluster.majority.length === 0) {
     const message = {
       en: 'The members have different data, and no majority of them has the same data',
@@ -270,16 +281,17 @@ function notKnownLost({ word, isConnected }: AssessedMember): EtcdOpsError {
 /** Returns the other lost voting members, if etcd would refuse to add a learner while they are in the member list. */
 function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[], wanted: Wanted): AssessedMember[] {
   const remaining = cluster.members.filter((member) => !member.isLearner && !removed.includes(member));
+  // Newer versions of etcd add a member if the connected voters would still be a quorum with one more voter.
   const isEnough = remaining.filter(hasVote).length >= votesNeeded(remaining.length + 1);
   if (hasFix(cluster, ADDS_WITH_QUORUM) && isEnough) return [];
-  const known = remaining.filter(
+  const knownLost = remaining.filter(
     (member) => disconnectedVoters(cluster).includes(member) || isDeclaredStopped(member, wanted),
   );
   const uncertain = remaining.find(
-    (member) => member.state === 'unreachable' && !hasVote(member) && !known.includes(member),
+    (member) => member.state === 'unreachable' && !hasVote(member) && !knownLost.includes(member),
   );
   if (uncertain !== undefined) throw isAccessFailure(uncertain.failure) ? uncertain.failure : notKnownLost(uncertain);
-  return known;
+  return knownLost;
 }
 
 /** Plans the recovery when all requested members are already healthy. The only possible step is then to disarm a CORRUPT alarm. */

@@ -114,15 +114,17 @@ async function nextStep(
 ): Promise<QuorumStep & { newMembers?: NewMembers }> {
   const { access, signal, stateDir } = context;
   const record = request.isPreview ? undefined : await readRecord(stateDir);
+  // `startRevision` is recorded once the data is restored. Only then can a new cluster be running.
   const newClusterState =
     record?.startRevision === undefined ? undefined : await findNewCluster(newClusterOf(record), access, signal);
   // `over` means that the new cluster was in service and lost its quorum again. The restored data is then stale, so nothing is resumed.
   const kind = record === undefined || newClusterState === 'over' ? 'none' : 'interrupted';
-  const earlier = !request.isPreview && shouldResume({ kind }, request) ? record : undefined;
-  if (earlier !== undefined && (newClusterState === 'running' || newClusterState === 'starting')) {
-    return { kind: 'compare', record: earlier };
+  const resumed = !request.isPreview && shouldResume({ kind }, request) ? record : undefined;
+  if (resumed !== undefined && (newClusterState === 'running' || newClusterState === 'starting')) {
+    return { kind: 'compare', record: resumed };
   }
   const lastState = await readLastState(access, signal);
+  // `lastState.backup` is either the snapshot to take, or a text (with `en`) that says why none is taken.
   if (context.isStoreAsOf === true && !('en' in lastState.backup)) lastState.backup = NOT_INTO_THE_PAST;
   if ('en' in lastState.backup) notes.push(lastState.backup);
   // If the backups cannot be opened, keep the error instead of throwing it. A fleet's restorer service may be able to reach the store even
@@ -141,6 +143,7 @@ async function nextStep(
     const obstacle = obstacleOf(old, await askOldAddresses(old, { clusterId, tls: access.tls }));
     if (obstacle !== undefined) {
       const wanted = 'en' in lastState.backup ? undefined : lastState.backup;
+      // The survivors are checked against the backups only if both are of the same cluster.
       const isSameCluster = !isEtcdOpsError(lastState.cluster) && lastState.cluster.facts.clusterId === clusterId;
       const isCompared = wanted !== undefined && isSameCluster && !isEtcdOpsError(backups);
       // Check that the rebuild is possible before the user is asked to stop a surviving member. A failure is not thrown yet, so that the
@@ -158,9 +161,13 @@ async function nextStep(
       };
     }
   }
-  return { ...(await planNewCluster({ request, old, clusterId, earlier, notes }, backups, context)), newMembers };
+  return {
+    ...(await planNewCluster({ request, old, clusterId, earlier: resumed, notes }, backups, context)),
+    newMembers,
+  };
 }
 
+/** Collects the old cluster's members and id, and the members of the new cluster, from a surviving member and the backups. */
 async function inspectOldCluster(
   { initialCluster, stopped, timeline, clientUrls }: SettledQuorumRequest,
   { cluster }: LastState,
@@ -170,37 +177,48 @@ async function inspectOldCluster(
   const live = isEtcdOpsError(cluster) ? undefined : cluster;
   const writers =
     backups?.kind === 'repository' ? await readBackupWriters(backups.store, backups.inventory, signal) : [];
-  const record = recordedCluster(writers);
-  const recorded = record?.members ?? [];
+  const recordedInfo = recordedCluster(writers);
+  const recorded = recordedInfo?.members ?? [];
   const listed: readonly RecordedMember[] = live?.listed.value === 'yes' ? live.members : recorded;
   const wordOf = memberWords(listed);
   const specsOf = (some: typeof listed): MemberSpec[] =>
     some.map(({ id, peerUrls }) => ({ name: wordOf(id), peerUrls }));
   const voters = specsOf(listed.filter(({ name, isLearner }) => name !== '' && !isLearner));
+  // Without --initial-cluster, the new members must come from a live member list, because the recorded one may be outdated.
   if (initialCluster === undefined && (listed === recorded || voters.length === 0)) throw membersUnknownError(voters);
   const answering = [...(live?.members ?? []), ...(live?.members.length === 0 ? live.facts.endpoints : [])];
-  const restored = inventoryOf(backups)?.timelines.findLast((one) => one.timeline === (timeline ?? one.timeline));
-  const id = restored?.fulls.at(-1)?.manifest.clusterId ?? record?.clusterId.toString(16);
+  const restoredTimeline = inventoryOf(backups)?.timelines.findLast(
+    (one) => one.timeline === (timeline ?? one.timeline),
+  );
+  const id = restoredTimeline?.fulls.at(-1)?.manifest.clusterId ?? recordedInfo?.clusterId.toString(16);
   const members = initialCluster === undefined ? voters : parseInitialCluster(initialCluster);
-  const ofRecord = clientUrlsOf(members, [...recorded, ...(record?.former ?? [])]);
-  const known = clientUrlsOf(members, listed) ?? ofRecord;
+  const recordedClientUrls = clientUrlsOf(members, [...recorded, ...(recordedInfo?.former ?? [])]);
+  const knownClientUrls = clientUrlsOf(members, listed) ?? recordedClientUrls;
   // Include the members that the backups list as former members, because they may start again. A member is listed as former, for example,
   // if it was off while another member continued alone.
-  const former = record?.former ?? [];
+  const former = recordedInfo?.former ?? [];
   const listening = await findListeningAddresses(
     urlsFromHere(
       former.flatMap(({ peerUrls }) => peerUrls),
       access.endpoints,
     ),
   );
-  const differsFromRecord = clientUrls === undefined && known?.join() !== ofRecord?.join();
+  const differsFromRecord = clientUrls === undefined && knownClientUrls?.join() !== recordedClientUrls?.join();
   return {
-    newMembers: { members, clientUrls: clientUrls ?? known, isBegun: (await readRecord(stateDir)) !== undefined },
+    newMembers: {
+      members,
+      clientUrls: clientUrls ?? knownClientUrls,
+      isBegun: (await readRecord(stateDir)) !== undefined,
+    },
     // An imported backup has the cluster id 0 if the real id was unknown.
     clusterId: id === undefined || id === '0' ? undefined : BigInt(`0x${id}`),
     old: {
       members,
-      clientUrls: differsFromRecord && known?.some((url) => !url.endsWith(':2379')) === true ? known : undefined,
+      // The next run must be given the URLs only if it can neither find them in the backups nor assume the default port.
+      clientUrls:
+        differsFromRecord && knownClientUrls?.some((url) => !url.endsWith(':2379')) === true
+          ? knownClientUrls
+          : undefined,
       oldMembers: [
         ...specsOf(listed),
         ...former.filter(({ peerUrls }) => peerUrls.some((url) => listening.includes(url))),
@@ -216,6 +234,7 @@ async function inspectOldCluster(
   };
 }
 
+/** Returns the old client URLs of the new members as `name=url`, or undefined unless they are known for every member. */
 function clientUrlsOf(members: readonly MemberSpec[], old: readonly RecordedMember[]): string[] | undefined {
   const urls = members.map((member) => {
     const before = old.find((one) => one.name !== '' && sharesPeerUrl(one, member));
@@ -267,25 +286,27 @@ async function planNewCluster(
 ): Promise<QuorumStep> {
   const { request, old, notes } = rebuilding;
   const members = [...old.members];
-  const hosts = await planOnHosts(request, members, notes, context);
-  if (isEtcdOpsError(backups) && (hosts === undefined || request.fromDataDirs.length > 0)) throw backups;
-  if (hosts === undefined && request.isPreview) checkDirectories(request, context.stateDir);
-  const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, hosts?.newest, context);
+  const onHosts = await planOnHosts(request, members, notes, context);
+  // This machine needs the backups, unless the restorers do the whole restore.
+  if (isEtcdOpsError(backups) && (onHosts === undefined || request.fromDataDirs.length > 0)) throw backups;
+  if (onHosts === undefined && request.isPreview) checkDirectories(request, context.stateDir);
+  const restore = isEtcdOpsError(backups) ? undefined : await planNewest(rebuilding, backups, onHosts?.newest, context);
   if (restore === undefined) {
-    const { timeline, revision } = hosts!.newest;
+    const { timeline, revision } = onHosts!.newest;
     // Take the warnings about missing changes from the reply to the planning request. The restorer services will not repeat these warnings
     // in their replies to the restore requests, because those requests specify an exact revision.
-    const [en, zh] = [sentWarningsIn('en', hosts!.newest), sentWarningsIn('zh', hosts!.newest)];
+    const [en, zh] = [sentWarningsIn('en', onHosts!.newest), sentWarningsIn('zh', onHosts!.newest)];
     notes.push(...en.map((text, index) => ({ en: text, zh: zh[index]! })));
     const dataDirFor = (token: string): string => request.dataDir ?? `${request.startDataDir ?? DATA_DIR}/${token}`;
     return {
       kind: 'on-hosts',
-      ...hosts!,
+      ...onHosts!,
       members,
       ...recordFor(rebuilding, { timeline, revision, isOnHosts: true }, dataDirFor),
     };
   }
   const { timeline, revision } = restore.plan;
+  // A plan from a data directory looks like the plan of a file, which has no cluster name and no origin.
   const fromDataDir =
     restore.plan.cluster === FILE_CLUSTER && restore.origin === undefined ? { isFromDataDir: true } : {};
   const dataDirFor = (token: string): string => resolve(request.dataDir ?? `${token}/{name}`);
@@ -316,6 +337,7 @@ async function planNewest(
   await using opened = new AsyncDisposableStack();
   const plan = async (): Promise<PlannedRestore> =>
     opened.use(await planClusterRestore(wanted, { backups, signal, onProgress, isPreview: request.isPreview }));
+  // Step 1: plan from the backups, unless the restorers have done so. A failure is fatal only if no data directory was given.
   const planned = ofRestorers === undefined ? await orError(plan) : undefined;
   if (isEtcdOpsError(planned) && request.fromDataDirs.length === 0) {
     await context.onProgress({ kind: 'note', text: DIRECTORY_TEXTS.noSource });
@@ -333,11 +355,11 @@ async function planNewest(
   const isOlderTimeline = (request.timeline ?? Infinity) < (inventory.timelines.at(-1)?.timeline ?? 0);
   const memberPaths = (path: string): string[] =>
     [...old.members, ...old.oldMembers].map(({ name }) => pathForMember(path, name));
-  const { restore, notes: more } = await chooseNewestState(
+  // Step 2: compare the backups with the data directories.
+  const { restore, notes: choiceNotes } = await chooseNewestState(
     {
       named: request.fromDataDirs.flatMap(memberPaths),
-      // The members' usual data directories belong to the cluster's newest timeline. Their revisions cannot be compared with an earlier
-      // timeline.
+      // The usual data directories belong to the newest timeline, whose revisions cannot be compared with an earlier one.
       usual: isOlderTimeline ? [] : memberPaths(request.startDataDir ?? DATA_DIR),
       backups,
       timeline: request.timeline,
@@ -349,7 +371,8 @@ async function planNewest(
     context,
   );
   if (restore === undefined && isEtcdOpsError(planned)) throw planned;
-  notes.push(...more);
+  notes.push(...choiceNotes);
+  // Step 3: warn about keys of the v2 API, which are lost, and check that the chosen backups can be decrypted.
   for (const dataDir of new Set([...request.fromDataDirs, request.startDataDir ?? DATA_DIR].flatMap(memberPaths))) {
     const { v2Keys } = await skimLog(join(dataDir, 'member'), undefined, signal);
     notes.push(...v2Warnings(v2Keys, { dataDir }).map((warning) => warningTexts(warning)));
@@ -430,7 +453,8 @@ function recordFor(
 ): Pick<Rebuild, 'record' | 'isContinued'> {
   const initialCluster = initialClusterOf(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
-    // If the interrupted run restored from a data directory, the host scripts may have moved that directory aside since.
+    // The host scripts may have moved aside the directory that the interrupted run restored from. That run's data is then newer than
+    // what can be found now. At the same revision, data from a directory counts as newer than the backups.
     const revisionsAhead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
     const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && revisionsAhead > 0;
     const isSame =
@@ -441,6 +465,7 @@ function recordFor(
     // Resume the earlier recovery instead of restoring again. A second restore would start at a different revision than the data that some
     // hosts may already have.
     if ((isSame || isNewer) && !isMoved && membersWithoutData(earlier).length === 0) {
+      // The notes so far describe a state that is not used.
       if (isNewer) notes.length = 0;
       notes.push({
         en: `continuing the interrupted recovery ${earlier.token}`,

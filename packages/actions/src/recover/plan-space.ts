@@ -13,10 +13,7 @@ import {
 import { reclaimableBytes, type DefragLimits } from '../defrag/defrag-plan.ts';
 import type { SpaceResult } from './recover-result.ts';
 
-/**
- * The minimum amount of free pages that is worth a defragmentation. A database always has some free pages, and defragmentation pauses the
- * member.
- */
+/** The minimum of free pages that is worth a defragmentation, which pauses the member. A database always has some free pages. */
 export const RECLAIM_BYTES_MIN = 1024 * 1024;
 
 type Gain = Pick<DefragLimits, 'reclaimBytesMin' | 'reclaimRatioMin'>;
@@ -46,9 +43,10 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   const fullest = members.toSorted((left, right) => shareOf(right) - shareOf(left))[0]!;
   const why = describeFullest(fullest, isAlarmed);
   const isBelowThreshold = shareOf(fullest) < QUOTA_SHARE_HIGH;
-  const freeBytes = Math.max(...members.map((member) => (member.isLearner ? 0 : reclaimableBytes(member))));
+  const largestGainBytes = Math.max(...members.map((member) => (member.isLearner ? 0 : reclaimableBytes(member))));
   const gainMin = isBelowThreshold && !defragment ? WORTH_A_PAUSE : ANY_GAIN;
-  const willDefragment = !isBelowThreshold || (!isAlarmed && members.some((member) => gains(member, gainMin)));
+  const willDefragment = !isBelowThreshold || (!isAlarmed && members.some((member) => gainsEnough(member, gainMin)));
+  // The most urgent problem that this command cannot fix. Its advice is shown if the command refuses.
   const obstacle = advice.find(({ problem }) => !['learner', 'no-space', 'almost-full'].includes(problem));
   // Defragmentation requires all members to be healthy. If no defragmentation is planned, only an unreachable member is a problem, because
   // it may be running with a full database.
@@ -63,7 +61,7 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
       accessFailureOf(cluster) ?? new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} })
     );
   }
-  if (!willDefragment && !isAlarmed) throw nothingToDo(why, freeBytes, obstacle);
+  if (!willDefragment && !isAlarmed) throw nothingToDo(why, largestGainBytes, obstacle);
   if (alarms.some(({ kind }) => kind === 'CORRUPT') || (willDefragment && equal.value === 'no')) {
     const message = {
       en: 'No space is freed, because the members may have different data',
@@ -74,7 +72,7 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   if (!willDefragment) return { steps: ['disarm', 'prove'], why, diskNeeded: [], gainMin };
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
   if (isBelowThreshold) {
-    const gain = formatBytes(freeBytes);
+    const gain = formatBytes(largestGainBytes);
     const en = `${why.en}; defragmentation frees up to ${gain} on each member`;
     return {
       steps: ['defragment', 'prove'],
@@ -91,7 +89,7 @@ export function planSpace(cluster: Assessment, { defragment = false } = {}): Spa
   };
 }
 
-function gains(member: AssessedMember, { reclaimBytesMin, reclaimRatioMin }: Gain): boolean {
+function gainsEnough(member: AssessedMember, { reclaimBytesMin, reclaimRatioMin }: Gain): boolean {
   const bytesMin = Math.max(reclaimBytesMin, reclaimRatioMin * (member.status?.dbBytes ?? 0));
   return !member.isLearner && reclaimableBytes(member) >= bytesMin;
 }

@@ -46,7 +46,9 @@ export async function planMemberRecovery(
 ): Promise<MemberRecoveryPlan> {
   const request = memberRecoveryRequestSchema.parse(given);
   using session = new ClusterSession(context);
+  // The hashes are compared whatever that costs, unless the user has turned that off.
   const cluster = await session.assess(request.hash === 'never' ? 'never' : 'always');
+  // The recorded members are used only if the backups are of this cluster.
   const { former = [], members = [] } =
     context.access.recorded?.clusterId === cluster.facts.clusterId ? context.access.recorded : {};
   const planned = planMembers(cluster, { ...request, recorded: [...former, ...members] });
@@ -134,9 +136,10 @@ class MemberRun {
 
   async toEnd(): Promise<void> {
     const { cluster } = this.#plan;
-    // Read the cluster's state again. If a backup is planned, that is not needed here, because the backup step ends by reading the state.
+    // Read the cluster's state again, unless the backup stage is going to do that.
     if (!this.#plan.steps.includes('backup')) await this.#assess();
     for (const stage of recoveryStages(this.#plan)) await this.#run(stage);
+    // Point out damaged members that this run did not replace.
     const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);
     if (damaged.length === 0) return;
     const words = damaged.map(({ word }) => word);
@@ -206,6 +209,7 @@ class MemberRun {
     const { name, peerUrls, steps } = rejoin;
     const { signal, onProgress } = this.#context;
     if (steps.includes('start')) {
+      // A new member copies the leader, so only members with the majority's data may lead. Without a comparison, any member may.
       const isCompared = cluster.facts.isHashed || cluster.equal.value === 'no';
       this.#majorityIds ??= isCompared ? cluster.majority.map(({ id }) => id) : undefined;
       await this.#ensureMajorityLeader();
@@ -218,6 +222,7 @@ class MemberRun {
       const learned = await learnSettings(this.#cluster.members, this.#context.access, rejoin);
       await onProgress({ kind: 'start', start: startSettingsOf(rejoin, this.#cluster, request, learned) });
     }
+    // The member has certainly copied correct data only if this run has added it, and no other leader has appeared meanwhile.
     let isSourceSound = steps.includes('add') && this.#majorityIds !== undefined;
     const id = await pollCluster(request.timeoutMs, signal, async () => {
       await this.#assess();
@@ -260,8 +265,7 @@ class MemberRun {
     const client = this.#session.reader.clientOf(member);
     const backups = openBackups === undefined ? undefined : await orError(openBackups);
     if (isEtcdOpsError(backups) && backups.code !== 'NO_BACKUP') throw backups;
-    // To hash the newest revision, pass 0 instead of its number. For an explicit number, etcd may return a cached hash instead of reading
-    // its data.
+    // 0 stands for the newest revision. For an explicit number, etcd may return a cached hash instead of reading its data.
     const hashAt = (revision: number) => client.hashKV(revision === member.status?.revision ? 0 : revision, { signal });
     const { value, reason } =
       backups === undefined || isEtcdOpsError(backups)
@@ -295,6 +299,7 @@ class MemberRun {
   /** Verifies that all members have the same data, and disarms the CORRUPT alarm so that etcd accepts writes again. */
   async #disarm(): Promise<void> {
     const { signal } = this.#context;
+    // Poll while the comparison is inconclusive. A lost voter makes waiting pointless.
     await pollCluster(EQUAL_MS_MAX, signal, async () => {
       this.#cluster = await this.#session.assess('always');
       const hasLostVoter = this.#cluster.members.some(({ state, isLearner }) => state === 'lost' && !isLearner);

@@ -100,8 +100,10 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   const { stateDir, signal, onRestoreProgress: onProgress } = context;
   const { members: dataDirs, initialCluster, token } = directories;
   const owner = request.owner === undefined ? undefined : parseOwner(request.owner);
+  // The restore will create these directories, so they must be given to the owner too.
   const parents = missingParents(dataDirs.map(({ dataDir }) => dataDir));
   await writeRecord(stateDir, record);
+  // If an interrupted run had already built the directories, this completes that restore and returns its saved result.
   const finished = await finishKilledRestore(dataDirs, token);
   // The new cluster token gives the cluster a new id, so the raft term can start over.
   const destination = {
@@ -162,9 +164,11 @@ function onHostsResult(plan: PlanOf<'on-hosts'>, isPlan: boolean, record = plan.
 async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext): Promise<MadeCluster> {
   const { request, newest } = plan;
   let { record } = plan;
+  // An interrupted run has already completed the restores.
   if (record.startRevision !== undefined) return { record, onHosts: onHostsResult(plan, false) };
+  // Each request is recorded before it is sent, and its job ids afterwards. A resumed run reuses the recorded bump and ids.
   const { bump = newest.bumped, ids, attempt = 0 } = record.requested ?? {};
-  // The restorer services may or may not have accepted the interrupted run's requests, so the target directories may already exist.
+  // An attempt without ids may or may not have been accepted, so its target directories may exist. Use new ones.
   if (ids === undefined && attempt > 0 && request.dataDir === undefined) {
     const text = {
       en: `the interrupted run may have left an unused copy of the data on the hosts: ${record.dataDir}`,

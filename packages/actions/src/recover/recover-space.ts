@@ -83,6 +83,7 @@ async function compact(session: ClusterSession, revision: number): Promise<void>
   const voters = members.filter(({ status }) => status?.isLearner === false);
   const recipients = [...voters, ...voters];
   for (const [index, member] of recipients.entries()) {
+    // The revisions rise by one with each request, so that the last request is at `revision`.
     const compactAt = revision - (recipients.length - 1 - index);
     try {
       if (compactAt > 0) {
@@ -102,8 +103,8 @@ async function defragmentAll(
   plan: SpacePlan,
   session: ClusterSession,
 ): Promise<Pick<DefragReport, 'members' | 'reclaimedBytes'>> {
-  const first = await defragment(plan, session);
-  let { members, reclaimedBytes } = first;
+  const firstRound = await defragment(plan, session);
+  let { members, reclaimedBytes } = firstRound;
   for (let round = 1; round < ROUNDS_MAX; round++) {
     const sizes = members.map(({ bytesAfter }) => bytesAfter);
     if (Math.max(...sizes) <= UNEVEN_RATIO * Math.min(...sizes) + RECLAIM_BYTES_MIN) break;
@@ -140,6 +141,7 @@ async function defragment(
     });
   } catch (thrown) {
     const error = firstFailure(thrown);
+    // The fact `isFull` means that NOSPACE is active and that nothing can be freed.
     throw isEtcdOpsError(error, 'DEFRAG_REFUSED') && error.facts['isFull'] !== undefined ? stillFull(error) : error;
   }
 }
@@ -151,6 +153,7 @@ async function finish(session: ClusterSession): Promise<void> {
   requireQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No test write can be made', zh: '无法测试写入' });
   const { members, facts } = cluster;
   const isAlarmed = facts.alarms.some(({ kind }) => kind === 'NOSPACE');
+  // Disarming is pointless if the next large write would raise the alarm again.
   if (members.some((member) => isFull(member, isAlarmed ? REQUEST_BYTES_MAX : 0))) throw stillFull(undefined);
   const client = session.reader.clientOf(members.find(({ readRevision }) => readRevision !== undefined) ?? members[0]!);
   await disarm(client, 'NOSPACE', facts.alarms, { signal });

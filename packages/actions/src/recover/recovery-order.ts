@@ -23,6 +23,7 @@ export function recoveryStages({ steps, rejoins, alsoRemoved }: Planned): Recove
   const lost = [...rejoins, ...alsoRemoved].filter(
     (one) => one.steps.includes('remove') && one.member?.sound.value !== 'no',
   );
+  // There is at most one placeholder, because etcd accepts only one learner. A member that never started has no name, and gets none.
   const placeholder = alsoRemoved.find(({ member }) => member?.name !== '');
   return [
     ...ifPlanned('backup'),
@@ -41,7 +42,8 @@ export function recoverySteps(plan: Planned): { step: MemberStep; member: string
     if (stage.kind === 'placeholder') return [{ step: 'add', member: stage.rejoin.name }];
     if (stage.kind !== 'rejoin') return [{ step: stage.kind, member: '' }];
     const { name, steps, member } = stage.rejoin;
-    const left = steps.filter((step) => step !== 'backup' && (step !== 'remove' || member?.sound.value === 'no'));
-    return left.map((step) => ({ step, member: name }));
+    // The backup and the removal of lost members have their own stages.
+    const ownSteps = steps.filter((step) => step !== 'backup' && (step !== 'remove' || member?.sound.value === 'no'));
+    return ownSteps.map((step) => ({ step, member: name }));
   });
 }

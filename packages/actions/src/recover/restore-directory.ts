@@ -27,6 +27,7 @@ export async function planDirectoryRestore(
       markCompacted: true,
     };
   const planned = await planClusterRestore(
+    // A member's own database has no trailing hash, unlike a salvaged snapshot file.
     { ...wanted, ...bump, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
   );
@@ -41,6 +42,7 @@ export function describeChoice(state: DirectoryState, end: BackupsEnd | undefine
   if (end === undefined) return [DIRECTORY_TEXTS.withoutBackups(dataDir, revision)];
   if (revision > end.revision) return [DIRECTORY_TEXTS.newerKeys(dataDir, revision, end.revision)];
   if (isNewerThanBackups(state, end)) return [DIRECTORY_TEXTS.newerUsers(dataDir, revision)];
+  // The backups are ahead, so newer users in the directory are lost.
   const users = hasNewerUsers(state, end) ? [DIRECTORY_TEXTS.usersLeftBehind(dataDir)] : [];
   return [DIRECTORY_TEXTS.backupsAreNewest(dataDir, revision, end.revision), ...users];
 }

@@ -34,6 +34,7 @@ export function storedHistory(
           },
           { backups, signal },
         );
+        // The result is only used for a salvage, so Kubernetes' encryption keys are not checked.
         await applyRestoreToFile({ ...planned, keyEvidence: { kind: 'none' } }, path, { signal });
         return true;
       } catch (error) {

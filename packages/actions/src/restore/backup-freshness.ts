@@ -21,6 +21,7 @@ export function measureFreshness(
   const hasWriter = records?.writers.some(({ record }) =>
     [record.timeline, record.former?.timeline].includes(timeline),
   );
+  // Prefer a sighting of etcd beyond the end of the backups. `null` means that no daemon has recorded this timeline.
   const afterEnd = range && records && findSeenAfterEnd(backups, range, records);
   return {
     backupsEnd,
@@ -47,6 +48,7 @@ export async function readCopyTime(
   { store, inventory }: Pick<ListedBackups, 'store' | 'inventory'>,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
+  // Only a primary store has writer records.
   if (inventory.writers !== undefined) return undefined;
   if (inventory.receivedAtMs !== undefined) {
     // Errors are ignored, because a restore does not need the receipt.
@@ -54,6 +56,7 @@ export async function readCopyTime(
     if (receipt !== undefined && !(receipt instanceof Error)) return receipt.startedAt;
   }
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+  // A repository that has only imported backups has no daemon either, but is not a copy.
   if (fulls.every(({ manifest }) => manifest.cause === 'import')) return undefined;
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
   // Full snapshots made by `etcd-ops compact` are ignored, because that command may have been run on the copied backups much later.

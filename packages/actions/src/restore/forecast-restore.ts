@@ -45,9 +45,11 @@ export async function forecastRestore(
   };
   const ofKubernetes = await kubernetesWarnings(planned, { isThorough, scratchDir: tempDir, signal });
   const problems: Warning[] = [];
+  // Try the exact forecast first if it was requested, and then the estimate (`undefined`).
   for (const exact of isExact ? [{ scratchDir: tempDir }, undefined] : [undefined]) {
     try {
       const forecast = await planned.forecast?.({ ...options, exact });
+      // This plan has no `forecast`, for example because it was made from file names only.
       if (forecast === undefined) break;
       const { warnings, ...database } = forecast;
       const disks = await diskWarnings(

@@ -47,6 +47,7 @@ export async function readLogBeside(
     if (authChanges > 0) {
       notes.push(new Warning('logAuthChangesLost', { count: authChanges }));
     }
+    // `doubts` counts the requests whose outcome the WAL does not show. Those that depend on etcd's patch release get their own note.
     const { patchRelease, ...others } = doubts;
     if (patchRelease !== undefined) notes.push(new Warning('logTxnsInDoubt', { count: patchRelease }));
     if (countDoubts(others) > 0) notes.push(new Warning('logOutcomesUnknown', { count: countDoubts(others) }));

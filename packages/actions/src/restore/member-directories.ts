@@ -9,10 +9,7 @@ import {
 } from '@etcd-ops/core';
 import { fileName } from '../start-files/member-file-name.ts';
 
-/**
- * The maximum number of members for `--all-members`. etcd's documentation advises against more than seven members, because they make a
- * cluster slower, not safer.
- */
+/** The maximum number of members for `--all-members`. etcd's documentation advises against more, because they only slow a cluster down. */
 const ALL_MEMBERS_MAX = 7;
 const NAME_PLACEHOLDER = '{name}';
 
@@ -89,6 +86,7 @@ export function recordedMemberOptions(recorded: readonly RecordedMember[]): {
   if (!areUsable) return { initialCluster };
   return {
     initialCluster,
+    // `memberList` formats the field `peerUrls`, so the client URLs are passed under that name.
     clientUrls: memberList(recorded.map(({ name, clientUrls }) => ({ name, peerUrls: clientUrls }))),
   };
 }
@@ -131,6 +129,7 @@ function memberAt(
 export function expandMemberPath(path: string, name: string, several: boolean): string {
   const file = fileName(name);
   if (path.includes(NAME_PLACEHOLDER)) return path.replaceAll(NAME_PLACEHOLDER, file);
+  // The trailing slashes are removed before the suffix is added.
   return several ? `${path.replace(/(?<!\/)\/+$/, '')}-${file}` : path;
 }
 

@@ -26,11 +26,12 @@ export function otherMembersWarnings(
 ): Warning[] {
   const [restored, recordedPeers] = [memberList(initialCluster), memberList(recorded)];
   if (recorded.length === 0 || restored === recordedPeers) return [];
+  // Build the flags that would restore the recorded members: only this member if it can be identified, and otherwise all.
   const own = recorded.length === 1 ? recorded[0] : recorded.find((member) => member.name === name);
-  const which = allMembers === true || own === undefined ? { allMembers: true } : { name: own.name };
+  const memberFlags = allMembers === true || own === undefined ? { allMembers: true } : { name: own.name };
   const clients = memberList(recorded.map((member) => ({ name: member.name, peerUrls: member.clientUrls })));
-  const ofFiles = startFiles === undefined || clients === '' ? {} : { clientUrls: clients };
-  const flags = format({ ...which, initialCluster: recordedPeers, ...ofFiles });
+  const startFileFlags = startFiles === undefined || clients === '' ? {} : { clientUrls: clients };
+  const flags = format({ ...memberFlags, initialCluster: recordedPeers, ...startFileFlags });
   return [new Warning('otherMembers', { restored, recorded: recorded.map((member) => member.name).join(', '), flags })];
 }
 
@@ -48,6 +49,7 @@ export function sameRevisionWarnings(
   if (members.length >= initialCluster.length) return [];
   const { to, target } = wanted;
   const { leases, ...others } = pickChanges(wanted);
+  // `renew` is the default, so it needs no flag.
   const changes = { ...others, leases: leases === 'renew' ? undefined : leases };
   const flags = format({ ...(file ? { ...file, revision } : { revision, timeline }), ...changes, target });
   if (file !== undefined) return [new Warning('sameFileForOthers', { hasLog: deltas.length > 0, ask: flags })];

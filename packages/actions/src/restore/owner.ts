@@ -33,6 +33,7 @@ export function parseOwner(text: string, files: AccountFiles = ACCOUNT_FILES): O
   if (account === undefined && !isNumber(user)) {
     throw usage({ en: `--owner: this host has no user '${user}'`, zh: `--owner：本机没有用户 '${user}'` });
   }
+  // The fields of passwd are name, password, uid and gid.
   const uid = account === undefined ? Number(user) : Number(account[2]);
   const gid = groupOf(group, account, files);
   if (gid === undefined) {
@@ -96,6 +97,7 @@ async function giveTree({ uid, gid }: Owner, path: string): Promise<void> {
 function groupOf(group: string | undefined, account: string[] | undefined, files: AccountFiles): number | undefined {
   if (group === undefined || group === '') return account === undefined ? undefined : Number(account[3]);
   const found = lookUp(files.group, group);
+  // The fields of group are name, password and gid.
   if (found !== undefined) return Number(found[2]);
   return isNumber(group) ? Number(group) : undefined;
 }
@@ -114,6 +116,7 @@ function lookUp(path: string, name: string): string[] | undefined {
     .find(([first]) => first === name);
 }
 
+/** Returns whether a text is a valid numeric id. The highest 32-bit value is reserved: chown reads it as "unchanged". */
 function isNumber(text: string): boolean {
   return /^\d{1,10}$/.test(text) && Number(text) <= 0xffff_fffe;
 }

@@ -83,6 +83,7 @@ export interface PlannedRestore extends RestoreSource, EngineJob {
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
   const changes = settleChanges(wanted);
   const { backups, nowMs = Date.now() } = context;
+  // `outlastOutages` repeats the planning while the store is unreachable.
   const found = await outlastOutages(context, () =>
     backups.kind === 'repository'
       ? planFromRepository(wanted, backups, context)
@@ -90,6 +91,7 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
         ? planFromForeign(wanted, backups, context)
         : planFromFile(wanted, backups, context),
   );
+  // `captured` is the inventory of all backups, from which the safe bump is computed. A file has none.
   const { captured } = found;
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
@@ -123,15 +125,20 @@ async function planFromRepository(
 ): Promise<RestoreSource> {
   const { store, inventory, identities } = backups;
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
-  const [daemons, copiedAt] = await Promise.all([readWriterRecords(backups, signal), readCopyTime(backups, signal)]);
-  const { writers } = daemons;
-  const resolving = { allowOlder, records: daemons, stage: 'planned' as const, nowMs, signal };
+  const [writerRecords, copiedAt] = await Promise.all([
+    readWriterRecords(backups, signal),
+    readCopyTime(backups, signal),
+  ]);
+  const { writers } = writerRecords;
+  const resolving = { allowOlder, records: writerRecords, stage: 'planned' as const, nowMs, signal };
   const { restoreTo, beforeDelete, plan: found } = await resolveMoment(backups, to, resolving);
+  // In a versioned bucket, newer backups may be hidden behind delete markers. "The newest state" is then refused.
   const hiddenWarnings =
     to.kind === 'latest'
       ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
       : [];
   const records = writers.map(({ record }) => record);
+  // Deltas do not record users and roles, so warn if they changed after the full snapshot.
   const userWarnings = laterAuthChange(found.full, inventory, records);
   const warnings = [...formerNameLines(inventory), ...found.warnings, ...hiddenWarnings, ...userWarnings];
   const plan = { ...found, warnings };
@@ -141,7 +148,7 @@ async function planFromRepository(
     plan,
     beforeDelete,
     origin: originOf(plan, writers),
-    freshness: { ...measureFreshness(backups, plan, daemons), ...(copiedAt !== undefined && { copiedAt }) },
+    freshness: { ...measureFreshness(backups, plan, writerRecords), ...(copiedAt !== undefined && { copiedAt }) },
     recordedMembers: recorded && recordedVoters(recorded),
     captured: inventory,
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
@@ -165,6 +172,7 @@ async function planFromForeign(
 ): Promise<RestoreSource> {
   // The range of backed-up revisions is derived from the file names of all backups, not only from the converted ones.
   const captured = repository.inventory;
+  // A preview is planned from the file names alone, unless it needs the content of the backups.
   if (isPreview === true && !isBeforeDelete(to) && !safeBump) {
     const plan = planRestore(captured, to, { allowOlder });
     return {
@@ -175,6 +183,7 @@ async function planFromForeign(
     };
   }
   const latestWarnings = to.kind === 'latest' ? planRestore(captured, to, { allowOlder }).warnings : [];
+  // A deletion can be anywhere in the timeline, so the whole timeline is converted.
   const scope = isBeforeDelete(to) ? { kind: 'timeline' as const, timeline: to.timeline } : to;
   const adopted = await adoptRepository(source, repository, { scope, tempDir, onProgress, signal });
   try {
@@ -232,7 +241,7 @@ async function planFromFile(
   await using opened = new AsyncDisposableStack();
   const unpacked = opened.use(await unpackIfPacked(file.path, { tempDir: file.tempDir, signal, onProgress }));
   const [path, name] = [unpacked?.path ?? file.path, file.name ?? file.path];
-  // The file has no hash with which to verify it, so check every page, key and lease, as `etcd-ops inspect` does.
+  // With `skipHashCheck`, no hash verifies the file. So check every page, key and lease, as `etcd-ops inspect` does.
   if (skipHashCheck) await inspectStore(resolve(path), { checkHash: false, signal });
   const beforeDelete = await beforeDeleteInFile(path, to, { skipHashCheck, signal });
   const revision = beforeDelete?.revision ?? (to.kind === 'revision' ? to.revision : undefined);

@@ -22,21 +22,18 @@ const REMOVE_ONE = { en: 'Remove one of the two options.', zh: '请去掉其中�
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;
 
-/**
- * Converts each option for the restore engine. The type requires an entry for every option, so that a new option cannot be silently
- * ignored.
- */
+/** Converts each option for the restore engine. The type requires an entry for every option, so that none can be forgotten. */
 const CONVERSIONS: Record<keyof RestoreChanges, (wanted: WantedChanges, say: SayChange) => Partial<StateChanges>> = {
   leases: ({ leases = 'renew' }) => ({ leases }),
-  leaseUnknownTtlSeconds: unknownTtl,
-  bumpRevision: (wanted, say) => ({ bumpRevision: bump(wanted, say) }),
+  leaseUnknownTtlSeconds: convertUnknownTtl,
+  bumpRevision: (wanted, say) => ({ bumpRevision: convertBump(wanted, say) }),
   // Nothing needs to be done, because a revision bump always marks the earlier revisions as compacted.
   markCompacted: () => ({}),
   safeBump: ({ safeBump = false }) => ({ safeBump }),
   clearAlarms: ({ clearAlarms = false }) => ({ clearAlarms }),
-  keepHistory: history,
-  onlyPrefix: prefixes,
-  quotaBackendBytes: quota,
+  keepHistory: convertHistory,
+  onlyPrefix: convertPrefixes,
+  quotaBackendBytes: convertQuota,
 };
 
 /** Collects the changes from flags or a request into one value, so that intermediate layers do not have to list them. */
@@ -53,7 +50,7 @@ export function settleChanges(wanted: WantedChanges, say: SayChange = asField): 
   return Object.assign({}, ...Object.values(CONVERSIONS).map((convert) => convert(wanted, say))) as StateChanges;
 }
 
-function bump(
+function convertBump(
   { bumpRevision, safeBump = false, markCompacted = false }: WantedChanges,
   say: SayChange,
 ): number | undefined {
@@ -68,8 +65,7 @@ function bump(
       remedy: REMOVE_ONE,
     });
   }
-  // etcdutl also requires --mark-compacted with --bump-revision. With a bump alone, watchers would resume in a history that differs from
-  // the one they have seen.
+  // As etcdutl does, require --mark-compacted. With a bump alone, watchers would resume in a history that they have not seen.
   if (by !== undefined && !markCompacted) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -97,7 +93,7 @@ function bump(
   return by;
 }
 
-function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'leaseUnknownTtlSeconds'> {
+function convertUnknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, 'leaseUnknownTtlSeconds'> {
   const { leases, leaseUnknownTtl, leaseUnknownTtlSeconds } = wanted;
   if (leaseUnknownTtl !== undefined && leaseUnknownTtlSeconds !== undefined) {
     throw new EtcdOpsError('USAGE', {
@@ -134,7 +130,7 @@ function unknownTtl(wanted: WantedChanges, say: SayChange): Pick<StateChanges, '
   return { leaseUnknownTtlSeconds: seconds };
 }
 
-function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChanges, 'keepHistory'> {
+function convertHistory({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChanges, 'keepHistory'> {
   if (keepHistory === undefined) return {};
   try {
     return { keepHistory: parseHistory(String(keepHistory)) };
@@ -150,7 +146,7 @@ function history({ keepHistory }: WantedChanges, say: SayChange): Pick<StateChan
   }
 }
 
-function prefixes(
+function convertPrefixes(
   { onlyPrefix, keepHistory = 'none' }: WantedChanges,
   say: SayChange,
 ): Pick<StateChanges, 'onlyPrefix'> {
@@ -164,7 +160,7 @@ function prefixes(
       },
     });
   }
-  if (history({ keepHistory }, say).keepHistory?.kind !== 'none') {
+  if (convertHistory({ keepHistory }, say).keepHistory?.kind !== 'none') {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: `${say('onlyPrefix')} and ${say('keepHistory', keepHistory)} contradict each other`,
@@ -180,7 +176,7 @@ function prefixes(
 }
 
 /** Reads a quota as etcd does (NewBackendQuota in server/storage/quota.go): 0 is the default, and a negative value is unlimited. */
-function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBackendBytes'> {
+function convertQuota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBackendBytes'> {
   if (bytes === undefined) return {};
   return { quotaBackendBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };
 }

@@ -60,6 +60,7 @@ export async function runEngine(job: EngineJob, options: RunOptions): Promise<Re
   if (input === undefined) throw new Error('a preview is only shown');
   if (input.kind === 'file') return await restoreFile(input, options);
   const { store, inventory, identities, chosenBy, adopted } = input;
+  // Report when the revision was written, instead of when the cluster was last seen before the requested time.
   const plan =
     chosenBy === 'time'
       ? await withTimeOfObjects(store, inventory, input.plan, { identities, signal: options.signal })
@@ -70,10 +71,12 @@ export async function runEngine(job: EngineJob, options: RunOptions): Promise<Re
     inventory,
     identities,
     plan,
+    // A backup that the user has named must not be replaced by other objects for the same revision.
     isFixed: chosenBy === 'snapshot',
     safeBump: validSafeBump(job, plan.revision, Date.now()),
   });
   if (adopted === undefined) return report;
+  // Report the other tool's file names, instead of those of the temporary conversion.
   const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
   return { ...report, full, damaged: [...adopted.damaged, ...report.damaged] };
 }
@@ -99,14 +102,16 @@ async function restoreFile(
   { store, plan, target }: FileInput,
   { receipt, ...options }: RunOptions,
 ): Promise<RestoreAroundReport> {
-  const choices = { plan, damaged: [] };
+  // These fields of the report say which backups were used. For a file, there was no choice.
+  const usedBackups = { plan, damaged: [] };
   const report = await restore({
     ...options,
     store,
     plan,
-    receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf({ ...built, ...choices }) },
+    receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf({ ...built, ...usedBackups }) },
     target: options.target ?? target,
+    // The manifest of a file has no real checksum. The hash that etcd appends to a snapshot is still checked.
     verify: false,
   });
-  return { ...report, ...choices };
+  return { ...report, ...usedBackups };
 }

@@ -55,9 +55,11 @@ export async function planSnapshotFile(
   const path = resolve(given);
   const file = options.name ?? given;
   const bytes = sizeOf(path);
+  // A file that is empty, is truncated or was copied as text gets a specific error.
   const damage = transferDamage(path, file);
   if (damage !== undefined) throw damage;
   refuseEncrypted(file, path);
+  // Only a file with the trailing hash has this remainder.
   if (!options.skipHashCheck && bytes % 512 !== TRAILER_BYTES) {
     throw new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', {
       message: {
@@ -95,6 +97,7 @@ export async function planSnapshotFile(
     timeline: 1,
     revision,
     full,
+    // An earlier revision is restored by dropping the later rows of the file.
     cutFull: revision < info.revision,
     deltas,
     bytesToFetch: deltas.reduce((sum, delta) => sum + delta.bytes, bytes),
@@ -127,6 +130,7 @@ export async function unpackIfPacked(
   path: string,
   options: Pick<RestoreContext, 'signal' | 'onProgress'> & { tempDir: string | undefined },
 ): Promise<PlainDatabase | undefined> {
+  // A zlib file is recognised only by its extension.
   const isPacked = sizeOf(resolve(path)) > 0 && (packingOfFile(path) !== undefined || path.endsWith('.zz'));
   return isPacked ? await plainDatabase(path, { ...recogniseFile(path), ...options }) : undefined;
 }

@@ -3,10 +3,7 @@ import type { BackupRepository } from '../reads/read-context.ts';
 import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
 const POLL_MS = 500;
-/**
- * How long to wait for the first delta if the repository has none, because a daemon may have just started. The wait is a little longer than
- * the default interval between deltas.
- */
+/** How long to wait if the repository has no delta yet, because a daemon may have just started. It exceeds the default delta interval. */
 const FIRST_DELTA_MS = 25_000;
 
 /** The end of the backups in the cluster's newest timeline. */
@@ -21,13 +18,13 @@ export interface BackupsEnd {
 
 export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
   const newest = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
-  const all = newest === undefined ? [] : chains(newest);
+  const allChains = newest === undefined ? [] : chains(newest);
   return {
     timeline: newest?.timeline ?? 0,
-    revision: Math.max(0, ...all.map(({ to }) => to)),
+    revision: Math.max(0, ...allChains.map(({ to }) => to)),
     hasDeltas: newest !== undefined && newest.deltas.length > 0,
     restorableFrom: (revision) =>
-      Math.min(...all.filter(({ to }) => to >= revision).map(({ from }) => Math.max(from, revision))),
+      Math.min(...allChains.filter(({ to }) => to >= revision).map(({ from }) => Math.max(from, revision))),
   };
 }
 
@@ -41,6 +38,7 @@ export async function awaitBackups(
   context: LocalRollbackContext,
 ): Promise<BackupsEnd> {
   const { backups, signal, onProgress, beforeWait } = context;
+  // The argument asks for a repository that can be searched. With it, the result is never undefined.
   const readEnd = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);
   let end = await readEnd();
   if (end.revision < revision) await beforeWait?.();

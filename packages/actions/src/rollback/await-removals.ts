@@ -14,11 +14,7 @@ export interface RemovalsOutcome {
   remaining: NonNullable<RollbackResult['remaining']>;
 }
 
-/**
- * Returns those planned removals of objects that have actually started. A removal has not started if the rollback failed to delete the
- * object. If Kubernetes was to remove the object together with its owner, the removal has not started if the rollback failed to delete the
- * owner.
- */
+/** Returns the removals that have started: all except those whose own deletion, or that of their owner (`goesWith`), was not written. */
 export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: readonly Buffer[]): RollbackRemoval[] {
   const spared = new Set(unwritten.map((key) => key.toString('latin1')));
   return removals.filter(({ key, goesWith }) =>
@@ -36,6 +32,7 @@ export async function awaitRemovals(
   context: LocalRollbackContext,
 ): Promise<RemovalsOutcome> {
   const { encryption, signal, onProgress } = context;
+  // Objects are identified by their uid, or by their create revision if a uid cannot be read. A plain key that exists again is new.
   const isSameObject = ({ key, object, today: planned }: RollbackRemoval, current: LiveKey): boolean => {
     if (object === undefined) return false;
     const [then, now] = [planned, current].map(
@@ -52,6 +49,7 @@ export async function awaitRemovals(
     const findLive = ({ key }: RollbackRemoval): LiveKey | undefined => live.get(key.toString('latin1'));
     waiting = waiting.filter((one) => {
       const current = findLive(one);
+      // Keep waiting only for a key that still holds the same object.
       if (current === undefined || isSameObject(one, current)) return current !== undefined;
       if (one.isGenerated !== true) createdAgain.push({ key: keyText(one.key) });
       return false;
@@ -66,6 +64,7 @@ export async function awaitRemovals(
       });
       return { gone: removals.length - createdAgain.length - remaining.length, createdAgain, remaining };
     }
+    // Report the wait only from the second round on, because most objects are gone at once.
     if (round === 1) onProgress?.({ phase: 'await-deletions', keys: waiting.length });
     await systemClock.sleep(POLL_MS, signal);
   }

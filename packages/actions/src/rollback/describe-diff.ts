@@ -23,6 +23,7 @@ export async function diffOfStep(
   const { key, value, today, object, withStatus } = step;
   if (step.action !== 'revert' || value === undefined || today === undefined) return undefined;
   const values = [today.value, value];
+  // A plain key, which is not a Kubernetes object, is shown as text.
   if (object === undefined) {
     if (isSecretKey(key) || values.some(isSecretValue)) return undefined;
     const [now, then] = values.map((one) => {
@@ -33,6 +34,7 @@ export async function diffOfStep(
       ? undefined
       : excerptOf(diffLines(now!, then!));
   }
+  // A Kubernetes object is shown as YAML: its content, plus its owners and a pending deletion.
   const { stringify } = await import('yaml');
   const [now, then] = values.map((one): JsonObject | undefined => {
     const { stored } = openValue(key, one, encryption);
@@ -58,6 +60,7 @@ export async function diffOfStep(
   return excerptOf(diffLines(linesOf(left), linesOf(right)));
 }
 
+/** Keeps the changed lines with their context, marks omitted parts with `...`, and escapes unsafe characters. */
 function excerptOf(lines: readonly string[]): string[] | undefined {
   const isShown = (index: number): boolean =>
     lines.slice(Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1).some((line) => !line.startsWith(' '));

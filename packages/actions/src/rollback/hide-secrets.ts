@@ -20,6 +20,7 @@ export function hideValues(now: JsonObject, then: JsonObject): [JsonObject, Json
   return [hideEntries(now, then, '(hidden, current value)'), hideEntries(then, now, '(hidden, old value)')];
 }
 
+/** Replaces the values of `own` with placeholders: `ifChanged` where `other` differs. `prefix` is the path of `own` in the object. */
 function hideEntries(own: JsonObject, other: JsonObject, ifChanged: string, prefix = ''): JsonObject {
   const hide = (name: string, value: JsonValue): JsonValue => {
     const [path, counterpart] = [prefix + name, other[name]];
@@ -41,5 +42,6 @@ function isMap(value: JsonValue | undefined): value is JsonObject {
  * count, because it has no data.
  */
 export function quotesSecret(text: string): boolean {
+  // Both `kind: Secret` and a field `data` or `stringData` must occur. In JSON within JSON, quotes and line breaks are escaped.
   return /kind[\\"' ]*:[\\"'\s]*Secret\b/.test(text) && /(?:(?:\b|\\n)data|stringData)[\\"' ]*:/.test(text);
 }

@@ -33,6 +33,7 @@ export async function beforeLastChange(
   const key = Buffer.from(name, 'latin1');
   const isSame = await contentComparerFor(key, scope, context);
   const versionAt = versionReader(key, request, context);
+  // Walk back from the current version (revision 0), one write at a time, until the content differs.
   let version = await versionAt(0);
   for (let writes = 0; version !== undefined && writes < WRITES_MAX; writes++) {
     const revision = version.modRevision - 1;
@@ -55,9 +56,11 @@ export async function beforeLastChange(
 
 function namesOneKey({ keys, kind, objectName }: RollbackRequest): boolean {
   if (keys !== undefined) return keys.length === 1;
+  // A kind such as `deploy/web` names one object too.
   return objectName === undefined ? kind?.length === 1 && kind[0]!.includes('/') : objectName.length === 1;
 }
 
+/** Returns a function that compares two values of a key. For a Kubernetes object, it ignores `.status`. */
 async function contentComparerFor(
   key: Buffer,
   { registryPrefixes }: KeyScope,
@@ -83,6 +86,7 @@ function versionReader(
   request: RollbackRequest,
   context: LocalRollbackContext,
 ): (revision: number) => Promise<Version | undefined> {
+  // Once the cluster has reported a compacted revision, `moment` is set, and all earlier revisions are read from the backups.
   let moment: Moment | undefined;
   return async (revision) => {
     try {

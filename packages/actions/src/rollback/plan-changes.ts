@@ -59,6 +59,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, saved, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
+  // A selection can also look empty because the API server has refused to list some kinds.
   const isFullyListed = !('served' in cluster) || cluster.served.refusalsAmong(request).length === 0;
   if (saved.keys.length + live.size === 0 && unfinished === undefined && isFullyListed) {
     throw namingOtherRegistries(await nothingSelected(request, saved, context), saved);
@@ -77,9 +78,9 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
       ? await planThroughApi(input, { request, saved, served: cluster.served }, context)
       : await planSteps(input);
 
+  // The most keys that the selection can have during the rollback: the live ones and those to be created.
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
-  // Leave out non-Kubernetes keys that keep changing, such as heartbeats. Kubernetes objects stay in the plan even if they keep changing,
-  // because an update of an object's status does not prevent the rollback from writing that object.
+  // Leave out plain keys that keep changing, such as heartbeats. Objects stay in the plan, because a status update does not block them.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
     { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },
@@ -91,6 +92,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     ...busy.map(({ key, object }) => ({ key, object, reason: 'busy' as const })),
   ];
   const changes = await describeChanges({ steps, removals, saved }, request, context);
+  // The kinds of guarded deletions, such as namespaces, that need a separate confirmation.
   const confirm = GUARDED.filter((word) => changes.some(({ guard }) => guard === word));
   const { deletions: _, accidents: _accidents, ...moment } = describeChosenMoment(saved);
   const existing = 'served' in cluster ? existingAt(cluster.served.api, saved.registryPrefixes) : existingIn(store);
@@ -128,9 +130,11 @@ async function describeChanges(
   { diffs = 0, leaseUnknownTtlSeconds }: RollbackRequest,
   { encryption, cluster }: LocalRollbackContext,
 ): Promise<RollbackChange[]> {
-  const guessed = new Set<bigint>();
+  // Unless the request has a TTL for them, find the leases that have ended and whose TTL the backups do not record.
+  const guessedLeases = new Set<bigint>();
   for (const lease of new Set(leaseUnknownTtlSeconds === undefined ? steps.map((step) => step.lease) : [])) {
-    if (lease !== 0n && !saved.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0) guessed.add(lease);
+    if (lease !== 0n && !saved.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0)
+      guessedLeases.add(lease);
   }
   const describeRemoval = (removal: RollbackRemoval): RollbackChange => {
     const { key, object, today, guard, goesWith, isPending } = removal;
@@ -145,6 +149,7 @@ async function describeChanges(
       ...(waitsFor.length === 0 ? {} : { waitsFor }),
     };
   };
+  // The removals that are left after the loop are those that Kubernetes makes by itself. They have no step, and are listed last.
   const undescribed = new Map(removals.map((one) => [one.key, one]));
   const changes: RollbackChange[] = [];
   let diffCount = 0;
@@ -161,7 +166,7 @@ async function describeChanges(
       action,
       ...(isOrphaned ? { orphaned: true } : {}),
       ...(lease === 0n && (today?.lease ?? 0n) === 0n ? {} : { leased: true }),
-      ...(guessed.has(lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
+      ...(guessedLeases.has(lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
       ...(diff === undefined ? {} : { diff }),
     });
   }
@@ -179,6 +184,7 @@ async function hashPlan(
   { encryption }: LocalRollbackContext,
 ): Promise<string> {
   const hash = createHash('sha256').update(`rollback to ${revision}`);
+  // Each part is preceded by its length, so that different parts cannot give the same bytes.
   const add = (...parts: (string | Buffer)[]): void => {
     for (const part of parts) hash.update(` ${part.length} `).update(part);
   };
@@ -237,6 +243,7 @@ async function nothingSelected(
   const { revision, timeline } = moment.facts;
   const source = momentSource(() => backups.open(timeline === undefined ? { revision } : { revision, timeline }));
   let remedy: Remedy = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
+  // `requireNamed` is called only for the advice in its error. It cannot check labels.
   try {
     if (request.selector === undefined) {
       await requireNamed(

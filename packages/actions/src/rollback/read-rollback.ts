@@ -36,9 +36,11 @@ export interface RollbackSides {
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
   const head = { ...(await cluster.head()), seenMs: performance.now() };
+  // The argument `false` returns undefined for a file or another tool's backups.
   const repository = await backups.repository(false);
   const end = repository && endOfBackups(repository);
   const ids = repository === undefined ? [] : clusterIdsOf(repository, end?.timeline);
+  // An API server does not report etcd's cluster id, so `isOther` decides.
   const isBackedUp = 'served' in cluster ? ids.length > 0 && !cluster.isOther : ids.includes(head.clusterId);
   const backedUpTo = isBackedUp ? end : undefined;
   const unfinished = backedUpTo && (await unfinishedRollback(request, repository!));
@@ -65,7 +67,7 @@ type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
 async function readLastChange(
   request: RollbackRequest,
   backedUpTo: BackupsEnd,
-  begun: number | undefined,
+  resumedRevision: number | undefined,
   context: LocalRollbackContext,
 ): Promise<Keys> {
   const { backups } = context;
@@ -76,25 +78,30 @@ async function readLastChange(
     () => (newest ??= backups.open({ revision: backedUpTo.revision, timeline })),
     context,
   );
-  const revision = begun ?? (await beforeLastChange(scope, request, context));
+  // `revision` is undefined if the key's newest change is its deletion.
+  const revision = resumedRevision ?? (await beforeLastChange(scope, request, context));
   // A deletion that is not backed up yet can be read only from etcd, not from an API server.
   if (revision === undefined && 'served' in context.cluster) {
     await awaitBackups((await context.cluster.head()).revision, request, context);
   }
+  // After a deletion, the objects that were deleted with the key come back too. A resumed run may also have been undoing a deletion.
   const saved =
-    begun !== undefined || revision === undefined ? await beforeDeletion(request, revision, context) : undefined;
+    resumedRevision !== undefined || revision === undefined
+      ? await beforeDeletion(request, revision, context)
+      : undefined;
   if (saved === undefined) await awaitBackups(revision!, request, context);
   const keys =
     saved === undefined
       ? await readAt(await backups.open({ revision: revision!, timeline }), request, backedUpTo, context)
       : { scope, saved, live: await readLive(scope, context), unknown: [] };
   // Check that the key has not changed during the wait for the backups. Otherwise the rollback would undo that new change too.
-  if (begun === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
+  if (resumedRevision === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
     throw planOutdated('ROLLBACK_INCOMPLETE');
   }
   return keys;
 }
 
+/** Reads the selected keys from a backed-up state and from the cluster. */
 async function readAt(
   moment: Moment,
   request: RollbackRequest,
@@ -122,11 +129,12 @@ async function openNamed(
   context: LocalRollbackContext,
 ): Promise<Moment> {
   const { revision, time, timeline } = request;
-  const isBehind =
+  const areBackupsBehind =
     backedUpTo !== undefined && backedUpTo.revision < head && (timeline ?? backedUpTo.timeline) === backedUpTo.timeline;
-  if (isBehind && revision !== undefined && revision <= head) await awaitBackups(revision, request, context);
+  if (areBackupsBehind && revision !== undefined && revision <= head) await awaitBackups(revision, request, context);
   const moment = await context.backups.open(request);
-  if (!isBehind || time === undefined || !backedUpTo.hasDeltas || moment.facts.revision < backedUpTo.revision) {
+  // A time that resolves to the end of the backups may really lie after it. In that case, wait for the backups and resolve it again.
+  if (!areBackupsBehind || time === undefined || !backedUpTo.hasDeltas || moment.facts.revision < backedUpTo.revision) {
     return moment;
   }
   await awaitBackups(head, request, context);
@@ -149,8 +157,8 @@ async function beforeDeletion(
     await awaitBackups(saved.moment.facts.revision, request, context);
     return await withLaterFacts(saved, request, searchContextOf(context));
   } catch (error) {
-    const hasNone = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
-    if (revision === undefined || !hasNone) throw error;
+    const hasNoDeletion = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
+    if (revision === undefined || !hasNoDeletion) throw error;
     return undefined;
   }
 }

@@ -17,10 +17,7 @@ import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } fr
 import type { UndoPoint } from './rollback-result.ts';
 
 const PIN_SECONDS = 7 * 86_400;
-/**
- * Within this time, repeating a request resumes an interrupted rollback. After it, the request starts a new rollback, and a relative time
- * such as `--time 10m` is resolved again.
- */
+/** Within this time, a repeated request resumes an interrupted rollback. Later, it starts anew, and resolves `--time 10m` again. */
 const UNFINISHED_MS = 3_600_000;
 
 /**
@@ -28,14 +25,13 @@ const UNFINISHED_MS = 3_600_000;
  * request can find them. A pin must not contain the name of any etcd key, because pins are stored unencrypted.
  */
 export interface RollbackPins {
-  /**
-   * Protects the revision to roll back to. This pin is removed when the rollback finishes, so its existence marks an unfinished rollback.
-   */
+  /** Protects the revision to roll back to. It is removed when the rollback finishes, so its existence marks an unfinished rollback. */
   target: PinRecord;
   /** Protects the state from before the rollback's first write, so that the rollback can be undone. */
   present: PinRecord;
 }
 
+/** Returns the suffixes of the two pin ids, which are a hash of the request. `timeText` is the time as typed, such as `10m`. */
 function tagsOf(request: RollbackRequest): Record<keyof RollbackPins, string> {
   const {
     revision,
@@ -128,8 +124,7 @@ export async function releaseTarget(
   try {
     await removePin(store, { cluster: target.cluster, id: target.id, signal });
   } catch (error) {
-    // Ignore the error if the store refuses to delete the pin that marks this rollback as unfinished. The pin expires later. Until then,
-    // repeating the request is reported as resuming this rollback.
+    // A refused deletion is ignored. The pin expires later, and until then a repeated request is reported as resuming this rollback.
     if (!isEtcdOpsError(error)) throw error;
   }
 }
@@ -144,22 +139,27 @@ async function backedUpPresent(
   context: LocalRollbackContext,
 ): Promise<{ revision: number; timeline: number }> {
   const { backups, cluster } = context;
-  const lasting = await withoutVolatileKeys(scope, request);
+  const stableScope = await withoutVolatileKeys(scope, request);
   const head = await cluster.head();
-  const live = await liveVersions(cluster, lasting, head.revision);
-  const has = async (point: { revision: number; timeline: number }, wanted: KeyVersions): Promise<boolean> => {
-    const stored = await versionsIn(await backups.open(point), lasting);
+  const live = await liveVersions(cluster, stableScope, head.revision);
+  const backupMatches = async (
+    point: { revision: number; timeline: number },
+    wanted: KeyVersions,
+  ): Promise<boolean> => {
+    const stored = await versionsIn(await backups.open(point), stableScope);
     return stored.size === wanted.size && [...wanted].every(([name, revision]) => stored.get(name) === revision);
   };
+  // Try the newest backup first, if no selected key was written after it. A deletion would not show in `live`, so it is still compared.
   const known = endOfBackups((await backups.repository(true))!);
   const newest = { revision: known.revision, timeline: known.timeline };
   const mayBeCurrent =
     known.revision < head.revision && [...live.values()].every((revision) => revision <= known.revision);
-  if (mayBeCurrent && (await has(newest, live))) return newest;
+  if (mayBeCurrent && (await backupMatches(newest, live))) return newest;
+  // Otherwise wait until the backups reach the cluster's revision.
   const end = await awaitBackups(head.revision, request, context);
   if (end.revision < head.revision) throw notBackedUp(end.revision, head.revision);
   const point = { revision: end.restorableFrom(head.revision), timeline: end.timeline };
-  if (await has(point, live)) return point;
+  if (await backupMatches(point, live)) return point;
   throw notBackedUp(end.revision, head.revision);
 }
 

@@ -53,6 +53,7 @@ export function selectionFieldsOf(request: RollbackRequest): RollbackRequest {
 /** @throws SelectionError unless the request uses exactly one kind of selection, and specifies exactly one point in time. */
 export function checkRollbackRequest(request: RollbackRequest): void {
   const { keys, prefix, namespace, kind, objectName, selector, release, lastChange = false } = request;
+  // A namespace, the options that narrow it, and a release together count as one kind of selection.
   const narrowing = kind ?? objectName ?? selector;
   if ([keys, prefix, namespace ?? narrowing ?? release].filter((way) => way !== undefined).length !== 1) {
     throw new SelectionError(
@@ -78,7 +79,8 @@ export function checkRollbackRequest(request: RollbackRequest): void {
       }),
     );
   }
-  if (namesMoment(request) === lastChange || (lastChange && request.timeline !== undefined)) {
+  const hasNoneOrBoth = namesMoment(request) === lastChange;
+  if (hasNoneOrBoth || (lastChange && request.timeline !== undefined)) {
     throw new SelectionError(
       { en: 'A rollback needs exactly one point in time to go back to', zh: '回滚需要指定且只能指定一个时间点' },
       (say) => ({

@@ -27,6 +27,7 @@ type InProcessContext = (LocalRollbackContext & { cluster: TargetCluster }) | Ap
 export type RollbackContext = InProcessContext | RemoteUndoContext<RollbackResult>;
 export type RollbackPlan = UndoPlan<RollbackRequest, RollbackResult>;
 
+/** The steps that a rollback shares with an undelete: check the request, plan, confirm and write. These are the rollback's own parts. */
 const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResult, InProcessContext>({
   check: checkRollbackRequest,
   plan: (request, context) => (context.skipsWait === true ? planWithoutWaiting : planInProcess)(request, context),
@@ -68,6 +69,7 @@ export async function applyRollback(
 ): Promise<RollbackPlan> {
   const applied = await workingFor('repair', () => SEQUENCE.apply(plan, context));
   const { result } = applied;
+  // After a complete rollback in this process, clear the deletion alarms that it has undone.
   if ('cluster' in context && result.written !== undefined && rollbackFailure(result) === undefined) {
     await endAlarmsAfter({ written: result.changes, leftOut: result.leftOut }, context.backups, context.cluster);
   }

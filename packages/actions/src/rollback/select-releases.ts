@@ -29,6 +29,7 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   const locate = (name: string): ObjectLocation | undefined => locateIn(name, scope.registryPrefixes);
   const isInSelectedNamespace = ({ namespace }: ObjectLocation): boolean =>
     namespace !== undefined && namespaces.includes(namespace);
+  // With --release, the objects in other namespaces are candidates too, except for two numerous kinds that only controllers create.
   const isCandidate = (object: ObjectLocation | undefined): boolean => {
     if (object === undefined || isVolatile(object)) return false;
     if (isInSelectedNamespace(object) || object.namespace === undefined) return true;
@@ -38,28 +39,31 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   const [then, now] = [await versionsIn(moment, candidates), await liveVersions(cluster, candidates)];
   const isChanged = (name: string): boolean => !isSameHistory || then.get(name) !== now.get(name);
 
-  const [parts, releases, toRead] = [new Set<string>(), new Set<string>(), [] as string[]];
+  // Pass 1, by key alone: find the records of the selected releases, and the objects whose annotations must be read.
+  const [releaseKeys, releases, toRead] = [new Set<string>(), new Set<string>(), [] as string[]];
   for (const name of new Set([...then.keys(), ...now.keys()])) {
     const object = locate(name)!;
     const record = releaseRecordOf(object);
     if (record === undefined) {
+      // In a selected namespace, all objects are read for --release, and none otherwise. Elsewhere, only changed objects matter.
       if (isInSelectedNamespace(object) ? release !== undefined : isChanged(name)) toRead.push(name);
     } else if (
       isInSelectedNamespace(object) &&
       (release === undefined || record.release === `${object.namespace}/${release}`)
     ) {
       releases.add(record.release);
-      parts.add(name);
+      releaseKeys.add(name);
     }
   }
   if (release !== undefined) releases.add(`${namespaces[0]}/${release}`);
   if (releases.size === 0) return { scope, unknown: [] };
 
-  const hidden = new Set<string>();
+  // Pass 2: read those objects from the backup and from the cluster.
+  const encryptedKeys = new Set<string>();
   const classify = (name: string, value: Uint8Array): void => {
     const { stored } = openValue(name, Buffer.from(value), encryption);
-    if ('object' in stored && releases.has(releaseOf(stored.object) ?? '')) parts.add(name);
-    if (stored.form === 'encrypted' && isChanged(name)) hidden.add(name);
+    if ('object' in stored && releases.has(releaseOf(stored.object) ?? '')) releaseKeys.add(name);
+    if (stored.form === 'encrypted' && isChanged(name)) encryptedKeys.add(name);
   };
   for (const name of toRead.filter((one) => then.has(one))) {
     classify(name, (await moment.get(Buffer.from(name, 'latin1')))!.value);
@@ -70,16 +74,15 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   )) {
     for (const [name, { value }] of page) classify(name, value);
   }
-  const unknown = [...hidden].flatMap((name): LeftOutKey[] => {
+  const unknown = [...encryptedKeys].flatMap((name): LeftOutKey[] => {
     const object = locate(name)!;
-    // An encrypted object is reported only if it is in a selected namespace or has no namespace. Other namespaces have many encrypted
-    // Secrets, which would hide the relevant entries in the report.
+    // Encrypted objects in other namespaces are not reported, because their many Secrets would hide the relevant entries.
     const isNear = isInSelectedNamespace(object) || object.namespace === undefined;
-    return isNear && !parts.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
+    return isNear && !releaseKeys.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
   });
   if (release === undefined) {
-    return { scope: { ...scope, isSelected: (name) => parts.has(name) || scope.isSelected!(name) }, unknown };
+    return { scope: { ...scope, isSelected: (name) => releaseKeys.has(name) || scope.isSelected!(name) }, unknown };
   }
-  const keys = [...parts].map((name) => Buffer.from(name, 'latin1'));
+  const keys = [...releaseKeys].map((name) => Buffer.from(name, 'latin1'));
   return { scope: { prefixes: [], keys, registryPrefixes: scope.registryPrefixes }, unknown };
 }

@@ -57,6 +57,7 @@ export function withLiveRegistries(
 ): string[] {
   const found = [...registryPrefixes];
   for (const [name, { value }] of live) {
+    // `includes` is a cheap test before the pattern, which splits `<root>/namespaces/<name>`.
     const [, root, namespace] = (name.includes('/namespaces/') && NAMESPACE_KEY.exec(name)) || [];
     // Every Kubernetes cluster has the namespace `default`, so its key identifies the prefix of an API server.
     if (root === undefined || namespace !== 'default' || !isStoredNamespace(value)) continue;

@@ -68,15 +68,19 @@ async function writeToEtcd(
   const endangeredAmong = (skipped: readonly Buffer[]): RollbackStep | undefined =>
     skipped.map((key) => byKey.get(key)!).find((step) => takesOwners(step, encryption));
   const deletionStage = steps.find(isObjectDeletion)?.stage;
+  // Write phase.
   await reserveNodePorts(puts, { store, registryPrefixes: saved.registryPrefixes, encryption });
+  // The hook pauses once, so that Kubernetes' garbage collector can start to watch restored custom kinds.
   const awaitCollector = await collectorPause(puts, { encryption, signal, onProgress });
   const report = await writeSteps(steps.map(toWrite), {
     store,
     signal,
     ttlOf: ttlsOf(request, saved),
+    // Stop before the deletions if an object that should have got its old owners back was skipped.
     beforeStage: async (stage, skipped) =>
       stage === deletionStage && endangeredAmong(skipped) !== undefined ? 'stop' : await awaitCollector(stage),
     liveLeases: await findLiveLeases(plan, cluster),
+    // If a key has changed since the plan, `rebaseStep` adapts the step to the new value, or decides to skip it.
     rebase: (key, today) => {
       const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });
       return typeof step === 'object' ? toWrite(step) : step;
@@ -84,6 +88,7 @@ async function writeToEtcd(
     onProgress: writeProgress(steps, onProgress),
   });
 
+  // Verification phase: wait for the deletions to finish, and read the written keys back.
   onProgress?.({ phase: 'read-back' });
   const skipped = new Set(report.changedMeanwhile);
   const withheld = withheldDeletions(steps, endangeredAmong(report.changedMeanwhile));
@@ -109,6 +114,7 @@ async function writeToEtcd(
   return {
     leftOut: [...plan.result.leftOut, ...withheld.leftOut],
     written: report.written,
+    // An object that its controller has recreated by itself is not reported as a conflict.
     changedMeanwhile: steps
       .filter((step) => skipped.has(step.key) && !(isPut(step) && isRecreatedByControllers(step)))
       .map(({ key }) => keyText(key)),
@@ -142,10 +148,12 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
  * renew a newly granted lease. A lease whose id matches but whose TTL differs is a different lease, and is excluded.
  */
 async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
+  // A lease that a key has both in the backup and now is certainly the same lease.
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
   const alive: bigint[] = [];
   for (const lease of new Set(steps.map((step) => step.lease))) {
     if (lease === 0n) continue;
+    // The TTL is 0 if the lease no longer exists.
     const ttl = await cluster.keys.grantedTtl(lease);
     if (ttl > 0 && (attached.has(lease) || ttl === (saved.leaseTtls.get(lease) ?? ttl))) alive.push(lease);
   }

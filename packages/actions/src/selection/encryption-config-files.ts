@@ -11,6 +11,7 @@ const REMEDY: LocalizedText = {
 /**
  * Reads the EncryptionConfiguration of an API server, and older configurations with retired keys. Error messages never quote the files,
  * because they contain secrets.
+ * @param isFound Set if the first file was found automatically, instead of being given by the user.
  * @returns undefined if no file is given.
  * @throws UsageError naming the file, and the line or field.
  */
@@ -48,6 +49,7 @@ function describeFault({ fault, path }: RulesFault): LocalizedText {
   if (fault === 'kind') {
     return { en: '"kind: EncryptionConfiguration" is missing', zh: '缺少 "kind: EncryptionConfiguration"' };
   }
+  // The path becomes a text such as `resources[0].providers`.
   const field = path
     .map((step) => (typeof step === 'number' ? `[${step}]` : `.${String(step)}`))
     .join('')

@@ -23,9 +23,7 @@ export interface FoundKey {
  */
 export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
 
-/**
- * The data in which the names, kinds and labels of a selection are looked up. Each source is opened on first use, and closed by the caller.
- */
+/** The data in which a selection's names, kinds and labels are looked up. Each source is opened on first use; the caller closes it. */
 export interface KeySources {
   /** States of the keyspace at single revisions, from a backup or from the live cluster. */
   moments: readonly KeySource[];
@@ -67,11 +65,12 @@ export function repositorySource(
   let opening: Promise<Repository> | undefined;
   return historySource(async function* (keys) {
     const { store, inventory, identities } = await (opening ??= open());
-    const isKnown = inventory.timelines.some(
+    // A timeline without backups yields nothing, instead of an error.
+    const hasBackups = inventory.timelines.some(
       (one) => one.timeline === timeline && one.fulls.length + one.deltas.length > 0,
     );
-    const wanted = isKnown ? [await openLineage(store, inventory, { ...options, timeline, identities })] : [];
-    for (const one of timeline === undefined ? inventory.timelines : wanted) {
+    const lineage = hasBackups ? [await openLineage(store, inventory, { ...options, timeline, identities })] : [];
+    for (const one of timeline === undefined ? inventory.timelines : lineage) {
       yield* keyHistory(store, one, { ...options, ...keys, identities });
     }
   });

@@ -69,6 +69,7 @@ export class NamedKeys {
    * @throws SelectionError if the Kubernetes key prefix is wrong, because the objects exist below another prefix.
    */
   async explainMissing(sources: KeySources, read: { isEmpty: boolean }): Promise<LocalizedText[]> {
+    // Without a filter, the request is for a key or a range, and any result shows that it exists.
     if (!read.isEmpty && this.selection.isSelected === undefined) return [];
     try {
       const { moments } = sources;
@@ -126,6 +127,7 @@ function emptyPrefix(prefix: string): LocalizedText {
 export function namedKey(written: string): Named {
   const key = keyBytes(written);
   const suggest = async (moment: KeySource): Promise<Remedy | undefined> => {
+    // The key may have been meant as a prefix, with or without a final `*`.
     const prefix = written.replace(/\*$/, '');
     const below = await listKeys(moment, { ranges: [prefixRange(keyBytes(prefix))] });
     if (below.length === 1) return didYouMean(keyText(below[0]!));
@@ -149,16 +151,17 @@ export async function namedObjects({ namespaces, kinds, names, registryPrefixes 
   const objectsOf = async (moment: KeySource, objects: ObjectSelection) =>
     (await listKeys(moment, selectionOf(objects))).map((key) => everything.select(key.toString('latin1'))!);
 
-  const namespace = (name: string): Named => ({
+  const namedNamespace = (name: string): Named => ({
     what: { en: `The namespace ${name}`, zh: `命名空间 ${name}` },
     selection: selectionOf({ namespaces: [name], withNamespaceObjects: true }),
     suggest: async (moment) => {
       const known = (await objectsOf(moment, { kinds: ['namespaces'] })).map((one) => one.name);
       const nearest = nearestName(name, known);
+      // Without any namespace, the Kubernetes key prefix is probably wrong.
       return known.length === 0 ? OTHER_REGISTRY : nearest === undefined ? undefined : didYouMean(`-n ${nearest}`);
     },
   });
-  const object = (name: string, ofKinds: readonly string[] | undefined): Named => {
+  const namedObject = (name: string, ofKinds: readonly string[] | undefined): Named => {
     const shown = ofKinds?.length === 1 ? `${ofKinds[0]}/${name}` : name;
     const within = namespaces?.join(', ');
     return {
@@ -168,6 +171,7 @@ export async function namedObjects({ namespaces, kinds, names, registryPrefixes 
       },
       selection: selectionOf({ namespaces, kinds: ofKinds, names: [name] }),
       suggest: async (moment) => {
+        // Suggest the same name in another namespace, or else a similar name in this one.
         const [elsewhere] = await objectsOf(moment, { kinds: ofKinds, names: [name] });
         const near = elsewhere === undefined ? await objectsOf(moment, { namespaces, kinds: ofKinds }) : [];
         const nearest = nearestName(name, new Set(near.map((one) => one.name)));
@@ -180,12 +184,15 @@ export async function namedObjects({ namespaces, kinds, names, registryPrefixes 
     };
   };
   // A short name may have been expanded to several kinds. It is enough if the object exists in one of them.
-  const pairs = Map.groupBy(kinds?.filter((word) => word.includes('/')) ?? [], (word) => parseKindWord(word).name!);
+  const kindsByName = Map.groupBy(
+    kinds?.filter((word) => word.includes('/')) ?? [],
+    (word) => parseKindWord(word).name!,
+  );
   return [
-    ...(namespaces ?? []).map(namespace),
-    ...(names ?? []).map((name) => object(name, kinds)),
-    ...[...pairs].map(([name, words]) =>
-      object(
+    ...(namespaces ?? []).map(namedNamespace),
+    ...(names ?? []).map((name) => namedObject(name, kinds)),
+    ...[...kindsByName].map(([name, words]) =>
+      namedObject(
         name,
         words.map((word) => word.split('/', 1)[0]!),
       ),

@@ -40,24 +40,26 @@ export async function resolveKinds(
   kinds: readonly string[],
   { sources, registryPrefixes }: { sources: KeySources; registryPrefixes: readonly string[] | undefined },
 ): Promise<string[]> {
+  // The sources are read one at a time, and only until a kind is found, because the history is expensive to read.
   const unread = allOf(sources);
   const known = new Map<string, CustomKind>();
   const readNext = async (): Promise<void> => await addKinds(known, unread.shift()!, registryPrefixes);
   const resolved: string[] = [];
   for (const written of kinds) {
     const word = parseKindWord(written);
-    const named = (kind: string): string => (word.name === undefined ? kind : `${kind}/${word.name}`);
-    const custom = (): string[] => meantKinds([...known.values()], word).map((kind) => named(wordOf(kind)));
+    const withObjectName = (kind: string): string => (word.name === undefined ? kind : `${kind}/${word.name}`);
+    const matchingCustomKinds = (): string[] =>
+      meantKinds([...known.values()], word).map((kind) => withObjectName(wordOf(kind)));
     if (word.name === '' || word.name?.includes('/') === true) throw notAPair(written);
     if (builtInKind(word) !== undefined) {
       resolved.push(written);
     } else if (word.resource === 'all' && word.group === undefined) {
       if (known.size === 0 && unread.length > 0) await readNext();
-      resolved.push(...KINDS_OF_ALL.map(named), ...custom());
+      resolved.push(...KINDS_OF_ALL.map(withObjectName), ...matchingCustomKinds());
     } else {
-      while (custom().length === 0 && unread.length > 0) await readNext();
-      if (custom().length === 0) throw unknownKind(written, word, [...known.values()]);
-      resolved.push(...custom());
+      while (matchingCustomKinds().length === 0 && unread.length > 0) await readNext();
+      if (matchingCustomKinds().length === 0) throw unknownKind(written, word, [...known.values()]);
+      resolved.push(...matchingCustomKinds());
     }
   }
   return [...new Set(resolved)];
@@ -75,6 +77,7 @@ async function addKinds(
   const selector = selectObjects({ registryPrefixes });
   const seen = new Set<string>();
   const definitions = new Map<string, FoundKey>();
+  // Read every CRD, and one key of each other kind that is not built in. Such a kind has no `kind` in its location.
   const isSelected = (key: string): boolean => {
     const object = selector.select(key);
     return (
@@ -84,6 +87,7 @@ async function addKinds(
   };
   for await (const found of source({ ranges: selectionOfObjects(selector).ranges, isSelected })) {
     const { kind, plural, group, name, kindPrefix } = selector.select(found.key.toString('latin1'))!;
+    // A known `kind` can only be a CRD here.
     if (kind !== undefined) definitions.set(name, found);
     else if (!known.has(wordOf({ plural, group }))) {
       known.set(wordOf({ plural, group }), { plural, group, names: [], categories: [] });
@@ -104,10 +108,7 @@ function wordOf({ plural, group }: Pick<CustomKind, 'plural' | 'group'>): string
   return group === '' ? plural : `${plural}.${group}`;
 }
 
-/**
- * Returns the kinds that match a name given by the user. If the name has an API group, an exact match of the group wins over a prefix
- * match.
- */
+/** Returns the kinds that match a name. If the name has an API group, an exact match of the group wins over a prefix match. */
 function meantKinds(kinds: readonly CustomKind[], word: KindWord): CustomKind[] {
   const meant = kinds.filter((kind) => isMeant(kind, word));
   const exact = meant.filter(({ group }) => group === word.group);

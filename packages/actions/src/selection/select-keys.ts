@@ -93,14 +93,15 @@ function refuseContradictions(request: KeysRequest): void {
       zh: '--from-key 一直读到最后一个 key，不能同时给出 --prefix 或结束 key',
     });
   }
-  const other = prefix === undefined ? undefined : (end ?? key);
-  if (other !== undefined) {
+  const extraKey = prefix === undefined ? undefined : (end ?? key);
+  if (extraKey !== undefined) {
     throw wrongKeys((say) => ({
-      en: `${say.option('prefix')} already selects the keys, but "${other}" is given as well`,
-      zh: `--prefix 已指明要读取的全部 key，又多给了 "${other}"`,
+      en: `${say.option('prefix')} already selects the keys, but "${extraKey}" is given as well`,
+      zh: `--prefix 已指明要读取的全部 key，又多给了 "${extraKey}"`,
     }));
   }
   const isRange = end !== undefined || fromKey;
+  // A range needs a start key, which may be empty. A single key must not be empty.
   if (isRange ? key === undefined : key === '') throw noKey();
 }
 

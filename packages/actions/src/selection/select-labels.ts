@@ -5,9 +5,7 @@ import { SelectionError } from './selection-error.ts';
 
 export interface LabelContext {
   sources: readonly KeySource[];
-  /**
-   * Which versions of a key are matched against the labels: `any` accepts a match in at least one version, and `last` only in the newest.
-   */
+  /** Which versions of a key are matched against the labels: `any` accepts a match in any version, and `last` only in the newest. */
   counts: 'any' | 'last';
   /** Decrypts a value that the API server has encrypted at rest. */
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;
@@ -34,23 +32,24 @@ export async function labelledKeys(
       },
     );
   }
-  const [labelled, unread] = [new Set<string>(), new Set<string>()];
+  const [labelled, encrypted] = [new Set<string>(), new Set<string>()];
   for (const source of sources) {
     for await (const { key, value } of source(selection)) {
       const name = key.toString('latin1');
       if (counts === 'any' && labelled.has(name)) continue;
       const bytes = (await value()) ?? new Uint8Array();
       const stored = readStoredObject(decrypt(key, bytes));
-      if (stored.form === 'encrypted') unread.add(name);
-      else if (counts === 'last') unread.delete(name);
+      // The versions come oldest first, so with `last`, each version replaces the verdict on the earlier ones.
+      if (stored.form === 'encrypted') encrypted.add(name);
+      else if (counts === 'last') encrypted.delete(name);
       const metadata = ('object' in stored ? stored.object['metadata'] : undefined) as { labels?: object } | undefined;
       if (metadata !== undefined && matches({ ...metadata?.labels })) labelled.add(name);
       else labelled.delete(name);
     }
   }
-  const [first] = unread;
+  const [first] = encrypted;
   if (first === undefined) return labelled;
-  const count = formatCount(unread.size);
+  const count = formatCount(encrypted.size);
   throw new SelectionError(
     {
       en: `The labels of encrypted objects cannot be read, which affects ${count} of the selected objects, such as ${first}`,

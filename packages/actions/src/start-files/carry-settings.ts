@@ -28,6 +28,7 @@ const CLUSTER_WIDE_SETTINGS = [
 
 /** Bootstrap flags of the old member. They are dropped, because the new member would start a separate cluster with them. */
 const BOOTSTRAP = /^(?:force-new-cluster|discovery.*|proxy.*)$/;
+/** Flags with addresses of one host. They are carried to another host only if they match `ANY_HOST`: loopback or a wildcard. */
 const HOST_BOUND_FLAGS = ['listen-metrics-urls', 'listen-client-http-urls'];
 const ANY_HOST = /^\w+:\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
 
@@ -37,12 +38,16 @@ const ANY_HOST = /^\w+:\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
  * were left out.
  */
 export function carrySettings(planned: PlannedStart, { learned, config, given }: CarryOptions): MemberStart {
+  // etcd writes a disabled quota as -1.
   const quota = learned.isQuotaOff === true ? -1 : learned.quotaBytes;
   const known = { ...learned.settings, ...(quota === undefined ? {} : { 'quota-backend-bytes': String(quota) }) };
+  // `spellSettings` renames the settings for this etcd version, and lists those that it does not support as `refused`.
   const ofCluster = spellSettings(Object.entries(known).filter(isValid), planned.etcdVersion);
+  // Without a configuration file, the TLS flags of the other members take its place.
   const { start, offered, leftOut } = applyMemberConfig(planned, config?.flags ?? learned.tls, given);
   const ofFile = spellSettings(offered, planned.etcdVersion);
   const settings = new Map([...ofFile.spelled, ...ofCluster.spelled]);
+  // `taken` are the settings that come only from the file.
   const taken = [...ofFile.spelled.keys()].filter((name) => !ofCluster.spelled.has(name));
   const differing = [...ofCluster.spelled].flatMap(([name, written]) => {
     const inFile = ofFile.spelled.get(name);
@@ -84,6 +89,7 @@ function applyMemberConfig(
       .get(name)
       ?.split(',')
       .map((url) => url.trim());
+  // Directories and addresses apply only if the configuration is of this same member.
   const isSameHost =
     urls('initial-advertise-peer-urls')?.some((url) => planned.advertisePeerUrls.includes(url)) === true;
   const start = { ...planned };
@@ -103,6 +109,7 @@ function applyMemberConfig(
     start.listenClientUrls = urls('listen-client-urls') ?? start.listenClientUrls;
   }
   if (!isSecure([...start.listenClientUrls, ...start.advertiseClientUrls])) start.clientTls = undefined;
+  // If the configuration has its own certificates for clients or peers, they replace the planned ones.
   const hasOwnTls = (prefix: string, used: readonly string[]): boolean =>
     !given.certificates &&
     isSecure(used) &&
@@ -113,6 +120,7 @@ function applyMemberConfig(
   };
   if (ownTls['client-transport-security']) start.clientTls = undefined;
   if (ownTls['peer-transport-security']) start.peerTls = undefined;
+  // The remaining settings. Those that identify a member were handled above. A setting with a `section` is a TLS setting.
   const offered = [...flags].filter(([name, value]) => {
     const section = ETCD_SETTINGS.get(name)?.section;
     if (MEMBER_FLAGS.has(name)) return false;

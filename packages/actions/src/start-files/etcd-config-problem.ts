@@ -41,6 +41,7 @@ export function etcdConfigProblem(name: string, text: string): UsageProblem | un
   const names = [...config.flags.keys()];
   const isOfServer =
     names.some((one) => SERVER_ONLY_SETTINGS.includes(one)) || (names.length >= SETTINGS_MIN && names.every(isSetting));
+  // An environment file or a pod is always etcd's. A YAML file may also be meant for etcd-ops.
   if (config.form === 'configuration' && !isOfServer) return undefined;
   const { en, zh } = FORMS[config.form];
   return {

@@ -14,15 +14,15 @@ export interface EtcdSetting {
   key?: string;
 }
 
+/** Describes settings of one type. `names` are separated by spaces, and `since` and `until` are minor versions of etcd 3. */
 const of = (type: SettingType, names: string, since = 4, until = Infinity): [string, EtcdSetting][] =>
   names.split(' ').map((name) => [name, { type, since, until }]);
 
-/**
- * Describes flags that lost their `experimental-` prefix in etcd 3.6. That version accepts both names, and 3.7 accepts only the new name.
- */
+/** Describes flags that lost their `experimental-` prefix in etcd 3.6. That version accepts both names, and 3.7 only the new one. */
 const graduated = (type: SettingType, names: string, since = 4): [string, EtcdSetting][] =>
   names.split(' ').flatMap((name) => [...of(type, name, 6), ...of(type, `experimental-${name}`, since, 6)]);
 
+/** Describes a TLS setting, which has a `client` flag and a `peer` flag, and the same `key` in both sections of the file. */
 const tls = (type: SettingType, key: string, client: string, peer: string, since = 4): [string, EtcdSetting][] => [
   [client, { type, since, until: Infinity, section: 'client-transport-security', key }],
   [peer, { type, since, until: Infinity, section: 'peer-transport-security', key }],
@@ -41,7 +41,7 @@ export const ETCD_SETTINGS: ReadonlyMap<string, EtcdSetting> = new Map([
   ),
   ...of('integer', 'self-signed-cert-validity', 5),
   ...of('integer', 'snapshot-catchup-entries max-learners', 6),
-  ...of('integer', 'experimental-max-learners experimental-snapshot-catchup-entries', 5, 6).map(withoutKey),
+  ...of('integer', 'experimental-max-learners experimental-snapshot-catchup-entries', 5, 6).map(asFlagOnly),
   ...of('duration', 'backend-batch-interval grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout'),
   ...of('boolean', 'initial-election-tick-advance strict-reconfig-check pre-vote enable-pprof enable-grpc-gateway'),
   ...of('boolean', 'enable-v2', 4, 5),
@@ -77,7 +77,7 @@ export const ETCD_SETTINGS: ReadonlyMap<string, EtcdSetting> = new Map([
   ],
 ]);
 
-function withoutKey([name, setting]: [string, EtcdSetting]): [string, EtcdSetting] {
+function asFlagOnly([name, setting]: [string, EtcdSetting]): [string, EtcdSetting] {
   return [name, { ...setting, type: 'flag' }];
 }
 
@@ -132,6 +132,7 @@ export function typedValue(type: SettingType, text: string): string | string[] |
     case 'boolean':
       return /^(?:1|t|true|0|f|false)$/i.test(text) ? /^[1t]/i.test(text) : undefined;
     case 'duration': {
+      // A duration such as `1h30m` must consist of nothing but its parts.
       if (text !== '0' && text.replaceAll(DURATION_PART, '') !== '') return undefined;
       const parts = [...text.matchAll(DURATION_PART)].map(([, count, unit]) => Number(count) * NANOSECONDS[unit!]!);
       const total = Math.round(parts.reduce((sum, part) => sum + part, 0));

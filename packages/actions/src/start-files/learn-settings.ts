@@ -27,6 +27,7 @@ export async function learnSettings(
   const quotaOf = ({ isQuotaOff, quotaBytes = 0 }: MemberSettings): number =>
     isQuotaOff === true ? Number.MAX_VALUE : quotaBytes;
   const found = (await Promise.all(asked)).toSorted((left, right) => quotaOf(left) - quotaOf(right));
+  // `found` ends with the largest quota, so that member's values win.
   const settings = Object.fromEntries(found.flatMap((one) => Object.entries(one.settings ?? {})));
   const running = members.filter(({ status }) => status !== undefined);
   const flags = await Promise.all(
@@ -51,6 +52,7 @@ export function tlsLikeOthers(
   const revealing = members.filter(({ flags }) => tlsNames(flags).length > 0);
   const tls = new Map<string, string>();
   for (const name of new Set(revealing.flatMap(({ flags }) => tlsNames(flags)))) {
+    // A value that all members share is kept. Any other value is rewritten for the joining member, and all results must then agree.
     const isShared = revealing.length > 1 && new Set(revealing.map(({ flags }) => flags.get(name))).size === 1;
     const [value = '', ...others] = new Set(
       revealing.map((one) => (isShared ? one.flags.get(name) : renamed(one.flags.get(name), one, joining))),
@@ -75,6 +77,7 @@ function renamed(value: string | undefined, from: Named, to: Named): string | un
     .filter((word) => word !== '' && word !== 'etcd')
     .map((word) => word.replaceAll(/\W/g, '\\$&'));
   if (own.length === 0) return value;
+  // Replace whole words only, so that `m1` does not match in `m10`.
   return value?.replaceAll(new RegExp(`(?<![a-zA-Z0-9])(?:${own.join('|')})(?![a-zA-Z0-9])`, 'g'), (word) =>
     words.get(word)!,
   );

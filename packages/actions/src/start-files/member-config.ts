@@ -50,6 +50,7 @@ export function readMemberConfig(path: string): MemberConfig {
   }
   for (const [name, value] of config.flags) {
     const type = ETCD_SETTINGS.get(name)?.type ?? (MEMBER_FLAGS.has(name) ? 'text' : undefined);
+    // Unknown settings and unresolved variables cannot be checked.
     if (type === undefined || isUnresolved(value) || typedValue(type, value) !== undefined) continue;
     const shown = JSON.stringify(value);
     throw refused(path, {
@@ -62,6 +63,7 @@ export function readMemberConfig(path: string): MemberConfig {
 
 /** Returns whether a value refers to an environment variable of the pod or the shell, which can be resolved only on the member's host. */
 export function isUnresolved(value: string): boolean {
+  // Matches `$(NAME)`, `${NAME}` and `$NAME`.
   return /\$[({A-Za-z_]/.test(value);
 }
 
@@ -73,6 +75,7 @@ export function parseMemberConfig(text: string): MemberConfig | undefined {
     const flags = flagsOfFile(document);
     if ([...flags.keys()].some(isSetting)) return { form: 'configuration', flags };
   }
+  // The text is not etcd's YAML, so try it as an environment file, with continued lines joined.
   const flags = flagsOfVariables(parseEnv(text.replaceAll(/\\\r?\n/g, ' ')));
   // Debian's default environment file contains only comments.
   const isEnvironment = [...flags.keys()].some(isSetting) || (document === null && /\bETCD_NAME=/.test(text));
@@ -104,6 +107,7 @@ function flagsOfFile(document: Record<string, unknown>): Map<string, string> {
         : textOf(value);
     if (text !== '') flags.set(name, text);
   };
+  // The two `*-transport-security` sections are flattened to flags, such as `peer-cert-file`.
   for (const [key, value] of Object.entries(document)) {
     if (!key.endsWith('-transport-security')) add(key, value);
     else if (isRecord(value)) {
@@ -120,6 +124,7 @@ function configOfPod({ spec }: Record<string, unknown>): MemberConfig | undefine
   for (const container of listOf(isRecord(spec) ? spec['containers'] : []).filter(isRecord)) {
     const words = [...listOf(container['command']), ...listOf(container['args'])].map(textOf);
     if (container['name'] !== 'etcd' && !/(?:^|\/)etcd$/.test(words[0] ?? '')) continue;
+    // A variable from `valueFrom` is unknown here, so it is kept as the reference `$(NAME)`.
     const variables = listOf(container['env'])
       .filter(isRecord)
       .map(({ name, value, valueFrom }) => [
@@ -136,6 +141,7 @@ function flagsOfVariables(variables: Record<string, string | undefined>): Map<st
   const flags = new Map<string, string>();
   for (const [variable, value = ''] of Object.entries(variables)) {
     if (ARGUMENT_VARIABLES.includes(variable)) {
+      // Split at blanks outside quotes, and remove the quotes.
       const words = (value.match(/(?:[^\s"']|"[^"]*"|'[^']*')+/g) ?? []).map((word) => word.replaceAll(/["']/g, ''));
       for (const [name, text] of flagsOfWords(words)) flags.set(name, text);
     } else if (/^ETCD_(?!OPS_)/.test(variable) && value !== '') {
@@ -149,10 +155,11 @@ function flagsOfVariables(variables: Record<string, string | undefined>): Map<st
 export function flagsOfWords(words: readonly string[]): Map<string, string> {
   const flags = new Map<string, string>();
   for (const [index, word] of words.entries()) {
-    const [, name, joined] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(word) ?? [];
+    const [, name, inlineValue] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(word) ?? [];
     if (name === undefined) continue;
     const next = words[index + 1];
-    const value = joined ?? (next === undefined || /^--?[a-z]/.test(next) ? 'true' : next);
+    // A flag that is followed by another flag, or by nothing, is a switch.
+    const value = inlineValue ?? (next === undefined || /^--?[a-z]/.test(next) ? 'true' : next);
     if (value !== '') flags.set(name, value);
   }
   return flags;

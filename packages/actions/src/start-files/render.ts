@@ -35,11 +35,11 @@ export function etcdFlags(start: MemberStart): [name: string, value: string][] {
 /** Renders a file for `etcd --config-file`. */
 export function renderConfig(start: MemberStart): string {
   const document: Record<string, unknown> = {};
-  const keyless: string[] = [];
+  const flagOnlyNotes: string[] = [];
   for (const [name, text] of etcdFlags(start)) {
     const { type = 'text', section, key = name } = ETCD_SETTINGS.get(name) ?? {};
     if (type === 'flag' || type === 'flag path') {
-      keyless.push(
+      flagOnlyNotes.push(
         `# etcd cannot read ${name} from this file. If you need that setting, start etcd with etcd.env or the static pod.\n`,
       );
       continue;
@@ -49,7 +49,7 @@ export function renderConfig(start: MemberStart): string {
   }
   // etcd reads YAML 1.1, in which a member named `no` or `on` needs quotes.
   const body = stringify(document, { lineWidth: 0, version: '1.1' });
-  return `# ${oneLine(start.name)}: etcd --config-file ${CONFIG_PATH}\n${comments(start)}${keyless.join('')}${body}`;
+  return `# ${oneLine(start.name)}: etcd --config-file ${CONFIG_PATH}\n${comments(start)}${flagOnlyNotes.join('')}${body}`;
 }
 
 function comments(start: MemberStart): string {
@@ -133,23 +133,26 @@ export function renderPod(start: MemberStart, image: string): string {
   return `# ${oneLine(start.name)}: /etc/kubernetes/manifests/etcd.yaml\n# Images that this host has: crictl images | grep etcd\n${comments(start)}${stringify(pod, { lineWidth: 0 })}`;
 }
 
+/** Returns the host directories that the pod must mount: the data, the WAL, and each directory with certificates or keys. */
 function volumesOf(start: MemberStart): { name: string; path: string; type: string }[] {
   const directories = new Map<string, string>([[start.dataDir, 'etcd-data']]);
   if (start.walDir !== undefined) directories.set(start.walDir, 'etcd-wal');
-  const tls = etcdFlags(start).flatMap(([name, value]) => {
+  const keyFiles = etcdFlags(start).flatMap(([name, value]) => {
+    // For example, `jwt,pub-key=/a.pub,priv-key=/a.key`.
     if (name === 'auth-token') return [...value.matchAll(/-key=([^,]+)/g)].map(([, path]) => path!);
     return ETCD_SETTINGS.get(name)?.type.endsWith('path') === true ? [value] : [];
   });
-  let number = 0;
-  for (const file of tls) {
+  let certDirCount = 0;
+  for (const file of keyFiles) {
     const directory = file.slice(0, Math.max(1, file.lastIndexOf('/')));
-    if (!directories.has(directory)) directories.set(directory, number++ === 0 ? 'etcd-certs' : `etcd-certs-${number}`);
+    if (!directories.has(directory))
+      directories.set(directory, certDirCount++ === 0 ? 'etcd-certs' : `etcd-certs-${certDirCount}`);
   }
   return [...directories].map(([path, name]) => ({
     name,
     path,
-    // The hostPath type `Directory` keeps the pod from starting if the data directory is missing. If the kubelet created the directory
-    // instead, etcd would start a new, empty cluster in it.
+    // `Directory` keeps the pod from starting if the data is missing, where etcd would otherwise start a new, empty cluster. Only a
+    // joining member (`existing`) is meant to start empty.
     type: start.state === 'existing' && path === start.dataDir ? 'DirectoryOrCreate' : 'Directory',
   }));
 }

@@ -6,19 +6,20 @@ import type { MemberStart } from './member-start.ts';
 export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): LocalizedText[] {
   const { settings, sources } = start;
   const { learned, file, differing, leftOut, unknown } = sources;
-  const listed = (names: readonly string[], describe: (list: string) => LocalizedText): LocalizedText[] =>
+  const noteIfAny = (names: readonly string[], describe: (list: string) => LocalizedText): LocalizedText[] =>
     names.length === 0 ? [] : [describe(names.join(', '))];
+  // Only the command line, which is the plain surface, has the flag --member-config.
   const remedy =
     say === PLAIN_SURFACE
       ? "Use --member-config to read them from a member's configuration."
       : 'Add your own values to the start files.';
   return [
     ...assumptionNotes(start, say),
-    ...listed(
+    ...noteIfAny(
       learned.map((name) => `${name}=${settings[name]}`),
       (list) => ({ en: `Settings taken from the cluster: ${list}.`, zh: `沿用集群的设置：${list}。` }),
     ),
-    ...listed(file?.taken ?? [], (list) => ({
+    ...noteIfAny(file?.taken ?? [], (list) => ({
       en: `Settings from ${file?.path}: ${list}.`,
       zh: `取自 ${file?.path} 的设置：${list}。`,
     })),
@@ -26,11 +27,11 @@ export function settingsNotes(start: MemberStart, say = PLAIN_SURFACE): Localize
       en: `${file?.path} sets ${name} to ${inFile}, but the start files use the cluster's value ${written}.`,
       zh: `${file?.path} 把 ${name} 设为 ${inFile}；启动文件采用集群的 ${written}。`,
     })),
-    ...listed(leftOut, (list) => ({
+    ...noteIfAny(leftOut, (list) => ({
       en: `Settings not carried over: ${list}. If this member needs any of these settings and its version of etcd supports them, add them to the generated start files.`,
       zh: `未沿用：${list}。请按该成员及其 etcd 版本的需要自行补上。`,
     })),
-    ...listed(unknown, (list) => ({
+    ...noteIfAny(unknown, (list) => ({
       en: `The values of these settings are unknown, so etcd's defaults apply: ${list}. ${remedy}`,
       zh: `无法得知以下设置，将使用 etcd 的默认值：${list}。可用 --member-config 从成员的配置文件中读取。`,
     })),

@@ -45,6 +45,7 @@ export function planStart(
     .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
     .join(',');
   const { learned = {}, assumed: isDefault = { dataDir: false, clientUrls: options.clientUrls === undefined } } = input;
+  // `setByUser` names the values that the member's configuration must not override.
   const certificates = (options.cacert ?? options.cert ?? options.key) !== undefined;
   const setByUser = { dataDir: !isDefault.dataDir, clientUrls: !isDefault.clientUrls, certificates };
   return input.members.map(({ spec, dataDir, walDir }) => {
@@ -66,6 +67,7 @@ export function planStart(
       state: input.state ?? 'new',
     };
     const start = carrySettings(planned, { learned, config: readConfigOfMember(spec.name, options), given: setByUser });
+    // A file that the user has not given is one of kubeadm's default paths.
     const isKubeadmPath = (file: string): boolean => ![options.cacert, options.cert, options.key].includes(file);
     const files = [start.clientTls, start.peerTls].flatMap((tls) =>
       tls ? [tls.caFile, tls.certFile, tls.keyFile] : [],
@@ -96,14 +98,14 @@ function clientUrlsOf(members: readonly MemberSpec[], given: string | undefined)
   const urls = new Map<string, string[]>();
   const givenUrls = new Map(given === undefined ? [] : parseClientUrls(given).map((one) => [one.name, one.peerUrls]));
   for (const { name, peerUrls } of members) {
-    const own = givenUrls.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
-    if (own === undefined) {
+    const memberUrls = givenUrls.get(name) ?? (given === undefined ? [defaultClientUrl(peerUrls[0]!)] : undefined);
+    if (memberUrls === undefined) {
       throw usage((say) => ({
         en: `${say.option('client-urls')} has no URL for ${name}`,
         zh: `--client-urls 中没有 ${name} 的 URL`,
       }));
     }
-    urls.set(name, own);
+    urls.set(name, memberUrls);
   }
   const all = [...urls.values()].flat();
   const twice = all.find((url, index) => all.indexOf(url) !== index);
@@ -131,12 +133,13 @@ function defaultClientUrl(peerUrl: string): string {
   return `${url.protocol}//${url.hostname}:${CLIENT_PORT}`;
 }
 
+/** Converts an advertised URL to a listen URL. A Unix socket stays as it is, and a host name becomes 0.0.0.0. */
 function listenable(url: string): string {
   const { protocol, hostname, port } = new URL(url);
   if (!protocol.startsWith('http')) return url;
-  const isAddress = hostname === 'localhost' || hostname.startsWith('[') || /^[\d.]+$/.test(hostname);
+  const isIpOrLocalhost = hostname === 'localhost' || hostname.startsWith('[') || /^[\d.]+$/.test(hostname);
   const defaultPort = protocol === 'https:' ? '443' : '80';
-  return `${protocol}//${isAddress ? hostname : '0.0.0.0'}:${port === '' ? defaultPort : port}`;
+  return `${protocol}//${isIpOrLocalhost ? hostname : '0.0.0.0'}:${port === '' ? defaultPort : port}`;
 }
 
 /** Adds the loopback address for health checks and etcdctl on the node itself. */

@@ -75,10 +75,12 @@ export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSi
   const fact = (name: string): string => parts('disk').get(name)?.trim() ?? '';
   const recordsOf = (part: string): HostRecord[] =>
     [...parts(part).values()].map((text) => parseRecord(text, shell.label));
+  // A host may run several etcds. A record is about this one if it stopped this service, or lists one of this member's peer URLs.
   const isOwn = ({ stopFiles, members }: HostRecord): boolean =>
     stopFiles === undefined ||
     stopFiles.etcd === stopFileOf(shell, etcd.service) ||
     members.some(({ peerUrls }) => peerUrls.some((url) => etcd.peerUrls.includes(url)));
+  // The section `record` has the host's last recovery, and `earlier` has the records that were kept for the host's other etcds.
   const [lastRecord] = recordsOf('record');
   const walHeaders = [...parts('log').values()].map((hex) => Buffer.from(hex.replaceAll(/\s/g, ''), 'hex'));
   return {
@@ -91,6 +93,7 @@ export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSi
     hasSnapshot: fact('snapshot') === 'yes',
     owner: fact('owner'),
     program: (['script', 'missing'] as const).find((one) => one === fact('program')) ?? 'binary',
+    // Matches `etcd Version: 3.5.16` in the program's output, or the tag of an image such as `etcd:v3.5.16`.
     version: /: ?v?(3\.\d+\.\d+)/.exec(fact('program') || image)?.[1],
     ...(lastRecord === undefined || isOwn(lastRecord)
       ? { record: lastRecord }

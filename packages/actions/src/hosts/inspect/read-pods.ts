@@ -52,10 +52,11 @@ export function findDuplicateManifests(services: readonly HostService[], program
     .filter((one) => one.kind === 'pod' && programs.test(programOf(one)))
     .map((one) => ({ ...one, name: namedSchema.safeParse(parseManifest(one.text)).data?.metadata.name }));
   for (const { id, name, words } of pods.filter(({ isDisabled }) => !isDisabled)) {
-    const same = pods.filter(
+    // Two manifests define the same pod if they have the same name or the same command line.
+    const duplicates = pods.filter(
       (other) => (name !== undefined && other.name === name) || String(other.words) === String(words),
     );
-    if (same.some((other) => other.id !== id)) return [...new Set(same.map((other) => other.id))];
+    if (duplicates.some((other) => other.id !== id)) return [...new Set(duplicates.map((other) => other.id))];
   }
   return [];
 }
@@ -80,10 +81,12 @@ function containersOf(pod: Pick<HostService, 'kind' | 'id' | 'text' | 'isDisable
   if (spec === undefined) return [];
   return spec.containers.map(({ image, command, args, env, workingDir, securityContext, volumeMounts }) => {
     const variables: Record<string, string> = {};
+    // Kubernetes replaces `$(NAME)` by a variable that is defined earlier. An unknown one, such as one from `valueFrom`, stays as it is.
     const expand = (word: string): string =>
       word.replaceAll(/\$\((\w+)\)/g, (whole, name: string) => variables[name] ?? whole);
     for (const { name, value } of env) variables[name] = value === undefined ? `$(${name})` : expand(value);
     const { runAsUser, runAsGroup } = { ...spec.securityContext, ...securityContext };
+    // Maps a path in the container to the host, through the deepest mount that contains it. Undefined unless that is a `hostPath`.
     const onHost = (given: string): string | undefined => {
       const path = posix.resolve(workingDir, given);
       const mount = volumeMounts

@@ -22,11 +22,15 @@ manifest_folder() {
 }
 `;
 
-/** Shell functions that label output. `part KIND NAME` starts a section. NUL is the separator, because no name or text contains it. */
+/**
+ * Shell functions that label output. `part KIND NAME` starts a section, and `text KIND PATH` prints a file as a section. NUL is the
+ * separator, because no name or text contains it.
+ */
 const PART_FUNCTIONS = String.raw`part() { printf '\0%s\0%s\0' "$1" "$2"; }
 text() { if [ -f "$2" ] && [ -r "$2" ]; then part "$1" "$2"; head -c 1048576 "$2" | tr -d '\0'; fi; }
 `;
 
+/** This script prints the host's identity, its static pods, the `$markers` that exist, its etcd processes, and then its units. */
 const SURVEY = String.raw`${FIND_FUNCTIONS}
 part host name; uname -n
 part host machine; cat "$root/etc/machine-id" 2>/dev/null || :
@@ -65,6 +69,7 @@ export type Parts = (kind: string) => ReadonlyMap<string, string>;
 export async function fetchParts(shell: HostShell, script: string, options: ScriptOptions): Promise<Parts> {
   const fields = (await runScript(shell, PART_FUNCTIONS + script, options)).split('\0');
   const kinds = new Map<string, Map<string, string>>();
+  // Field 0 is the output before the first section. Each section then has three fields: kind, name and text.
   for (let at = 1; at + 2 < fields.length; at += 3) {
     kinds.set(fields[at]!, (kinds.get(fields[at]!) ?? new Map<string, string>()).set(fields[at + 1]!, fields[at + 2]!));
   }

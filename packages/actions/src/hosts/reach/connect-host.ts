@@ -29,6 +29,7 @@ const ownOptions = (): string[] => [
  */
 export const SOCKET_FOLDER = '/tmp';
 
+/** Matches the lines of `ssh -G` that decide how to log in. */
 const LOGIN_SETTINGS = /^(?:user|port|identityfile|certificatefile|proxyjump|proxycommand) .*$/gm;
 
 /**
@@ -40,6 +41,7 @@ export function createConnector(askPassword?: AskSudoPassword): Connect {
   return async (destination, signal, template) => {
     await using opened = new AsyncDisposableStack();
     const local = isThisMachine(hostOfDestination(destination)) ? { ...localShell(), label: destination } : undefined;
+    // On this machine, first try to become root without a password. If that fails, try ssh, and only then sudo with a password.
     let shell = local && (await orError(() => new Sudo().elevate(local, signal)));
     if (shell === undefined || isEtcdOpsError(shell)) {
       const remote = await orError(() => logIn(destination, template, signal));
@@ -51,6 +53,7 @@ export function createConnector(askPassword?: AskSudoPassword): Connect {
   };
 }
 
+/** Logs in at `destination`. If that fails, it tries the settings that ~/.ssh/config has for `template`, with the same host. */
 async function logIn(destination: string, template: string | undefined, signal: AbortSignal): Promise<Connection> {
   const settings = await readSshSettings(destination, signal);
   try {
@@ -59,6 +62,7 @@ async function logIn(destination: string, template: string | undefined, signal: 
     signal.throwIfAborted();
     if (template === undefined || !hasSameLogin(destination, template)) throw error;
     const inherited = await readSshSettings(template, signal);
+    // With the same settings, a second attempt would fail in the same way.
     if (String(inherited.match(LOGIN_SETTINGS)) === String(settings.match(LOGIN_SETTINGS))) throw error;
     const host = /^hostname (\S+)$/m.exec(settings)?.[1] ?? hostOfDestination(destination);
     return await openSsh(destination, template, [`HostName=${host}`, ...cipherOptions(inherited)]);
@@ -72,14 +76,18 @@ async function logIn(destination: string, template: string | undefined, signal: 
 async function openSsh(label: string, destination: string, given: readonly string[]): Promise<Connection> {
   await using opened = new AsyncDisposableStack();
   const { path } = opened.use(await makeScratch(SOCKET_FOLDER));
-  const shellWith = (...more: string[]): HostShell => {
-    const options = [...ownOptions(), `ControlPath=${path}/ssh`, ...more, ...given].flatMap((option) => ['-o', option]);
+  const shellWith = (...roleOptions: string[]): HostShell => {
+    const options = [...ownOptions(), `ControlPath=${path}/ssh`, ...roleOptions, ...given].flatMap((option) => [
+      '-o',
+      option,
+    ]);
     return {
       label,
       sudo: [],
       spawn: (words) => spawn('ssh', ['-T', ...options, '--', destination, words.map(shellWord).join(' ')]),
     };
   };
+  // The master connection prints a line once it is up, and then lives until this process closes its standard input.
   const master = startScript(shellWith('ControlMaster=yes'), 'echo; exec cat >/dev/null');
   opened.defer(() => endScript(master));
   await firstOutput(master);

@@ -7,8 +7,8 @@ export interface NamedHost {
 }
 
 /**
- * Matches an SSH destination. Shell metacharacters are not allowed in the user or host, because ssh may pass both to the shell that runs a
- * ProxyCommand.
+ * These match an SSH destination: `ssh://admin@cp1:2222`, and `admin@cp1` or a bare IPv6 address. Shell metacharacters are not allowed in
+ * the user or host, because ssh may pass both to the shell that runs a ProxyCommand.
  */
 const URI = /^(ssh:\/\/(?:\w[\w.@-]*@)?)(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?$/i;
 const PLAIN = /^(\w[\w.@-]*@|)(\w[\w.-]*|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i;
@@ -18,11 +18,13 @@ const PLAIN = /^(\w[\w.@-]*@|)(\w[\w.-]*|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i;
  * @throws EtcdOpsError USAGE
  */
 export function parseNamedHost(word: string): NamedHost {
-  const at = word.lastIndexOf('=');
-  const typed = word.slice(at + 1).trim();
+  const equalsAt = word.lastIndexOf('=');
+  const typed = word.slice(equalsAt + 1).trim();
+  // ssh accepts a port only in a URI, so `admin@cp1:2222` gets the prefix `ssh://`.
   const destination = [typed, `ssh://${typed}`].find((one) => partsOf(one) !== null);
-  if (destination !== undefined && at !== 0) {
-    return { member: at < 0 ? undefined : word.slice(0, at).trim(), destination };
+  // A leading `=` means an empty member name, which is invalid.
+  if (destination !== undefined && equalsAt !== 0) {
+    return { member: equalsAt < 0 ? undefined : word.slice(0, equalsAt).trim(), destination };
   }
   throw new EtcdOpsError('USAGE', {
     message: { en: 'An entry of --ssh is not a valid host', zh: '--ssh 中有一项不是有效的主机' },
@@ -53,11 +55,14 @@ export function hostOfUrl(url: string): string {
  * probably named after their members. This member's name is then the first hostname to try.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {
-  const [, before = '', host, port = ''] = partsOf(first.destination) ?? [];
+  const [, userPart = '', host, port = ''] = partsOf(first.destination) ?? [];
   const hosts = [...(host === first.name || peerUrls.length === 0 ? [name] : []), ...peerUrls.map(hostOfUrl)];
-  return [...new Set(hosts)]
-    .map((one) => `${before}${before.startsWith('ssh:') && one.includes(':') ? `[${one}]` : one}${port}`)
-    .filter((one) => partsOf(one) !== null);
+  return (
+    [...new Set(hosts)]
+      // In a URI, an IPv6 address needs brackets.
+      .map((one) => `${userPart}${userPart.startsWith('ssh:') && one.includes(':') ? `[${one}]` : one}${port}`)
+      .filter((one) => partsOf(one) !== null)
+  );
 }
 
 /** Splits a destination into three groups: everything before the host (`ssh://user@`), the host, and `:port`. */

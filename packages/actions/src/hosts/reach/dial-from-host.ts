@@ -21,7 +21,7 @@ export interface Port {
 /**
  * This script relays a TCP connection with Bash, because hardened hosts disable ssh port forwarding. It also has to work in Bash before
  * 4.3, which has no `wait -n`. `--norc` is needed because Bash runs `.bashrc` when its input is a socket, and that output would mix with
- * the data.
+ * the data. The `echo` signals that the connection is open.
  */
 const RELAY = `exec bash --norc -c 'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
 echo
@@ -31,8 +31,10 @@ wait -n; [ $? != 2 ] || wait $to
 kill $from $to' "$host" "$port"`;
 const TIMEOUT_MS = 10_000;
 
+/** Opens a TCP connection from the host. Returns `refuses` if the port is closed, and `silent` for a timeout or any other failure. */
 async function dialPlain({ shell, url }: Port): Promise<Duplex | Exclude<PeerAnswer, 'listens'>> {
   const port = URL.parse(url)?.port || (url.startsWith('https:') ? 443 : 80);
+  // The relay needs no root permissions.
   const relay = startScript({ ...shell, sudo: [] }, RELAY, { host: hostOfUrl(url), port });
   const timer = new ResponseTimer(() => endScript(relay), TIMEOUT_MS);
   try {

@@ -6,6 +6,7 @@ export type AskSudoPassword = (login: string, wasRejected: boolean) => Promise<s
 
 /** The maximum number of password attempts. By default, pam_faillock locks an account at the third failure (faillock.conf(5)). */
 const ATTEMPTS_MAX = 2;
+/** This script prints `root`, `sudo` if sudo needs no password, or else sudo's error message. */
 const PROBE = 'if [ "$(id -u)" = 0 ]; then echo root; elif sudo -n sh -c : 2>&1; then echo sudo; fi';
 /** This script tests a password. sudo receives only one line, because it would treat each further line as another attempt. */
 const TRY_PASSWORD = String.raw`if printf '%s\n' "$password" | sudo -S -k -p '' sh -c : 2>&1; then echo sudo; fi`;
@@ -16,7 +17,7 @@ const NOT_PERMITTED = /sudoers|not allowed|may not run/;
 export class Sudo {
   readonly #ask: AskSudoPassword | undefined;
   #password: string | undefined;
-  #queue: Promise<unknown> = Promise.resolve();
+  #lastPrompt: Promise<unknown> = Promise.resolve();
 
   constructor(ask?: AskSudoPassword) {
     this.#ask = ask;
@@ -28,8 +29,9 @@ export class Sudo {
     if (answer === 'root') return shell;
     if (answer === 'sudo') return { ...shell, sudo: ['sudo', '-n'] };
     if (!NEEDS_PASSWORD.test(answer)) throw notPermitted(shell, answer);
-    const elevated = this.#queue.then(() => this.#authenticate(shell, signal));
-    this.#queue = elevated.catch(() => undefined);
+    // Hosts authenticate one at a time, so that prompts do not overlap, and an accepted password is reused.
+    const elevated = this.#lastPrompt.then(() => this.#authenticate(shell, signal));
+    this.#lastPrompt = elevated.catch(() => undefined);
     return await elevated;
   }
 
@@ -37,6 +39,7 @@ export class Sudo {
     const { label } = shell;
     let failures = 0;
     for (; failures < ATTEMPTS_MAX; failures++) {
+      // The first attempt uses the password that another host has accepted, if there is one.
       const password = (failures === 0 ? this.#password : undefined) ?? (await this.#ask?.(label, failures > 0));
       if (password === undefined) break;
       const answer = await runScript(shell, TRY_PASSWORD, { values: { password }, signal });

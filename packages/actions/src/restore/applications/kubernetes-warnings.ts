@@ -21,6 +21,7 @@ interface Reading {
 export async function kubernetesWarnings(planned: PlannedRestore, reading: Reading): Promise<Warning[]> {
   const { plan, captured, keyEvidence } = planned;
   const { signal } = reading;
+  // A form is the encryption provider and key name of a value. Without other evidence, forms are checked only for a past state.
   const isPast = keyEvidence?.kind !== 'none' && (captured === undefined || !isNewestState(plan, captured));
   const withForms = keyEvidence === undefined ? isPast : keyEvidence.kind !== 'none';
   const state = await readState(planned, { ...reading, withForms, isPast }).catch(orElse('unreadable' as const));
@@ -29,12 +30,14 @@ export async function kubernetesWarnings(planned: PlannedRestore, reading: Readi
   const names = [...state.terminating.values()].toSorted();
   const warnings: Warning[] = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
   if (withForms) warnings.push(...(await keyWarnings(planned, state, isPast, signal)));
+  // `isWhole` is false if the data was too large to read completely.
   if (isPast && state.hasObjects && !state.isWhole) {
     warnings.push(new Warning('encryptionKeysUnread', { timeline: plan.timeline, revision: plan.revision }));
   }
   return warnings;
 }
 
+/** Reads the Kubernetes facts of the restored state: from the database, or else from the backups up to a size limit. */
 async function readState(
   { plan, objects, captured }: PlannedRestore,
   { database, isThorough, isPast, ...options }: Reading & { withForms: boolean; isPast: boolean },
@@ -51,6 +54,7 @@ async function readState(
     const last = { full: plan.full, deltas, revision: deltas[0]?.last ?? plan.revision };
     state.hasObjects = (await stateInPlan(store, last, { ...options, identities })).hasObjects;
   }
+  // Read without the size limit only if the caller has asked for that, and this is a Kubernetes cluster.
   if (isThorough !== true || !state.hasObjects) return state;
   return await stateInPlan(store, plan, { ...options, identities, bytesMax: Infinity }).catch(orElse(state));
 }
@@ -75,21 +79,21 @@ async function keyWarnings(
     const missing = [...needed].filter((form) => !keyEvidence.reads(form));
     return missing.length === 0 ? [] : [new Warning('encryptionKeysMissing', { ...factsOf(missing), isCertain: true })];
   }
-  // Ignore unencrypted values. An encryption configuration usually still contains the provider `identity`, which reads them, even if no
-  // stored object uses it.
+  // Without the configuration, a key counts as retired if later data no longer uses it.
+  // Unencrypted values are ignored, because a configuration usually keeps the provider `identity`, which reads them.
   needed.delete('plain');
   if (needed.size === 0) return [];
   const readReplaced = async () =>
     keyEvidence?.kind === 'database' ? await stateInDatabase(keyEvidence.path, { withForms: true, signal }) : undefined;
   const replaced = await readReplaced().catch(orElse(undefined));
-  // The data that this restore replaces may itself come from an earlier restore. Such data does not show which encryption keys are in use
-  // today.
+  // The replaced data shows today's keys only if it is later than the restored state. It may itself come from an earlier restore.
   const isLater = (replaced?.lastWrite?.revision ?? 0) > plan.revision;
   if (!isLater && !isPast) return [];
   const later = isLater ? replaced : ((await readNewest(planned, state, signal).catch(orElse(undefined))) ?? replaced);
   const formsInUse = new Set([...(later?.forms.values() ?? []), later?.lastWrite?.form]);
   const unused = [...needed].filter((form) => !formsInUse.has(form));
   if (unused.length === 0) return [];
+  // A key can be reported as missing only if the later state was read completely.
   return later?.isWhole === true && later.lastWrite !== undefined
     ? [new Warning('encryptionKeysMissing', { ...factsOf(unused), isCertain: false })]
     : [new Warning('encryptionKeysUnchecked', factsOf(unused))];
@@ -120,6 +124,7 @@ function describeForm(form: string): string {
 function hostFilesFlags({ plan, captured }: PlannedRestore): string[] | undefined {
   const full = captured?.timelines
     .flatMap(({ fulls }) => fulls)
+    // Keep the full snapshots up to the restored point in time.
     .filter(({ timeline, revision }) => (timeline - plan.timeline || revision - plan.revision) <= 0)
     .findLast(({ hostFiles = [] }) => hostFiles.length > 0);
   if (full === undefined) return undefined;

@@ -61,8 +61,8 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
   const spec = (membership?.members ?? given.initialCluster)[0]!;
   const { dataDir, walDir } = old;
   const { plan, changes } = planned;
-  const revision = raisedRevision(planned, old);
-  const by = revision - plan.revision;
+  const bumpedRevision = raisedRevision(planned, old);
+  const by = bumpedRevision - plan.revision;
   return {
     old,
     membership,
@@ -80,7 +80,7 @@ export function planInPlace(planned: PlannedRestore, old: StoppedMember, given: 
       keyEvidence: old.database === undefined ? undefined : { kind: 'database', path: old.database },
       // Alarms are cleared, because an alarm of the old cluster would prevent the restored cluster from accepting writes.
       changes: { ...changes, bumpRevision: by, clearAlarms: true },
-      bumped: { by, revision },
+      bumped: { by, revision: bumpedRevision },
     },
   };
 }
@@ -105,6 +105,7 @@ export async function applyInPlace(
     await swapMember(target);
   } catch (thrown) {
     const error = firstFailure(thrown);
+    // The swap was refused before it changed anything, so the staged data can be deleted. After any other error, it is still needed.
     if (isEtcdOpsError(error, 'DATA_DIR_IN_USE')) {
       await discardFill(target);
     }
@@ -122,10 +123,12 @@ export async function applyInPlace(
   }
   const restored = { ...report.members[0]!, dataDir, walDir: walDir ?? join(dataDir, 'member', 'wal') };
   const kept = { dataDir: join(dataDir, asideName(target.id)), walDir: walDir && join(walDir, asideName(target.id)) };
+  // The warning about v2 keys must now name the folder to which the old data was moved.
   const warnings = report.warnings.flatMap((one) => (one.id === 'v2KeysLost' ? v2Warnings(old.v2Keys!, kept) : one));
   return { report: { ...report, members: [restored], warnings }, movedTo };
 }
 
+/** Returns the ids that the restored member keeps, from its old data or else from the backups. Refuses a multi-member cluster. */
 function keptMembership(
   { recordedMembers: recorded = [], plan }: PlannedRestore,
   old: StoppedMember,
@@ -149,6 +152,7 @@ function keptMembership(
   // etcd stores a member's name only after the member has started.
   const member = { id: ownMember.id, name: ownMember.name || given.members[0]!.member, peerUrls: ownMember.peerUrls };
   const backedUp = BigInt(`0x${plan.full.manifest.clusterId}`);
+  // An imported backup has the cluster id 0 if the real one is unknown. The id is then derived as etcd would derive it.
   const clusterId = old.clusterId ?? (backedUp || computeMembership([member], given.token).clusterId);
   return { clusterId, members: [member] };
 }
@@ -171,6 +175,7 @@ function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore
       },
     });
   }
+  // A snapshot file has no backups (`captured`) from which to compute a safe bump, so it gets a large fixed one.
   const safeRevision =
     captured === undefined ? revision + FILE_BUMP : planSafeBump(captured, { revision, nowMs: Date.now() }).revision;
   return bumped?.revision ?? Math.max(safeRevision, oldRevision + UNCOMMITTED_REVISIONS_MAX);

@@ -49,6 +49,7 @@ export async function openStoppedMember(
   const walDir = given.walDir === join(dataDir, 'member', 'wal') ? undefined : given.walDir;
   requireDataDirectory(dataDir);
   await using resources = new AsyncDisposableStack();
+  // `holdLock` returns undefined if another process holds the lock.
   if (!isPreview && resources.use(await holdLock(dataDir)) === undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', {
       message: {
@@ -75,9 +76,11 @@ export async function openStoppedMember(
 
 /** Refuses a path that is not a data directory. A restore into a mistyped path would succeed, and etcd would start with its old data. */
 function requireDataDirectory(dataDir: string): void {
+  // Ignore the folders of earlier in-place restores, and entries such as `lost+found`.
   const names = statSync(dataDir, { throwIfNoEntry: false })?.isDirectory()
     ? readdirSync(dataDir).filter((name) => occupies(name) && !STAGED.test(name) && !ASIDE.test(name))
     : undefined;
+  // An empty directory passes too, even with the file `member_id`, which Bitnami's image writes.
   if (names !== undefined && (names.includes('member') || names.every((name) => name === 'member_id'))) {
     return;
   }
@@ -100,12 +103,14 @@ function requireDataDirectory(dataDir: string): void {
 
 /** Finds the old `member` folder, even if an earlier restore moved it aside and was killed before the new data was in place. */
 function findMemberFolder(dataDir: string): string | undefined {
+  // Only an unfinished restore still has its staging folder. `STAGED` captures that restore's id.
   const asides = readdirSync(dataDir)
     .flatMap((name) => STAGED.exec(name)?.[1] ?? [])
     .flatMap((id) => [asideName(id), `${asideName(id)}.part`]);
   return ['.', ...asides].map((name) => join(dataDir, name, 'member')).find((path) => existsSync(path));
 }
 
+/** Returns the owner for the restored files, or undefined if they may belong to this user. Throws if etcd could not read them. */
 function ownerToKeep(path: string): Owner | undefined {
   const { uid, gid } = statSync(path);
   const user = process.geteuid?.();
@@ -130,8 +135,8 @@ async function readMember(
   walDir: string | undefined,
 ): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision' | 'database' | 'term' | 'v2Keys'>> {
   const [database, ownLog] = [join(folder, 'snap', 'db'), join(folder, 'wal')];
-  // Check that the user has given the correct WAL directory. If the old WAL were not moved aside, etcd would apply it to the restored
-  // database.
+  // Refuse a --wal-dir if the member has its own WAL, and a WAL that is in neither place. An old WAL that is not moved aside would be
+  // applied to the restored database.
   if (existsSync(database) && (existsSync(ownLog) ? walDir !== undefined : !existsSync(walDir ?? ownLog))) {
     throw new EtcdOpsError('USAGE', {
       message: {

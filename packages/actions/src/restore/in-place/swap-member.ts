@@ -20,6 +20,7 @@ const WAL_FILES = /\.(?:wal|tmp|broken)$/;
  * @throws EtcdOpsError DATA_DIR_IN_USE, DATA_DIR_BROKEN
  */
 export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void> {
+  // Unless the swap has begun, the staging folder must have the marker `FILLED`, which shows that the restore is complete.
   const isBegun = existsSync(join(dataDir, asideName(id)));
   if (!isBegun && !existsSync(join(dataDir, stagedName(id), FILLED))) {
     throw new EtcdOpsError('DATA_DIR_BROKEN', {
@@ -34,10 +35,11 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
   // replacement is unfinished.
   if (walDir !== undefined) await swap(walDir, id, WAL_FILES);
   await swap(dataDir, id, DATA_ENTRIES);
-  const beside = dirname(dataDir);
-  if (existsSync(join(beside, REMOVAL_LOG))) await move([REMOVAL_LOG], beside, join(dataDir, asideName(id)));
+  const parent = dirname(dataDir);
+  if (existsSync(join(parent, REMOVAL_LOG))) await move([REMOVAL_LOG], parent, join(dataDir, asideName(id)));
 }
 
+/** Moves the entries that match `etcdEntries` aside, and moves the staged entries into their place. */
 async function swap(directory: string, id: string, etcdEntries: RegExp): Promise<void> {
   const [staged, aside] = [join(directory, stagedName(id)), join(directory, asideName(id))];
   // The folder for the old data gets its final name only after all old files are in it. Once that name exists, any etcd files in the data
@@ -54,7 +56,7 @@ async function swap(directory: string, id: string, etcdEntries: RegExp): Promise
   }
   const content = join(staged, CONTENT);
   const names = existsSync(content) ? await readdir(content) : [];
-  // If etcd was started after the old data was moved aside but before the restored data was in place, it has created new, empty data.
+  // An etcd that was started between the two moves has created new, empty data. Move that aside too.
   for (const name of names.filter((one) => existsSync(join(directory, one)))) {
     await renameDurably(join(directory, name), join(aside, `${name}.${Date.now()}`));
   }

@@ -52,15 +52,19 @@ export function compareServed(
 
 /** Compares two versions of a volume or claim. Only labels, annotations and owners are rolled back, because the spec describes a disk. */
 function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolean): ServedComparison {
-  const former = formerPolicyOf(old) === undefined ? formerPolicyOf(current) : undefined;
+  // `former` is the original reclaim policy of a volume that etcd-ops has set to Retain since the backup.
+  const formerPolicy = formerPolicyOf(old) === undefined ? formerPolicyOf(current) : undefined;
+  // Compare the volume as it would be without that protection, with its original policy put back.
   const unprotected =
-    former === undefined ? current : objectIn(parseJson(withPolicies(jsonValue(current), returning(former))));
+    formerPolicy === undefined
+      ? current
+      : objectIn(parseJson(withPolicies(jsonValue(current), returning(formerPolicy))));
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(unprotected, manifest)) return 'present';
+  // The metadata is made equal, so that only the spec can differ.
   const hasSameSpec = isAsManifest({ ...unprotected, metadata: manifest['metadata']! }, manifest);
-  // Do not revert a volume that etcd-ops is currently protecting with the Retain policy. Reverting would remove the annotation in which
-  // etcd-ops has recorded the volume's original reclaim policy.
-  return hasSameSpec && former === undefined
+  // A protected volume is not reverted, because that would remove the annotation that records its original reclaim policy.
+  return hasSameSpec && formerPolicy === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };
 }

@@ -46,16 +46,18 @@ export async function planThroughApi(
   const otherCluster = await otherClusterAt(api, { moment: saved.moment, root, encryption });
   const isObject = ({ key, location }: DecodedKey): boolean =>
     location !== undefined && key.toString('latin1').startsWith(`${root}/`);
-  // Compare the modRevision, which shows whether an object is unchanged even if the object cannot be decrypted.
+  // An object that cannot be decrypted is compared by its modRevision. That works only within the same cluster.
   const isUnchanged = ({ key, stored, modRevision }: DecodedKey): boolean =>
     stored?.form === 'encrypted' &&
     otherCluster === undefined &&
     input.selected.get(key.toString('latin1'))?.modRevision === modRevision;
+  // Whether users write the `.status` of a kind depends on its CRD, which is read from the backup.
   const withStatus = async (location: ObjectLocation): Promise<boolean> => {
     const key = definitionKeyOf(location);
     const definition = key === undefined ? undefined : await saved.moment.get(Buffer.from(key, 'latin1'));
     return hasOwnStatus(location, definition && openValue(key!, Buffer.from(definition.value), encryption).stored);
   };
+  // `planRollback` calls `planWrites`, which also saves the planned API requests here.
   let objects: PlannedObjects | undefined;
   const planWrites = async (old: readonly DecodedKey[], removedUids: ReadonlySet<string>): Promise<PlannedWrites> => {
     const options = rollbackApiOptions(request);
@@ -77,7 +79,7 @@ export async function planThroughApi(
     store: served.strict().store,
     planWrites,
   });
-  const others = input.saved
+  const nonObjects = input.saved
     .filter((one) => !isObject(one))
     .map(({ key, location }): LeftOutKey => ({
       key,
@@ -86,7 +88,7 @@ export async function planThroughApi(
     }));
   return {
     ...plan,
-    leftOut: [...plan.leftOut, ...others, ...unlisted(request, served, input.options)],
+    leftOut: [...plan.leftOut, ...nonObjects, ...unlisted(request, served, input.options)],
     objects,
     otherCluster,
   };
@@ -126,6 +128,7 @@ function rollbackStepOf({
 }: ApiStep): RollbackStep {
   const metadata = {
     ...objectIn(manifest['metadata']),
+    // An existing object keeps its current owners, unless the rollback restores the old ones.
     ownerReferences:
       today === undefined || takesOwners === true ? ownerReferences : (today.metadata['ownerReferences'] ?? []),
     // `managedFields` shows which addresses of a Service a user chose.

@@ -134,6 +134,7 @@ class ApiPlanner {
     const { generated, toNamespace, orphans } = this.#options;
     const { objects, leftOut } = portableObjects(this.#saved.keys, { generated, toNamespace });
     const definitions = portableObjects(await this.#definitionsOf(objects), { generated }).objects;
+    // Step 1: compare each object with the cluster. Namespaces go first, because the others depend on whether theirs is terminating.
     let wanted: Wanted[] = [];
     const consider = async (one: PortableObject): Promise<void> => void wanted.push(...(await this.#consider(one)));
     const isNamespace = ({ location }: PortableObject): boolean => location.kind === 'Namespace';
@@ -141,10 +142,12 @@ class ApiPlanner {
     await eachOf([...definitions, ...objects.filter((one) => !isNamespace(one))], consider);
     const terminating = [...this.#terminating];
     const locations = wanted.map(({ location }) => location);
+    // Terminating namespaces are skipped only if the plan also has objects elsewhere.
     const skipsTerminating = terminating.length > 0 && reachesBeyond(locations, terminating);
     if (skipsTerminating) wanted = wanted.flatMap((one) => this.#unlessTerminating(one));
     await this.#findOtherOwners(wanted);
 
+    // Step 2: order the writes by ownership. `resolveOwners` needs only each object's uid and the owners that the write sets.
     const candidates = wanted.map((one) => {
       const { location, stored, value, decrypted } = one.source;
       const metadata = {
@@ -168,6 +171,7 @@ class ApiPlanner {
     const steps = resolved.returning
       .map(({ candidate, isOrphaned, stage }): ApiStep => ({ ...candidate.one, isOrphaned, stage }))
       .toSorted((left, right) => left.stage - right.stage || byNeed(keyAndObject(left), keyAndObject(right)));
+    // Step 3: collect the facts for the report.
     const byKey = (left: { key: Buffer }, right: { key: Buffer }): number => Buffer.compare(left.key, right.key);
     const facts = {
       present: this.#present,
@@ -185,6 +189,7 @@ class ApiPlanner {
     return { steps, uids: this.#uids, facts };
   }
 
+  /** Records why an object is not written. It returns an empty list, so that a caller can return the result as "nothing to write". */
   #leaveOut({ key, location }: PortableObject, refusal: Pick<LeftOutKey, 'reason' | 'detail'>): [] {
     this.#leftOut.push({ key, object: location, ...refusal });
     return [];
@@ -211,6 +216,7 @@ class ApiPlanner {
     return definitions;
   }
 
+  /** Compares one object with the cluster. Returns the write for it, or an empty list if it is present or left out. */
   async #consider(one: PortableObject): Promise<Wanted[]> {
     this.#context.signal?.throwIfAborted();
     const { key, location, manifest, source } = one;
@@ -232,6 +238,7 @@ class ApiPlanner {
         : this.#leaveOut(one, { reason: 'refused', detail: message });
     }
     await this.#noteVolume(one, today);
+    // An object that is being deleted cannot be written yet. A namespace is the exception: it is planned as if it were already gone.
     if (today !== undefined && factsOf(today).isBeingDeleted) {
       if (location.kind === 'PersistentVolumeClaim' && !isScratchClaim(source.stored.object)) {
         this.#pending.push({ key: key.toString('latin1'), object: location, action: 'leave' });
@@ -241,6 +248,7 @@ class ApiPlanner {
       today = undefined;
     }
     const hasOldUid = today?.metadata.uid === oldUidOf(one);
+    // Some objects, such as volume snapshots, are of no use under a new uid.
     if (!hasOldUid && needsItsIdentity(source)) return this.#leaveOut(one, { reason: 'snapshot' });
     if (today === undefined) return [{ ...one, today, volume: await this.#chooseVolume(one) }];
     this.#uids.set(oldUidOf(one), today.metadata.uid);
@@ -257,6 +265,7 @@ class ApiPlanner {
     const { location, manifest, source } = one;
     const isClaim = location.kind === 'PersistentVolumeClaim';
     if (isClaim && (await this.#hasOtherVolume(one, today))) return { reason: 'volume' };
+    // The claim is about to be deleted with a pod that now owns it. Only its old owners are restored, which saves it.
     if (isClaim && overwrite && isCondemnedSince(source.stored.object, today)) {
       return { manifest: cleanManifest(today), takesOwners: true };
     }
@@ -266,6 +275,7 @@ class ApiPlanner {
     return overwrite ? { manifest } : { reason: 'changed' };
   }
 
+  /** Plans a Node that has registered again under a new uid. Only its labels and taints are restored. */
   #considerNewNode(one: PortableObject, today: ServedObject): Wanted[] {
     const manifest = withNodeSettings(today, one.source.stored.object);
     if (manifest === undefined) this.#present.push(one.key);
@@ -288,12 +298,13 @@ class ApiPlanner {
     const [key, boundClaim] = [claim.key.toString('latin1'), volume && claimOf(volume, location)];
     if (volume === undefined || boundClaim?.key !== key) return;
     if (oldVolumeOf(claim) !== undefined) this.#replaced.push(...replacementOf(key, source.stored.object, today));
-    const isGoing =
+    // The volume is in danger if its claim is gone or is about to be deleted.
+    const isClaimLost =
       today === undefined ||
       today.metadata.uid !== boundClaim.uid ||
       factsOf(today).isBeingDeleted ||
       condemningPodOf(today) !== undefined;
-    const verdict = judgeVolume(volume, isGoing && [oldUidOf(claim), today?.metadata.uid].includes(boundClaim.uid));
+    const verdict = judgeVolume(volume, isClaimLost && [oldUidOf(claim), today?.metadata.uid].includes(boundClaim.uid));
     if (verdict !== undefined) this.#volumes.push({ key: volumeKey!, claim: key, ...verdict });
   }
 
@@ -324,33 +335,37 @@ class ApiPlanner {
     const name = oldVolumeOf(claim);
     if (name === undefined) return undefined;
     const { key, location: object, manifest } = claim;
-    const note = (data: ClaimVolume['data']): undefined => {
+    // Records what becomes of the claim's data, and binds the manifest to the old volume only if that data may still be there.
+    const decideData = (data: ClaimVolume['data']): undefined => {
       this.#claims.push({ key, object, volume: name, data });
       if (data === 'kept' || data === 'unknown') objectIn(manifest['spec'])['volumeName'] = name;
       else delete objectIn(manifest['spec'])['volumeName'];
     };
-    if (this.#options.toNamespace !== undefined) return note('empty');
+    if (this.#options.toNamespace !== undefined) return decideData('empty');
     let volume: ServedObject | undefined;
     try {
       volume = await this.#readVolume(name);
     } catch (error) {
       refusalInPlan(error);
-      return note('unknown');
+      return decideData('unknown');
     }
-    const returning = this.#saved.keys.find(
+    const restoredVolume = this.#saved.keys.find(
       ({ location, role }) => location?.kind === 'PersistentVolume' && location.name === name && role !== 'context',
     );
-    if (volume === undefined && returning?.location !== undefined) {
-      return note(returning.ending === 'erased' ? 'gone' : 'unknown');
+    // The volume is missing, but is among the selected keys, and so is restored too.
+    if (volume === undefined && restoredVolume?.location !== undefined) {
+      return decideData(restoredVolume.ending === 'erased' ? 'gone' : 'unknown');
     }
-    if (volume === undefined || factsOf(volume).isBeingDeleted) return note((await this.#isCopy()) ? 'empty' : 'gone');
+    if (volume === undefined || factsOf(volume).isBeingDeleted)
+      return decideData((await this.#isCopy()) ? 'empty' : 'gone');
     const boundClaim = objectIn(fieldAt(volume, 'spec', 'claimRef'));
+    // A released volume still refers to the deleted claim. A free one is bound to no uid, and is reserved for no other claim.
     const isReleased = boundClaim['uid'] === oldUidOf(claim);
     const isFree =
       textIn(boundClaim['uid']) === '' &&
       (textIn(boundClaim['name']) === '' ||
         (boundClaim['name'] === object.name && boundClaim['namespace'] === object.namespace));
-    note(isReleased || isFree ? 'kept' : 'taken');
+    decideData(isReleased || isFree ? 'kept' : 'taken');
     return isReleased ? volume : undefined;
   }
 
@@ -359,7 +374,7 @@ class ApiPlanner {
    * and name, that object is used as the owner.
    */
   async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
-    const returning = new Set(wanted.map(oldUidOf));
+    const restoredUids = new Set(wanted.map(oldUidOf));
     const others = new Map(
       wanted.flatMap(({ ownerReferences, location }) =>
         factsOf({ metadata: { ownerReferences } }).owners.map(
@@ -368,7 +383,7 @@ class ApiPlanner {
       ),
     );
     await eachOf([...others.values()], async ({ owner, namespace }) => {
-      if (returning.has(owner.uid) || this.#uids.has(owner.uid)) return;
+      if (restoredUids.has(owner.uid) || this.#uids.has(owner.uid)) return;
       const found = await findOwner(this.#context.api, owner, namespace).catch(
         (error: unknown) => void refusalInPlan(error),
       );

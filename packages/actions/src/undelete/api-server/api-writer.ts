@@ -20,10 +20,7 @@ import { LAST_APPLIED, managersPatch, withLastApplied } from './field-managers.t
 import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
 import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
 
-/**
- * How long to retry a write. Retries are needed because an API server needs a moment to serve a kind after its CRD was created, and
- * responds with 429 when it is overloaded.
- */
+/** How long to retry a write. An API server serves a new CRD's kind only after a moment, and responds with 429 when it is overloaded. */
 const RETRY_DEADLINE_MS = 30_000;
 const RETRY_MS = 500;
 /** How long to wait before reading written objects back. The wait gives Kubernetes' garbage collector time to react to the writes. */
@@ -67,17 +64,14 @@ export class ApiWriter {
 
   /** Writes owners first, and returns the steps that were not written. */
   async writeAll(): Promise<ApiStep[]> {
-    // The objects of one kind do not depend on each other.
+    // A group has one stage and one kind. Its objects do not depend on each other, so they are written in parallel.
     for (const group of Map.groupBy(this.#steps, ({ stage, location }) => `${stage} ${location.kindPrefix}`).values()) {
       await eachOf(group, (step) => this.#write(step));
     }
     return this.#steps.filter((step) => !this.#written.has(step));
   }
 
-  /**
-   * Starts deleting an object, unless something other than its status has changed since it was read. Returns whether the deletion was
-   * started.
-   */
+  /** Starts deleting an object, unless more than its status has changed since it was read. Returns true if it is gone or being deleted. */
   async delete(key: Buffer, location: ObjectLocation, planned: JsonObject): Promise<boolean> {
     const { api, signal } = this.#context;
     if (signal?.aborted === true) throw cancelled(signal.reason);
@@ -89,6 +83,7 @@ export class ApiWriter {
         const { uid, resourceVersion } = today.metadata;
         if (uid === factsOf(planned).uid && factsOf(today).isBeingDeleted) return true;
         if (!isSameButForStatus(asStored(today), planned)) break;
+        // The preconditions make the deletion fail with a conflict if the object has changed since this read.
         if (await api.delete(path, { uid, resourceVersion }).then(() => true, falseForConflict)) return true;
       }
       this.#changedMeanwhile.push(keyText(key));
@@ -149,6 +144,7 @@ export class ApiWriter {
       this.#written.set(step, served);
       this.#uids.set(oldUidOf(step), served.metadata.uid);
       if (location.kind === 'CustomResourceDefinition') {
+        // A CRD is named `<plural>.<group>`.
         this.#newGroups.add(location.name.slice(location.name.indexOf('.') + 1));
       }
       await this.#restoreManagers(step);
@@ -191,6 +187,7 @@ export class ApiWriter {
       return { ...manifest, metadata: { ...objectIn(manifest['metadata']), ownerReferences: owners } };
     }
     const [first] = ownerReferences;
+    // The object may be written without owners if it never had any, or if the plan or the user allows orphans.
     if (first === undefined || isOrphaned || this.#context.orphans) return manifest;
     this.#ownerless.push({
       key,
@@ -205,6 +202,7 @@ export class ApiWriter {
   async #create(step: ApiStep, manifest: JsonObject): Promise<ServedObject | undefined> {
     const { api } = this.#context;
     const { location, volume } = step;
+    // For a claim, first release its old volume from the uid of the deleted claim.
     if (volume !== undefined) {
       const path = objectPath('v1', {
         plural: 'persistentvolumes',
@@ -220,6 +218,7 @@ export class ApiWriter {
         metadata: { resourceVersion },
         spec: { claimRef: { uid: null, resourceVersion: null } },
       });
+      // A retry of this function must not patch the volume again.
       step.volume = undefined;
     }
     try {
@@ -301,7 +300,8 @@ function falseForConflict(error: unknown): false {
  */
 function annotationsOfControllers(object: JsonObject): JsonObject {
   const annotationsOf = (one: JsonObject): JsonObject => objectIn(fieldAt(one, 'metadata', 'annotations'));
-  const written = annotationsOf(cleanManifest(object));
+  // Cleaning removes the controllers' annotations, so these are the ones that users have written.
+  const ofUsers = annotationsOf(cleanManifest(object));
   const entries = Object.entries(annotationsOf(object));
-  return Object.fromEntries(entries.filter(([name]) => !(name in written) && name !== LAST_APPLIED));
+  return Object.fromEntries(entries.filter(([name]) => !(name in ofUsers) && name !== LAST_APPLIED));
 }

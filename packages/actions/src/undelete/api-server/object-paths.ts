@@ -37,6 +37,7 @@ export async function findOwner(
   const served = await api.get<{ resources: { name: string; kind: string; namespaced: boolean }[] }>(
     groupPath(apiVersion),
   );
+  // A name with a slash is a subresource, such as `pods/status`.
   const resource = served?.resources.find((one) => one.kind === kind && !one.name.includes('/'));
   if (resource === undefined) return undefined;
   const address = {
@@ -54,6 +55,7 @@ export async function findOwner(
  */
 export function refusalIn(error: unknown): KubernetesError {
   if (!isKubernetesError(error)) throw error;
+  // The status 0 means that there was no response.
   if (error.status !== 0 && error.status !== 401) return error;
   throw new EtcdOpsError('KUBERNETES_FAILED', {
     message: error.status === 0 ? error.message : 'The API server does not accept the credentials in the kubeconfig',
@@ -94,6 +96,7 @@ export async function eachOf<Item>(items: readonly Item[], work: (item: Item) =>
     try {
       while (queue.length > 0) await work(queue.pop()!);
     } finally {
+      // After a failure, this stops the other workers. Otherwise the queue is empty already.
       queue.length = 0;
     }
   };

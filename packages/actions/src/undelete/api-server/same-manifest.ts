@@ -15,14 +15,19 @@ export function isAsManifest(served: JsonObject, manifest: JsonObject): boolean 
   const isService = manifest['kind'] === 'Service' && manifest['apiVersion'] === 'v1';
   const [left, right] = [served, manifest].map((object) => {
     const { metadata, spec, ...rest } = cleanManifest(asStored(object));
-    const { finalizers: _finalizers, ...names } = objectIn(metadata);
-    return pruned({ ...rest, metadata: names, spec: isService ? withoutAddresses(objectIn(spec)) : (spec ?? null) });
+    const { finalizers: _finalizers, ...otherMetadata } = objectIn(metadata);
+    return pruned({
+      ...rest,
+      metadata: otherMetadata,
+      spec: isService ? withoutAddresses(objectIn(spec)) : (spec ?? null),
+    });
   });
   return isDeepStrictEqual(left, right) && (!isService || hasChosenAddresses(served, manifest));
 }
 
 /** Whether two versions of an object differ only in their status and finalizers. */
 export function isSameButForStatus(left: JsonObject, right: JsonObject): boolean {
+  // `factsOf` adds what a manifest lacks, such as the uid and the owners. The raw spec has the fields that cleaning removes.
   const [one, other] = [left, right].map((object) => [factsOf(object), object['spec']]);
   return isDeepStrictEqual(one, other) && isAsManifest(left, cleanManifest(right));
 }
@@ -57,12 +62,13 @@ function withoutAddresses({
   ports,
   ...spec
 }: JsonObject): JsonObject {
-  const bare = listIn(ports)
+  const portsWithoutNodePort = listIn(ports)
     .map(objectIn)
     .map(({ nodePort: _nodePort, ...port }) => port);
-  return { ...spec, ports: bare, isHeadless: clusterIP === 'None' };
+  return { ...spec, ports: portsWithoutNodePort, isHeadless: clusterIP === 'None' };
 }
 
+/** Returns whether the live Service has every cluster IP and node port that the manifest asks for. */
 function hasChosenAddresses(served: JsonObject, manifest: JsonObject): boolean {
   const [present, chosen] = [served, manifest].map((service) => Object.values(addressesOf(service)).flat());
   return chosen!.every((address) => present!.includes(address));
@@ -74,6 +80,7 @@ function hasChosenAddresses(served: JsonObject, manifest: JsonObject): boolean {
  */
 function pruned(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(pruned);
+  // An integer may be a bigint on one side and a number on the other.
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Number(value) : value;
   const fields = Object.entries(value).map(([name, field]) => [name, pruned(field)] as const);
   return Object.fromEntries(

@@ -67,17 +67,17 @@ export class ServedCluster {
   static async open(
     api: ObjectApi,
     backup: Pick<Moment, 'get' | 'keys'>,
-    { registryPrefix, ...reach }: ReadScope & { registryPrefix?: readonly string[] | undefined },
+    { registryPrefix, ...scope }: ReadScope & { registryPrefix?: readonly string[] | undefined },
   ): Promise<ServedCluster> {
     const root = await findRegistryRoot(backup, registryPrefix);
-    return new ServedCluster(api, root, await discoverKinds(api, { root, backup }), reach);
+    return new ServedCluster(api, root, await discoverKinds(api, { root, backup }), scope);
   }
 
-  private constructor(api: ObjectApi, root: string, discovery: Discovery, reach: ReadScope) {
+  private constructor(api: ObjectApi, root: string, discovery: Discovery, scope: ReadScope) {
     this.api = api;
     this.root = root;
     this.#discovery = discovery;
-    this.#scope = reach;
+    this.#scope = scope;
     this.#refusals = new Map(discovery.refusals);
   }
 
@@ -91,13 +91,14 @@ export class ServedCluster {
    * and for a key whose read was rejected.
    */
   shows(name: string): boolean {
-    return this.isObject(name) && ![...this.#refusals.keys()].some((hidden) => covers(hidden, name));
+    return this.isObject(name) && ![...this.#refusals.keys()].some((refusedKey) => covers(refusedKey, name));
   }
 
   isObject(name: string): boolean {
     const location = locateObject(name, this.root);
     if (location === undefined) return false;
     const { kind, kindPrefix } = location;
+    // The kind is built in, has a CRD in the backups, or is served now.
     return kind !== undefined || this.#discovery.defined.has(kindPrefix) || this.#kindOf(location) !== undefined;
   }
 
@@ -105,9 +106,10 @@ export class ServedCluster {
   refusalsAmong({ namespace: namespaces, kind }: Pick<KeysRequest, 'namespace' | 'kind'>): Refused[] {
     const kinds = kind?.map((word) => word.replace(/\/.*/s, ''));
     const selector = selectObjects({ namespaces, kinds, registryPrefixes: [this.root] });
-    return [...this.#refusals].flatMap(([hidden, message]) => {
-      const needsNamespace = this.#discovery.refusals.has(hidden) && namespaces !== undefined;
-      const key = hidden.endsWith('/') ? `${hidden}${needsNamespace ? `${namespaces[0]}/` : ''}*` : hidden;
+    return [...this.#refusals].flatMap(([refusedKey, message]) => {
+      // Build a sample key that the selector can test. A kind that was refused at discovery has no namespace, so a selected one is added.
+      const needsNamespace = this.#discovery.refusals.has(refusedKey) && namespaces !== undefined;
+      const key = refusedKey.endsWith('/') ? `${refusedKey}${needsNamespace ? `${namespaces[0]}/` : ''}*` : refusedKey;
       const location = selector.select(key);
       return location === undefined ? [] : { location, key, message };
     });
@@ -138,6 +140,7 @@ export class ServedCluster {
    */
   async *range({ from, to }: KeyRange, revision = 0): AsyncGenerator<ServedPair, void, undefined> {
     const [first = '', end] = [from, to].map((key) => key && Buffer.from(key).toString('latin1'));
+    // The kinds are sorted by prefix, so sorting within each kind gives the order of the keys.
     const overlaps = (prefix: string): boolean => first < endOf(prefix) && (end === undefined || prefix < end);
     for (const kind of this.#discovery.kinds.filter(({ kindPrefix }) => overlaps(kindPrefix))) {
       const listings = await this.#listKind(kind, onlyNamespace(kind, first, end), revision);
@@ -158,6 +161,7 @@ export class ServedCluster {
     const kind = location && this.#kindOf(location);
     if (kind === undefined || kind.isNamespaced !== (location!.namespace !== undefined)) return undefined;
     const { namespace, name: objectName } = location!;
+    // Use a cached listing of the whole kind or of the namespace, if there is one.
     const listing = [kind.kindPrefix, `${kind.kindPrefix}${namespace}/`]
       .map((prefix) => this.#listings.get(`${revision} ${prefix}`))
       .find((one) => one !== undefined);
@@ -238,20 +242,23 @@ export class ServedCluster {
     return this.#discovery.kinds.find(({ kindPrefix }) => kindPrefix === location.kindPrefix);
   }
 
+  /** Lists a kind in the namespaces of the scope, or in the one namespace `only`. Refused listings are left out. */
   async #listKind(
     kind: ServedKind,
     only: string | undefined,
     revision: number,
   ): Promise<ReadonlyMap<string, ServedPair>[]> {
     const { namespaces, triesAll = false } = this.#scope;
-    const wanted = !kind.isNamespaced ? undefined : only === undefined ? namespaces : [only];
-    if (wanted === undefined || (triesAll && only === undefined)) {
+    // Undefined means the whole cluster.
+    const listedNamespaces = !kind.isNamespaced ? undefined : only === undefined ? namespaces : [only];
+    if (listedNamespaces === undefined || (triesAll && only === undefined)) {
       const whole = await this.#list(kind, undefined, revision);
-      if (whole !== undefined || wanted === undefined) return whole === undefined ? [] : [whole];
+      if (whole !== undefined || listedNamespaces === undefined) return whole === undefined ? [] : [whole];
+      // The attempt to list all namespaces was optional, so its refusal is forgotten.
       this.#refusals.delete(kind.kindPrefix);
     }
     const parts = [];
-    for (const namespace of new Set(wanted)) parts.push(await this.#list(kind, namespace, revision));
+    for (const namespace of new Set(listedNamespaces)) parts.push(await this.#list(kind, namespace, revision));
     return parts.filter((one) => one !== undefined);
   }
 
@@ -272,6 +279,7 @@ export class ServedCluster {
   ): Promise<ReadonlyMap<string, ServedPair>> {
     const path = collectionPath(kind.apiVersion, { plural: kind.plural, namespace, name: '' });
     const pairs = new Map<string, ServedPair>();
+    // The first page asks for the revision, and each later page only passes the `continue` token.
     let position: object | undefined =
       revision === 0 ? {} : { resourceVersion: revision, resourceVersionMatch: 'Exact' };
     while (position !== undefined) {
@@ -288,17 +296,19 @@ export class ServedCluster {
     return pairs;
   }
 
-  async #unlessRefused<Value>(hidden: string, read: () => Promise<Value>): Promise<Value | undefined> {
+  /** Runs a read. If the API server refuses it, this records the refusal and returns undefined, or throws in strict mode. */
+  async #unlessRefused<Value>(refusedKey: string, read: () => Promise<Value>): Promise<Value | undefined> {
     try {
       return await read();
     } catch (error) {
+      // 410 Gone means that the requested revision is compacted.
       if (isKubernetesError(error, 410)) {
         throw new EtcdOpsError('ETCD_COMPACTED', {
-          message: `${latin1KeyText(hidden)}: ${error.message}`,
+          message: `${latin1KeyText(refusedKey)}: ${error.message}`,
         });
       }
       if (this.#scope.isStrict === true) readRefused(error);
-      this.#refusals.set(hidden, refusalInPlan(error).message);
+      this.#refusals.set(refusedKey, refusalInPlan(error).message);
       return undefined;
     }
   }
@@ -325,8 +335,8 @@ function onlyNamespace({ kindPrefix }: ServedKind, first: string, end: string | 
   return first.startsWith(folder) && end !== undefined && end <= endOf(folder) ? namespace : undefined;
 }
 
-function covers(hidden: string, name: string): boolean {
-  return hidden.endsWith('/') ? name.startsWith(hidden) : name === hidden;
+function covers(refusedKey: string, name: string): boolean {
+  return refusedKey.endsWith('/') ? name.startsWith(refusedKey) : name === refusedKey;
 }
 
 /** Returns the end of the key range for a prefix that ends with a slash. In ASCII, `0` follows `/`. */
@@ -334,6 +344,7 @@ function endOf(prefix: string): string {
   return `${prefix.slice(0, -1)}0`;
 }
 
+/** Returns the API server's key prefix: the first given one that has the namespace `default`, or else the only one in the backup. */
 async function findRegistryRoot(
   backup: Pick<Moment, 'get' | 'keys'>,
   given: readonly string[] = [REGISTRY_PREFIX],

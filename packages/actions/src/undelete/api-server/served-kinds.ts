@@ -43,17 +43,21 @@ export async function discoverKinds(
   const kinds = new Map<string, ServedKind>();
   const isStored = (group: string): boolean =>
     isBuiltInGroup(group) || [...defined].some((prefix) => prefix.startsWith(`${root}/${group}/`));
+  // Step 1: collect the served kinds. The first version of a kind wins, which is the preferred one.
   for (const [apiVersion, resources] of await readResources(api, isStored)) {
     const { group } = splitApiVersion(apiVersion);
     for (const { name: plural, kind, namespaced: isNamespaced, verbs = [] } of resources) {
+      // A resource that cannot be listed and deleted is not a stored object, but a subresource or a request such as a review.
       if (!verbs.includes('list') || !verbs.includes('delete')) continue;
       const builtIn = resourceNamed(plural);
-      const isKnown = builtIn?.groups.includes(group) === true;
-      if (!isKnown && isBuiltInGroup(group)) continue;
-      const kindPrefix = `${root}/${isKnown ? builtIn.path : `${group}/${plural}`}/`;
+      const isBuiltInKind = builtIn?.groups.includes(group) === true;
+      // The key prefix of an unknown resource in a built-in group cannot be derived.
+      if (!isBuiltInKind && isBuiltInGroup(group)) continue;
+      const kindPrefix = `${root}/${isBuiltInKind ? builtIn.path : `${group}/${plural}`}/`;
       if (!kinds.has(kindPrefix)) kinds.set(kindPrefix, { apiVersion, kind, plural, isNamespaced, kindPrefix });
     }
   }
+  // Step 2: keep a custom kind whose CRD is not in the backups only if it has a CRD now. Otherwise it belongs to an extension server.
   const refusals = new Map<string, string>();
   await eachOf([...kinds.values()], async ({ apiVersion, plural, kindPrefix }) => {
     const { group, version } = splitApiVersion(apiVersion);
@@ -63,6 +67,7 @@ export async function discoverKinds(
       if (await api.get(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`)) return;
     } catch (error) {
       const { message } = refusalInPlan(error);
+      // The CRD cannot be read. Report that, unless the backups have an APIService, which shows that the group is an extension.
       const service = Buffer.from(`${root}/apiregistration.k8s.io/apiservices/${version}.${group}`);
       const wasExtension = !isStored(group) && (await backup.get(service)) !== undefined;
       if (!wasExtension) refusals.set(kindPrefix, message);
@@ -73,6 +78,7 @@ export async function discoverKinds(
   return { kinds: sorted, refusals, defined };
 }
 
+/** Returns the key prefixes of the custom kinds whose CRDs are in the backup. A CRD is named `<plural>.<group>`. */
 async function definedKinds(backup: Pick<Moment, 'keys'>, root: string): Promise<Set<string>> {
   const folder = `${root}/${DEFINITIONS_PATH}/`;
   const prefixes = new Set<string>();
@@ -97,7 +103,7 @@ async function readResources(
     try {
       byVersion.set(apiVersion, (await api.get<{ resources: Resource[] }>(groupPath(apiVersion)))?.resources ?? []);
     } catch (error) {
-      // An extension API server that is down causes a 503 response.
+      // An extension API server that is down responds with 503, which is ignored. `readRefused` throws for any other failure.
       if (isStored(splitApiVersion(apiVersion).group) || refusalInPlan(error).status !== 503) readRefused(error);
     }
   });
