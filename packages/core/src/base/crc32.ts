@@ -1,10 +1,7 @@
 import { crc32 as crc32OfZlib } from 'node:zlib';
 import { CrcKernel, type CrcPolynomial } from './crc/crc-kernel.ts';
 
-/**
- * The polynomial of zlib's CRC-32. `multiple` lists the exponents of a multiple of the polynomial that has few terms. The WebAssembly
- * implementation uses that multiple.
- */
+/** The polynomial of zlib's CRC-32. `multiple` has the exponents of a multiple with few terms, which the WebAssembly code uses. */
 export const ISO_3309: CrcPolynomial = { reflected: 0xedb88320, multiple: [300, 155, 117, 89, 0] };
 
 /** The minimum input size for the WebAssembly implementation. zlib is faster for smaller inputs. */

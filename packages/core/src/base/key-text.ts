@@ -1,7 +1,4 @@
-/**
- * Control characters, which can move the cursor or change the terminal's state, and marks that change the text direction. Line breaks and
- * tabs are allowed.
- */
+/** Matches characters that can move the cursor, or change the terminal's state or the text direction, except line breaks and tabs. */
 const UNSAFE_IN_TEXT = /(?![\n\t])[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cn}\p{Cs}]/u;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 /** Matches a text that consists only of hex escapes, such as `\x2f\x61`. */
@@ -62,10 +59,7 @@ export function latin1KeyText(key: string): string {
   return keyText(Buffer.from(key, 'latin1'));
 }
 
-/**
- * Parses an etcd key that is written either as plain text, or with hex escapes such as `\x2f` for all bytes. `etcdctl get --hex` prints
- * keys with such escapes.
- */
+/** Parses an etcd key that is plain text, or has hex escapes such as `\x2f` for all bytes, as `etcdctl get --hex` prints them. */
 export function keyBytes(text: string): Buffer {
   return HEX.test(text) ? Buffer.from(text.replaceAll(/\\x/gi, ''), 'hex') : Buffer.from(text);
 }

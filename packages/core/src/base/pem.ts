@@ -134,10 +134,7 @@ function noBlocksError(text: string, use: PemUse): UnusablePemError {
   );
 }
 
-/**
- * Decodes PEM text that was encoded a second time. Kubernetes Secrets encode files in base64, and JSON and environment variables encode
- * line endings as `\n`.
- */
+/** Decodes PEM text that was encoded again: in base64 as in Kubernetes Secrets, or with `\n` as in JSON and environment variables. */
 function undoOuterEncoding(text: string): string {
   const isBase64 = !text.includes('-----') && /^[A-Za-z0-9+/=\s]+$/.test(text);
   const inner = isBase64 ? Buffer.from(text, 'base64').toString('latin1') : text;

@@ -62,10 +62,7 @@ export async function* prefetch<Item, Value>(
   }
 }
 
-/**
- * Makes one small request for each item, concurrently, and returns all results in the order of the items. No request starts after the
- * signal is aborted.
- */
+/** Makes one small request per item concurrently, and returns the results in order. No request starts after the signal is aborted. */
 export async function fetchAll<Item, Value>(
   items: readonly Item[],
   read: (item: Item, signal: AbortSignal) => Promise<Value>,

@@ -5,16 +5,10 @@ import { hostname } from 'node:os';
 /** The codes in /proc/<pid>/stat for a process that has exited: Z (zombie) and X (dead). */
 const EXITED_STATES = ['Z', 'X'];
 
-/**
- * The placeholder for a process's start time on a system without /proc. On such a system, a new process that reuses a pid cannot be
- * distinguished from the old process.
- */
+/** The start time on a system without /proc, where a process cannot be distinguished from a later one that reuses its pid. */
 export const UNKNOWN_START = 'unknown';
 
-/**
- * Returns the start time of a process, which distinguishes it from a later process that reuses its pid. Returns undefined if there is no
- * such process, or only a zombie.
- */
+/** Returns a process's start time, which distinguishes it from a later one with its pid. It is undefined for no process or a zombie. */
 export function processStart(pid: number): string | undefined {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'latin1');

@@ -63,10 +63,7 @@ export function decodePassword(bytes: Uint8Array): string {
   return decodeText(bytes).replace(/(?:\r?\n|\r)$/, '');
 }
 
-/**
- * Reads at most `bytesMax` bytes, because a pipe or a device may never end.
- * @throws Error of the system; EFBIG for a file above the limit.
- */
+/** Reads a file, and throws EFBIG if it has more than `bytesMax` bytes, because a pipe or a device may never end. */
 export async function readBounded(path: string, bytesMax: number): Promise<Buffer> {
   await using file = await open(path, 'r');
   const chunks: Buffer[] = [];

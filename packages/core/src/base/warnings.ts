@@ -319,10 +319,7 @@ const TEXTS = {
 export type WarningId = keyof typeof TEXTS;
 export type WarningFacts<Id extends WarningId> = Parameters<(typeof TEXTS)[Id]>[0];
 
-/**
- * A warning for the operator. It consists of an id and named parameters (`facts`). In JSON and in template strings, it is converted to its
- * English text.
- */
+/** A warning for the operator, with an id and `facts`. In JSON and in template strings, it is converted to its English text. */
 export class Warning<Id extends WarningId = WarningId> {
   readonly id: Id;
   readonly facts: WarningFacts<Id>;
@@ -369,10 +366,7 @@ export function newWarnings(warnings: readonly Warning[], known: readonly Warnin
   return warnings.filter((warning) => !keys.has(warningKey(warning)));
 }
 
-/**
- * Returns a string that identifies a warning by its id and parameters. The order of the parameters does not matter. Undefined
- * parameters and the stage of a restore are ignored.
- */
+/** Returns a string that identifies a warning by its id and facts. Their order, undefined facts and the restore stage are ignored. */
 function warningKey({ id, facts }: Warning): string {
   // The replacer sorts the keys of every object.
   return JSON.stringify([id, { ...facts, stage: undefined }], (_name, value: unknown) =>
@@ -382,10 +376,7 @@ function warningKey({ id, facts }: Warning): string {
   );
 }
 
-/**
- * Warnings as they are sent in NATS messages and responses. Besides the English texts, they carry the id and parameters of each warning, so
- * that the receiver can translate it.
- */
+/** Warnings in NATS messages and responses. Each has its English text, and its id and facts so that the receiver can translate it. */
 export interface SentWarnings {
   warnings: string[];
   warningFacts?: { id: string; facts: Record<string, unknown> }[] | undefined;
@@ -396,10 +387,7 @@ export function sendWarnings(warnings: readonly Warning[]): SentWarnings {
   return { warnings: warnings.map(({ text }) => text), warningFacts: warnings.map(({ id, facts }) => ({ id, facts })) };
 }
 
-/**
- * Renders the warnings of a response for one `Surface`. A warning from another version of etcd-ops may have no id or an unknown id. Its
- * text is then shown unchanged.
- */
+/** Renders a response's warnings for one `Surface`. One from another version, whose id is missing or unknown, keeps its text. */
 export function sentWarningsOn(say: Surface, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {
     const { id = '', facts } = warningFacts[index] ?? {};

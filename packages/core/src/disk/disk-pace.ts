@@ -31,18 +31,12 @@ const REST_RATIO = 1.5;
 const FAST_BYTES_PER_MS = 400_000;
 /** The longest pause for I/O throttling. A pause cannot be interrupted, so cancelling a job can take up to this long. */
 const REST_MS_MAX = 500;
-/**
- * The smallest transfer whose duration is used for throttling. The duration of a smaller transfer is mostly latency, and says nothing about
- * the load on the disk.
- */
+/** The smallest transfer that is timed for throttling. The time of a smaller one is mostly latency, and does not show the disk's load. */
 export const TRANSFER_BYTES_MIN = 128 * 1024;
 /** After this many consecutive bytes have come from the page cache, a job assumes that its files are cached. */
 const CACHED_BYTES_MIN = 4 * MIB;
 
-/**
- * Counts the blocks read from disk. A read from the page cache does not change the count, but the kernel's read-ahead does (getrusage(2),
- * `ru_inblock`).
- */
+/** Counts the blocks read from disk, which includes the kernel's read-ahead but not the page cache (getrusage(2), `ru_inblock`). */
 const countBlocksRead = (): number => process.resourceUsage().fsRead;
 
 /** The I/O throttle for one job's use of local disks. */

@@ -94,10 +94,7 @@ export function withReserve(space: DiskSpace, folder: string, kind?: Write['kind
   return { freeBytes, reserveBytes: configuredReserve() ?? defaultBytes };
 }
 
-/**
- * Returns the space to keep free for one WAL file. On a tiny disk that etcd is not known to use, the result is a share of the disk's size
- * instead.
- */
+/** Returns the space to keep free for one WAL file, or a share of the disk if it is tiny and etcd is not known to use it. */
 function walSpaceBytes({ totalBytes }: DiskSpace, folder: string): number {
   const shareBytes = totalBytes * WAL_SPACE.shareMax;
   return shareBytes < WAL_SPACE.bytes && containsEtcd(folder) !== 'yes' ? shareBytes : WAL_SPACE.bytes;

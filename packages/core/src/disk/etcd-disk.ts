@@ -34,10 +34,7 @@ interface Survey {
   certain: FileSystem[];
   /** The file systems that an etcd may use, or may use again later. */
   possible: FileSystem[];
-  /**
-   * All file systems that a running etcd has been seen to use. etcd is detected by its file locks, so without this list it would be missed
-   * while it restarts.
-   */
+  /** All file systems that etcd has been seen to use. Without this list, an etcd would be missed while it restarts and holds no locks. */
   seen: Map<string, FileSystem>;
   /** Whether `possible` is complete, so that no etcd can be using any other file system. */
   isComplete: boolean;
@@ -53,10 +50,7 @@ export function followDiskRecord(configPath: string | undefined): void {
   if (latestSurvey !== undefined) latestSurvey.atMs = -Infinity;
 }
 
-/**
- * Returns the record of etcd's directories that `init` wrote. The file is read on each call, so that a running daemon notices when `init`
- * is run again.
- */
+/** Reads the record of etcd's directories. It is not cached, so that a running daemon notices when `init` is run again. */
 export function currentDiskRecord(): DiskRecord {
   return recordPath === undefined ? {} : readDiskRecord(recordPath);
 }

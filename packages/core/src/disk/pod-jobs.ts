@@ -21,16 +21,10 @@ export interface PodJob {
 const currentJob = new AsyncLocalStorage<PodJob>();
 /** The jobs that use disk space or memory. */
 const activeJobs = new Set<PodJob>();
-/**
- * The job that is being retried after it ran out of space or memory. Only one job is retried at a time, because two could exceed the pod's
- * limit again.
- */
+/** The job that is being retried for lack of space or memory. There is only one at a time, because two could exceed the limit again. */
 let retryingJob: PodJob | undefined;
 
-/**
- * Marks the calling job as using disk space or memory, until the job ends. If the caller does not run inside a job, the mark is removed
- * when the returned object is disposed.
- */
+/** Marks the calling job as using disk space or memory until it ends. Outside a job, the mark lasts until the result is disposed. */
 export function markJobActive(): { job: PodJob } & Disposable {
   const running = currentJob.getStore();
   // A caller without a running job gets a job of its own.

@@ -17,10 +17,7 @@ export interface TemporaryFolderSetting {
 
 const folderSettings = new Set<TemporaryFolderSetting>();
 
-/**
- * Sets the temporary directory until the returned object is disposed. A service that runs inside a command may call this function again.
- * The most recent setting then applies.
- */
+/** Sets the temporary directory until the result is disposed. The latest setting applies, such as that of a service inside a command. */
 export function useTemporaryFolder(setting: TemporaryFolderSetting): Disposable {
   folderSettings.add(setting);
   return { [Symbol.dispose]: () => void folderSettings.delete(setting) };

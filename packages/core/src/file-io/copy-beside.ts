@@ -14,10 +14,7 @@ export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 export interface CopyBesideOptions {
   /** Size of the source. */
   bytes: number;
-  /**
-   * The number of bytes to write, counted from the start of the source. By default, all bytes are written. The rest of the source is still
-   * read and reported to `onPiece`.
-   */
+  /** How many bytes to write from the start of the source; default: all. The rest is still read and reported to `onPiece`. */
   writtenBytes?: number | undefined;
   pieceBytes: number;
   /** Called for each copied chunk of the file, in file order. If it throws, the copy stops. */

@@ -2,10 +2,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { currentPace, paceFor, PIECE_BYTES_MIN, type DiskPace } from '../disk/disk-pace.ts';
 import { sharesDeviceWithEtcd } from '../disk/etcd-disk.ts';
 
-/**
- * The number of bytes written between two syncs. A larger amount would delay the following writes, and a smaller amount would cause more
- * file system commits.
- */
+/** The bytes written between two syncs. More would delay the following writes, and fewer would cause more file system commits. */
 const SYNC_BYTES = 32 * 1024 * 1024;
 /**
  * A throttled job may keep writing during a sync only if the disk is fast. The throttle allows more data between two syncs on a faster
@@ -58,10 +55,7 @@ export class SyncBehind implements AsyncDisposable {
     await this.#syncing;
   }
 
-  /**
-   * Throws if any background sync failed. This check is needed because the kernel reports a failed write only once, so the final sync may
-   * succeed although data was lost.
-   */
+  /** Throws if a background sync failed. The kernel reports a failed write only once, so the final sync may succeed despite the loss. */
   async finish(): Promise<void> {
     await this.#syncing;
     if (this.#failure !== undefined) throw this.#failure;

@@ -26,10 +26,7 @@ interface PanelProps {
   bursts: Activity['bursts'];
   /** Whether the cluster is unable to serve clients. */
   isDown: boolean;
-  /**
-   * Whether this panel may highlight its main button. A page highlights only one button, so this is false while a problem listed above has
-   * a highlighted button.
-   */
+  /** Whether the main button is highlighted. A page highlights only one button, and that of a problem listed above comes first. */
   hasMain: boolean;
 }
 

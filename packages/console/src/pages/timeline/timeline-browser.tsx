@@ -22,10 +22,7 @@ interface TimelineProps {
   isDown: boolean;
   /** The revisions just before the deletions that already have an alarm above the chart. */
   alarms: readonly { timeline: number; revision: number }[];
-  /**
-   * Whether this component may highlight its main button. A page highlights only one button, so this is false while a problem listed above
-   * has a highlighted button.
-   */
+  /** Whether the main button is highlighted. A page highlights only one button, and that of a problem listed above comes first. */
   hasMain: boolean;
   /** Whether the page already shows the store's error, so that this component must not repeat it. */
   isFailureShown: boolean;

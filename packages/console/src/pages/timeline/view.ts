@@ -74,10 +74,7 @@ export function outagesOf({ gaps, asOf }: Pick<Timeline, 'gaps' | 'asOf'>, store
   ];
 }
 
-/**
- * Returns whether the chart may keep showing its current bars while new data loads. That is the case if the time axis has moved only
- * slightly, as it does after a new backup.
- */
+/** Returns whether the time axis has moved only slightly, as after a new backup, so that the bars may stay while new data loads. */
 export function isStillInPlace({ from, to }: Pick<Activity, 'from' | 'to'>, { fromMs, toMs }: View): boolean {
   const movedMs = Math.max(Math.abs(Date.parse(from) - fromMs), Math.abs(Date.parse(to) - toMs));
   return movedMs <= (toMs - fromMs) * MARGIN;
@@ -148,10 +145,7 @@ export function barsPath(
     .join('');
 }
 
-/**
- * Returns the number of deletes to highlight in each bar of the chart. It is the bar's delete count if a labelled burst began in that bar,
- * and 0 otherwise.
- */
+/** Returns the deletes to highlight in each bar: all of them if a labelled burst began in that bar, and otherwise 0. */
 export function barsOfBursts(view: View, deletes: readonly number[], bursts: Activity['bursts']): number[] {
   const steps = new Set(bursts.map(({ time }) => Math.floor(shareOf(view, Date.parse(time)) * deletes.length)));
   return deletes.map((count, step) => (steps.has(step) ? count : 0));
@@ -160,10 +154,7 @@ export function barsOfBursts(view: View, deletes: readonly number[], bursts: Act
 /** A mark beyond this fraction of the chart's width has its label on the left. */
 export const LATE_SHARE = 0.8;
 
-/**
- * Returns which marks have space for a label that covers no other mark or label. The positions `shares` and the label's `width` are
- * fractions of the chart's width.
- */
+/** Returns which marks have space for a label that covers no other mark or label. All numbers are fractions of the chart's width. */
 export function labelledMarks(shares: readonly number[], width: number): boolean[] {
   const taken: (readonly [number, number])[] = [];
   return shares.map((share, index) => {

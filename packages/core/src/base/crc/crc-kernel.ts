@@ -30,17 +30,11 @@ export interface CrcPolynomial {
 const TABLE_COUNT = 16;
 const WORD_BYTES = 16;
 const WORDS_PER_STEP = 4;
-/**
- * The number of input bytes per call of the WebAssembly module. This amount fits in the L1 cache, so the bytes stay cached between being
- * copied into the module and being checksummed.
- */
+/** The input bytes per call of the WebAssembly module. They fit in the L1 cache, and so stay cached between copy and checksum. */
 export const WINDOW_BYTES = 16 * 1024;
 /** The offset of the input in the module's memory. The tables and the most recently folded words come before it. */
 const WINDOW_START = 32 * 1024;
-/**
- * The smallest input that is folded (see `CrcKernel`). Table lookups alone are faster for smaller inputs, because folding always leaves
- * about 4 KiB for table lookups.
- */
+/** The smallest input that is folded (see `CrcKernel`). Below it, lookups alone are faster, since folding leaves them about 4 KiB. */
 export const FOLDED_BYTES_MIN = 8 * 1024;
 
 /** The index of the third parameter of the generated function `lookUp`, which holds the CRC state. */

@@ -125,10 +125,7 @@ export class BlockCache implements PageSource {
     }
   }
 
-  /**
-   * Discards the cached blocks from `offset` on. A writer calls this after appending, because those blocks may have been cached before the
-   * new pages were written.
-   */
+  /** Discards the cached blocks from `offset` on. A writer calls this after appending, because they may be older than the new pages. */
   forgetFrom(offset: number): void {
     const first = Math.floor(offset / BLOCK_BYTES);
     for (const block of this.#ring) {

@@ -22,10 +22,7 @@ import { TreeBuilder } from './tree-builder.ts';
 
 const fsyncAsync = promisify(fsync);
 const PAGE_SIZE_DEFAULT = 4096;
-/**
- * The memory limit for the root bucket. etcd needs far less: it has about a dozen buckets, and each inline bucket is smaller than a quarter
- * of a page.
- */
+/** The memory limit for the root bucket. etcd needs far less for its dozen buckets, since an inline one is under a quarter of a page. */
 const ROOT_BYTES_MAX = 16 * 1024 * 1024;
 
 export interface BoltWriterOptions {
@@ -67,10 +64,7 @@ export class BoltWriter implements Disposable {
     ftruncateSync(descriptor, this.#meta.highWaterMark * this.#meta.pageSize);
   }
 
-  /**
-   * Opens a private copy of a database for editing, and removes any bytes after the last page.
-   * @throws EtcdOpsError BOLT_DAMAGED, DISK_FAILED
-   */
+  /** Opens a private copy of a database for editing, and removes any bytes after the last page. */
   static open(path: string, options: BoltWriterOptions = {}): BoltWriter {
     const descriptor = withDiskError(`Cannot open ${path} for writing`, () => openSync(path, 'r+'));
     let lower: LowerReader | undefined;
@@ -149,10 +143,7 @@ export class BoltWriter implements Disposable {
     return edge;
   }
 
-  /**
-   * Replaces the content of a small bucket with these entries, which must be in key order. The bucket is stored inline if bbolt would store
-   * it inline.
-   */
+  /** Replaces the content of a small bucket with these entries, which must be in key order. It is stored inline if bbolt would do so. */
   replaceBucket(name: string, entries: readonly { key: Uint8Array; value: Uint8Array }[]): void {
     entries.forEach(({ key }, index) => {
       assert(key.length > 0, 'an entry has an empty key');

@@ -66,10 +66,7 @@ export class Bucket {
     return new Cursor(this.#source, this.rootPage, this.#inline);
   }
 
-  /**
-   * Yields the leaf pages that hold keys >= `fromKey`, in key order. Each `LeafView` is valid only until the next iteration, or until any
-   * other read of this file.
-   */
+  /** Yields the leaves with keys >= `fromKey`, in key order. Each is valid only until the next one, or any other read of this file. */
   *leaves(options: { fromKey?: Uint8Array } = {}): Generator<LeafView, void, undefined> {
     if (this.#inline === undefined) {
       yield* scanLeaves(this.#source, this.rootPage, options.fromKey);

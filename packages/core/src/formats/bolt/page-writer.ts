@@ -12,10 +12,7 @@ import { SpaceGuard } from '../../disk/space-guard.ts';
 const WINDOW_BYTES = 1024 * 1024;
 const READ_CACHE_BYTES = 1024 * 1024;
 
-/**
- * The buffer for one new page. The caller fills it from `base + 16`, which is after the page header, up to the requested size. The rest of
- * the page is zeros.
- */
+/** The buffer for one new page. The caller fills it from after the header (`base + 16`) up to the requested size. The rest is zeros. */
 export interface NewPage {
   id: number;
   buffer: Buffer;

@@ -13,10 +13,7 @@ import { LeafInProgress } from './leaf-in-progress.ts';
 import { Page, type LeafView } from './page.ts';
 import type { PageWriter } from './page-writer.ts';
 
-/**
- * The minimum number of children of a branch page. bbolt opens a file in which a branch has one child, but panics later, when it rebalances
- * that branch.
- */
+/** The fewest children of a branch. bbolt opens a file in which a branch has one child, but panics when it rebalances that branch. */
 const BRANCH_CHILDREN_MIN = 2;
 
 /**
@@ -96,10 +93,7 @@ export class TreeBuilder {
     }
   }
 
-  /**
-   * Adds the entries [from, to) of a leaf in another file. All entries that fit into the current leaf are copied in one operation. The
-   * entries must not be buckets.
-   */
+  /** Adds the entries [from, to) of another file's leaf, which must not be buckets. All that fit into a leaf are copied at once. */
   appendEntries(source: LeafView, from: number, to: number): void {
     const leaf = this.#leaf;
     if (!source.contiguous) {
@@ -159,10 +153,7 @@ export class TreeBuilder {
     return leafBytes + entryBytes > allocated && allocated - leafBytes <= allocated * DENSE_SLACK_SHARE;
   }
 
-  /**
-   * Adds the keys and values of the entries whose sizes were recorded with `pushSizes`. Data that fills a whole leaf, or a very large row,
-   * is written without being copied.
-   */
+  /** Adds the data of the entries that `pushSizes` has recorded. A whole leaf's data, or a very large row, is written without a copy. */
   #addData(data: Buffer, start: number, end: number, fillsLeaf: boolean): void {
     const leaf = this.#leaf;
     const writesWithoutCopy = leaf.used === 0 && (fillsLeaf || !this.#pages.fitsWindow(leaf.byteLength + end - start));
@@ -201,10 +192,7 @@ export class TreeBuilder {
     return this.#pages.allocate(LEAF_PAGE, 0, PAGE_HEADER_BYTES).id;
   }
 
-  /**
-   * Writes a branch page for a level whose pending pages no longer fit into one branch. The last two pages stay pending, so that the next
-   * branch has at least two children.
-   */
+  /** Writes a branch if a level's waiting pages no longer fit into one. The last two keep waiting, so the next branch has two children. */
   #writeFullBranch(level: number): void {
     const waiting = this.#level(level);
     if (PAGE_HEADER_BYTES + waiting.bytes <= this.#pages.pageSize) return;

@@ -75,10 +75,7 @@ function createDecompressor(codec: Codec): Transform {
   }
 }
 
-/**
- * Converts an error of the compression library, such as `incorrect header check`, to OBJECT_DAMAGED. Errors from the input stream are
- * returned unchanged.
- */
+/** Converts an error of the compression library, such as `incorrect header check`, to OBJECT_DAMAGED. Other errors stay unchanged. */
 function asDamage(codec: Codec, error: Error): Error {
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   if (isEtcdOpsError(error) || !/^(Z_|ZSTD_)/.test(code)) return error;

@@ -13,10 +13,7 @@ const BYTES_MAX = 4 * 1024 * 1024;
 
 /** A file in a data directory that records which restore created the directory. */
 export interface Receipt {
-  /**
-   * The id of the restore request. Another restore into the same directory compares this id, and so does not mistake the recorded result
-   * for its own.
-   */
+  /** The id of the restore request. Another restore into the same directory compares it, and so does not take the result for its own. */
   id: string;
   /** The restore's result as JSON. */
   result: Record<string, unknown>;

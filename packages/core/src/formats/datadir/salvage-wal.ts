@@ -145,10 +145,7 @@ function skipZeros(source: ByteSource, offset: number): number {
   return source.bytes;
 }
 
-/**
- * Assembles verified WAL records into sequences of log entries. It follows raft's rule that the leader of a later term may replace
- * uncommitted entries.
- */
+/** Assembles verified WAL records into runs of log entries. As in raft, the leader of a later term may replace uncommitted entries. */
 class RunBuilder {
   #runs: LogEntry[][] = [];
   #clusterId: bigint | undefined;
@@ -203,10 +200,7 @@ class RunBuilder {
     this.#commit = Math.max(this.#commit, commit);
   }
 
-  /**
-   * Handles a WAL record that marks a raft snapshot. If the snapshot does not match the entries in this log, it was sent by the leader, and
-   * supersedes those entries.
-   */
+  /** Handles the mark of a raft snapshot. One that does not match the entries in this log came from the leader, and supersedes them. */
   #addSnapshot(index: number, term: number): void {
     // etcd begins every new log with a mark of index 0.
     if (index === 0) return;

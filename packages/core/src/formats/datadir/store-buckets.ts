@@ -53,10 +53,7 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
   if (options.clearAlarms === true) sink.replaceBucket('alarm', []);
 }
 
-/**
- * Returns the etcd minor version to restore for, given the etcd version that wrote the database. If that version is newer than all known
- * versions, the latest known version is returned.
- */
+/** Returns the minor version to restore for, given the etcd version that wrote the database. It is at most the latest known one. */
 export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.|-|$)/.exec(etcdVersion);
   // Any major version after 3 counts as newer than all known minor versions.
@@ -93,10 +90,7 @@ function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): Buc
   return before.map((row) => (latin1(row.key) === 'clusterVersion' ? loweredToTarget(target, row) : row));
 }
 
-/**
- * Lowers a stored version, such as `3.7.0`, so that it does not exceed the target etcd version. Nothing is lowered if the target is the
- * latest version that etcd-ops knows.
- */
+/** Lowers a stored version, such as `3.7.0`, to the target, unless the target is the latest version that etcd-ops knows. */
 function loweredToTarget(target: EtcdTarget, { key, value }: BucketEntry): BucketEntry {
   const [major = 0, minor = 0] = Buffer.from(value).toString('latin1').split('.').map(Number);
   const isAboveTarget = target !== ETCD_TARGETS.at(-1) && major === 3 && minor > minorOf(target);

@@ -5,10 +5,7 @@ import type { BucketSink, BucketSource } from './store-buckets.ts';
 
 /** The default of etcd's --bcrypt-cost. */
 const BCRYPT_COST = 10;
-/**
- * The highest bcrypt cost for which a password is compared with a hash. A hash in a backup can have any cost up to 31, and each increment
- * doubles the time of the comparison.
- */
+/** The highest bcrypt cost at which a password is compared. A stored hash can have any cost up to 31, and each step doubles the time. */
 const COMPARED_COST_MAX = 14;
 /** Matches a bcrypt hash such as `$2a$10$...`, and captures its cost. */
 export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;

@@ -4,10 +4,7 @@ import { ProtoError, ProtoMessage } from './proto-reader.ts';
 import { readFrame } from './scan-wal.ts';
 import { WAL_RECORD_TYPES } from './wal-format.ts';
 
-/**
- * Reads the cluster and member ids from the first bytes of a WAL segment. The ids are in the second record of every segment. Returns
- * undefined if the bytes are damaged.
- */
+/** Reads the cluster and member ids from the second record of a WAL segment. Returns undefined if the bytes are damaged. */
 export function identityOfWal(head: Buffer): { clusterId: bigint; memberId: bigint } | undefined {
   const source = memorySource(head);
   try {

@@ -36,10 +36,7 @@ export function assertHeaderFits(bytes: Buffer, footer: DeltaFooter): void {
   if (!isSameDelta) throw damagedDelta(0, 'the header and the footer belong to different deltas');
 }
 
-/**
- * Decodes the index of a delta, which locates its blocks of MVCC rows. Checks that those blocks follow the header without gaps in bytes or
- * revisions. `bytes` holds the index block.
- */
+/** Decodes the index block in `bytes`, and checks that the blocks of rows follow the header without gaps in bytes or revisions. */
 export function decodeIndexBlock(bytes: Buffer, footer: DeltaFooter): RowsBlockLocation[] {
   const { header, plain } = decodeBlock(bytes, footer.index.offset, 'index');
   const locations = decodeIndex(plain, footer.index.offset);

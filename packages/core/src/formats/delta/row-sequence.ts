@@ -57,10 +57,7 @@ export class RowSequence {
     return this.#digest?.hex() ?? '';
   }
 
-  /**
-   * Hashes the rows of the highest revision added so far. Earlier revisions are not hashed, because that would cost more than all the other
-   * checks together.
-   */
+  /** Hashes the rows of the highest revision so far. Hashing all revisions would cost more than all the other checks together. */
   #digestLast(block: RowBlock, fromRow: number, toRow: number, main: Revision): void {
     if (fromRow === toRow) return;
     if (main !== this.lastRevision || this.#digest === undefined) this.#digest = new RevisionDigest();

@@ -51,10 +51,7 @@ export async function makeAgeHeader(recipients: Recipients, delta?: ClearDeltaFa
   return { header, fileKey };
 }
 
-/**
- * Returns the length of the age header at the start of `bytes`, or undefined if `bytes` holds only part of the header.
- * @throws EtcdOpsError OBJECT_DAMAGED if there is no header, or if it exceeds the maximum size.
- */
+/** Returns the length of the age header at the start of `bytes`, or undefined if it is incomplete. A missing or oversized one throws. */
 export function ageHeaderBytes(bytes: Buffer): number | undefined {
   const prefix = bytes.subarray(0, AGE_MAGIC.length);
   if (!AGE_MAGIC.subarray(0, prefix.length).equals(prefix)) {

@@ -1,10 +1,7 @@
 import { createCipheriv, createDecipheriv, createSecretKey, hkdfSync, type KeyObject } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
 
-/**
- * The size of a plaintext chunk in an age file. Source: the age specification (age-encryption.org/v1), section Payload: STREAM with
- * ChaCha20-Poly1305.
- */
+/** The size of a plaintext chunk. Source: age-encryption.org/v1, section Payload (STREAM with ChaCha20-Poly1305). */
 export const AGE_CHUNK_BYTES = 64 * 1024;
 export const AGE_TAG_BYTES = 16;
 export const AGE_NONCE_BYTES = 16;
@@ -50,10 +47,7 @@ export class AgePayload {
     return [sealed, cipher.getAuthTag()];
   }
 
-  /**
-   * Decrypts one chunk with its tag. Returns data only after the tag was checked.
-   * @throws EtcdOpsError OBJECT_DAMAGED when the chunk was changed or moved, or `isLast` does not match.
-   */
+  /** Decrypts one chunk after checking its tag. It throws OBJECT_DAMAGED if the chunk was changed or moved, or `isLast` is wrong. */
   open(sealed: Buffer, index: number, isLast: boolean): Buffer {
     const end = sealed.length - AGE_TAG_BYTES;
     if (end < 0 || sealed.length > SEALED_CHUNK_BYTES) throw damagedAge(`chunk ${index} of its payload is truncated`);

@@ -35,10 +35,7 @@ export async function readFactsOfWhole(source: ByteSource): Promise<ClearFacts |
   throw damagedAge(`it has ${bytes} bytes, but its header says ${facts.delta.plainBytes}`);
 }
 
-/**
- * Checks that one of the available private keys can decrypt an object. Only the object's header is read.
- * @throws EtcdOpsError IDENTITY_MISSING naming the object, OBJECT_DAMAGED, and errors of the source.
- */
+/** Reads an object's header, and throws IDENTITY_MISSING unless one of the private keys can decrypt it. */
 export async function assertOpens(name: string, source: ByteSource, identities: Identities | undefined): Promise<void> {
   const { head, headerBytes } = await readHead(source);
   await openAgeHeader(name, head.subarray(0, headerBytes), identities);

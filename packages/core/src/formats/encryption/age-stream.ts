@@ -85,10 +85,7 @@ class BlockCutter {
     this.#buffer = Buffer.allocUnsafeSlow(blockBytes);
   }
 
-  /**
-   * Yields complete blocks, except the last. Each block is valid until the next is requested; `bytes` must not change until the generator
-   * ends.
-   */
+  /** Yields complete blocks, except the last. Each is valid until the next is requested, and `bytes` must not change until the end. */
   *add(bytes: Buffer): Generator<Buffer, void, undefined> {
     const size = this.#buffer.length;
     let offset = 0;

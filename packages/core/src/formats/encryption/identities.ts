@@ -57,10 +57,7 @@ export class Identities {
     return new Identities([secret], [await age.identityToRecipient(secret)]);
   }
 
-  /**
-   * Reads identity files of `age-keygen`, or any other text that contains their keys.
-   * @throws EtcdOpsError CONFIG_INVALID naming file and line. The message never quotes a secret.
-   */
+  /** Reads files of `age-keygen`, or any text that contains their keys. An error names the file and line, and never quotes a secret. */
   static async fromFiles(paths: readonly string[]): Promise<Identities> {
     return await Identities.from({ files: paths });
   }
@@ -122,10 +119,7 @@ export class Identities {
     return new Identities(this.#secrets, this.recipients, recipients);
   }
 
-  /**
-   * Returns one HMAC-SHA-256 (RFC 2104) of the text for each private key. The HMAC key is derived from the private key and `purpose` with
-   * HKDF (RFC 5869).
-   */
+  /** Returns one HMAC-SHA-256 (RFC 2104) of the text per private key. Its key is derived from that key and `purpose` (HKDF, RFC 5869). */
   macs(purpose: string, text: string): string[] {
     return this.#secrets.map((secret) =>
       createHmac('sha256', Buffer.from(hkdfSync('sha256', secret, '', purpose, 32)))
@@ -206,10 +200,7 @@ function describeLine(name: string, line: number): LocalizedText {
   return { en: `${name}, line ${line}`, zh: `${name} 第 ${line} 行` };
 }
 
-/**
- * Throws the error for a key file that has no private key. The error says what the file contains instead, judging by the file's first
- * non-comment line.
- */
+/** Throws the error for a key file without a private key. It says what the file is instead, judging by its first non-comment line. */
 function refuseKeyless(name: string, fileText: string): never {
   const lines = fileText.split('\n').map(plainValue);
   const index = lines.findIndex((line) => line !== '' && !line.startsWith('#'));

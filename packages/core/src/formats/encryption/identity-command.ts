@@ -8,10 +8,7 @@ const OUTPUT_BYTES_MAX = 256 * 1024;
 const TIMEOUT_MS = 60_000;
 /** The timeout at a terminal is long, because the user may have to type a PIN or touch a hardware token. */
 const AT_TERMINAL_TIMEOUT_MS = 600_000;
-/**
- * How long to wait for more output after the program has exited. The wait is limited because the program may have started a background
- * agent that keeps the pipe open.
- */
+/** How long to wait for more output after the program has exited. A background agent that it started may keep the pipe open. */
 const DRAIN_MS = 1000;
 const STDERR_CHARACTERS_MAX = 300;
 const IDENTITY = /AGE-SECRET-KEY-/i;
@@ -174,10 +171,7 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
   );
 }
 
-/**
- * Builds the error for a failed program. Long runs of letters and digits are removed from its output, because debug output may contain the
- * key or a token.
- */
+/** Builds the error for a failed program. Long words are removed from its output, because debug output may contain the key or a token. */
 function commandFailed(program: string, how: string, errorOutput: string): EtcdOpsError {
   const stderrText = errorOutput
     .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')

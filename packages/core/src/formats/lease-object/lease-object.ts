@@ -62,10 +62,7 @@ export function decodeLeaseObject(bytes: Buffer): LeaseObject & { codec: Codec }
   }
 }
 
-/**
- * Returns a tag of 8 hex digits for the object's name. It distinguishes objects that have the same revision and time, and does not depend
- * on the codec.
- */
+/** Returns 8 hex digits for the object's name, which distinguish objects of the same revision and time, whatever their codec. */
 export function leaseObjectTag(object: LeaseObject): string {
   const header = encodeHeader(object, 'none');
   return createHash('sha256').update(header).update(encodeLeaseRecords(object.records)).digest('hex').slice(0, 8);

@@ -158,10 +158,7 @@ export class LiveRows {
     return address;
   }
 
-  /**
-   * Frees a slot, and moves the following colliding entries back to close the hole. Otherwise a lookup would stop at the hole. Source:
-   * Knuth, TAOCP 6.4, algorithm R.
-   */
+  /** Frees a slot, and moves later colliding entries back, so that no lookup stops at the hole. Source: Knuth, TAOCP 6.4, algorithm R. */
   #vacate(first: number): void {
     const slots = this.#slots;
     const mask = slots.length - 1;

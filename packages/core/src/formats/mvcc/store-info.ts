@@ -20,10 +20,7 @@ export interface StoreRevisions {
   lastRow: Revision;
   /** Revision of the last requested compaction; -1: never. */
   scheduledCompact: Revision;
-  /**
-   * The revision of the last finished compaction, or -1 if there was none. At startup, etcd resumes a compaction that was requested but not
-   * finished.
-   */
+  /** The revision of the last finished compaction, or -1. At startup, etcd resumes a compaction that was requested but not finished. */
   finishedCompact: Revision;
   /** The compact revision, or -1 if the database was never compacted. Rows at or below this revision may be missing. */
   compactRevision: Revision;

@@ -97,10 +97,7 @@ export async function markSupersededRows(
   return { superseded, lastIsPut };
 }
 
-/**
- * Returns whether any key that was first written after the compact revision still exists. It is called only if all keys from before that
- * revision have been deleted.
- */
+/** Returns whether a key that was first written after the compact revision still exists. It assumes that all older keys are deleted. */
 async function anyAliveAbove(bucket: Bucket, range: RevisionRange, yielder: Yielder): Promise<boolean> {
   // The table maps each key to 1 while it exists, and to 0 after its deletion.
   const states = new KeyTable();

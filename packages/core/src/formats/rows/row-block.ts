@@ -46,10 +46,7 @@ export class RowBlockBuilder {
     return ROW_BLOCK_COUNT_BYTES + this.#count * ROW_ENTRY_BYTES + this.#dataBytes;
   }
 
-  /**
-   * Appends a row, and copies `value`. Rows must be appended in ascending order of (main, sub) revision. The order is checked only when the
-   * block is parsed.
-   */
+  /** Appends a row, and copies `value`. Rows must ascend by (main, sub) revision, which is checked only when the block is parsed. */
   append(main: Revision, sub: number, tombstone: boolean, value: Uint8Array): void {
     const offset = this.#beginRow(main, sub, tombstone, value.length);
     this.#data.set(value, offset);
@@ -221,10 +218,7 @@ export class RowBlock {
   }
 }
 
-/**
- * A scratch buffer for length fields, shared by all digests. If each open watch allocated its own small buffer, each could keep 64 KB of
- * Node's buffer pool alive.
- */
+/** A buffer for length fields that all digests share. One per open watch could keep 64 KB of Node's buffer pool alive for each. */
 const LENGTH_FIELD = Buffer.alloc(4);
 
 /**
@@ -249,10 +243,7 @@ export class RevisionDigest {
   }
 }
 
-/**
- * Compares two revision keys byte by byte. `Buffer.compare` would cost ten times as much, because it is a native call and adjacent keys
- * differ within a few bytes.
- */
+/** Compares two revision keys. The native call `Buffer.compare` would cost ten times as much, since adjacent keys differ early. */
 function compareRevisions(data: Buffer, left: number, right: number): number {
   return compareBytes(data, left, left + REVISION_KEY_BYTES, data, right, right + REVISION_KEY_BYTES);
 }

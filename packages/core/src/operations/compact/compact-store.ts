@@ -26,10 +26,7 @@ const CACHE_BYTES = 2 * 1024 * 1024;
 export type CompactPhase = 'scan' | 'rows' | 'buckets' | 'hash';
 
 export interface CompactStoreOptions {
-  /**
-   * The revision to compact at. The default is the file's last revision. The keys that exist at this revision are kept, and so are all
-   * later changes.
-   */
+  /** The revision to compact at; default: the file's last one. The keys that exist at this revision are kept, with all later changes. */
   revision?: Revision | undefined;
   /** Keeps all rows, and only reclaims the space of free and half-full pages. It cannot be combined with `revision`. */
   keepHistory?: boolean | undefined;

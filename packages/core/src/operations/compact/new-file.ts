@@ -19,10 +19,7 @@ export class NewFile implements AsyncDisposable {
     this.workPath = `${path}.${process.pid}-${++workFileCount}.part`;
   }
 
-  /**
-   * Prepares a new file, and deletes temporary files that killed processes left next to the target.
-   * @throws EtcdOpsError TARGET_OCCUPIED, DISK_FAILED
-   */
+  /** Prepares a new file, or throws TARGET_OCCUPIED. It deletes the temporary files that killed processes left next to the target. */
   static async create(path: string): Promise<NewFile> {
     if ((await lstat(path).catch(() => undefined)) !== undefined) throw occupied(path);
     try {

@@ -112,10 +112,7 @@ async function copyWhole(item: CopyItem, options: CopyObjectOptions): Promise<bo
   return false;
 }
 
-/**
- * Ignores the error that an object in the target store is too large to read. The read is limited to the size of the source object, so this
- * error only means that the two objects differ.
- */
+/** Ignores the error that the target's object is larger than the source's, which only means that the two objects differ. */
 function ignoreSizeLimit(error: unknown): undefined {
   if (!isEtcdOpsError(error, 'LIMIT_EXCEEDED')) throw error;
 }

@@ -26,10 +26,7 @@ export interface CopiedTimeline {
   fulls: FullEntry[];
   /** The deltas, sorted by first revision and then by last revision. */
   deltas: DeltaEntry[];
-  /**
-   * The objects that hold only lease TTLs, sorted by revision and then by time. Such an object is omitted if a copied delta has the same
-   * TTL records.
-   */
+  /** The lease objects, sorted by revision and then by time. One is omitted if a copied delta has the same TTL records. */
   leases: LeaseEntry[];
 }
 

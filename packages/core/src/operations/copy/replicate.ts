@@ -114,10 +114,7 @@ async function hasPin(store: ObjectStore, key: string): Promise<boolean> {
   return found !== undefined && found.bytes !== ENDED_RECORD.length;
 }
 
-/**
- * Runs a write or deletion, and ignores the error if the store refuses it. A store that forbids overwriting and deleting can still receive
- * backups.
- */
+/** Runs a write or deletion, and ignores a refusal. A store that forbids overwriting and deleting can still receive backups. */
 async function ifPermitted(change: () => Promise<void>): Promise<void> {
   try {
     await change();

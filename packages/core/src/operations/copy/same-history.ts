@@ -86,10 +86,7 @@ async function findMismatch(
   }
 }
 
-/**
- * Returns whether both stores have a backup of the same name. A name contains the revision and the time in milliseconds, so equal names
- * mean that one backup is a copy of the other.
- */
+/** Returns whether both stores have a backup of the same name, and so a copy of it: a name has the revision and the time in ms. */
 function sharesBackup(ours: TimelineInventory, theirs: TimelineInventory): boolean {
   const keys = new Set([...ours.fulls, ...ours.deltas].map(({ key }) => key));
   return [...theirs.fulls, ...theirs.deltas].some(({ key }) => keys.has(key));

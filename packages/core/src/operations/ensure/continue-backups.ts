@@ -14,19 +14,13 @@ import { replayInto } from '../replay/replay-into.ts';
 /** The backups of a cluster up to their newest delta. */
 export interface StoredHistory {
   revision: Revision;
-  /**
-   * Restores the database at a revision, without alarms. `history` is the number of earlier revisions to keep. Returns false if the restore
-   * is not possible.
-   */
+  /** Restores the database at a revision, with `history` earlier revisions and without alarms. Returns false if that is impossible. */
   restore(path: string, wanted: { revision: Revision; history?: number }): Promise<boolean>;
 }
 
 export interface ContinueOptions {
   stored: StoredHistory;
-  /**
-   * The raft index of the newest full snapshot. Deltas do not record users or roles, so the backups contain the users and roles only as
-   * they were at this index.
-   */
+  /** The raft index of the newest full snapshot. The backups have the users and roles as of this index, since deltas record neither. */
   fullIndex: number;
   /** The path to which the resulting database is written. */
   path: string;
@@ -48,10 +42,7 @@ const OVERLAP_REVISIONS_MAX = 1_000;
  * client may have repeated one or two writes, while revisions are actually missing between the backups and the log.
  */
 const OVERLAP_REVISIONS_MIN = 3;
-/**
- * The number of attempts to find the position in the raft log at which the backups end. The limit applies to each contiguous sequence of
- * log entries. Each attempt costs a restore.
- */
+/** How many anchors are tried in each contiguous sequence of log entries. Each attempt costs a restore. */
 const ANCHORS_MAX = 3;
 /** The TTL assumed for a lease whose grant is unknown, as in a restore. */
 const UNKNOWN_TTL_SECONDS = 60;

@@ -32,10 +32,7 @@ const HOLD_COMMANDS: typeof TEST_COMMANDS = {
 
 export interface LockHolder {
   path: string;
-  /**
-   * The ID of the process that holds the lock. The kernel does not report it for a process in another container, or for an open file
-   * description lock.
-   */
+  /** The process that holds the lock. The kernel does not report one in another container, or that of an open file description lock. */
   pid: number | undefined;
 }
 

@@ -63,9 +63,7 @@ export interface InspectOptions {
   etcdVersion?: string | undefined;
   /** Whether to read every page of the database, and to compare its newest revisions with the raft log. The default is true. */
   checkPages?: boolean;
-  /**
-   * Whether to replay the raft log to compute `startRevision`. This may read the whole database. The default is the value of `checkPages`.
-   */
+  /** Whether to replay the raft log to compute `startRevision`, which may read the whole database. The default is `checkPages`. */
   applyLog?: boolean;
   /** A revision whose rows are hashed, so that the caller can compare them with a backup. */
   digestOf?: Revision | undefined;
@@ -212,10 +210,7 @@ async function compareWithLog(
   }
 }
 
-/**
- * Replays the WAL, or returns undefined if this version of etcd-ops cannot replay it. The WAL then does not count as damaged, because etcd
- * itself may be able to replay it.
- */
+/** Replays the WAL, or returns undefined if etcd-ops cannot. That is no damage, because etcd itself may be able to replay it. */
 async function replayIfPossible(
   file: BoltFile,
   segments: readonly WalSegment[],

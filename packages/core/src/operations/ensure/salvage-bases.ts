@@ -15,10 +15,7 @@ import { matchLog } from '../replay/match-log.ts';
 export interface Base {
   path: string;
   entries: LogEntry[];
-  /**
-   * The raft index and term after the entries have been applied. The term may be unknown, because etcd 3.4 does not store it in its
-   * database.
-   */
+  /** The raft index and term after the entries are applied. The term may be unknown, because etcd 3.4's database does not store it. */
   end: { index: number; term: number | undefined };
 }
 
@@ -83,10 +80,7 @@ export async function openBase(
   return { path, entries, end: entries.at(-1) ?? { index, term: term ?? lastApplied?.term } };
 }
 
-/**
- * Returns the first contiguous entries of the raft log, if the log begins at the bootstrap of an empty cluster. These entries can be
- * applied to an empty database.
- */
+/** Returns the first run of the raft log if it begins at the bootstrap of an empty cluster, and so applies to an empty database. */
 export function entriesFromStart({ runs: [run], isRestored }: SalvagedWal): LogEntry[] | undefined {
   return run?.[0]!.index === 1 && !isRestored ? run : undefined;
 }

@@ -48,10 +48,7 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
   return await promisify(gzip)(await packed);
 }
 
-/**
- * Unpacks and validates an archive that `packHostFiles` wrote.
- * @throws EtcdOpsError OBJECT_DAMAGED for anything that `packHostFiles` does not write.
- */
+/** Unpacks an archive of host files, and throws OBJECT_DAMAGED for anything that `packHostFiles` does not write. */
 export async function unpackHostFiles(objectName: string, packed: Buffer): Promise<HostFile[]> {
   const { extract } = await import('tar-stream');
   const files: HostFile[] = [];

@@ -44,10 +44,7 @@ export interface StoredMember {
 }
 
 export interface InspectStoreOptions {
-  /**
-   * Whether to verify the SHA-256 that `etcdctl snapshot save` appended; default: true. A file with a wrong hash may still be a valid
-   * database.
-   */
+  /** Whether to verify the SHA-256 at the end of a snapshot; default: true. A file with a wrong hash may still be a valid database. */
   checkHash?: boolean | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((phase: 'pages' | 'rows' | 'hash', bytesDone: number, bytesTotal: number) => void) | undefined;

@@ -39,10 +39,7 @@ const KINDS_BY_NAME: readonly (readonly [RegExp, FileKind])[] = [
   [/(?:^db|\.db|\.snap\.db)$/, 'database'],
 ];
 
-/**
- * Recognises a file by its first bytes or, when those are damaged, by its name.
- * @throws EtcdOpsError STORE_NOT_FOUND when the file does not exist, OBJECT_DAMAGED when its type is unknown.
- */
+/** Recognises a file by its first bytes or, if they are damaged, by its name. It throws if the file is missing or of no known type. */
 export function recogniseFile(path: string): RecognisedFile {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats?.isFile() !== true) {

@@ -33,10 +33,7 @@ export interface Adopted {
   inventory: Inventory;
   /** The restore target that corresponds to the requested `AdoptScope`, for use with the converted backups in `inventory`. */
   target: RestoreTarget;
-  /**
-   * Returns the name that a converted backup had in the other tool's repository. Reports show this original name, because users do not know
-   * the converted name.
-   */
+  /** Returns a converted backup's name in the other tool's repository. Reports show it, because users do not know the converted name. */
   foreignKeyOf(nativeKey: string): string;
   /** The source objects that were skipped because they are damaged. */
   damaged: { key: string; problem: string }[];

@@ -2,10 +2,7 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import type { KeyValue } from '../../formats/mvcc/key-value.ts';
 import { JsonCursor, NEED_MORE } from './json-cursor.ts';
 
-/**
- * Maximum size of an event as JSON. etcd limits a request to 1.5 MiB by default, but the limit can be raised; base64 makes a value a third
- * longer.
- */
+/** The maximum size of an event as JSON. etcd's default request limit of 1.5 MiB can be raised, and base64 adds a third. */
 const EVENT_BYTES_MAX = 256 * 1024 * 1024;
 const EMPTY = Buffer.alloc(0);
 const [OPEN_BRACKET, CLOSE_BRACKET, COMMA] = [0x5b, 0x5d, 0x2c];

@@ -9,10 +9,7 @@ import type { KeyEvent } from './event-scanner.ts';
 
 /** The size of the batches in which rows are passed to the delta encoder. */
 const BLOCK_BYTES = 256 * 1024;
-/**
- * The resolution with which the times of revisions are recorded. A finer resolution would enlarge the delta, because each recorded time
- * takes two numbers.
- */
+/** The resolution of the recorded times of revisions. A finer one would enlarge the delta, because each time takes two numbers. */
 const TIME_STEP_MS = 100;
 
 export interface EventsToDeltasOptions {

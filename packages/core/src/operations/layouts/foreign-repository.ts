@@ -54,10 +54,7 @@ export async function readForeignRepository(
   return { layout, objects, inventory: buildInventory(folder, objects, others) };
 }
 
-/**
- * Returns whether the cluster's folder may contain backups of another tool. Returns false if listing the folder found only files of
- * etcd-ops.
- */
+/** Returns whether the cluster's folder may contain backups of another tool. It is false if its listing had only files of etcd-ops. */
 export function mayHaveForeign({ cluster, foreign }: Inventory): boolean {
   const prefix = clusterPrefix(cluster);
   // If the cluster's name is encoded in our keys, the other tool's folder is a different one, which has not been listed.

@@ -9,10 +9,7 @@ import { zipEntries } from './zip-entries.ts';
 export type Packing = 'zip' | 'tar' | 'gzip' | 'zstd';
 type Bytes = AsyncIterable<Buffer>;
 
-/**
- * The magic bytes of the supported archive and compression formats. Sources: PKWARE's APPNOTE.TXT 4.3.7, the ustar header of POSIX, RFC
- * 1952 and RFC 8878.
- */
+/** The magic bytes of each format. Sources: PKWARE's APPNOTE.TXT 4.3.7, the ustar header of POSIX, RFC 1952 and RFC 8878. */
 const SIGNATURES: readonly { packing: Packing; offset: number; bytes: Buffer }[] = [
   { packing: 'zip', offset: 0, bytes: Buffer.from('504b0304', 'hex') },
   { packing: 'gzip', offset: 0, bytes: Buffer.from('1f8b08', 'hex') },
@@ -22,10 +19,7 @@ const SIGNATURES: readonly { packing: Packing; offset: number; bytes: Buffer }[]
 const SIGNATURE_BYTES = 512;
 const CHUNK_BYTES = 1024 * 1024;
 const NAMES_SHOWN = 5;
-/**
- * The allowance for unused space at the end of a database. bbolt doubles a small file, and later grows it by 16 MiB at a time. Source:
- * `grow` in bbolt's db.go.
- */
+/** The allowance for unused space in a database. bbolt doubles a small file, and later grows it by 16 MiB (`grow` in its db.go). */
 const SLACK_BYTES = 32 * 1024 * 1024;
 
 /** Recognises an archive or a compression by the first bytes of a file. */

@@ -8,10 +8,7 @@ import assert from 'node:assert/strict';
 export const FOREIGN_LAYOUTS = ['seed', 'gardener'] as const;
 export type ForeignLayout = (typeof FOREIGN_LAYOUTS)[number];
 
-/**
- * The compression formats in the backups of other tools. Only gardener uses `lzw` (least significant bit first, 8 bits), which etcd-ops
- * reads but never writes.
- */
+/** The codecs of other tools. Only gardener uses `lzw` (least significant bit first, 8 bits), which etcd-ops reads but never writes. */
 export const FOREIGN_CODECS = ['none', 'gzip', 'zlib', 'lzw'] as const;
 export type ForeignCodec = (typeof FOREIGN_CODECS)[number];
 
@@ -23,10 +20,7 @@ export interface SnapshotName {
   kind: 'full' | 'delta';
   /** The first revision. It is always 0 for a full snapshot. For a delta, it is the revision after the previous snapshot. */
   first: number;
-  /**
-   * The last revision. For a full snapshot, it was read from etcd before the snapshot was requested, so the file may contain a few later
-   * revisions.
-   */
+  /** The last revision. For a full snapshot it was read beforehand, so the file may contain a few later revisions. */
   last: number;
   createdSeconds: number;
   codec: ForeignCodec;

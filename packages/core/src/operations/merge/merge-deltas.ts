@@ -237,10 +237,7 @@ async function writeMerged(
   return finished;
 }
 
-/**
- * Reads the lease records that were captured while no key changed, sorted by revision. If an input delta is itself the result of a merge,
- * it may already contain these records.
- */
+/** Reads the job's lease objects in revision order, except those whose records an input already contains from an earlier merge. */
 async function readUnmergedLeases({ leases, inputs }: MergeJob, options: MergeOptions): Promise<LeaseObject[]> {
   const isAlreadyMerged = (entry: LeaseEntry): boolean => inputs.some((input) => foldsIn(input, entry));
   const leaseObjects: LeaseObject[] = [];

@@ -11,15 +11,9 @@ export interface MergePolicy {
    * length MUST be a multiple of the previous length.
    */
   windowsMs: readonly number[];
-  /**
-   * How long to wait after the end of a time window before its deltas are merged. An uploader that was offline may still upload deltas for
-   * that window.
-   */
+  /** How long to wait after a window ends before merging it, because an uploader that was offline may still upload deltas for it. */
   settleMs: number;
-  /**
-   * The maximum total size of the deltas in one time window. If they are larger, they are not merged into one delta, although the shorter
-   * windows within that window are still merged.
-   */
+  /** The maximum total size of a window's deltas. A larger window is not merged, although the shorter windows within it still are. */
   bytesMax: number;
 }
 
@@ -32,10 +26,7 @@ export interface MergeJob {
   last: number;
   /** The deltas to merge, in order. They may overlap. */
   inputs: DeltaEntry[];
-  /**
-   * The pairs of deltas that overlap. Their shared revisions must be equal, because the merged delta replaces them all. The field is absent
-   * if no deltas overlap.
-   */
+  /** The pairs of overlapping deltas, if any. Their shared revisions must be equal, because the merged delta replaces them all. */
   overlaps?: Overlap[];
   /** The objects with lease TTLs whose records go into the merged delta. Their revisions are from `first` up to, but excluding, `last`. */
   leases: LeaseEntry[];

@@ -18,10 +18,7 @@ export interface ChangesOfDeltasOptions extends DeltaSpan {
   isSelected?: KeySelection['isSelected'];
 }
 
-/**
- * The upper limit for the initial size of the key table. Up to this limit, the table is sized as if each revision changed a different key.
- * It grows later if needed.
- */
+/** The key table is first sized as if each revision changed a different key, up to this limit. It grows later if needed. */
 const KEYS_EXPECTED_MAX = 500_000;
 /** Whether a key existed at the revision `from`. That is derived from the key's first change after that revision. */
 const ABSENT = 1;

@@ -22,10 +22,7 @@ export class GrownMoment implements StoredMoment {
   readonly #later: LaterRows;
   readonly #span: GrownSpan;
 
-  /**
-   * `base` is a view of the cached database. It must show the revision given in `facts`, or the database's newest revision if that is
-   * lower.
-   */
+  /** `base` is a view of the cached database at the revision in `facts`, or at the database's newest revision if that is lower. */
   constructor(base: StoredMoment, later: LaterRows, { span, facts }: { span: GrownSpan; facts: MomentFacts }) {
     this.#base = base;
     this.#later = later;
@@ -103,10 +100,7 @@ export class GrownMoment implements StoredMoment {
     await this.#base[Symbol.asyncDispose]();
   }
 
-  /**
-   * Returns the key's version as of this view's revision. Returns undefined if the key has not changed since the end of the cached
-   * database.
-   */
+  /** Returns the key's version at this view's revision, or undefined if it has not changed since the end of the cached database. */
   #rowAtRevision(found: LaterKey | undefined): LaterRow | undefined {
     return found?.rows.find(({ revision }) => revision <= this.facts.revision);
   }

@@ -18,10 +18,7 @@ import {
   type IndexedRow,
 } from './index-format.ts';
 
-/**
- * The index file is read and cached in windows of this size. The windows are small because the entries for one key's versions are scattered
- * over the file.
- */
+/** The index is read and cached in windows of this size. They are small because the entries of one key's versions are scattered. */
 const WINDOW_BYTES = 8 * 1024;
 /** The cached windows overlap by this many bytes, so that a record that begins near the end of a window is still completely inside it. */
 const OVERLAP_BYTES = 64;

@@ -50,10 +50,7 @@ export interface CacheEntry extends CachedFacts {
 
 const FACTS_FILE = 'moment.json';
 
-/**
- * Caches restored and indexed states of a cluster on disk, so that later commands open them immediately. Several processes may share one
- * cache.
- */
+/** Caches restored and indexed states on disk, so that later commands open them immediately. Several processes may share one cache. */
 export class MomentCache {
   readonly directory: string;
   readonly #options: MomentCacheOptions;

@@ -15,19 +15,13 @@ import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 export interface LineageOptions extends TraceOptions {
   /** The number of the timeline to start from. The default is the newest timeline that has backups. */
   timeline?: number | undefined;
-  /**
-   * Limits how far back the history is followed. If the cluster was restored before this time, the history from before that restore is
-   * omitted.
-   */
+  /** Limits how far back the history is followed. If the cluster was restored before this time, the earlier history is omitted. */
   sinceMs?: number | undefined;
 }
 
 const UNREADABLE_EXIT_CODES: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.IDENTITY_MISSING.exit];
 const CACHED_ORIGINS_MAX = 256;
-/**
- * Caches the results of `traceOrigin` by the checksum of the full snapshot. The console and the restorer request them repeatedly, and each
- * call reads a snapshot.
- */
+/** Caches `traceOrigin`, which reads a snapshot, by that snapshot's checksum. The console and the restorer call it repeatedly. */
 const traced = new Map<string, Origin | undefined>();
 
 /**

@@ -52,10 +52,7 @@ export interface PlannedMoment {
   plan: RestorePlan;
   /** A string that identifies the store and the repository. The cache entries of the repository are looked up by it. */
   origin: string;
-  /**
-   * Returns whether a cache entry can be used instead of running the restore. The entry already matches the plan's repository, timeline and
-   * revision.
-   */
+  /** Returns whether a cache entry, which already matches the plan's repository, timeline and revision, can replace the restore. */
   isCurrent(entry: CachedFacts): boolean;
   /** Reads the changes between an older cache entry and the plan's revision. Returns undefined if that is impossible or too expensive. */
   readLater?: ((entry: CachedFacts) => Promise<LaterRows | undefined>) | undefined;

@@ -24,10 +24,7 @@ interface Thread {
   full: LowerFile | undefined;
 }
 
-/**
- * Scans all rows of a database for `buildIndex`. A large file is read and checked on a worker thread, while the caller processes the
- * results.
- */
+/** Scans a database's rows for `buildIndex`. A worker thread reads and checks a large file while the caller processes the results. */
 export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
   readonly #workers: Worker[] = [];
@@ -47,11 +44,7 @@ export class ScanBeside implements AsyncDisposable {
     this.#earlyThread = full.bytes >= this.#bytesMin ? this.#start(full) : undefined;
   }
 
-  /**
-   * Yields the database's rows in batches. A batch is valid until the next one is requested.
-   * @param lower The underlying full snapshot, if `file` was opened as an overlay.
-   * @throws as `RowScanner`.
-   */
+  /** Yields the database's rows in batches, each valid until the next is requested. `lower` is set if `file` is an overlay. */
   async *batches(file: BoltFile, lower: LowerFile | undefined): AsyncGenerator<ScannedRows, void, undefined> {
     let nextKey: Uint8Array | undefined;
     if (file.fileBytes >= this.#bytesMin) {

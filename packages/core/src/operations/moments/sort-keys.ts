@@ -2,10 +2,7 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import type { Yielder } from '../../base/yielding.ts';
 import type { UserKeys } from './user-keys.ts';
 
-/**
- * Keys are sorted by this many bytes at a time. Each sort value is a 64-bit number: one half holds these key bytes, and the other half
- * holds the index of the key.
- */
+/** Keys are sorted by this many bytes at a time. A sort value has 64 bits: these bytes in one half, and the key's number in the other. */
 const WORD_BYTES = 4;
 /** Up to this number of keys, insertion sort is faster. */
 const INSERTION_SORT_MAX = 12;
@@ -35,10 +32,7 @@ export function sortKeys(keys: UserKeys): Uint32Array {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 
-/**
- * Works like `sortKeys`, but yields to the event loop. Sorting millions of keys takes longer than the timeouts of requests and health
- * probes.
- */
+/** Works like `sortKeys`, but yields to the event loop. Sorting millions of keys outlasts the timeouts of requests and health probes. */
 export async function sortKeysYielding(keys: UserKeys, yielder: Yielder): Promise<Uint32Array> {
   const steps = sortInSteps(keys);
   for (let step = steps.next(); ; step = steps.next()) {
@@ -115,10 +109,7 @@ function endOfEqual(halves: Uint32Array, first: number, end: number): number {
   return index;
 }
 
-/**
- * Moves the keys that are shorter than the group's common prefix (at most eight keys) to the start of the group, in order. Returns the
- * position of the first remaining key.
- */
+/** Moves the keys that are shorter than `shared` (at most eight) to the group's start, in order. Returns where the others begin. */
 function moveShortKeysFirst(keys: UserKeys, order: Uint32Array, { start, end, shared }: Group): number {
   let shortEnd = start;
   for (let index = start; index < end; index++) {

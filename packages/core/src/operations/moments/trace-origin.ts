@@ -14,10 +14,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
 
-/**
- * The maximum number of timelines to search for the backup that was restored. A cluster that was restored from a timeline beyond this limit
- * is treated as a different cluster.
- */
+/** The most timelines to search for the restored backup. A cluster that was restored from an older one counts as a different cluster. */
 const SOURCES_MAX = 3;
 /**
  * The search for a row that both the snapshot and the backups contain goes backwards from the newest possible revision. These are the
@@ -26,10 +23,7 @@ const SOURCES_MAX = 3;
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];
 /** The maximum number of digests to compare. Each digest of an encrypted backup costs one scrypt computation. */
 const DIGESTS_MAX = 8;
-/**
- * A cluster may be restored from a surviving member that is ahead of the backups. This is the largest plausible number of revisions by
- * which that member can be ahead.
- */
+/** The most revisions by which a surviving member, from which a cluster was restored, can plausibly be ahead of the backups. */
 const UNSTORED_REVISIONS_MAX = 10_000;
 /** The revision of an etcd that was never written to. */
 const EMPTY_REVISION = 1;

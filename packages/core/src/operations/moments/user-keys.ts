@@ -5,10 +5,7 @@ import { requireMemory } from '../../disk/require-memory.ts';
 import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 
-/**
- * The position of the key's hash within a key's record in memory. When the record is written to the index file, this field holds the offset
- * of the key's bytes instead.
- */
+/** The position of the hash within a key's record in memory. In the index file, this field holds the offset of the key's bytes. */
 const HASH = 0;
 const SLOTS_MIN = 2_048;
 const WORDS_MIN = 2 ** 12;
@@ -70,10 +67,7 @@ export class UserKeys {
     return this.find(this.#packed, 0);
   }
 
-  /**
-   * Returns the record offset of the packed key at `at`. A new key gets the next number and a zeroed record.
-   * @throws EtcdOpsError LIMIT_EXCEEDED
-   */
+  /** Returns the record offset of the packed key at `at`. A new key gets the next number and a zeroed record. */
   find(packed: Int32Array, at: number): number {
     const slots = this.#slots;
     const mask = slots.length - 1;

@@ -8,18 +8,12 @@ type Right = 'read' | 'write';
 /** The values of authpb.Permission.Type that grant read or write permission. */
 const PERMISSION_TYPES: Readonly<Record<Right, readonly number[]>> = { read: [0, 2], write: [1, 2] };
 
-/**
- * Checks permissions as etcd does when it applies a request. Source: etcd server/auth/store.go (isOpPermitted, IsAdminPermitted) and
- * range_perm_cache.go.
- */
+/** Checks permissions as etcd does. Source: etcd server/auth/store.go (isOpPermitted, IsAdminPermitted) and range_perm_cache.go. */
 export class AuthRules {
   /** True while etcd may have skipped its permission checks, as old releases do while an alarm is active. Every request is then allowed. */
   isWaived = false;
   readonly #store: AuthStore;
-  /**
-   * Collects the reasons why the real etcd may have treated the current request differently from this replay. A request with any such
-   * reason is reported as uncertain.
-   */
+  /** Collects the reasons why etcd may have treated the current request differently. Any reason makes the request uncertain. */
   readonly #reasons: Reasons;
   /** Caches the key ranges that each user may read or write, as of `#cachedRevision`. */
   readonly #spans = new Map<string, KeySpan[]>();

@@ -45,10 +45,7 @@ const FIELDS = {
   revokePermission: 1204,
 };
 
-/**
- * A model of etcd's users and roles, which requests change exactly as in etcd. Sources: etcd server/auth/store.go and
- * api/authpb/auth.proto.
- */
+/** Models etcd's users and roles, and how requests change them. Sources: etcd server/auth/store.go and api/authpb/auth.proto. */
 export class AuthStore {
   isEnabled = false;
   /** The auth revision. etcd increments it with every change except `auth enable`. */

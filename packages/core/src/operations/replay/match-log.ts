@@ -22,10 +22,7 @@ export interface Row {
   value: Uint8Array | undefined;
 }
 
-/**
- * Limits on how much of the raft log is compared. They keep the check within a fraction of a second, which matters because etcd's startup
- * waits for the check.
- */
+/** Limits on how much of the raft log is compared. They keep the check under a second, because etcd's startup waits for it. */
 const ENTRIES_MAX = 10_000;
 const BYTES_MAX = 16 * 1024 * 1024;
 const ALIGNMENTS_MAX = 64;

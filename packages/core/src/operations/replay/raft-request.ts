@@ -107,10 +107,7 @@ export function decodeRaftRequest(data: Uint8Array): RaftRequest {
   return request;
 }
 
-/**
- * Reads the cluster version from a v2 request. Up to 3.5, etcd sets it as a key of the v2 store. Source: updateClusterVersionV2 in
- * server/etcdserver/server.go.
- */
+/** Reads the cluster version, which etcd up to 3.5 sets as a v2 key. Source: updateClusterVersionV2 in server/etcdserver/server.go. */
 function versionOfV2(data: Uint8Array): { clusterVersion?: string } {
   const fields = bytesOf(data);
   return latin1(fields[3]) === '/0/version' ? { clusterVersion: latin1(fields[4]) } : {};

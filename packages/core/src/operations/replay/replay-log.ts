@@ -124,10 +124,7 @@ function releaseLine(clusterVersion: string): string {
   return clusterVersion.replace(/\.0$/, '');
 }
 
-/**
- * Builds one delta from the replayed rows. The delta has no cluster id, because it is only ever read together with the database that it
- * continues.
- */
+/** Builds one delta from the replayed rows. It has no cluster id, because it is read only with the database that it continues. */
 class DeltaRows {
   readonly #encoder = new DeltaEncoder({ clusterId: 0n, timeline: 1, epoch: randomBytes(16).toString('hex') });
   readonly #builder = new RowBlockBuilder();

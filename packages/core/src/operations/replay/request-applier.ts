@@ -15,10 +15,7 @@ import { txnChecksOf, type TxnChecks } from './txn-checks.ts';
 export type RowSink = (row: KeyValue, sub: number, isTombstone: boolean) => void;
 
 const EMPTY_VALUE = new Uint8Array(0);
-/**
- * The limits of a lease's TTL. The minimum is one and a half election timeouts, assuming the default of one second. Source: Grant in etcd
- * server/lease/lessor.go.
- */
+/** The limits of a lease's TTL. The minimum is 1.5 default election timeouts of 1 s. Source: Grant in etcd server/lease/lessor.go. */
 const TTL_SECONDS = { min: 2, max: 9_000_000_000 };
 
 export interface ApplierOptions {

@@ -2,10 +2,7 @@
 export interface TxnChecks {
   /** Whether etcd checks the permissions for the operations of a nested transaction (CVE-2026-33343). */
   nestedRights: boolean;
-  /**
-   * Whether etcd checks the permissions for the lease and the previous value of a put inside a transaction. For a put outside a
-   * transaction, every etcd version checks them.
-   */
+  /** Whether etcd checks the permissions for a put's lease and previous value inside a transaction, as it always does outside one. */
   putRights: boolean;
   /** Whether the alarm NOSPACE also makes etcd refuse the puts of a nested transaction. */
   nestedPuts: boolean;

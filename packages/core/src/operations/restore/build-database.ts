@@ -27,10 +27,7 @@ export interface FullFacts {
   leases: Map<bigint, StoredLease>;
   /** Collects the lease TTLs that were recorded after the full snapshot. */
   chainLeases: ChainLeases;
-  /**
-   * The leases of the keys that exist at the planned revision. They are collected only if the restore removes later rows from the full
-   * snapshot.
-   */
+  /** The leases of the keys that exist at the planned revision. They are collected only if later rows are removed from the snapshot. */
   referencedLeases: Map<bigint, Revision>;
 }
 
@@ -121,10 +118,7 @@ function unknownTtlWarning(count: number, { leaseUnknownTtlSeconds: seconds }: R
   return new Warning('leaseTtlsUnknown', { count, seconds });
 }
 
-/**
- * Builds the warning about alarms in the restored database. The members that raised these alarms do not exist in the new cluster, but etcd
- * still enforces the alarms.
- */
+/** Builds the warning about restored alarms. etcd enforces them, although the members that raised them are not in the new cluster. */
 function alarmWarning({ alarms }: StoreInfo): Warning {
   return new Warning('alarmsRestored', { alarms: [...new Set(alarms.map(({ alarm }) => alarm))] });
 }

@@ -40,10 +40,7 @@ const SMALL_BYTES_MAX = 256 * 1024;
 export interface FetchDeltasOptions {
   store: ObjectStore;
   deltas: readonly DeltaEntry[];
-  /**
-   * An existing directory for deltas that are too large for memory. Without this directory, such deltas are read with range requests, and
-   * only CRCs are checked.
-   */
+  /** An existing directory for deltas that are too large for memory. Without it, they are read in ranges, and only CRCs are checked. */
   spoolDir?: string | undefined;
   /** How many deltas to fetch in advance while the caller reads the current one. By default, small deltas use the limit of `prefetch`. */
   fetchersMax?: number | undefined;
@@ -51,10 +48,7 @@ export interface FetchDeltasOptions {
   memory?: DeltaMemory | undefined;
   /** True if the caller keeps no reference to a delta's bytes when it requests the next, so that they can be freed immediately. */
   isTransient?: boolean | undefined;
-  /**
-   * Reads a large delta from the store with range requests, instead of copying it to the spool. The delta's SHA-256 is then not verified,
-   * because that requires the whole file.
-   */
+  /** Reads a large delta with range requests instead of copying it to the spool. Its SHA-256 is then not verified. */
   isRanged?: boolean | undefined;
   /** Keys to decrypt deltas. */
   identities?: Identities | undefined;
@@ -72,10 +66,7 @@ export interface FetchedDelta {
   reader: DeltaReader;
 }
 
-/**
- * Fetches deltas concurrently and yields them in order.
- * @throws DamagedObjectError naming the delta; EtcdOpsError IDENTITY_MISSING.
- */
+/** Fetches deltas concurrently and yields them in order. Damage throws a `DamagedObjectError` that names the delta. */
 export async function* fetchDeltas(options: FetchDeltasOptions): AsyncGenerator<FetchedDelta, void, undefined> {
   const { deltas, fetchersMax: readsAhead, memory = new DeltaMemory(), onDamaged } = options;
   // The memory limit is shared between the deltas that are read ahead and the one in use.

@@ -117,10 +117,7 @@ export function isStoredPlain({ manifest }: FullEntry): boolean {
   return manifest.codec === 'none' && manifest.encryption === undefined;
 }
 
-/**
- * Returns the run checksums of the full snapshot from which an overlay reads its other pages. The checksums verify those pages as they are
- * read.
- */
+/** Returns the checksums that verify the pages of an overlay's lower file as they are read, if that check is sufficient. */
 function overlayChecksums({ full, isLayered, verify, sha256 }: FetchFullOptions): SingleRuns | undefined {
   const { plainCrc32 } = full.manifest;
   const isCheckedOnRead = isLayered === true && verify && sha256 !== true && plainCrc32 !== undefined;

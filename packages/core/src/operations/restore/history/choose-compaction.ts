@@ -13,10 +13,7 @@ export interface Compaction {
   revision: Revision;
   /** What determined the revision, such as the quota or the cluster's own compaction. */
   keptBy: KeptBy;
-  /**
-   * Identifies the newest row of each key that exists at the compact revision. The values are the rows' positions in the backups, in
-   * ascending order.
-   */
+  /** The position in the backups of the newest row of each key that exists at the compact revision, in ascending order. */
   survivors: Float64Array;
   /** Whether the tombstones of the compact revision itself are kept. */
   keepsTombstones: boolean;
@@ -44,25 +41,16 @@ export interface ChainSizes {
 export type SurveyOutcome =
   /** The database fits its size limits when it is compacted at the lowest allowed revision. */
   | { kind: 'at-lowest'; compaction: Compaction }
-  /**
-   * The first pass has already read past the compact revision. A new `CompactionChooser` must read the full snapshot again, using these
-   * sizes.
-   */
+  /** The survey has read past the compact revision. A new `CompactionChooser` must read the full snapshot again, with these sizes. */
   | { kind: 'in-full'; sizes: ChainSizes }
   /** The compact revision lies in the deltas, so the same `CompactionChooser` continues by reading the deltas. */
   | { kind: 'in-deltas' };
 
 interface ChooserOptions {
   keepsTombstones: boolean;
-  /**
-   * True if the total size of the rows in the full snapshot is not known yet. `CompactionChooser` then only measures them, and chooses no
-   * revision until `endSurvey` is called.
-   */
+  /** True if the size of the full snapshot's rows is not known yet. They are then only measured, until `endSurvey` is called. */
   isSurvey?: boolean;
-  /**
-   * Keeps only the keys with these prefixes. The filter does not apply to changes after the compact revision, so `limits` must be set to
-   * keep no history.
-   */
+  /** Keeps only the keys with these prefixes. Changes after the compact revision are not filtered, so `limits` must keep no history. */
   onlyPrefix?: readonly Uint8Array[] | undefined;
 }
 
@@ -88,10 +76,7 @@ export class CompactionChooser {
   #currentRevision: Revision = -1;
   /** The size limit that the database would exceed at the most recently rejected compact revision. */
   #lastExceeded: KeptBy | undefined;
-  /**
-   * The result of compacting at `limits.lowest`. It is saved even if the file would be too large, because the size limit may rise when more
-   * of the backups has been read.
-   */
+  /** The result of compacting at `limits.lowest`. It is kept even if too large, because the size limit may rise as more is read. */
   #atLowest: Compaction | undefined;
   #isSurvey: boolean;
   /** During a survey, the size of the rows above `limits.lowest`. */
@@ -109,10 +94,7 @@ export class CompactionChooser {
     this.#onlyPrefix = onlyPrefix;
   }
 
-  /**
-   * Call this before adding each row, with that row's revision. Returns the chosen compaction as soon as it is known. The caller can then
-   * stop reading.
-   */
+  /** Call this with each row's revision before adding the row. Once it returns the chosen compaction, the caller can stop reading. */
   beginRevision(main: Revision): Compaction | undefined {
     if (main === this.#currentRevision) return undefined;
     const { lowest, lowestBy } = this.#limits;
