@@ -48,14 +48,15 @@ export async function runProgram(args: readonly string[], context: ProgramContex
     const mask = secretMask(args, context.environment);
     const format = formatOf(beforeDashes(args), context.environment);
     // Secrets are masked first, because the mask would not recognise a secret that was truncated or escaped.
-    const shown = (line: string): string =>
+    const forDisplay = (line: string): string =>
       visible(format === 'json' ? line : withCommandPrefix(shortened(line, FAILURE_LINE_MAX)));
-    const output = { write: (text: string) => context.stderr.write(mask(text).split('\n').map(shown).join('\n')) };
+    const output = { write: (text: string) => context.stderr.write(mask(text).split('\n').map(forDisplay).join('\n')) };
     return reportFailure(error, output, { language, format });
   }
 }
 
 async function dispatch(args: readonly string[], context: ProgramContext): Promise<number | void> {
+  // `respell` accepts etcdctl's spellings, such as `snapshot restore FILE`.
   const { args: respelt, note } = respell(args, isCommand);
   const [first, ...rest] = respelt;
 
@@ -70,12 +71,13 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   if (call.kind === 'help') {
     return await printHelp([first, call.detail === 'all' ? '--help-all' : (call.action ?? '--help')], context);
   }
+  // Set the process-wide state that messages use: the time zone, and the flags and `sudo` of suggested commands.
   showTimesIn(zoneOfReader(call.settings.values(), context.environment));
   setCurrentCall(call);
   suggestSudo(needsSudo(call, host));
-  const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
+  const respellNotes = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);
-  for (const message of [...said, ...call.notes]) {
+  for (const message of [...respellNotes, ...call.notes]) {
     context.stderr.write(`etcd-ops: ${visible(withCommandPrefix(mask(message)))}\n`);
   }
   using _ = printNotices();
@@ -97,10 +99,14 @@ async function printHelp(words: readonly string[], { environment, stdout }: Prog
 function formatOf(args: readonly string[], environment: ProgramContext['environment']): 'text' | 'json' {
   const spellings = ['-o', '-w', '--output', '--write-out'];
   if (args.includes('-ojson') || args.includes('-wjson')) return 'json';
-  const given = args.findLast((argument, index) => {
+  // Find the last argument that holds the format: either `--output=json`, or the word after a flag such as `-o`.
+  const formatArgument = args.findLast((argument, index) => {
     const [spelling = '', inline] = argument.split('=', 2);
     return spellings.includes(inline === undefined ? (args[index - 1] ?? '') : spelling);
   });
-  const value = given?.includes('=') === true ? given.split('=')[1] : (given ?? environment['ETCD_OPS_OUTPUT']);
+  const value =
+    formatArgument?.includes('=') === true
+      ? formatArgument.split('=')[1]
+      : (formatArgument ?? environment['ETCD_OPS_OUTPUT']);
   return value?.toLowerCase() === 'json' ? 'json' : 'text';
 }

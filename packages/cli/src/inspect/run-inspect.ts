@@ -23,6 +23,7 @@ export async function runInspect(options: InspectOptions, file: string): Promise
     throw asDiskFailure(error, path);
   });
   const isJson = options.output === 'json';
+  // `changes` are captured changes that a daemon has not uploaded. They follow the properties, or are part of the JSON document.
   const { changes } = inspection;
   if (!isJson) emitFacts(kindLabel(inspection.kind), inspectionRows(path, inspection));
   if (changes !== undefined) {
@@ -31,8 +32,8 @@ export async function runInspect(options: InspectOptions, file: string): Promise
     if (isJson) await printChangeDocument(inspectionDocument(path, inspection), changes, printing);
     else await printChangeTable(changes, printing);
   } else if (isJson) emitJson(inspectionDocument(path, inspection));
-  const [damage] = inspection.damages;
-  if (damage !== undefined) throw damage;
+  const [firstDamage] = inspection.damages;
+  if (firstDamage !== undefined) throw firstDamage;
 }
 
 async function inspectWithProgress(path: string, options: InspectOptions): Promise<Inspection> {
@@ -46,8 +47,8 @@ async function inspectWithProgress(path: string, options: InspectOptions): Promi
       remedy: { en: 'Omit --wal-dir when you inspect a file.', zh: '检查文件时请去掉该参数。' },
     });
   }
-  using line = new ProgressLine(process.stderr, progress);
-  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  using progressLine = new ProgressLine(process.stderr, progress);
+  const onProgress = (phase: string, done: number, total: number): void => progressLine.update(phase, done, total);
   const context = { signal: cancel.signal, onProgress, tempDir, identities };
   return isDirectory ? await inspectDirectory(path, { ...context, walDir }) : await inspectFile(path, context);
 }

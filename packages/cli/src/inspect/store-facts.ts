@@ -1,7 +1,6 @@
 import { type InspectedRaftSnapshot, type InspectedStore, type InspectedWal, Warning } from '@etcd-ops/core';
 import { hex } from './inspection.ts';
 
-/** Returns the fields that `etcd-ops inspect` shows for an etcd database. */
 export function storeFacts({ info, rows, pages, hash, ...store }: InspectedStore): Record<string, unknown> {
   return {
     revision: info.revision,
@@ -32,6 +31,7 @@ export function storeFacts({ info, rows, pages, hash, ...store }: InspectedStore
 
 export function storeWarnings({ info, pages }: InspectedStore): Warning[] {
   return [
+    // An intact bbolt file has two valid meta pages.
     ...(pages.validMetaPages < 2 ? [new Warning('metaPageInvalid', {})] : []),
     ...info.alarms.map(({ memberId, alarm }) => new Warning('alarmHeld', { alarm, member: hex(memberId) })),
   ];
@@ -54,6 +54,7 @@ export function walFacts(wal: InspectedWal): Record<string, unknown> {
   };
 }
 
+/** Warns about an incomplete (`torn`) record in the write-ahead log, and about writes through etcd's old v2 API. */
 export function walWarnings({ torn, v2Writes }: InspectedWal): Warning[] {
   return [
     ...(torn === undefined
@@ -63,6 +64,7 @@ export function walWarnings({ torn, v2Writes }: InspectedWal): Warning[] {
   ];
 }
 
+/** Returns the fields for a Raft snapshot (a `.snap` file), which also contains the keys of etcd's old v2 API. */
 export function snapFacts({ index, term, members, voters, v2 }: InspectedRaftSnapshot): Record<string, unknown> {
   return {
     index,

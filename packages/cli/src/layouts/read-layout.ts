@@ -31,7 +31,6 @@ type ListBackups = (store: ObjectStore) => Promise<Inventory>;
  * Opens the store and lists a cluster's backups. --layout says which tool wrote them: `native` (this program), `seed` (the earlier Go
  * etcd-ops) or `gardener` (etcd-backup-restore). `auto` prefers native backups, and otherwise looks for those of the other tools in the
  * folder with exactly the cluster's name.
- * @throws EtcdOpsError NO_BACKUP if the user specified a layout and no backups have it; STORE_..., CANCELLED.
  */
 export async function readLayout(
   options: ChosenStoreOptions & LayoutOptions,
@@ -47,6 +46,7 @@ export async function readLayout(
   }
   const inventory = await list(store);
   if (layout === 'native' || hasObjects(inventory)) return { store, inventory };
+  // The layout is `auto`, and the cluster's own folder is empty. If both fallbacks find nothing, the empty inventory is returned.
   const copied = await readCopiedFolder(store, clusterName, list);
   if (copied !== undefined) return copied;
   const foreign = await findForeign(store, clusterName, signal);
@@ -62,9 +62,11 @@ function hasObjects({ timelines, incomplete, damaged }: Inventory): boolean {
  * by hand has an unencoded name (`prod.old` instead of `prod=2Eold`). A user may also type a name that is already encoded (`etcd=2Ebak`).
  */
 async function readCopiedFolder(store: ObjectStore, name: string, list: ListBackups): Promise<ReadLayout | undefined> {
-  const shown = clusterPrefix(name);
-  if (shown === `${name}/` || !isKeyPart(name)) return undefined;
-  const view = folderView(store, { shown, real: `${name}/` });
+  const encodedPrefix = clusterPrefix(name);
+  // There is no other folder to try if encoding leaves the name unchanged, or if the name is not valid as a folder name.
+  if (encodedPrefix === `${name}/` || !isKeyPart(name)) return undefined;
+  // The view makes the unencoded folder appear under the encoded prefix, where `list` looks for it.
+  const view = folderView(store, { shown: encodedPrefix, real: `${name}/` });
   const inventory = await list(view);
   return hasObjects(inventory) ? { store: view, inventory } : undefined;
 }

@@ -21,10 +21,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import type { ExportOptions } from './export-flags.ts';
 
-/**
- * Runs `etcd-ops export`: writes one timeline in the format of another tool.
- * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, NOTHING_TO_DO, TARGET_OCCUPIED; DamagedObjectError.
- */
+/** Runs `etcd-ops export`: writes one timeline in the format of another tool. */
 export async function runExport(options: ExportOptions): Promise<void> {
   const { layout } = options;
   if (layout === undefined) {
@@ -40,15 +37,15 @@ export async function runExport(options: ExportOptions): Promise<void> {
   const source = await openChosenStore(options);
   const target = await openTarget(options);
   const folder = options.toClusterName ?? options.clusterName;
-  const timeline = timelineOf(await readInventory(source, options.clusterName, { signal }), options.timeline);
+  const timeline = chooseTimeline(await readInventory(source, options.clusterName, { signal }), options.timeline);
   const alreadyExported = await readForeignRepository(target, folder, { layout, signal });
   const upTo = options.revision ?? Infinity;
-  requireBase(timeline, upTo);
+  requireFullUpTo(timeline, upTo);
   // A link is one full snapshot and the deltas after it. The export target already has the link's revisions up to `reached`. The remaining
   // revisions, up to `to`, still have to be written.
   const links = planExport(timeline, { upTo, onlyNewest: options.newest, target: alreadyExported });
-  const work = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
-  if (work.length === 0) {
+  const pendingLinks = links.filter(({ writesFull, reached, to }) => writesFull || reached < to);
+  if (pendingLinks.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: {
         en: `${target.description} already has everything up to revision ${links.at(-1)!.to}`,
@@ -56,11 +53,11 @@ export async function runExport(options: ExportOptions): Promise<void> {
       },
     });
   }
-  if (options.dryRun) return emitPlan(work, options);
+  if (options.dryRun) return emitPlan(pendingLinks, options);
   const identities = await identitiesOf(options);
   using line = new ProgressLine(process.stderr, options.progress);
-  const end = work.at(-1)!.to;
-  const report = await exportChain(work, {
+  const lastRevision = pendingLinks.at(-1)!.to;
+  const report = await exportChain(pendingLinks, {
     source,
     timeline,
     target,
@@ -70,16 +67,16 @@ export async function runExport(options: ExportOptions): Promise<void> {
     signal,
     codec: options.codec,
     deltaBytesMax: options.deltaBytes,
-    onRevision: (revision) => line.update('export', revision, end),
+    onRevision: (revision) => line.update('export', revision, lastRevision),
   });
   line.clear();
-  if (options.output === 'json') return emitJson({ dryRun: false, layout, revision: end, ...report });
+  if (options.output === 'json') return emitJson({ dryRun: false, layout, revision: lastRevision, ...report });
   const { fulls, deltas, bytes } = report;
   const written = fullsAndDeltas(fulls, deltas);
   emitText(
     ownText({
-      en: `Wrote ${written.en}, ${formatBytes(bytes)}, up to revision ${formatCount(end)} into ${folder}/ in ${target.description}`,
-      zh: `已向 ${target.description} 的 ${folder}/ 写入 ${written.zh}，共 ${formatBytes(bytes)}，直到 revision ${formatCount(end)}`,
+      en: `Wrote ${written.en}, ${formatBytes(bytes)}, up to revision ${formatCount(lastRevision)} into ${folder}/ in ${target.description}`,
+      zh: `已向 ${target.description} 的 ${folder}/ 写入 ${written.zh}，共 ${formatBytes(bytes)}，直到 revision ${formatCount(lastRevision)}`,
     }),
   );
 }
@@ -94,7 +91,8 @@ async function openTarget(options: ExportOptions): Promise<ObjectStore> {
   });
 }
 
-function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineInventory {
+/** Returns the requested timeline, or by default the newest one. It must have a full snapshot. */
+function chooseTimeline(inventory: Inventory, wanted: number | undefined): TimelineInventory {
   const found = inventory.timelines.findLast(
     ({ timeline, fulls }) => fulls.length > 0 && (wanted === undefined || timeline === wanted),
   );
@@ -106,7 +104,7 @@ function timelineOf(inventory: Inventory, wanted: number | undefined): TimelineI
  * Requires a full snapshot at or before the requested revision. The other tools cannot use a full snapshot to restore a revision from
  * before that snapshot was taken.
  */
-function requireBase({ fulls, timeline }: TimelineInventory, upTo: number): void {
+function requireFullUpTo({ fulls, timeline }: TimelineInventory, upTo: number): void {
   const lowest = fulls[0]!.revision;
   if (lowest <= upTo) return;
   throw new EtcdOpsError('REVISION_NOT_RESTORABLE', {

@@ -29,14 +29,11 @@ const HEX_ID = /^(?:0x)?([0-9a-f]{1,16})$/i;
 /** Matches a cluster ID in decimal, as etcdctl prints it. A hexadecimal ID has at most 16 digits, so it never matches. */
 const DECIMAL_ID = /^\d{17,20}$/;
 
-/**
- * Runs `etcd-ops import`: converts snapshot files or another tool's backups into a repository of etcd-ops.
- * @throws EtcdOpsError NO_BACKUP, NOTHING_TO_DO, TARGET_OCCUPIED; OBJECT_DAMAGED when damaged backups were left out.
- */
+/** Runs `etcd-ops import`: converts snapshot files or another tool's backups into a repository of etcd-ops. */
 export async function runImport(options: ImportOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
-  const clusterId = clusterIdOf(options);
+  const clusterId = parseClusterId(options);
   await requireCurrentHostKeys(options);
   const packing = await packingOf(options);
   const job = await prepareJob(options, signal);
@@ -73,8 +70,8 @@ async function prepareJob(options: ImportOptions, signal: AbortSignal): Promise<
     });
   }
   const source = await openSource(options);
-  const wanted = layout === 'auto' ? {} : { layout };
-  const repository = await readForeignRepository(source, fromClusterName, { ...wanted, signal });
+  const layoutFilter = layout === 'auto' ? {} : { layout };
+  const repository = await readForeignRepository(source, fromClusterName, { ...layoutFilter, signal });
   const items = repository === undefined ? [] : importItemsOf(repository);
   if (items.length > 0) return { source, items };
   throw new EtcdOpsError('NO_BACKUP', {
@@ -102,9 +99,10 @@ async function openSource(options: ImportOptions): Promise<ObjectStore> {
   });
 }
 
-function clusterIdOf({ clusterId = '0' }: ImportOptions): bigint {
+function parseClusterId({ clusterId = '0' }: ImportOptions): bigint {
   const hex = HEX_ID.exec(clusterId)?.[1];
   const id = hex !== undefined ? BigInt(`0x${hex}`) : DECIMAL_ID.test(clusterId) ? BigInt(clusterId) : undefined;
+  // A decimal number with 20 digits may not fit in 64 bits.
   if (id !== undefined && BigInt.asUintN(64, id) === id) return id;
   throw new EtcdOpsError('USAGE', {
     message: {
@@ -120,6 +118,7 @@ function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void 
     kind: item.kind,
     timeline: item.timeline,
     action,
+    // `last` is the item's last revision, or 0 if that is not known yet.
     ...(item.last === 0 ? {} : { revision: item.last }),
   }));
   if (output === 'json') return emitJson({ dryRun: true, steps });
@@ -146,20 +145,21 @@ function emitPlan(plan: readonly ImportStep[], { output }: ImportOptions): void 
   );
 }
 
+/** Prints the report, and then throws if damaged snapshots were skipped. `there` counts the snapshots of earlier imports. */
 function emitReport(report: ImportReport, { output, clusterName }: ImportOptions, store: ObjectStore): void {
   const { fulls, deltas, there, rows, damaged } = report;
   if (output === 'json') emitJson({ dryRun: false, ...report });
   else {
     const imported = fullsAndDeltas(fulls, deltas);
-    const was =
+    const alreadyImported =
       there === 0
         ? ''
         : ownText({ en: `; ${formatCount(there)} already imported`, zh: `；另有 ${formatCount(there)} 个此前已导入` });
     emitText(
       [
         ownText({
-          en: `Imported ${imported.en} with ${formatNumberOf(rows, 'change')} into ${clusterName} in ${store.description}${was}`,
-          zh: `已向 ${store.description} 的 ${clusterName} 导入 ${imported.zh}，共 ${formatCount(rows)} 个变更${was}`,
+          en: `Imported ${imported.en} with ${formatNumberOf(rows, 'change')} into ${clusterName} in ${store.description}${alreadyImported}`,
+          zh: `已向 ${store.description} 的 ${clusterName} 导入 ${imported.zh}，共 ${formatCount(rows)} 个变更${alreadyImported}`,
         }),
         ...damaged.map(({ key, problem }) =>
           ownText({

@@ -22,15 +22,18 @@ import {
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   if (timeline === undefined) return [];
-  const to = Math.max(...chains(timeline).map((chain) => chain.to));
+  const restorableTo = Math.max(...chains(timeline).map((chain) => chain.to));
   const { proven, restoreMs } = proofs;
-  const unproven = hasUnreadableProof(proofs.listed)
+  const notProvenText = hasUnreadableProof(proofs.listed)
     ? { en: 'test restore unknown (the record of its result cannot be read)', zh: '恢复测试结果未知（其记录无法读取）' }
     : { en: 'no successful test restore yet', zh: '尚无通过的恢复测试' };
   const parts = [
-    ownText({ en: `Restorable to revision ${formatCount(to)}`, zh: `可恢复到 revision ${formatCount(to)}` }),
+    ownText({
+      en: `Restorable to revision ${formatCount(restorableTo)}`,
+      zh: `可恢复到 revision ${formatCount(restorableTo)}`,
+    }),
     proven === undefined
-      ? ownText(unproven)
+      ? ownText(notProvenText)
       : ownText({
           en: `test restore passed up to ${formatCount(proven.provenTo)} at ${formatTime(proven.record.provedAt)}`,
           zh: `${formatTime(proven.record.provedAt)} 恢复测试通过至 ${formatCount(proven.provenTo)}`,
@@ -39,10 +42,16 @@ export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
       ? []
       : [ownText({ en: `a restore takes ${formatDuration(restoreMs)}`, zh: `恢复用时 ${formatDuration(restoreMs)}` })]),
   ];
-  const isOlder = proven !== undefined && proven.record.timeline !== timeline.timeline;
+  const isOfEarlierTimeline = proven !== undefined && proven.record.timeline !== timeline.timeline;
+  const timelineNote = isOfEarlierTimeline
+    ? ownText({
+        en: ` (the test restore was of timeline ${proven.record.timeline}, an earlier history of the cluster)`,
+        zh: `（恢复测试针对的是时间线 ${proven.record.timeline}）`,
+      })
+    : '';
   return [
-    `${parts.join(ownText({ en: ', ', zh: '，' }))}${isOlder ? ownText({ en: ` (the test restore was of timeline ${proven.record.timeline}, an earlier history of the cluster)`, zh: `（恢复测试针对的是时间线 ${proven.record.timeline}）` }) : ''}`,
-    ...failedOf(proofs).map(({ proof, full, problem, provedAt, damaged }) => {
+    `${parts.join(ownText({ en: ', ', zh: '，' }))}${timelineNote}`,
+    ...failedRecords(proofs).map(({ proof, full, problem, provedAt, damaged }) => {
       if (damaged !== undefined) {
         return ownText({
           en: `DAMAGE found at ${formatTime(provedAt)}: ${problem ?? damaged.key}`,
@@ -68,6 +77,7 @@ export function proofTable(proofs: Proofs, shownMax: number, terminalWidth?: num
   const listed = shownProofs(proofs.listed);
   if (listed.length === 0) return [];
   const rows = listed
+    // The newest result comes first here, so the rows are reversed below.
     .slice(0, shownMax)
     .map(({ provedAtMs, timeline, revision, proof, verdict, record }) => [
       formatTime(new Date(provedAtMs).toISOString()),
@@ -97,10 +107,9 @@ export function tableTitle({ en, zh }: LocalizedText, shown: number, all: number
   });
 }
 
-/** Returns the fields for `-o json`. */
 export function describeProofs(proofs: Proofs, { timelines }: Inventory): unknown {
   const proofsOf = proofsOfFulls(proofs.listed);
-  const fullOf = new Map(
+  const fullKeyByProofKey = new Map(
     timelines.flatMap(({ fulls }) => fulls).flatMap((full) => proofsOf(full).map(({ key }) => [key, full.key])),
   );
   const { proven, restoreMs } = proofs;
@@ -108,22 +117,21 @@ export function describeProofs(proofs: Proofs, { timelines }: Inventory): unknow
     proven: proven === undefined ? undefined : describeRecord({ ...proven.record, provenTo: proven.provenTo }),
     restoreMs,
     chains: proofs.chains.map(({ record }) => describeRecord(record)),
-    failed: failedOf(proofs).map(describeRecord),
+    failed: failedRecords(proofs).map(describeRecord),
     all: (proofs.listed ?? []).map(({ key, proof, verdict, timeline, provedAtMs, record }) => ({
       key,
       proof,
       verdict,
       timeline,
-      full: fullOf.get(key),
+      full: fullKeyByProofKey.get(key),
       provedAt: new Date(provedAtMs).toISOString(),
       ...(record && describeRecord(record)),
     })),
   };
 }
 
-/** Returns the failed verifications. `chains` are test restores, and `edges` are edge proofs. */
-function failedOf({ chains: records, edges }: Proofs): ProofRecord[] {
-  return [...records, ...edges].map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
+function failedRecords({ chains: chainProofs, edges }: Proofs): ProofRecord[] {
+  return [...chainProofs, ...edges].map(({ record }) => record).filter(({ verdict }) => verdict === 'failed');
 }
 
 function describeRecord(record: ProofRecord): object {

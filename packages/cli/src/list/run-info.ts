@@ -21,20 +21,18 @@ export interface InfoOptions extends RepositoryOptions, AdoptingOptions, Identit
   output: 'table' | 'json';
 }
 
-/**
- * Describes one object of a repository, or summarizes the repository.
- * @throws EtcdOpsError STORE_NOT_FOUND, DELTA_DAMAGED, MANIFEST_DAMAGED.
- */
-export async function runInfo(options: InfoOptions, object: string | undefined): Promise<void> {
+/** Describes one object of a repository, or summarizes the repository. */
+export async function runInfo(options: InfoOptions, objectName: string | undefined): Promise<void> {
+  // `foreign` is set if another tool wrote the backups.
   const { store, inventory, foreign } = await readLayout(options);
   if (foreign !== undefined) {
     const { foreignFacts } = await import('../layouts/foreign-facts.ts');
-    return emit(await foreignFacts(store, foreign, object, options), options);
+    return emit(await foreignFacts(store, foreign, objectName, options), options);
   }
   const facts =
-    object === undefined
+    objectName === undefined
       ? await repositoryFacts(store, inventory)
-      : await objectFacts(store, inventory, object, await identitiesOf(options));
+      : await objectFacts(store, inventory, objectName, await identitiesOf(options));
   emit(facts, options);
 }
 
@@ -49,7 +47,7 @@ async function repositoryFacts(store: ObjectStore, inventory: Inventory): Promis
   const newest = fulls.at(-1);
   if (newest === undefined) throw noBackup(inventory);
   const head = await readInventoryHead(store, inventory);
-  const last = restorableRanges(inventory).at(-1);
+  const newestRange = restorableRanges(inventory).at(-1);
   return {
     kind: 'repository',
     layout: 'native',
@@ -63,10 +61,11 @@ async function repositoryFacts(store: ObjectStore, inventory: Inventory): Promis
     deltas: deltas.length,
     deltaBytes: totalBytes(deltas),
     headRevision: head?.revision,
-    newestTime: iso(last?.toTimeMs),
+    newestTime: iso(newestRange?.toTimeMs),
     newestFull: newest.key,
     incomplete: inventory.incomplete.length,
     damaged: inventory.damaged.length,
+    // These are stray files in the repository, which etcd-ops did not write.
     foreign: inventory.foreign.length,
   };
 }
@@ -74,20 +73,21 @@ async function repositoryFacts(store: ObjectStore, inventory: Inventory): Promis
 async function objectFacts(
   store: ObjectStore,
   inventory: Inventory,
-  object: string,
+  objectName: string,
   identities: Identities | undefined,
 ): Promise<Facts> {
   for (const { fulls, deltas } of inventory.timelines) {
-    const full = fulls.find(({ key }) => isNamed(key, object) || isNamed(manifestKey(key), object));
+    const full = fulls.find(({ key }) => matchesName(key, objectName) || matchesName(manifestKey(key), objectName));
     if (full !== undefined) return fullFacts(full);
-    const delta = deltas.find(({ key }) => isNamed(key, object));
+    const delta = deltas.find(({ key }) => matchesName(key, objectName));
     if (delta !== undefined) return await deltaFacts(store, delta, identities);
   }
-  const damage = inventory.damaged.find(({ key }) => isNamed(key, object));
+  // No usable backup has this name. The rest of the function only chooses the error.
+  const damage = inventory.damaged.find(({ key }) => matchesName(key, objectName));
   if (damage !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', { message: `${damage.key} cannot be used: ${damage.reason}` });
   }
-  const incomplete = inventory.incomplete.find(({ key }) => isNamed(key, object));
+  const incomplete = inventory.incomplete.find(({ key }) => matchesName(key, objectName));
   if (incomplete !== undefined) {
     throw new EtcdOpsError('OBJECT_DAMAGED', {
       message: {
@@ -100,11 +100,11 @@ async function objectFacts(
       },
     });
   }
-  const kind = parseObjectKey(object)?.kind;
+  const kind = parseObjectKey(objectName)?.kind;
   throw new EtcdOpsError('STORE_NOT_FOUND', {
     message: {
-      en: `${store.description} has no ${kind ?? 'object'} ${object} of ${inventory.cluster}`,
-      zh: `${store.description} 中没有 ${inventory.cluster} 的对象 ${object}`,
+      en: `${store.description} has no ${kind ?? 'object'} ${objectName} of ${inventory.cluster}`,
+      zh: `${store.description} 中没有 ${inventory.cluster} 的对象 ${objectName}`,
     },
     remedy: (say) => ({
       en: `${say.command('list')} shows the full snapshots, and ${say.command('list', '-o', 'json')} also shows the deltas.`,
@@ -113,8 +113,8 @@ async function objectFacts(
   });
 }
 
-function isNamed(key: string, object: string): boolean {
-  return key === object || key.endsWith(`/${object}`);
+function matchesName(key: string, objectName: string): boolean {
+  return key === objectName || key.endsWith(`/${objectName}`);
 }
 
 function rowsOf(facts: Facts): string[][] {

@@ -52,20 +52,18 @@ import { describeProofs, proofLines, proofTable, tableTitle } from './describe-p
 import { protectionLines } from '../retention/render-protection.ts';
 import { ownWarnings } from '../output/own-warnings.ts';
 
-const SHOWN_MAX = 20;
+const FULLS_SHOWN_MAX = 20;
 const PROOFS_SHOWN_MAX = 5;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
-/**
- * Runs `etcd-ops list`: prints the stored backups and the restorable revisions. `foreign` is set if another tool wrote the backups.
- * @throws EtcdOpsError NO_BACKUP if there is no full snapshot; OBJECT_DAMAGED or MANIFEST_DAMAGED if all full snapshots are damaged.
- */
+/** Runs `etcd-ops list`: prints the stored backups and the restorable revisions. `foreign` is set if another tool wrote the backups. */
 export async function runList(
   options: ChosenStoreOptions & LayoutOptions & { all?: boolean; output: 'table' | 'json' },
 ): Promise<void> {
   const { store, inventory, foreign } = await readLayout(options);
   const { all = false } = options;
   const layout = foreign?.layout ?? 'native';
+  // Only a native repository has proofs and a `protection` (Object Lock). `foreignBackups` are another tool's backups next to it.
   const [proofs, foreignBackups, protection] =
     foreign === undefined
       ? await Promise.all([
@@ -74,18 +72,18 @@ export async function runList(
           readProtection(store, inventory, { nowMs: Date.now() }),
         ])
       : [NO_PROOFS];
-  const other = foreignBackups === undefined ? undefined : describeOther(options, foreignBackups);
+  const otherLayout = foreignBackups === undefined ? undefined : describeOther(options, foreignBackups);
   const audit = all && foreign === undefined ? await readAudit(store, options) : undefined;
   if (options.output === 'json') {
     const locks =
       protection === undefined || protection.kind === 'unlocked' ? undefined : protectionDocument(protection);
-    emitJson({ layout, ...audit, ...describe(inventory, proofs), protection: locks, otherLayout: other });
+    emitJson({ layout, ...audit, ...inventoryDocument(inventory, proofs), protection: locks, otherLayout });
   } else if (foreign !== undefined) {
     emitText([...foreignLines(foreign), renderInventory(inventory, { all })].join('\n'));
   }
   // Print the tables only if they have content. Empty tables would distract from the error message that follows.
   else if (hasAnything(inventory)) {
-    const otherToolLines = other === undefined ? [] : ['', ownText(otherLayoutLine(other))];
+    const otherToolLines = otherLayout === undefined ? [] : ['', ownText(otherLayoutLine(otherLayout))];
     emitText(
       [
         ...(audit === undefined ? [] : [ownText(describeAudit(audit))]),
@@ -136,7 +134,7 @@ function foreignLines({ layout }: ForeignRepository): string[] {
   ];
 }
 
-function describe(inventory: Inventory, proofs: Proofs): Record<string, unknown> {
+function inventoryDocument(inventory: Inventory, proofs: Proofs): Record<string, unknown> {
   return {
     cluster: inventory.cluster,
     formerCluster: inventory.formerCluster,
@@ -175,15 +173,15 @@ export function renderInventory(
 ): string {
   const proofsOf = proofsOfFulls(proofs.listed);
   const pins = unexpiredPins(inventory);
-  const ranges = restorableRanges(inventory).map(({ timeline, from, to, fromTimeMs, toTimeMs }) => [
+  const rangeRows = restorableRanges(inventory).map(({ timeline, from, to, fromTimeMs, toTimeMs }) => [
     String(timeline),
     formatCount(from),
     formatCount(to),
     shownTime(fromTimeMs),
     shownTime(toTimeMs),
   ]);
-  const fulls = inventory.timelines.flatMap((timeline) =>
-    withNotes(timeline.fulls).map(({ full, isSuperseded }) => {
+  const fullRows = inventory.timelines.flatMap((timeline) =>
+    markSuperseded(timeline.fulls).map(({ full, isSuperseded }) => {
       const { revision, bytes, manifest, key } = full;
       const followers = deltasAfter(timeline, full);
       return [
@@ -198,7 +196,7 @@ export function renderInventory(
             pin.timeline === full.timeline && pin.revision === revision ? (pin.name ?? []) : [],
           ),
           ...notesOf(manifest, isSuperseded),
-          ...hostsOf(full),
+          ...hostFilesNote(full),
         ].join(', '),
         key,
       ];
@@ -207,10 +205,10 @@ export function renderInventory(
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
   const deltaBytes = totalBytes(deltas);
   const fullBytes = totalBytes(inventory.timelines.flatMap((timeline) => timeline.fulls));
-  const [stored, size] = [fullsAndDeltas(fulls.length, deltas.length), formatBytes(fullBytes + deltaBytes)];
-  const shown = all ? fulls : fulls.slice(-SHOWN_MAX);
+  const [stored, size] = [fullsAndDeltas(fullRows.length, deltas.length), formatBytes(fullBytes + deltaBytes)];
+  const shown = all ? fullRows : fullRows.slice(-FULLS_SHOWN_MAX);
   return [
-    ...ownWarnings(formerNameLines(inventory)).flatMap((said) => [said, '']),
+    ...ownWarnings(formerNameLines(inventory)).flatMap((warning) => [warning, '']),
     ownText({ en: 'Restorable', zh: '可恢复的范围' }),
     renderTable(
       [
@@ -220,11 +218,11 @@ export function renderInventory(
         { en: 'from time', zh: '起始时间' },
         { en: 'to time', zh: '结束时间' },
       ].map(ownText),
-      ranges,
+      rangeRows,
       terminalWidth,
     ),
     '',
-    tableTitle({ en: 'Full snapshots', zh: '全量备份' }, shown.length, fulls.length),
+    tableTitle({ en: 'Full snapshots', zh: '全量备份' }, shown.length, fullRows.length),
     renderTable(
       [
         { en: 'timeline', zh: '时间线' },
@@ -268,12 +266,14 @@ export function renderInventory(
   ].join('\n');
 }
 
+/** Describes the missing revisions strictly between `after` and `before`. Without `before`, the gap has no end. */
 function gapLine({ timeline, after, before }: Gap): string {
   const first = formatCount(after + 1);
   const span =
     before === undefined ? { en: `${first} onwards`, zh: `${first} 起` } : revisionRange(after + 1, before - 1);
+  const isOneRevision = before === after + 2;
   return ownText({
-    en: `Gap: timeline ${timeline}, ${before === after + 2 ? 'revision' : 'revisions'} ${span.en} cannot be restored`,
+    en: `Gap: timeline ${timeline}, ${isOneRevision ? 'revision' : 'revisions'} ${span.en} cannot be restored`,
     zh: `缺口：时间线 ${timeline} 的 revision ${span.zh}${before === undefined ? '' : ' '}无法恢复`,
   });
 }
@@ -330,6 +330,7 @@ function forkLine(found: TimelineInventory): string[] {
   ];
 }
 
+/** Describes a restore that bumped the revision without starting a new timeline. */
 function raiseLine({ origin: { timeline, startsAt, source }, after }: ReturnType<typeof raisesOf>[number]): string {
   const [from, to] = [formatCount(after), formatCount(startsAt)];
   const restored = source && {
@@ -342,13 +343,12 @@ function raiseLine({ origin: { timeline, startsAt, source }, after }: ReturnType
   });
 }
 
-function withNotes(fulls: readonly FullEntry[]): { full: FullEntry; isSuperseded: boolean }[] {
+function markSuperseded(fulls: readonly FullEntry[]): { full: FullEntry; isSuperseded: boolean }[] {
   const superseded = supersededFulls(fulls);
   return fulls.map((full) => ({ full, isSuperseded: superseded.has(full) }));
 }
 
-/** Returns a note on the hosts whose files are stored with this full snapshot. */
-function hostsOf({ hostFiles = [] }: FullEntry): string[] {
+function hostFilesNote({ hostFiles = [] }: FullEntry): string[] {
   const hosts = [...new Set(hostFiles.map(({ host }) => host))];
   return hosts.length === 0
     ? []
@@ -375,8 +375,9 @@ function notesOf({ cause, stale }: FullManifest, isSuperseded: boolean): string[
 /** Returns the number and size of the deltas between this full snapshot and the next. */
 function deltasAfter({ fulls, deltas }: TimelineInventory, full: FullEntry): { count: number; bytes: number } {
   const next = fulls.find(({ revision }) => revision > full.revision)?.revision ?? Infinity;
-  const isLast = fulls.findLast(({ revision }) => revision === full.revision) === full;
-  const own = isLast ? deltas.filter(({ last }) => last > full.revision && last <= next) : [];
+  // If several full snapshots have the same revision, the deltas count only for the last of them.
+  const isLastAtRevision = fulls.findLast(({ revision }) => revision === full.revision) === full;
+  const own = isLastAtRevision ? deltas.filter(({ last }) => last > full.revision && last <= next) : [];
   return { count: own.length, bytes: totalBytes(own) };
 }
 

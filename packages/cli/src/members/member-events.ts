@@ -35,6 +35,7 @@ export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: S
       startFiles === undefined ? [] : await writeStartFiles([start], { directory: startFiles, image: etcdImage });
     return tell(rejoinCommands(start, files[0]?.directory));
   }
+  // `tell` prints a text as it is, whereas `say` puts `etcd-ops:` in front of it.
   if (event.kind === 'instructions') return tell(event.text);
   const { en, zh } = event.text;
   if (event.kind !== 'command') {
@@ -44,10 +45,7 @@ export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: S
   say({ en: `${en}: \`${line}\``, zh: `${zh}：\`${line}\`` });
 }
 
-/**
- * Refuses to overwrite a member's start files. It is called before the cluster is changed.
- * @throws EtcdOpsError TARGET_OCCUPIED
- */
+/** Throws TARGET_OCCUPIED if a member's start files already exist. It is called before the cluster is changed. */
 export function refuseExistingFiles(name: string, { startFiles }: StartMemberOptions): void {
   const directory = startFiles === undefined ? undefined : join(resolve(startFiles), fileName(name));
   if (directory !== undefined) requireCreatable(directory, '--start-files');

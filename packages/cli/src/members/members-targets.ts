@@ -23,9 +23,7 @@ export interface Target {
   cluster?: string;
   /** Undefined when this version cannot read the configuration. */
   access?: EtcdAccess;
-  /** The cluster's configuration in a fleet or daemon. */
   spec?: ClusterSpec;
-  /** The reason why the cluster's configuration cannot be read. */
   problem?: string;
 }
 
@@ -35,7 +33,6 @@ export interface Targets extends AsyncDisposable {
 
 /**
  * Returns the clusters that the options select: the cluster at --endpoints, or the clusters of a fleet (--nats) or daemon (--state-dir).
- * @throws UsageError; EtcdOpsError BUS_*, CONFIG_INVALID.
  */
 export async function findTargets(options: TargetOptions): Promise<Targets> {
   const isFleet = options.endpoints === undefined && (options.nats !== undefined || options.stateDir !== undefined);
@@ -50,7 +47,6 @@ export async function findTargets(options: TargetOptions): Promise<Targets> {
   };
 }
 
-/** Reads the cluster id and members that the backups have recorded. */
 async function readRecordedMembers({
   clusterName = DEFAULT_CLUSTER,
   ...options
@@ -67,14 +63,15 @@ async function readRecordedMembers({
  */
 async function fleetTargets(options: TargetOptions): Promise<Targets> {
   await using opened = new AsyncDisposableStack();
+  // A spec refers to a password only by file, so a password that was given directly gets a temporary file, which must outlive this call.
   const password = opened.use(await passwordFileOf(options));
-  const { endpoints: _, ...own } = etcdSpecOf({ ...options, ...password.options });
+  const { endpoints: _, ...etcdOverrides } = etcdSpecOf({ ...options, ...password.options });
   const targets = (await readTargets(options)).map((target): Target => {
     if (target.spec === undefined) return target;
-    const spec = { ...withoutReplacedUsers(target.spec, own), ...own };
+    const spec = { ...withoutReplacedUsers(target.spec, etcdOverrides), ...etcdOverrides };
     return { ...target, spec, access: etcdAccess(spec) };
   });
-  // The members recorded in the backups are read only for a single cluster. Listing a fleet would otherwise wait for every store.
+  // Add the members that the backups have recorded, but only for a single cluster. Listing a fleet would otherwise wait for every store.
   const [only, ...more] = targets;
   if (only?.spec !== undefined && more.length === 0) {
     only.access = await readAccessWithRecord(only.spec, openGivenStore);
@@ -87,11 +84,12 @@ async function readTargets(options: TargetOptions): Promise<Target[]> {
   const labels = labelsOf(options.label);
   // The store options are placeholders, because --nats or --state-dir already says where NATS is.
   await using bus = await connectFleet({ ...options, storageProvider: 'Local', bucket: '.' });
-  const target = ({ name, spec }: { name: string; spec: ClusterSpec }): Target => ({ cluster: name, spec });
-  if (options.clusterName !== undefined) return [target(await readFleetSpec(bus, options.clusterName))];
+  const toTarget = ({ name, spec }: { name: string; spec: ClusterSpec }): Target => ({ cluster: name, spec });
+  if (options.clusterName !== undefined) return [toTarget(await readFleetSpec(bus, options.clusterName))];
   const specs = await readSpecs(bus);
   return specs.flatMap(({ name, spec, problem = '' }) => {
+    // The labels of an unreadable spec are unknown, so that cluster is always listed.
     if (spec === undefined) return [{ cluster: name, problem }];
-    return hasLabels(spec, labels) ? [target({ name, spec })] : [];
+    return hasLabels(spec, labels) ? [toTarget({ name, spec })] : [];
   });
 }

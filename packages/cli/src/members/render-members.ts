@@ -46,12 +46,13 @@ export function renderMembers(
 ): string {
   if (clusters.length === 0) return NO_CLUSTER[language];
   const isFleet = clusters.some(({ cluster }) => cluster !== undefined);
-  const rows = clusters.flatMap((one) => rowsOf(one, language));
+  const rows = clusters.flatMap((listed) => rowsOf(listed, language));
   // The first column names the cluster, which only a fleet needs.
   const firstColumn = isFleet ? 0 : 1;
   const table = renderFoldedTable(
     HEADINGS.slice(firstColumn).map((heading) => heading[language]),
     rows.map((row) => row.slice(firstColumn)),
+    // The first `keys` columns identify a row, and are repeated if the table is too wide and must be folded.
     { keys: isFleet ? 2 : 1, terminalWidth },
   );
   const notes = clusters.flatMap(({ cluster, assessment, flags }) => {
@@ -65,6 +66,7 @@ export function renderMembers(
 }
 
 function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: Language): string[][] {
+  // A cluster that could not be read gets a single row, with only its name and the error.
   if (assessment === undefined) {
     const row = HEADINGS.map(() => '');
     row[0] = cluster;
@@ -99,6 +101,7 @@ function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: 
 
 function describeMemberProblems(member: AssessedMember, language: Language): string[] {
   const { status, failure, alarms, sound } = member;
+  // etcd also lists its alarms among the errors, but `alarms` already shows them.
   const reported = (status?.errors ?? []).filter((error) => !/alarm:/.test(error));
   // If the member reports errors itself, do not also show that our request failed with "no leader". That would only repeat the member's
   // errors.

@@ -31,16 +31,13 @@ import type { MembersOptions } from './members-flags.ts';
 
 export type ChangeAction = Change['kind'];
 
-/**
- * Changes the members of one cluster. It plans the change, asks for confirmation before it removes a member, and reports each step.
- * @throws UsageError; EtcdOpsError MEMBER_CHANGE_REFUSED, PROOF_FAILED, ETCD_*, CANCELLED.
- */
+/** Changes the members of one cluster. It plans the change, asks for confirmation before it removes a member, and reports each step. */
 export async function runChange(
   options: MembersOptions,
   action: ChangeAction,
-  word: string | undefined,
+  member: string | undefined,
 ): Promise<void> {
-  const change = readChange(options, action, word);
+  const change = readChange(options, action, member);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using found = await findTargets(options);
@@ -60,11 +57,12 @@ export async function runChange(
   const context: MemberContext = {
     access: target.access,
     signal,
-    takeFull: (wanted) => backUp(target, wanted, options, signal),
+    takeFull: (wanted) => takeFullSnapshot(target, wanted, options, signal),
     onProgress: showEvent,
   };
 
   const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
+  // `start` has the settings with which the operator must start a new member. `why` is the plan's explanation.
   const { start, steps, why } = plan;
   if (start !== undefined) for (const note of settingsNotes(start)) say(note);
   // Refuse to overwrite the files that start the new member, unless the member has already been added. In that case, an interrupted run of
@@ -86,7 +84,7 @@ export async function runChange(
   report({ ...result, startFiles }, plan, options);
 }
 
-async function backUp(
+async function takeFullSnapshot(
   { spec }: Target,
   wanted: WantedFull,
   options: MembersOptions,
@@ -94,17 +92,18 @@ async function backUp(
 ): Promise<TakenFull> {
   const { runBackup } = await import('../first-backup/run-backup.ts');
   const { clusterName = spec?.name ?? DEFAULT_CLUSTER } = options;
-  const named = { ...options, clusterName };
-  const stateDir = options.stateDir ?? stateDirectory(named);
+  const namedOptions = { ...options, clusterName };
+  const stateDir = options.stateDir ?? stateDirectory(namedOptions);
   if (spec !== undefined) return await runBackup(spec, wanted, { ...options, stateDir }, signal);
+  // A cluster that was given by its endpoints has no spec, so one is built from the flags.
   const { clusterToChange } = await import('../first-backup/cluster-to-change.ts');
-  await using target = await clusterToChange(named);
+  await using target = await clusterToChange(namedOptions);
   return await runBackup(await target.forBackup(), wanted, { ...options, stateDir }, signal);
 }
 
-function readChange({ peerUrls }: MembersOptions, action: ChangeAction, word: string | undefined): Change {
-  if (action === 'move-leader') return { kind: action, member: word };
-  if (word === undefined) {
+function readChange({ peerUrls }: MembersOptions, action: ChangeAction, member: string | undefined): Change {
+  if (action === 'move-leader') return { kind: action, member };
+  if (member === undefined) {
     throw new UsageError([
       {
         message: { en: `members ${action} needs a member name`, zh: `members ${action} 需要成员名称` },
@@ -115,11 +114,14 @@ function readChange({ peerUrls }: MembersOptions, action: ChangeAction, word: st
       },
     ]);
   }
-  if (action === 'promote' || action === 'remove') return { kind: action, member: word };
+  if (action === 'promote' || action === 'remove') return { kind: action, member };
   if (peerUrls === undefined) {
     throw new UsageError([
       {
-        message: { en: `members ${action} needs the address of ${word}`, zh: `members ${action} 需要 ${word} 的地址` },
+        message: {
+          en: `members ${action} needs the address of ${member}`,
+          zh: `members ${action} 需要 ${member} 的地址`,
+        },
         remedy: {
           en: 'Specify its peer URL, for example --peer-urls https://10.0.0.4:2380.',
           zh: '请用 --peer-urls https://10.0.0.4:2380 给出。',
@@ -127,7 +129,7 @@ function readChange({ peerUrls }: MembersOptions, action: ChangeAction, word: st
       },
     ]);
   }
-  return action === 'add' ? { kind: action, name: word, peerUrls } : { kind: action, member: word, peerUrls };
+  return action === 'add' ? { kind: action, name: member, peerUrls } : { kind: action, member, peerUrls };
 }
 
 function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { output }: MembersOptions): void {
@@ -144,12 +146,12 @@ function report(result: MemberChangeResult, { why, start }: MemberChangePlan, { 
 function nextSteps(start: MemberStart, files: readonly StartFiles[]): LocalizedText[] {
   const { name, dataDir } = start;
   const promote = shellLine(['etcd-ops', 'members', 'promote', name, ...reachFlags(['members'])]);
-  const settings = files.map(({ directory }) => directory).join(', ');
-  if (settings !== '') {
+  const directories = files.map(({ directory }) => directory).join(', ');
+  if (directories !== '') {
     return [
       {
-        en: `Start etcd on the new host with one of the files in ${settings}; ${dataDir} must be empty. Then run: ${promote}`,
-        zh: `请在新主机上用 ${settings} 中的文件启动 etcd（${dataDir} 必须为空），然后执行：${promote}`,
+        en: `Start etcd on the new host with one of the files in ${directories}; ${dataDir} must be empty. Then run: ${promote}`,
+        zh: `请在新主机上用 ${directories} 中的文件启动 etcd（${dataDir} 必须为空），然后执行：${promote}`,
       },
     ];
   }

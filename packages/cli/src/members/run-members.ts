@@ -32,13 +32,17 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   // After a split brain, the mode `sides` shows only which members are in which group. The mode `writes` also reads what each group wrote,
   // which is too expensive to repeat with --watch.
   const split = options.watch === undefined ? 'writes' : 'sides';
+  // `flags` are added to the commands that the output suggests, so that they reach the same cluster.
   const targets = found.targets.map((target) => {
     const { cluster } = target;
-    const isNamed = cluster === undefined || options.clusterName !== undefined;
-    return { ...target, flags: [...reachFlags(['members']), ...(isNamed ? [] : ['--cluster-name', cluster])] };
+    const flagsSelectCluster = cluster === undefined || options.clusterName !== undefined;
+    return {
+      ...target,
+      flags: [...reachFlags(['members']), ...(flagsSelectCluster ? [] : ['--cluster-name', cluster])],
+    };
   });
   const read = async (): Promise<ListedCluster[]> => await listMembers(targets, { signal, hash, quotas, split });
-  if (options.watch !== undefined) return await repeat(read, options.watch, { options, signal });
+  if (options.watch !== undefined) return await watchMembers(read, options.watch, { options, signal });
   const clusters = await read();
   // If the only cluster does not respond, its error is printed without a table.
   const [only] = clusters;
@@ -50,7 +54,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
 }
 
 /** Repeats until the process receives a signal, which is the normal way to stop and is not a failure. */
-async function repeat(
+async function watchMembers(
   read: () => Promise<ListedCluster[]>,
   periodMs: number,
   { options, signal }: { options: MembersOptions; signal: AbortSignal },

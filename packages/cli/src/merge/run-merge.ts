@@ -20,10 +20,7 @@ import { storeSpec } from '../store/store-spec.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import type { MergeOptions } from './merge-flags.ts';
 
-/**
- * Runs `etcd-ops merge`: combines the small deltas of each completed time window, such as an hour, into one.
- * @throws EtcdOpsError NOTHING_TO_DO; DamagedObjectError naming a delta that prevents the merge of its window.
- */
+/** Runs `etcd-ops merge`: combines the small deltas of each completed time window, such as an hour, into one. */
 export async function runMerge(options: MergeOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
@@ -33,7 +30,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   await using _hold = options.dryRun ? undefined : await holdObjects(store, { cluster, purpose: 'merge' });
   const inventory = await readInventory(store, cluster, { signal });
   const { summaries } = inventory;
-  const policy = { windowsMs: windowsOf(options), settleMs: options.settle, bytesMax: options.maxBytes };
+  const policy = { windowsMs: parseWindows(options), settleMs: options.settle, bytesMax: options.maxBytes };
   const jobs = planMerges(inventory, policy, Date.now());
   if (jobs.length === 0) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
@@ -51,11 +48,11 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   const packing = { recipients, ...(options.enableCompression ? { codec, compressionLevel } : {}) };
   await using scratch = await makeScratch(options.tempDir);
   using line = new ProgressLine(process.stderr, options.progress);
-  const total = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
+  const totalBytes = jobs.reduce((sum, { bytes }) => sum + bytes, 0);
   const merged: MergedDelta[] = [];
   let bytesOfEarlierJobs = 0;
   for (const job of jobs) {
-    const onBytes = (done: number): void => line.update('merge', bytesOfEarlierJobs + done, total);
+    const onBytes = (done: number): void => line.update('merge', bytesOfEarlierJobs + done, totalBytes);
     // Summaries are indexes of the deletions in the deltas, so they are merged together with the deltas.
     if (summaries !== undefined) {
       const { mergeSummaries } = await import('@etcd-ops/undo/deletions');
@@ -70,7 +67,7 @@ export async function runMerge(options: MergeOptions): Promise<void> {
   emit(jobs, merged, options);
 }
 
-function windowsOf({ windows }: MergeOptions): number[] {
+function parseWindows({ windows }: MergeOptions): number[] {
   return windows.map((text) => {
     try {
       return parseDuration(text);
@@ -86,10 +83,11 @@ function windowsOf({ windows }: MergeOptions): number[] {
   });
 }
 
+/** Prints one row for each job. `merged` has the results in the same order, and is empty in a dry run. */
 function emit(jobs: readonly MergeJob[], merged: readonly MergedDelta[], { output, dryRun }: MergeOptions): void {
   const windows = jobs.map(({ timeline, windowMs, first, last, inputs, bytes }, index) => {
-    const made = merged[index];
-    const done = made === undefined ? {} : { key: made.key, mergedBytes: made.bytes, rows: made.rows };
+    const result = merged[index];
+    const done = result === undefined ? {} : { key: result.key, mergedBytes: result.bytes, rows: result.rows };
     return { timeline, windowMs, first, last, inputs: inputs.length, bytes, ...done };
   });
   if (output === 'json') return emitJson({ dryRun, windows });

@@ -43,9 +43,10 @@ export async function runMirrorCommand(
   const line = new ProgressLine(process.stderr, options.progress);
   await using opened = new AsyncDisposableStack();
   const { keys, endpoints } = opened.use(await openTarget(options, signal));
-  const name = options.mirrorName ?? (await mirrorOfCluster(options.clusterName, keys));
+  const name = options.mirrorName ?? (await defaultMirrorName(options.clusterName, keys));
   const source = mirrorSource(options, { opened, line, signal });
   const context: MirrorContext = { name, keys, endpoints, source, waitMs: options.wait, signal, onProgress: say };
+  // Only `status` and a `compare` without --repair have no request, because they change nothing.
   if (request !== undefined) {
     if (request.kind === 'skip') {
       await refuseAmbiguousRevisions(words, async () => (await readMirrorStatus(context)).revision);
@@ -56,6 +57,7 @@ export async function runMirrorCommand(
     emitMirror(status, output);
     if (request.kind === 'promote') await forgetMirror(options, name);
     for (const note of notes) say(note);
+    // `clients` says what the applications must change in order to use the promoted target.
     if (status.clients !== undefined) writeStderr(`${describeChanges(status.clients, terminalLanguage())}\n`);
     return;
   }
@@ -67,7 +69,7 @@ export async function runMirrorCommand(
 }
 
 /** Returns the name of the mirror to work on: the cluster's name, or the target's only mirror if the user specified no cluster. */
-async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Promise<string> {
+async function defaultMirrorName(cluster: string, keys: MirrorContext['keys']): Promise<string> {
   if (cluster !== DEFAULT_CLUSTER) return cluster;
   const [only = cluster, ...others] = await listMirrors(keys);
   if (only === cluster || others.length > 0) return cluster;

@@ -6,7 +6,6 @@ import { checkMirrorPrefixes } from '../options/mirror-prefix.ts';
 import { valueFor } from '../options/near-misses.ts';
 import { mirrorCommandFlags } from './mirror-flags.ts';
 
-/** `etcd-ops mirror`: replicates a backed-up cluster into a second etcd. */
 export const mirrorCommand = defineCommand({
   name: 'mirror',
   task: 'recover',
@@ -157,14 +156,16 @@ export const mirrorCommand = defineCommand({
   },
 });
 
+/** Declares what this call needs, so that the shared code finds the backups and the source etcd before `run` is called. */
 function mirrorUses({ options, words }: CallView<OptionsOf<typeof mirrorCommandFlags>>): Uses {
-  const [action = 'run', end = ''] = words;
+  const [action = 'run', promoteAt = ''] = words;
   const isFromCluster = isOn(options, 'fromCluster');
   const isWriting = action !== 'status' && (action !== 'compare' || isOn(options, 'repair'));
-  const asksBackups = action === 'promote' && (isOn(options, 'time', 'snapshot') || PIN_WORD.test(end));
+  // A time, a snapshot or a pin's name can be resolved to a revision only in the backups.
+  const promoteNeedsBackups = action === 'promote' && (isOn(options, 'time', 'snapshot') || PIN_WORD.test(promoteAt));
   return {
-    // The remaining actions only change the mirror's record in the target etcd, so they need no access to the source cluster.
-    repository: when(!isFromCluster && (asksBackups || ['run', 'compare'].includes(action)), 'finds'),
+    // Actions other than these use only the mirror's record in the target etcd, so they need no backups.
+    repository: when(!isFromCluster && (promoteNeedsBackups || ['run', 'compare'].includes(action)), 'finds'),
     etcd: when(isFromCluster, 'of-backups'),
     writes: when(isWriting, { options: ['toEndpoints'] }),
     // `promote` works without a repository, but reads the repository if one is specified.

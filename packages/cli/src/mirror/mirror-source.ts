@@ -25,21 +25,21 @@ interface SourceScope {
  * revision that the mirror has replicated so far. The source is opened lazily, so that `promote` also works after the source has been lost.
  */
 export function mirrorSource(options: MirrorCommandOptions, scope: SourceScope): MirrorSource {
-  return options.fromCluster ? runningSource(options, scope) : storedSource(options, scope);
+  return options.fromCluster ? sourceFromCluster(options, scope) : sourceFromBackups(options, scope);
 }
 
-function runningSource(options: MirrorCommandOptions, { opened, signal }: SourceScope): MirrorSource {
+function sourceFromCluster(options: MirrorCommandOptions, { opened, signal }: SourceScope): MirrorSource {
   const connect = once(async () => opened.use(await openSource(options, signal)).keys);
   return {
     backups: undefined,
-    async liveHead(known) {
+    async liveHead(checkpoint) {
       try {
         const live = new LiveSource(await connect(), {
-          mapping: mappingOf(known),
+          mapping: mappingOf(checkpoint),
           mayBeOther: true,
           clock: systemClock,
         });
-        const { timeline, revision } = await live.newest(known);
+        const { timeline, revision } = await live.newest(checkpoint);
         return { timeline, revision };
       } catch {
         return undefined;
@@ -54,22 +54,24 @@ function runningSource(options: MirrorCommandOptions, { opened, signal }: Source
   };
 }
 
-function storedSource(options: MirrorCommandOptions, { opened, line, signal }: SourceScope): MirrorSource {
+function sourceFromBackups(options: MirrorCommandOptions, { opened, line, signal }: SourceScope): MirrorSource {
   const backups = once(async () => backupsOf(opened.use(await openRepository(options, signal)), options, signal));
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const repository = once(async () => new RepositorySource({ ...(await backups()), onProgress }));
-  const { revision: _, time: __, snapshot: ___, ...others } = options;
+  // `catchUp` below always replicates up to the newest state, so the flags that select a point in time are dropped.
+  const { revision: _, time: __, snapshot: ___, ...optionsForLatest } = options;
   return {
     backups: {
       inventory: async () => await (await backups()).readInventory(signal),
       resolve: async (target) => await resolveInSource(await backups(), target, options, signal),
     },
     async liveHead() {
+      // The newest revision is the end of the daemon's event stream. It is unknown if NATS is not used or is unreachable.
       if (options.fromRepository) return undefined;
       await using events = new EventSource(options, options.stateDir ?? stateDirectory(options));
       const bus = await events.bus().catch(() => undefined);
-      const last = bus && (await lastEvent(bus, options.clusterName).catch(() => undefined));
-      return last && { timeline: last.timeline, revision: last.last };
+      const newestEvent = bus && (await lastEvent(bus, options.clusterName).catch(() => undefined));
+      return newestEvent && { timeline: newestEvent.timeline, revision: newestEvent.last };
     },
     async open({ revision, source: { timeline } }) {
       const source = await repository();
@@ -79,11 +81,12 @@ function storedSource(options: MirrorCommandOptions, { opened, line, signal }: S
     // itself.
     catchUp: options.fromRepository
       ? ({ prefix, toPrefix, leases }) =>
-          runMirror({ ...others, prefix, toPrefix, leases, delay: 0 }, { isSilent: true })
+          runMirror({ ...optionsForLatest, prefix, toPrefix, leases, delay: 0 }, { isSilent: true })
       : undefined,
   };
 }
 
+/** Returns a function that calls `open` on first use, and then reuses its promise. */
 function once<Value>(open: () => Promise<Value>): () => Promise<Value> {
   let opening: Promise<Value> | undefined;
   return () => (opening ??= open());

@@ -10,26 +10,26 @@ type RequestFlags = Pick<
 >;
 
 /** A number with thousands separators, such as `184,467`, as users copy it from our tables. */
-const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
+const WITH_SEPARATORS = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
 /** Matches a revision or a range of revisions: `47`, `47-50` or `47..50`. A suffix, as in `47@2`, selects a timeline. */
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
 
 /**
  * Parses an action such as `mirror pause` or `mirror skip` into a request (`MirrorRequest`) for the running mirror. Returns undefined for
- * other actions.
- * @throws UsageError
+ * `run`, `status`, and `compare` without --repair.
  */
 export function readMirrorRequest(
-  given: RequestFlags,
+  flags: RequestFlags,
   action: MirrorAction,
   words: readonly string[],
 ): MirrorRequest | undefined {
-  if (action === 'skip') return readSkip(given, words);
+  if (action === 'skip') return readSkip(flags, words);
   if (action === 'promote') {
-    const isOnlyWord = words.length === 1 && (given.revision ?? given.time ?? given.snapshot) === undefined;
+    const isOnlyWord = words.length === 1 && (flags.revision ?? flags.time ?? flags.snapshot) === undefined;
     if (isOnlyWord && PIN_WORD.test(words[0]!)) return { kind: 'promote', pin: words[0] };
-    const [at, ...more] = namedRevisions(given, words.length === 1 && words[0] === 'latest' ? [] : words);
-    if (more.length === 0) return { kind: 'promote', at, timeMs: given.time, pin: given.snapshot };
+    // `latest` is the default, so it is the same as no argument.
+    const [at, ...more] = namedRevisions(flags, words.length === 1 && words[0] === 'latest' ? [] : words);
+    if (more.length === 0) return { kind: 'promote', at, timeMs: flags.time, pin: flags.snapshot };
     throw usageError(
       {
         en: `A mirror can end at only one revision, but "${words.join(' ')}" specifies several`,
@@ -48,23 +48,21 @@ export function readMirrorRequest(
     );
   }
   if (action === 'pause') return { kind: 'pause' };
-  if (action === 'resume') return { kind: 'resume', replace: given.replace };
-  return given.repair ? { kind: 'repair' } : undefined;
+  if (action === 'resume') return { kind: 'resume', replace: flags.replace };
+  return flags.repair ? { kind: 'repair' } : undefined;
 }
 
 /**
  * Refuses an ambiguous argument. `147,148` is normally read as one number. It could also mean the revisions 147 and 148, if the mirror has
  * not applied those yet.
- * @param position Returns the mirror's current revision.
- * @throws UsageError
  */
 export async function refuseAmbiguousRevisions(
   words: readonly string[],
-  position: () => Promise<number | undefined>,
+  readAppliedRevision: () => Promise<number | undefined>,
 ): Promise<void> {
   // A group with a leading zero, as in `1,047`, can only be part of one number.
-  for (const word of words.map(withAsciiDigits).filter((one) => GROUPED.test(one) && !one.includes(',0'))) {
-    const appliedRevision = (await position()) ?? Infinity;
+  for (const word of words.map(withAsciiDigits).filter((one) => WITH_SEPARATORS.test(one) && !one.includes(',0'))) {
+    const appliedRevision = (await readAppliedRevision()) ?? Infinity;
     if (word.split(',').some((part) => Number.parseInt(part, 10) <= appliedRevision)) continue;
     const [one, several] = [word.replaceAll(',', ''), word.replaceAll(',', ' ')];
     throw usageError(
@@ -77,9 +75,9 @@ export async function refuseAmbiguousRevisions(
   }
 }
 
-function readSkip(given: RequestFlags, words: readonly string[]): MirrorRequest {
-  const { deletionsBelow: prefix } = given;
-  const revisions = namedRevisions(given, words);
+function readSkip(flags: RequestFlags, words: readonly string[]): MirrorRequest {
+  const { deletionsBelow: prefix } = flags;
+  const revisions = namedRevisions(flags, words);
   if (revisions.length > 0 && prefix === undefined) return { kind: 'skip', revisions };
   if (revisions.length === 0 && prefix !== undefined) return { kind: 'skip-deletions', prefix };
   throw usageError(
@@ -100,17 +98,20 @@ function namedRevisions({ revision, time, snapshot }: RequestFlags, words: reado
       { en: `Remove either "${words.join(' ')}" or the flag.`, zh: `请去掉 "${words.join(' ')}" 或该选项。` },
     );
   }
+  // Split the words into revisions and ranges. A comma separates them too (`47,48`), unless it is a thousands separator (`184,467`).
   const parts = words
     .flatMap((word) => withAsciiDigits(word).split(/[\s、;]+/))
     .map((word) => word.replace(/,$/, ''))
-    .flatMap((word) => (GROUPED.test(word) ? word.replaceAll(',', '') : word.split(',')))
+    .flatMap((word) => (WITH_SEPARATORS.test(word) ? word.replaceAll(',', '') : word.split(',')))
     .filter((part) => part !== '');
+  // If only separators were typed, pass the original text on, so that `readRevisions` rejects it.
   return (parts.length === 0 ? [words.join(' ')] : parts).flatMap(readRevisions);
 }
 
 function readRevisions(text: string): NamedRevision[] {
   const [, first, last = first, timeline] = REVISIONS.exec(text) ?? [];
   const length = Number(last) - Number(first) + 1;
+  // If the text does not match, `length` is NaN and fails this test.
   if (length >= 1 && length <= SKIPS_MAX) {
     const named = timeline === undefined ? {} : { timeline: Number(timeline) };
     return Array.from({ length }, (_, index) => ({ revision: Number(first) + index, ...named }));

@@ -40,10 +40,9 @@ export class MirrorReporter {
     this.#mirror = mirror;
   }
 
-  /** Runs until the signal is aborted. */
   async run(): Promise<void> {
     const { signal, logger } = this.#mirror;
-    const report = async (): Promise<void> => {
+    const tryReport = async (): Promise<void> => {
       try {
         await this.#report();
         this.#hasLoggedFailure = false;
@@ -54,7 +53,7 @@ export class MirrorReporter {
         this.#hasLoggedFailure = true;
       }
     };
-    await repeatEvery(report, { everyMs: REPORT_MS, atOnce: true, signal });
+    await repeatEvery(tryReport, { everyMs: REPORT_MS, atOnce: true, signal });
   }
 
   /** Removes the report of a mirror that has ended permanently. */
@@ -66,6 +65,7 @@ export class MirrorReporter {
     const { name, cluster, endpoints, delayMs, keys, checkpoint, metrics, events } = this.#mirror;
     const bus = await events();
     const { state, lagMs, revisions } = metrics.lag();
+    // Skip the report without NATS, before the mirror has a state, and after its promotion, when the report is removed instead.
     if (bus?.connected !== true || state === undefined || state === 'promoted') return;
     const position = checkpoint();
     const compared = await readCompared(keys, name);
@@ -93,12 +93,12 @@ export class MirrorReporter {
    */
   async #revisionsBehind(bus: Bus, position: Checkpoint | undefined): Promise<number | undefined> {
     if (position === undefined) return undefined;
-    const last = await lastEvent(bus, this.#mirror.cluster).catch((error: unknown) => {
+    const newestEvent = await lastEvent(bus, this.#mirror.cluster).catch((error: unknown) => {
       if (isEtcdOpsError(error)) return undefined;
       throw error;
     });
-    if (last === undefined || last.timeline !== position.source.timeline) return undefined;
-    return Math.max(0, last.last - position.revision);
+    if (newestEvent === undefined || newestEvent.timeline !== position.source.timeline) return undefined;
+    return Math.max(0, newestEvent.last - position.revision);
   }
 }
 

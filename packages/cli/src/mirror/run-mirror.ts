@@ -39,13 +39,13 @@ async function runWithReports(
   const comparison =
     backgroundOptions.periodMs === 0 ? undefined : new ScheduledComparison({ ...taskOptions, clock: systemClock });
   const reporter = new MirrorReporter({ ...taskOptions, checkpoint: () => mirror.checkpoint });
-  const running = [reporter.run(), ...(comparison === undefined ? [] : [comparison.run()])];
+  const backgroundTasks = [reporter.run(), ...(comparison === undefined ? [] : [comparison.run()])];
   let outcome: Awaited<ReturnType<Mirror['run']>>;
   try {
     outcome = await mirror.run();
   } finally {
     ended.abort();
-    await Promise.all(running);
+    await Promise.all(backgroundTasks);
   }
   if (outcome === 'promoted') await reporter.end();
 }
@@ -62,13 +62,14 @@ const POLL_MS_MAX = 60_000;
  */
 export async function runMirror(options: MirrorCommandOptions, { isSilent = false } = {}): Promise<void> {
   const { delay, clusterName, mirrorName = clusterName, progress } = options;
-  const isOnce = options.fromRepository && delay === 0;
+  const runsOnce = options.fromRepository && delay === 0;
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using opened = new AsyncDisposableStack();
   const target = opened.use(await openTarget(options, signal));
   const line = new ProgressLine(process.stderr, progress);
-  const isQuiet = isOnce && process.stderr.isTTY;
+  // A single run in a terminal shows a progress line and a result instead of the log.
+  const isQuiet = runsOnce && process.stderr.isTTY;
   const logger = createLogger({
     level: options.logLevel ?? (isQuiet ? 'warn' : 'info'),
     name: 'mirror',
@@ -83,10 +84,11 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
       ? undefined
       : new EventSource(options, options.stateDir ?? stateDirectory(options));
   if (events !== undefined) opened.use(events);
+  // The source is either the backups (`repository`, `backups`) or, with --from-cluster, the live etcd (`sourceKeys`, `live`).
   const mapping = mappingOf(options);
   const repository = options.fromCluster ? undefined : opened.use(await openRepository(options, signal));
-  const cluster = options.fromCluster ? opened.use(await openSource(options, signal)).keys : undefined;
-  const live = cluster && new LiveSource(cluster, { mapping, mayBeOther: options.replace, clock: systemClock });
+  const sourceKeys = options.fromCluster ? opened.use(await openSource(options, signal)).keys : undefined;
+  const live = sourceKeys && new LiveSource(sourceKeys, { mapping, mayBeOther: options.replace, clock: systemClock });
   const backups = repository && backupsOf(repository, options, signal);
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
   const pollMs = Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, delay / POLLS_PER_DELAY));
@@ -103,7 +105,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
       live,
       repository: backups && new RepositorySource({ ...backups, onProgress }),
       events: events && (async () => await events.bus()),
-      leases: options.leases ?? (isOnce ? 'none' : 'keep'),
+      leases: options.leases ?? (runsOnce ? 'none' : 'keep'),
       leaseUnknownTtlSeconds: Math.ceil(options.leaseUnknownTtl / 1_000),
       foreignWrites: options.foreignWrites,
       replace: options.replace,
@@ -117,7 +119,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
       signal,
     }),
   );
-  if (isOnce) {
+  if (runsOnce) {
     const { allowOlder } = options;
     const wanted = targetOf(options, undefined);
     const { revision, timeline, warnings } = (await resolveInSource(backups!, wanted, options, signal)).plan;
@@ -134,6 +136,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
       output: options.output,
     });
   }
+  // A continuous mirror serves health checks and metrics. This service only reports the health, and `runWithReports` does the work.
   const service: Service = {
     name: 'mirror',
     run: () => Promise.resolve(),
@@ -154,7 +157,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
     periodMs: options.comparePeriod,
     source:
       backups === undefined
-        ? new ComparedCluster(cluster!, { prefix: mapping.prefix, share: BACKGROUND_SHARE, clock: systemClock })
+        ? new ComparedCluster(sourceKeys!, { prefix: mapping.prefix, share: BACKGROUND_SHARE, clock: systemClock })
         : new RepositorySource(backups),
     events: async () => await events?.bus(),
   };

@@ -20,7 +20,6 @@ type Row = [label: string, text: string];
 const IN_STATUS_MAX = 10;
 const IN_COMPARISON_MAX = 40;
 
-/** Prints the result of a mirror that ran once. */
 export function emitMirrored(
   checkpoint: Checkpoint,
   run: { hasChanged: boolean; warnings: readonly Warning[]; endpoints: readonly string[]; output: Output },
@@ -102,6 +101,7 @@ function positionRows(status: MirrorStatus, texts: MirrorTexts): Row[] {
   ];
   const age = lagSeconds === undefined ? '' : `, ${formatCount(Math.round(lagSeconds))} s`;
   if (behindRevisions !== undefined) rows.push([labels.behind, `${texts.revisions(behindRevisions)}${age}`]);
+  // The source has started a newer timeline than the one that the mirror follows.
   if (headTimeline > timeline) rows.push([labels.behind, texts.forked(headTimeline)]);
   return rows;
 }
@@ -121,9 +121,9 @@ function requestRows(
   }
   if (leases > 0) rows.push([labels.leases, formatCount(leases)]);
   for (const { revision, timeline = currentTimeline, deletionsBelow } of skips) {
-    const named =
+    const shownName =
       timeline === currentTimeline ? `revision ${revision}` : texts.onTimeline(`revision ${revision}`, timeline!);
-    rows.push([labels.skips, deletionsBelow === undefined ? named : texts.deletionsBelow(deletionsBelow)]);
+    rows.push([labels.skips, deletionsBelow === undefined ? shownName : texts.deletionsBelow(deletionsBelow)]);
   }
   if (changedKey !== undefined) rows.push([labels.foreign, changedKey]);
   return rows;
@@ -131,9 +131,9 @@ function requestRows(
 
 function comparedRows({ compared }: MirrorStatus, texts: MirrorTexts): Row[] {
   if (compared === undefined) return [];
-  const { at, keys, differences, named } = compared;
+  const { at, keys, differences, named: namedKeys } = compared;
   const ago = formatAgo(at, systemClock.now(), terminalLanguage());
-  const shown = named.slice(0, IN_STATUS_MAX);
+  const shown = namedKeys.slice(0, IN_STATUS_MAX);
   const rows: Row[] = [[texts.labels.compared, `${formatTime(at)} (${ago}): ${texts.outcome(keys, differences)}`]];
   for (const { key, difference } of shown) rows.push([`  ${differenceWord(difference, texts)}`, key]);
   if (differences > shown.length) rows.push(['', texts.more(differences - shown.length)]);

@@ -17,8 +17,8 @@ export function momentCacheOf({ cacheDir, cacheSize, cacheAge }: CacheOptions): 
 }
 
 export function defaultCacheDirectory(): string {
-  const named = process.env['XDG_CACHE_HOME'] ?? '';
-  if (named.startsWith('/')) return join(named, 'etcd-ops');
+  const xdgCacheHome = process.env['XDG_CACHE_HOME'] ?? '';
+  if (xdgCacheHome.startsWith('/')) return join(xdgCacheHome, 'etcd-ops');
   const home = homedir();
   if (isWritable(join(home, '.cache', 'etcd-ops')) && existsSync(home)) return join(home, '.cache', 'etcd-ops');
   // In a pod, the root file system is read-only. The container image sets these environment variables to writable volumes. The spool

@@ -23,12 +23,9 @@ export function namesFile({ fromFile, dataDir }: FileSourceOptions): boolean {
   return fromFile !== undefined || dataDir !== undefined;
 }
 
-/**
- * Opens the database that --from-file or --data-dir names, unpacked if necessary.
- * @throws EtcdOpsError USAGE, DATA_DIR_IN_USE, DATA_DIR_FOREIGN, STORE_NOT_FOUND, IDENTITY_MISSING.
- */
+/** Opens the database that --from-file or --data-dir names, unpacked if necessary. */
 export async function openDatabaseFile(options: DatabaseFileOptions, context: Context): Promise<DatabaseFile> {
-  if (options.fromFile === undefined) return await databaseOf(resolve(options.dataDir!), options.tempDir, context);
+  if (options.fromFile === undefined) return await openDataDir(resolve(options.dataDir!), options.tempDir, context);
   const path = resolve(options.fromFile);
   const { kind, ...packing } = recogniseFile(path);
   if (kind !== 'database') {
@@ -53,7 +50,7 @@ export async function openDatabaseFile(options: DatabaseFileOptions, context: Co
   };
 }
 
-async function databaseOf(dataDir: string, tempDir: string | undefined, { signal }: Context): Promise<DatabaseFile> {
+async function openDataDir(dataDir: string, tempDir: string | undefined, { signal }: Context): Promise<DatabaseFile> {
   const state = await inspectDataDir({ dataDir, checkPages: false, signal });
   if (state.kind === 'running') {
     const who = state.pid === undefined ? 'An etcd' : `The process ${state.pid}`;
@@ -80,6 +77,7 @@ async function databaseOf(dataDir: string, tempDir: string | undefined, { signal
   if (state.kind === 'broken') {
     say({ en: `${dataDir}: ${state.reason}`, zh: `${dataDir} 已损坏：${state.reason}` });
     const salvaged = await (await import('./salvaged-database.ts')).openSalvaged(dataDir, { tempDir, signal });
+    // If nothing can be salvaged, the damaged file itself is tried below.
     if (salvaged !== undefined) return { ...salvaged, isTemporary: true };
   } else if (state.facts.entriesAhead > 0) {
     say({

@@ -40,6 +40,7 @@ export function backupsOfFlags(
     open: async (point) =>
       opened.use(await openSource(momentOptionsAt(point, options), signal, () => getLayout(false))),
     repository: async (isForSearch) => {
+      // `layout` is undefined if there is nothing to list: the source is a file, or has already been converted.
       const layout = namesFile(options) || converted !== undefined ? undefined : await getLayout(isForSearch);
       if (layout === undefined || layout.foreign !== undefined) {
         return isForSearch ? (converted ??= await convertToRepository()) : undefined;
@@ -48,6 +49,7 @@ export function backupsOfFlags(
     },
   };
   if (namesFile(options)) return backups;
+  // The wrapper asks the daemon to upload its backlog before the backups are read.
   return flushedBackups(
     backups,
     (limit) => flushCaptured(options, { ...limit, signal }),
@@ -55,16 +57,21 @@ export function backupsOfFlags(
   );
 }
 
-/** Works like `followInventory`, for the repository that the flags specify. The list of another tool's backups is never refreshed. */
+/**
+ * Returns a function that opens the store once, and then reuses a recent list of the backups unless `isFresh` is set. The list of another
+ * tool's backups is never refreshed.
+ */
 function followLayout(options: SourceOptions, signal: AbortSignal): (isFresh: boolean) => Promise<ReadLayout> {
   const readers = new Map<ObjectStore, ReturnType<typeof followInventory>>();
   const list = (store: ObjectStore, isFresh = true): Promise<Inventory> => {
     if (!readers.has(store)) readers.set(store, followInventory(store, options.clusterName, signal));
     return readers.get(store)!(isFresh);
   };
-  let first: ReadLayout | undefined;
+  let firstLayout: ReadLayout | undefined;
   return async (isFresh) => {
-    if (first === undefined) return (first = await readLayout(options, signal, list));
-    return first.foreign === undefined ? { ...first, inventory: await list(first.store, isFresh) } : first;
+    if (firstLayout === undefined) return (firstLayout = await readLayout(options, signal, list));
+    return firstLayout.foreign === undefined
+      ? { ...firstLayout, inventory: await list(firstLayout.store, isFresh) }
+      : firstLayout;
   };
 }

@@ -26,6 +26,7 @@ export class HistoryFolder {
   /** The keys of the objects whose kind is in `REPLACED_KINDS`, but that no controller owned when they were seen. */
   readonly #standalone = new Set<string>();
   #routineCount = 0;
+  /** The current run. `like` is what its entries have in common. */
   #run = { like: '', length: 0, lastMs: 0 };
 
   constructor(registryPrefixes: readonly string[] = [REGISTRY_PREFIX]) {
@@ -35,22 +36,23 @@ export class HistoryFolder {
   /** Returns whether an entry is shown, and a line that summarizes the preceding run of similar entries. */
   next(entry: NotedEntry): { isShown: boolean; before?: LocalizedText | undefined } {
     const location = locateIn(entry.key.toString('latin1'), this.#registryPrefixes);
+    // A key that is not a Kubernetes object is always shown.
     if (location === undefined) return { isShown: true, before: this.#endRun() };
     if (this.#isRoutine(entry, location)) {
       this.#routineCount++;
       return { isShown: false };
     }
     const { put, note, reachedMs = 0 } = entry;
-    // Changes are similar if they have the same resource, operation, field managers and changed fields.
-    const signature = JSON.stringify([
+    // Changes are similar if they have the same resource, operation (create, update or delete), field managers and changed fields.
+    const similarity = JSON.stringify([
       location.plural,
       put && put.version === 1,
       note?.managers,
       note?.fields?.map(({ path }) => path),
     ]);
-    const before =
-      signature === this.#run.like && reachedMs - this.#run.lastMs <= RUN_GAP_MS ? undefined : this.#endRun();
-    this.#run = { like: signature, length: this.#run.length + 1, lastMs: reachedMs };
+    const continuesRun = similarity === this.#run.like && reachedMs - this.#run.lastMs <= RUN_GAP_MS;
+    const before = continuesRun ? undefined : this.#endRun();
+    this.#run = { like: similarity, length: this.#run.length + 1, lastMs: reachedMs };
     return { isShown: this.#run.length <= RUN_SHOWN_MAX, before };
   }
 
@@ -79,17 +81,21 @@ export class HistoryFolder {
     const { kind = '' } = location;
     // One line per Helm command is enough, so only the creation of a release record is shown.
     if (put !== undefined && put.version > 1 && releaseRecordOf(location) !== undefined) return true;
+    // Kubernetes creates this service account in every new namespace.
     if (put?.version === 1 && kind === 'ServiceAccount' && location.name === 'default') return true;
     const { managers = [], fields = [], moreFields } = note ?? {};
     const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
     // Detect an update of only `.status` from the list of changed fields. The field manager cannot be used for this, because a write that
     // only removes a field records no manager. The list may be truncated, but status fields sort last. So if all listed fields are status
     // fields, nothing else changed.
-    const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
-    if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
+    const listsOnlyStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
+    const isStatusUpdate = listsOnlyStatus && (moreFields === undefined || managers.length > 0);
+    if (isByController || isStatusUpdate) return true;
+    // Here, a field manager means that a user's tool wrote the object. Such a change to endpoints is shown.
     if (BOOKKEEPING_KINDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;
     if (!REPLACED_KINDS.has(kind)) return false;
     const name = key.toString('latin1');
+    // Remember an object without a controller, so that its later deletion is shown too.
     if (put !== undefined && readLifecycle(put.value)?.hasController === false) this.#standalone.add(name);
     return managers.length === 0 && !this.#standalone.has(name);
   }

@@ -11,7 +11,6 @@ export interface SelectionOptions {
 /**
  * Fills in a --before-delete that has no value with the key, prefix or objects that the command selects. For example, `get /a
  * --before-delete` means `get /a --before-delete /a`. The parser gives the bare flag the value ''.
- * @throws UsageError
  */
 export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' | 'beforeDeletePrefix'>>(
   options: Options,

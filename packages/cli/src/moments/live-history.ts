@@ -22,7 +22,6 @@ interface LiveHistoryOptions {
 /**
  * Reads the changes that the live cluster made after a revision, for `history --live`. It watches from that revision up to the current one.
  * Revisions that etcd has already compacted are skipped with a notice.
- * @throws EtcdOpsError ETCD_...
  */
 export async function readLiveHistory(
   options: Partial<EtcdOptions>,
@@ -32,17 +31,19 @@ export async function readLiveHistory(
   await using cluster = await EtcdCluster.connect(access.value, { signal });
   const { member, head } = await cluster.chooseForWatch({ signal });
   const entries: HistoryEntry[] = [];
+  // Each pass opens one watch. Another pass is needed only if etcd cancels the watch because its start has been compacted.
   for (let startRevision = after + 1; startRevision <= head.revision;) {
     const stop = new AbortController();
     const sink = new HistorySink(selection, { last: head.revision, onEnd: () => stop.abort() });
-    const end = await member.watch({ startRevision, sink, signal: AbortSignal.any([signal, stop.signal]) }).closed;
+    const watchEnd = await member.watch({ startRevision, sink, signal: AbortSignal.any([signal, stop.signal]) }).closed;
     entries.push(...sink.entries);
     signal.throwIfAborted();
-    if (end.kind === 'aborted') return entries;
-    if (end.kind === 'error') throw end.error;
-    const { compactRevision } = end;
+    // The user has not cancelled, so the sink stopped the watch after the last revision.
+    if (watchEnd.kind === 'aborted') return entries;
+    if (watchEnd.kind === 'error') throw watchEnd.error;
+    const { compactRevision } = watchEnd;
     if (compactRevision === undefined || compactRevision < startRevision) {
-      throw new EtcdOpsError('ETCD_FAILED', { message: `The running cluster ended the watch: ${end.reason}` });
+      throw new EtcdOpsError('ETCD_FAILED', { message: `The running cluster ended the watch: ${watchEnd.reason}` });
     }
     say({
       en: `the running cluster has compacted its revisions ${startRevision} to ${compactRevision - 1}, so their changes cannot be listed`,
@@ -57,13 +58,13 @@ export async function readLiveHistory(
 class HistorySink implements WatchSink {
   readonly entries: HistoryEntry[] = [];
   readonly #matches: ReturnType<typeof keyMatcher>;
-  readonly #last: number;
+  readonly #lastRevision: number;
   readonly #onEnd: () => void;
-  #revision = 0;
+  #seenRevision = 0;
 
   constructor(selection: KeySelection, { last, onEnd }: { last: number; onEnd: () => void }) {
     this.#matches = keyMatcher(spanOf(selection), selection.isSelected);
-    this.#last = last;
+    this.#lastRevision = last;
     this.#onEnd = onEnd;
   }
 
@@ -72,18 +73,19 @@ class HistorySink implements WatchSink {
   progress(): void {}
 
   row(revision: number, tombstone: boolean, { bytes, start, end }: ByteSlice): void {
-    this.#revision = revision;
+    this.#seenRevision = revision;
     // The bytes are copied, because the slice is valid only during this call.
     const stored = Buffer.from(bytes.subarray(start, end));
-    const found = scanKeyValue(stored);
-    const key = Buffer.from(found.key.buffer, found.key.byteOffset, found.key.length);
-    if (revision > this.#last || !this.#matches(key, 0, key.length)) return;
-    const put = tombstone ? undefined : found;
+    const keyValue = scanKeyValue(stored);
+    const key = Buffer.from(keyValue.key.buffer, keyValue.key.byteOffset, keyValue.key.length);
+    if (revision > this.#lastRevision || !this.#matches(key, 0, key.length)) return;
+    const put = tombstone ? undefined : keyValue;
     // Watch events carry no timestamps, so the time of the change is unknown.
     this.entries.push({ revision, key, put, storedBytes: stored.length, isTimeClose: false });
   }
 
+  /** Is called after each response of the watch. `complete` is false if the rest of a revision follows in the next response. */
   batch(complete: boolean): void {
-    if (complete && this.#revision >= this.#last) this.#onEnd();
+    if (complete && this.#seenRevision >= this.#lastRevision) this.#onEnd();
   }
 }

@@ -31,7 +31,7 @@ export async function printChanges(compared: DiffResult, options: PrintChangesOp
   // output.
   const dropped = { count: 0, timeline: Infinity };
   await output.write(isJson ? documentStart(before, after) : sidesText(before, after));
-  const textOf = (change: KeyChange, values?: ValuesOfChange): string => {
+  const countAndFormat = (change: KeyChange, values?: ValuesOfChange): string => {
     const isFirst = counts.created + counts.changed + counts.deleted === 0;
     counts[change.change]++;
     if (change.timeline !== undefined) {
@@ -41,19 +41,21 @@ export async function printChanges(compared: DiffResult, options: PrintChangesOp
     return isJson ? `${isFirst ? '' : ','}\n${changeDocument(change, values)}` : changeLine(change, words);
   };
   if (readValues === undefined && Symbol.iterator in changes) {
-    // Wait for the output only when its buffer is full. Awaiting each of 100,000 lines separately would take longer than printing them.
-    for (const change of changes) if (output.add(textOf(change)) && !(await output.flush())) return;
+    // Wait for the output only when its buffer is full (`add` returns true). Awaiting each of 100,000 lines separately would take longer
+    // than printing them. `flush` and `write` return false once the reader has closed the pipe.
+    for (const change of changes) if (output.add(countAndFormat(change)) && !(await output.flush())) return;
   } else {
     for await (const change of changes) {
       const stored = await readValues?.(change);
-      const plain = (value: Uint8Array | undefined) => value && (decryption?.value(change.key, value) ?? value);
-      const values = stored && { before: plain(stored.before), after: plain(stored.after) };
+      const decrypt = (value: Uint8Array | undefined) => value && (decryption?.value(change.key, value) ?? value);
+      const values = stored && { before: decrypt(stored.before), after: decrypt(stored.after) };
       const diff = isJson || values === undefined ? '' : await diffText(values.before, values.after);
-      if (!(await output.write(textOf(change, values) + diff))) return;
+      if (!(await output.write(countAndFormat(change, values) + diff))) return;
     }
   }
   const { created, changed, deleted } = counts;
   const total = created + changed + deleted;
+  // Hints about keys that may be missing come before an empty result, and otherwise after the output.
   if (total === 0) await compared.explainMissing({ isEmpty: true });
   if (isJson) await output.write(`\n],"created":${created},"changed":${changed},"deleted":${deleted}}\n`);
   else await output.write(totalsText(counts));
@@ -64,12 +66,12 @@ export async function printChanges(compared: DiffResult, options: PrintChangesOp
 }
 
 function changeLine({ key, change, revision, timeline }: KeyChange, words: ChangeWords): string {
-  const at = revision === undefined ? '' : formatCount(revision);
-  const only =
+  const revisionText = revision === undefined ? '' : formatCount(revision);
+  const timelineNote =
     timeline === undefined
       ? ''
       : ownText({ en: `  (only in timeline ${timeline})`, zh: `  （仅见于时间线 ${timeline}）` });
-  return `${MARKS[change]} ${words[change]}  ${at.padStart(13)}  ${keyText(key)}${only}\n`;
+  return `${MARKS[change]} ${words[change]}  ${revisionText.padStart(13)}  ${keyText(key)}${timelineNote}\n`;
 }
 
 /** Builds the JSON of a change by concatenation, because `JSON.stringify` of 100,000 objects takes longer than finding the changes. */
@@ -77,11 +79,11 @@ function changeDocument(
   { key, change, revision, storedBytes, timeline }: KeyChange,
   values: ValuesOfChange | undefined,
 ): string {
-  const at = revision === undefined ? '' : `,"revision":${revision}`;
-  const only = timeline === undefined ? '' : `,"timeline":${timeline}`;
+  const revisionText = revision === undefined ? '' : `,"revision":${revision}`;
+  const timelineNote = timeline === undefined ? '' : `,"timeline":${timeline}`;
   const before = values?.before === undefined ? '' : `,"before":"${asBase64(values.before)}"`;
   const after = values?.after === undefined ? '' : `,"after":"${asBase64(values.after)}"`;
-  return `{"key":${quoted(keyText(key))},"change":"${change}"${at}${only},"bytes":${storedBytes}${before}${after}}`;
+  return `{"key":${quoted(keyText(key))},"change":"${change}"${revisionText}${timelineNote},"bytes":${storedBytes}${before}${after}}`;
 }
 
 /** Quotes a key for JSON. Only quotes and backslashes need escaping, because the text of a key has no control characters. */
@@ -100,11 +102,11 @@ function sidesText(before: ComparedSide, after: ComparedSide): string {
 }
 
 function describeSide({ revision, timeline, observedMs }: ComparedSide): string {
-  const number = `revision ${formatCount(revision)}`;
+  const revisionName = `revision ${formatCount(revision)}`;
   const position =
     timeline === undefined
-      ? number
-      : ownText({ en: `${number} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${number}` });
+      ? revisionName
+      : ownText({ en: `${revisionName} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${revisionName}` });
   if (observedMs === undefined) return position;
   const time = formatReached(observedMs);
   return ownText({ en: `${position}, reached by ${time}`, zh: `${position}，不晚于 ${time}` });

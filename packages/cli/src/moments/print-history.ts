@@ -18,7 +18,7 @@ interface HistoryPrintOptions {
 
 type Change = Pick<HistoryEntry, 'key' | 'put'>;
 
-const HEAD = {
+const TABLE_HEADER = {
   en: `     revision  time                   change         size  lease             key\n`,
   zh: `     revision  时间                   操作           大小  租约              key\n`,
 };
@@ -32,33 +32,34 @@ export async function printHistory(
   { diff, output: format, decryption, folder }: HistoryPrintOptions,
 ): Promise<void> {
   const output = new ByteOutput(process.stdout);
-  const values = new LastValues();
-  let count = 0;
-  const withPlainValue = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
+  const lastValues = new LastValues();
+  let entryCount = 0;
+  const decrypted = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
     decryption && entry.put ? { ...entry, put: decryption.pair(entry.put) } : entry;
   if (format === 'json') await output.write(documentStart(origin));
   // `earlier` yields each key's value from before the listed range. --diff compares the key's first listed change with that value.
-  else if (diff && earlier !== undefined) for await (const entry of earlier()) values.replace(entry);
+  else if (diff && earlier !== undefined) for await (const entry of earlier()) lastValues.replace(entry);
   for await (const stored of entries) {
-    const entry = diff ? withPlainValue(stored) : stored;
-    const replaced = diff ? values.replace(stored) : undefined;
-    const before = replaced && withPlainValue({ put: replaced }).put.value;
-    if (format === 'table' && count === 0) await output.write(ownText(HEAD));
-    const { isShown = true, before: summary } = folder?.next(stored) ?? {};
-    if (summary !== undefined) await output.write(ownText(summary));
+    const entry = diff ? decrypted(stored) : stored;
+    const previousPair = diff ? lastValues.replace(stored) : undefined;
+    const previousValue = previousPair && decrypted({ put: previousPair }).put.value;
+    if (format === 'table' && entryCount === 0) await output.write(ownText(TABLE_HEADER));
+    const { isShown = true, before: runSummary } = folder?.next(stored) ?? {};
+    if (runSummary !== undefined) await output.write(ownText(runSummary));
     if (!isShown) {
-      count++;
+      entryCount++;
       continue;
     }
     const text =
       format === 'json'
-        ? `${count === 0 ? '' : ','}\n${entryDocument(entry, diff)}`
-        : entryLine(entry) + noteLine(entry) + (diff ? await diffText(before, entry.put?.value) : '');
-    count++;
+        ? `${entryCount === 0 ? '' : ','}\n${entryDocument(entry, diff)}`
+        : entryLine(entry) + noteLine(entry) + (diff ? await diffText(previousValue, entry.put?.value) : '');
+    entryCount++;
+    // `write` returns false once the reader has closed the pipe.
     if (!(await output.write(text))) return;
   }
   if (format === 'json') await output.write('\n]}\n');
-  else if (count === 0) await output.write(ownText(NO_CHANGE));
+  else if (entryCount === 0) await output.write(ownText(NO_CHANGE));
   for (const line of folder?.end() ?? []) await output.write(ownText(line));
   await output.flush();
   if (diff) decryption?.assertAllDecrypted();
@@ -74,14 +75,13 @@ class LastValues {
   readonly #values = new Map<string, KeyValue>();
   #bytes = 0;
 
-  /** Stores the new value and returns the previous one. */
   replace({ key, put }: Change): KeyValue | undefined {
     const name = key.toString('latin1');
-    const before = this.#values.get(name);
-    this.#bytes += (put?.value.length ?? 0) - (before?.value.length ?? 0);
+    const previousValue = this.#values.get(name);
+    this.#bytes += (put?.value.length ?? 0) - (previousValue?.value.length ?? 0);
     if (put === undefined) this.#values.delete(name);
     else this.#values.set(name, put);
-    if (this.#bytes <= CACHED_BYTES_MAX) return before;
+    if (this.#bytes <= CACHED_BYTES_MAX) return previousValue;
     throw new EtcdOpsError('LIMIT_EXCEEDED', {
       message: {
         en: `The values of the selected keys exceed ${formatBytes(CACHED_BYTES_MAX)}, which is too much to compare`,
@@ -102,9 +102,10 @@ function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: 
   return `${formatCount(revision).padStart(13)} ${time.padEnd(22)} ${change.padEnd(6)}  ${size.padStart(9)}  ${lease.padEnd(16)}  ${keyText(key)}\n`;
 }
 
+/** Returns the JSON of `origin` without its closing brace, followed by the start of the `history` array. */
 function documentStart(origin: { cluster?: string; timeline?: number }): string {
-  const facts = JSON.stringify(origin).slice(0, -1);
-  return `${facts}${facts === '{' ? '' : ','}"history":[`;
+  const unclosed = JSON.stringify(origin).slice(0, -1);
+  return `${unclosed}${unclosed === '{' ? '' : ','}"history":[`;
 }
 
 function entryDocument(

@@ -10,7 +10,7 @@ import { metadataOf, withoutManagers } from './shown-object.ts';
  * rest or are not objects are skipped, and reported through `tell`.
  */
 export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedText) => void): PairPrinter {
-  let shown = 0;
+  let printedCount = 0;
   const isJson = format === 'json';
   return {
     begin: () => (isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : ''),
@@ -31,8 +31,8 @@ export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedTex
         });
         return [];
       }
-      const object = withRevision(withoutManagers(stored.object), pair);
-      const isFirst = shown++ === 0;
+      const object = withResourceVersion(withoutManagers(stored.object), pair);
+      const isFirst = printedCount++ === 0;
       if (isJson) return [isFirst ? '\n' : ',\n', formatJson(object, 2)];
       return [isFirst ? '' : '---\n', renderYaml(object)];
     },
@@ -41,6 +41,6 @@ export function objectPrinter(format: 'yaml' | 'json', tell: (text: LocalizedTex
 }
 
 /** Adds the key's revision to an object as its `resourceVersion`. The API server shows that field, but does not store it in etcd. */
-function withRevision(object: JsonObject, { modRevision }: KeyValue): JsonObject {
+function withResourceVersion(object: JsonObject, { modRevision }: KeyValue): JsonObject {
   return { ...object, metadata: { ...metadataOf(object), resourceVersion: String(modRevision) } };
 }

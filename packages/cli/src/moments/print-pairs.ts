@@ -44,7 +44,10 @@ function simplePrinter({ keysOnly, printValueOnly, hex, isTerminal }: PrintOptio
   };
 }
 
-/** Prints one document, with keys and values in base64. Leases are 64-bit numbers, which JSON.stringify cannot write. */
+/**
+ * Prints one JSON document, with keys and values in base64. It is built by hand, because JSON.stringify cannot write a 64-bit lease.
+ * As in etcdctl, empty fields are omitted, so the first pair opens the array `kvs`, and `end` closes it only if there was a pair.
+ */
 function jsonPrinter({ keysOnly }: PrintOptions): PairPrinter {
   return {
     begin: ({ cluster, timeline, revision, observedMs }) => {
@@ -57,8 +60,8 @@ function jsonPrinter({ keysOnly }: PrintOptions): PairPrinter {
       lease === 0n ? '}' : `,"lease":${lease}}`,
     ],
     end: ({ count, printed }) => {
-      const isCut = printed > 0 && printed < count;
-      return `${printed > 0 ? ']' : ''}${isCut ? ',"more":true' : ''}${count > 0 ? `,"count":${count}` : ''}}\n`;
+      const hasMore = printed > 0 && printed < count;
+      return `${printed > 0 ? ']' : ''}${hasMore ? ',"more":true' : ''}${count > 0 ? `,"count":${count}` : ''}}\n`;
     },
   };
 }

@@ -60,22 +60,26 @@ function localContext(options: ReadOptions, { opened, ...shared }: Scope): Local
   return { ...shared, backups, cluster, progress, scratchDir: options.tempDir, onHint: say, onWarnings: sayWarnings };
 }
 
+/** Returns lazy access to the backups. `open` resolves a point in time, and `openPlanned` opens a revision that is already resolved. */
 function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: ProgressLine): ReadBackups {
   // `history` does not have the cache flags of `SourceOptions`. The cast is safe, because that command never opens a point in time.
-  const source = options as ReadOptions & SourceOptions;
+  const sourceOptions = options as ReadOptions & SourceOptions;
   const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
-  const layout = once(() => layoutForRead(source, signal));
+  const layout = once(() => layoutForRead(sourceOptions, signal));
   const moments = new Map<string, Promise<StoredMoment>>();
   const open: ReadBackups['open'] = (point) => {
-    const at = momentOptionsAt(point, source);
-    const name = JSON.stringify(at, (_name, value: unknown) => (value instanceof Set ? [...value] : value));
-    if (!moments.has(name)) {
+    const momentOptions = momentOptionsAt(point, sourceOptions);
+    // Each point in time is opened only once. JSON.stringify would write every set as `{}`, so sets are converted to arrays.
+    const cacheKey = JSON.stringify(momentOptions, (_name, value: unknown) =>
+      value instanceof Set ? [...value] : value,
+    );
+    if (!moments.has(cacheKey)) {
       moments.set(
-        name,
-        openSource(at, signal, layout).then((moment) => opened.use(moment)),
+        cacheKey,
+        openSource(momentOptions, signal, layout).then((moment) => opened.use(moment)),
       );
     }
-    return moments.get(name)!;
+    return moments.get(cacheKey)!;
   };
   if (namesFile(options)) {
     const file = async (): Promise<string> =>
@@ -90,13 +94,14 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
       const { store, inventory, identities, isTranslated } = await repository();
       const restoreTo = { kind: 'revision' as const, revision, timeline };
       // A temporary conversion of another tool's backups is not cached.
-      const cache = { ...momentCacheOf(source), ...(isTranslated && { bytesMax: 0 }) };
+      const cache = { ...momentCacheOf(sourceOptions), ...(isTranslated && { bytesMax: 0 }) };
       const opening = openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
       return opened.use(await opening.finally(() => line.clear()));
     },
   };
 }
 
+/** Returns a function that calls `make` on first use, and then reuses its promise. */
 function once<Value>(make: () => Promise<Value>): () => Promise<Value> {
   let made: Promise<Value> | undefined;
   return () => (made ??= make());

@@ -25,8 +25,8 @@ export interface RemoteReader extends AsyncDisposable {
 
 /** Connects to the NATS of --nats, so that the fleet's restorer services read the backups in place of this process. */
 export async function connectReader(options: RemoteOptions): Promise<RemoteReader> {
-  const asked = requestOptions(options);
-  const access = natsAccess(asked);
+  const natsOptions = requestOptions(options);
+  const access = natsAccess(natsOptions);
   if (access === undefined) {
     throw new EtcdOpsError('USAGE', {
       message: { en: '--nats does not specify a server', zh: '--nats 没有指明服务器' },
@@ -34,7 +34,8 @@ export async function connectReader(options: RemoteOptions): Promise<RemoteReade
   }
   // The NATS client is imported lazily, because reading local backups does not need it.
   const { connectBus, inboxPrefix } = await import('@etcd-ops/bus');
-  const role = inboxRole(asked, 'reader-ops');
+  // A NATS user may subscribe only to the inbox of its own role.
+  const role = inboxRole(natsOptions, 'reader-ops');
   const prefix = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
   const bus = await connectBus({ ...access, name: 'etcd-ops read', ...prefix });
   const line = new ProgressLine(process.stderr, options.progress);
@@ -65,22 +66,28 @@ export function sayWarnings(moment: Pick<MomentDescription, 'warnings' | 'warnin
 /** Converts the flags that select a point in time, such as --revision, --time and --before-delete, into the fields of a request. */
 export function momentFields(options: MomentOptions): MomentPoint & { beforeDeleteSelected?: true } {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, timeline, allowOlder } = options;
-  const isOlder = allowOlder ? true : undefined;
+  const orOlder = allowOlder ? true : undefined;
   // A --before-delete without a value ('') refers to the selected keys. That is the default of undelete, so the field is left out.
-  const ofKey = beforeDelete === '' ? undefined : beforeDelete;
-  const named = { revision, time: isoTime(time), snapshot, beforeDelete: ofKey, beforeDeletePrefix, timeline };
-  const ofObjects = {
+  const deletedKey = beforeDelete === '' ? undefined : beforeDelete;
+  const point = {
+    revision,
+    time: isoTime(time),
+    snapshot,
+    beforeDelete: deletedKey,
+    beforeDeletePrefix,
+    timeline,
+  };
+  const objectDeletion = {
     beforeDeleteNamespace: options.beforeDeleteNamespace,
     beforeDeleteSelected: options.beforeDeleteObjects && true,
   };
-  return given({ ...named, ...ofObjects, allowOlder: isOlder });
+  return given({ ...point, ...objectDeletion, allowOlder: orOlder });
 }
 
 export function isoTime(ms: number | undefined): string | undefined {
   return ms === undefined ? undefined : new Date(ms).toISOString();
 }
 
-/** Returns the fields that are not undefined. */
 export function given(fields: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

@@ -27,11 +27,12 @@ export async function diffText(before: Uint8Array | undefined, after: Uint8Array
  * lines. Objects of Kubernetes are compared as YAML, and other binary data is escaped.
  */
 export async function diffValues(before: Uint8Array | undefined, after: Uint8Array | undefined): Promise<string[]> {
-  const old = (await objectLines(before)) ?? linesOf(before);
-  const fresh = (await objectLines(after)) ?? linesOf(after);
-  return diffLines(old, fresh);
+  const linesBefore = (await objectLines(before)) ?? linesOf(before);
+  const linesAfter = (await objectLines(after)) ?? linesOf(after);
+  return diffLines(linesBefore, linesAfter);
 }
 
+/** Returns a Kubernetes object as lines of YAML, or undefined if the value is not a readable object. */
 async function objectLines(value: Uint8Array | undefined): Promise<string[] | undefined> {
   if (value === undefined || !OBJECT_STARTS.some((start) => start.equals(value.subarray(0, start.length)))) {
     return undefined;
@@ -42,6 +43,7 @@ async function objectLines(value: Uint8Array | undefined): Promise<string[] | un
     import('../output/render-object.ts'),
   ]);
   const stored = readStoredObject(value);
+  // A compressed object that cannot be unpacked is shown as raw bytes, after the reason.
   if (stored.form === 'unreadable' && stored.frameProblem !== undefined) {
     return [`(${stored.frameProblem[terminalLanguage()]})`, ...linesOf(value)];
   }

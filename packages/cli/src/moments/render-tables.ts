@@ -53,6 +53,7 @@ export async function renderTables(
 }
 
 async function tableOf(location: ObjectLocation, { readValue }: TableOptions): Promise<ObjectTable> {
+  // Only built-in resources have a `kind` here. The columns of a custom resource come from its CustomResourceDefinition.
   if (location.kind !== undefined) return builtInTable(location.kind);
   const key = definitionKeyOf(location);
   const value = key === undefined ? undefined : await readValue(key);
@@ -60,15 +61,17 @@ async function tableOf(location: ObjectLocation, { readValue }: TableOptions): P
   return customTable(definition && 'object' in definition ? toServedVersion(definition.object) : undefined);
 }
 
-function renderKind({ location, table, rows }: KindRows, options: TableOptions, namesKind: boolean): string {
+function renderKind({ location, table, rows }: KindRows, options: TableOptions, prefixesNames: boolean): string {
   const { kind, plural, group, namespace } = location;
-  const prefix = namesKind ? `${[kind?.toLowerCase() ?? plural, group].filter(Boolean).join('.')}/` : '';
-  const shown = [...table.columns.entries()].filter(([, { priority }]) => options.isWide || priority === 0);
+  // With several tables, kubectl writes the kind before each name, as in `deployment.apps/web`. Columns with a priority need `-o wide`.
+  const namePrefix = prefixesNames ? `${[kind?.toLowerCase() ?? plural, group].filter(Boolean).join('.')}/` : '';
+  const shownColumns = [...table.columns.entries()].filter(([, { priority }]) => options.isWide || priority === 0);
+  // The first column, NAMESPACE, is removed again unless it is wanted and the kind has namespaces.
   const lines = [
-    ['NAMESPACE', ...shown.map(([, { name }]) => name.toUpperCase())],
+    ['NAMESPACE', ...shownColumns.map(([, { name }]) => name.toUpperCase())],
     ...rows.map((row) => [
       row.namespace,
-      ...shown.map(([index, { name }]) => `${name === 'Name' ? prefix : ''}${cellText(row.cells[index])}`),
+      ...shownColumns.map(([index, { name }]) => `${name === 'Name' ? namePrefix : ''}${cellText(row.cells[index])}`),
     ]),
   ].map((cells) => (options.showsNamespace && namespace !== undefined ? cells : cells.slice(1)));
   const widths = lines[0]!.map((_, index) =>

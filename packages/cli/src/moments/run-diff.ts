@@ -21,28 +21,29 @@ import type { DiffOptions } from './diff-flags.ts';
  * Runs `etcd-ops diff FROM [TO] [KEYS]`: prints which keys were created, changed and deleted between two points in time. Each point is a
  * time, a revision, `latest` (the newest backup) or `live` (the running cluster).
  */
-export async function runDiff(typed: DiffOptions, first: string | undefined, more: readonly string[]): Promise<void> {
+export async function runDiff(options: DiffOptions, first: string | undefined, more: readonly string[]): Promise<void> {
   // `diff --from-file FILE` without a point in time compares the file with the running cluster.
-  const isFileWithoutMoment = namesFile(typed) && !namesMomentOfFile(first);
+  const isFileWithoutMoment = namesFile(options) && !namesMomentOfFile(first);
   if (first === undefined && !isFileWithoutMoment) throw noMoment();
-  const [from, to, words] = isFileWithoutMoment
+  const [from, to, keyWords] = isFileWithoutMoment
     ? ['latest', 'live', first === undefined ? [] : [first, ...more]]
-    : [first!, ...(await splitArguments(typed, first!, more))];
-  const [before, after] = [await readMomentWord(from, typed), await readMomentWord(to, typed)];
-  checkKubeconfigFlags(typed);
-  if (typed.kubeconfig !== undefined && before.kind !== 'live' && after.kind !== 'live') throw noLiveSide(from);
-  const decryption = await openDecryption(typed);
+    : [first!, ...(await splitArguments(options, first!, more))];
+  const [before, after] = [await readMomentWord(from, options), await readMomentWord(to, options)];
+  checkKubeconfigFlags(options);
+  if (options.kubeconfig !== undefined && before.kind !== 'live' && after.kind !== 'live') throw noLiveSide(from);
+  const decryption = await openDecryption(options);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  const context = await openReadContext(typed, { opened, signal: cancel.signal, encryption: decryption?.config });
-  const settled = await settleWords(typed, words, keysAt({ allowOlder: true, isLookup: true }, context));
-  const { timeline, destination, allowOlder, values, output } = typed;
+  const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
+  // The keys of the newest backup decide whether a word such as `pods` is a key or a Kubernetes kind.
+  const settled = await settleWords(options, keyWords, keysAt({ allowOlder: true, isLookup: true }, context));
+  const { timeline, destination, allowOlder, values, output } = options;
   const fields = given({ timeline, destination, allowOlder: allowOlder || undefined, values: values || undefined });
   // With `nothing: true`, the user may omit the key selection.
   const request = { ...requestOf(settled, { nothing: true }), ...fields, from: before, to: after };
-  const api = await openApiServer(typed, { opened, signal: cancel.signal });
+  const api = await openApiServer(options, { opened, signal: cancel.signal });
   const compared = await readDiff(request, { ...context, ...(api && { api }) }).catch((error: unknown) => {
-    throw withEarliestDiff(error, after, [to, ...words]);
+    throw suggestOldestStart(error, after, [to, ...keyWords]);
   });
   await printChanges(compared, { output, decryption });
   compared.assertComplete?.();
@@ -56,18 +57,20 @@ async function splitArguments(
   options: DiffOptions,
   first: string,
   more: readonly string[],
-): Promise<[to: string, words: readonly string[]]> {
+): Promise<[to: string, keyWords: readonly string[]]> {
   const [second, ...rest] = more;
   if (second === undefined || second.startsWith('/')) return ['latest', more];
   const mayBeKind = (options.allNamespaces || namesObjects(options)) && /^[a-z][\w.,/-]*$/i.test(second);
-  if (!mayBeKind || (kindOfMoment(second) ?? 'snapshot') !== 'snapshot') return [second, rest];
+  // A plain name parses as `snapshot`, which is also how a pin is named. Any other result is clearly a point in time.
+  if (!mayBeKind || (tryParseMomentKind(second) ?? 'snapshot') !== 'snapshot') return [second, rest];
   // Decide whether the second argument can be the name of a pin. A pin may have the same name as a Kubernetes kind, such as `deploy`. Even
-  // if such a pin exists, `deploy` in `diff 10m deploy -A` must still mean the kind.
-  const mayBePin = kindOfMoment(first) === 'snapshot' || /^[^.]*[-_\d]/.test(second);
+  // if such a pin exists, `deploy` in `diff 10m deploy -A` must still mean the kind. So the word can be a pin only if FROM is
+  // one too, or if the word has a hyphen, underscore or digit before any dot, as in `before-upgrade`.
+  const mayBePin = tryParseMomentKind(first) === 'snapshot' || /^[^.]*[-_\d]/.test(second);
   return mayBePin && findPin(await readPins(options), second) !== undefined ? [second, rest] : ['latest', more];
 }
 
-function kindOfMoment(word: string): MomentWord['kind'] | undefined {
+function tryParseMomentKind(word: string): MomentWord['kind'] | undefined {
   try {
     return parseMomentWord(word, { nowMs: Date.now() }).kind;
   } catch (error) {
@@ -81,7 +84,7 @@ function kindOfMoment(word: string): MomentWord['kind'] | undefined {
  * backup.
  * @param rest The arguments after the earlier point in time.
  */
-function withEarliestDiff(error: unknown, after: MomentWord, rest: readonly string[]): unknown {
+function suggestOldestStart(error: unknown, after: MomentWord, rest: readonly string[]): unknown {
   if (!isEtcdOpsError(error, 'TIME_NOT_RESTORABLE')) return error;
   const { code, message, facts } = error;
   const { beginsAt } = facts;

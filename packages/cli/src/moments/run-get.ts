@@ -38,16 +38,17 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   // With `end: true`, a second key is the end of a range, as in etcdctl.
   const request = requestOf(settled, { end: true });
   const moment = momentFields(withDeletion(settled.options, request));
-  const found = await readKeys({ ...request, ...moment, ...readFields(options) }, context);
+  const found = await readKeys({ ...request, ...moment, ...readLimitFields(options) }, context);
   const output = new ByteOutput(process.stdout);
   const decrypt = (pair: KeyValue): KeyValue => decryption?.pair(pair) ?? pair;
   const format = chooseFormat(options, namesObjects(request));
+  // `printed` is the number of printed keys. It stays undefined with --count-only, and if the reader has closed the pipe.
   let printed: number | undefined;
   if (options.countOnly && (format === 'simple' || format === 'tables')) await output.write(`${await found.count()}\n`);
   else if (format === 'tables') {
     const { printTables } = await import('./print-tables.ts');
-    const job = { options, request, asked: moment, facts: found.moment.facts, context, decrypt, output };
-    printed = await printTables(pairsOf(found.moment, options), job);
+    const tableJob = { options, request, asked: moment, facts: found.moment.facts, context, decrypt, output };
+    printed = await printTables(pairsOf(found.moment, options), tableJob);
   } else {
     const basePrinter = await choosePrinter(options, format, namesObjects(request));
     const printer: PairPrinter = { ...basePrinter, pair: (pair, isFirst) => basePrinter.pair(decrypt(pair), isFirst) };
@@ -58,7 +59,8 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   // With --count-only, do not search the history for a hint about missing keys. Scripts use that flag to check quickly whether a key
   // exists.
   if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
-  if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
+  if (printed === 0 && request.prefix === undefined) sayNotFound(request, found.moment.facts.revision);
+  // A user of kubectl may type `get backups` and mean another command.
   const [word = ''] = words;
   if (printed === 0 && /^(?:backups|snapshots|pins|clusters|members|status|health)$/.test(word)) {
     const meant = `etcd-ops ${commandForWord(word) ?? word}`;
@@ -77,7 +79,7 @@ function chooseFormat(options: GetOptions, isObjects: boolean): PairFormat | 'ta
 }
 
 /** Returns the request fields that limit how much is read. The restorer service can sort and limit only by key. */
-function readFields(options: GetOptions): object {
+function readLimitFields(options: GetOptions): object {
   const { live, destination, countOnly, limit, sortBy, order } = options;
   return given({
     live,
@@ -89,7 +91,7 @@ function readFields(options: GetOptions): object {
   });
 }
 
-function sayNone(request: KeysRequest, revision: number): void {
+function sayNotFound(request: KeysRequest, revision: number): void {
   const isObjects = namesObjects(request);
   say({
     en: `No such ${isObjects ? 'object' : 'key'} at revision ${revision}`,
@@ -120,9 +122,11 @@ async function printPairs(
   if (!countOnly) {
     for await (const pair of pairsOf(moment, options)) {
       for (const part of printer.pair(pair, printed === 0)) if (!(await output.write(part))) return undefined;
+      // A `limit` of 0 means no limit, and is never reached.
       if (++printed === limit) break;
     }
   }
+  // Counting the keys takes another read. It is needed only if some were not printed, and the format shows the count.
   const hasPrintedAll = !countOnly && printed !== limit;
   const needsCount = options.output !== 'simple';
   const count = hasPrintedAll || !needsCount ? printed : await countKeys();

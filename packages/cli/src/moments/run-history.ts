@@ -16,16 +16,18 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
+  // `settleWords` looks at all keys that have ever existed, to decide whether a word such as `pods` is a key or a Kubernetes kind.
   const settled = await settleWords(options, words, 'backups' in context ? historyOfBackups(context) : undefined);
-  const span = given({ since: isoTime(since), time: isoTime(time), revision, timeline, destination, live });
-  const detail = given({ values: diff || undefined, fields: fields ? undefined : false });
+  const rangeFields = given({ since: isoTime(since), time: isoTime(time), revision, timeline, destination, live });
+  const detailFields = given({ values: diff || undefined, fields: fields ? undefined : false });
+  // To show the difference that a key's first listed change made, its value from before the listed range is needed.
   const needsEarlier = diff && output === 'table';
-  const history = await readHistory({ ...requestOf(settled), ...span, ...detail, needsEarlier }, context);
+  const history = await readHistory({ ...requestOf(settled), ...rangeFields, ...detailFields, needsEarlier }, context);
   // When a whole namespace is listed, routine changes by controllers are hidden. If the user specifies kinds or objects, every change is
   // shown.
   const { namespace, kind, objectName, registryPrefix } = settled.options;
-  const isFolded =
-    output === 'table' && !options.showAll && namespace !== undefined && (kind ?? objectName) === undefined;
+  const isWholeNamespace = namespace !== undefined && (kind ?? objectName) === undefined;
+  const isFolded = output === 'table' && !options.showAll && isWholeNamespace;
   const folder = isFolded ? new (await import('./fold-history.ts')).HistoryFolder(registryPrefix) : undefined;
   await printHistory({ ...history, entries: withHints(history, context) }, { diff, output, decryption, folder });
   noteEarlierTimeline(history.origin.timeline!, history.earlierTimeline);

@@ -14,7 +14,7 @@ import type { UsageOptions } from './usage-flags.ts';
 
 const BUSIEST = { en: 'Written most often:', zh: '写入最频繁的 key：' };
 const NO_SLASH = { en: '(no slash)', zh: '（不含斜杠）' };
-const HEADS = {
+const HEADINGS = {
   size: { en: 'size', zh: '大小' },
   live: { en: 'live', zh: '存活' },
   keys: { en: 'keys', zh: 'key 数' },
@@ -29,15 +29,15 @@ type SinceWord = Extract<MomentWord, { kind: 'time' | 'revision' | 'snapshot' }>
 type Usage = Omit<UsageResult, 'explainMissing'>;
 
 /** Prints how much space each prefix takes, and the most frequently written keys. */
-export async function runUsage(typed: UsageOptions, words: readonly string[]): Promise<void> {
-  const since = typed.since === undefined ? undefined : await parseSince(typed.since, typed);
+export async function runUsage(typedOptions: UsageOptions, words: readonly string[]): Promise<void> {
+  const since = typedOptions.since === undefined ? undefined : await parseSince(typedOptions.since, typedOptions);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  const context = await openReadContext(typed, { opened, signal: cancel.signal });
+  const context = await openReadContext(typedOptions, { opened, signal: cancel.signal });
   // An argument can be an etcd key or a Kubernetes kind. To tell which, the command looks at the keys that existed at the selected point in
   // time. If --before-delete has no value (''), it looks at the keys of the newest state instead.
-  const lookupMoment = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
-  const settled = await settleWords(typed, words, keysAt(lookupMoment, context));
+  const lookupMoment = typedOptions.beforeDelete === '' ? { allowOlder: true } : momentFields(typedOptions);
+  const settled = await settleWords(typedOptions, words, keysAt(lookupMoment, context));
   // A key argument is treated as a prefix, because the size of a single key is rarely of interest.
   const prefix = settled.options.prefix === undefined ? settled.keys[0] : undefined;
   const keys = settled.keys.slice(prefix === undefined ? 0 : 1);
@@ -53,24 +53,22 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
   await usage.explainMissing({ isEmpty: usage.report.total.revisions === 0 });
   if (options.output === 'json') emitJson(documentOf(usage));
   else {
-    emitText(
-      renderUsage(usage, {
-        isPart: (options.prefix || (options.namespace ?? options.kind ?? options.objectName)) !== undefined,
-      }),
-    );
+    // An empty prefix selects all keys.
+    const isPart = (options.prefix || (options.namespace ?? options.kind ?? options.objectName)) !== undefined;
+    emitText(renderUsage(usage, { isPart }));
   }
 }
 
 function documentOf({ report, facts, since }: Usage): object {
   const { databaseBytes = 0, revision, timeline } = facts;
-  const withoutBefore = since === undefined;
+  const omitsBaseline = since === undefined;
   return {
     revision,
     timeline,
     databaseBytes,
     since,
-    total: countsOf(report.total, withoutBefore),
-    prefixes: report.prefixes.map((group) => ({ prefix: keyText(group.prefix), ...countsOf(group, withoutBefore) })),
+    total: countsOf(report.total, omitsBaseline),
+    prefixes: report.prefixes.map((group) => ({ prefix: keyText(group.prefix), ...countsOf(group, omitsBaseline) })),
     busiest: report.busiest.map(({ key, revisions, bytes }) => ({ key: keyText(key), revisions, bytes })),
   };
 }
@@ -106,23 +104,24 @@ export function renderUsage({ report, facts, since }: Usage, { isPart = false } 
 
 function renderBusiest(busiest: UsageReport['busiest']): string {
   return renderTable(
-    [HEADS.revisions, HEADS.size, 'key'].map(ownText),
+    [HEADINGS.revisions, HEADINGS.size, 'key'].map(ownText),
     busiest.map(({ key, revisions, bytes }) => [formatCount(revisions), formatBytes(bytes), keyText(key)]),
   );
 }
 
+/** Returns the JSON fields of a group. `keysBefore` and `liveBytesBefore` are the baseline at --since, and are meaningless without it. */
 function countsOf(
   { keys, liveBytes, revisions, bytes, keysBefore, liveBytesBefore }: UsageTotals,
-  withoutBefore: boolean,
+  omitsBaseline: boolean,
 ): object {
-  return { keys, liveBytes, revisions, bytes, ...(withoutBefore ? {} : { keysBefore, liveBytesBefore }) };
+  return { keys, liveBytes, revisions, bytes, ...(omitsBaseline ? {} : { keysBefore, liveBytesBefore }) };
 }
 
 function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth: boolean): string {
   const hiddenCount = formatCount(prefixCount - groups.length);
-  const growth = withGrowth ? [HEADS.keysGrowth, HEADS.liveGrowth] : [];
+  const growth = withGrowth ? [HEADINGS.keysGrowth, HEADINGS.liveGrowth] : [];
   const table = renderTable(
-    [HEADS.size, HEADS.live, HEADS.keys, HEADS.revisions, ...growth, HEADS.prefix].map(ownText),
+    [HEADINGS.size, HEADINGS.live, HEADINGS.keys, HEADINGS.revisions, ...growth, HEADINGS.prefix].map(ownText),
     groups.map((group) => [
       formatBytes(group.bytes),
       formatBytes(group.liveBytes),
@@ -148,10 +147,7 @@ function formatChange(change: number, format: (size: number) => string): string 
   return change === 0 ? '' : `${change > 0 ? '+' : '-'}${format(Math.abs(change))}`;
 }
 
-/**
- * Parses --since, the time or revision from which growth is measured.
- * @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which cannot be the earlier point in time.
- */
+/** Parses --since, the time or revision from which growth is measured. */
 async function parseSince(since: string, options: UsageOptions): Promise<SinceWord> {
   const word = await readMomentWord(since, options);
   if (word.kind !== 'latest' && word.kind !== 'live') return word;

@@ -15,14 +15,12 @@ export interface SettledWords<Options> {
 
 /**
  * Parses the arguments that select keys, as etcdctl and kubectl do: `KEY --prefix`, `deploy web -n shop`, `deploy/web svc/web`.
- * @param moment The stored keys. They decide whether arguments such as `deploy web` mean etcd keys or Kubernetes objects. If this is not
- * given, the arguments mean keys.
- * @throws SelectionError
+ * @param storedKeys Decide whether `deploy web` means etcd keys or Kubernetes objects. Without them, the arguments mean keys.
  */
 export async function settleWords<Options extends WordOptions>(
   given: Options,
   words: readonly string[],
-  moment: KeySource | undefined,
+  storedKeys: KeySource | undefined,
 ): Promise<SettledWords<Options>> {
   const { namespace: _, ...anyNamespace } = given;
   // As in kubectl, -A overrides -n.
@@ -31,8 +29,9 @@ export async function settleWords<Options extends WordOptions>(
   if (first === undefined) return { options, keys: [] };
   if (options.prefix !== undefined) return withPrefixSwitch(options, words);
   const hasKubernetesFlags = given.allNamespaces || namesObjects(given);
+  // A Kubernetes kind starts with a letter, and --from-key applies only to keys.
   if (!/^[a-z]/i.test(first) || options.fromKey === true) return { options, keys: words };
-  if (!hasKubernetesFlags && (moment === undefined || !(await meansObjects(first, options, moment)))) {
+  if (!hasKubernetesFlags && (storedKeys === undefined || !(await meansObjects(first, options, storedKeys)))) {
     return { options, keys: words };
   }
   if (!hasKubernetesFlags) {
@@ -58,6 +57,7 @@ function withPrefixSwitch<Options extends WordOptions>(
 ): SettledWords<Options> {
   const { prefix, ...others } = options;
   if (/^false$/i.test(prefix!)) return { options: others as Options, keys: words };
+  // A bare --prefix has the value ''. Any value other than '' or `true` is the prefix itself.
   if (!/^(?:|true)$/i.test(prefix!)) return { options, keys: words };
   return { options: { ...options, prefix: words[0] }, keys: words.slice(1) };
 }
@@ -69,14 +69,15 @@ function withPairsAsKinds<Options extends WordOptions>(options: Options): Option
   return isPairs ? ({ ...others, kind: objectName } as Options) : options;
 }
 
+/** Adds the objects that the words name, in one of three forms: `deploy/web svc/api`, `web api` with --kind, or `deploy web api`. */
 function withObjects<Options extends WordOptions>(options: Options, words: readonly string[]): Options {
   const pairs = words.filter((word) => word.includes('/'));
-  const objectName = (names: readonly string[]): Pick<WordOptions, 'objectName'> =>
+  const addNames = (names: readonly string[]): Pick<WordOptions, 'objectName'> =>
     names.length === 0 ? {} : { objectName: [...(options.objectName ?? []), ...names] };
   if (pairs.length === words.length && options.kind === undefined) return { ...options, kind: pairs };
-  if (pairs.length === 0 && options.kind !== undefined) return { ...options, ...objectName(words) };
+  if (pairs.length === 0 && options.kind !== undefined) return { ...options, ...addNames(words) };
   if (pairs.length === 0) {
-    return { ...options, kind: parseList(words[0]!), ...objectName(words.slice(1)) };
+    return { ...options, kind: parseList(words[0]!), ...addNames(words.slice(1)) };
   }
   throw new SelectionError(
     {
@@ -94,13 +95,13 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
  * Decides whether a word such as `pods` means a Kubernetes kind. The word means an etcd key instead if a key of that name exists, or if
  * etcd holds no Kubernetes objects.
  */
-async function meansObjects(word: string, { registryPrefix }: WordOptions, moment: KeySource): Promise<boolean> {
+async function meansObjects(word: string, { registryPrefix }: WordOptions, storedKeys: KeySource): Promise<boolean> {
   const { builtInKind, parseKindWord, selectObjects } = await import('@etcd-ops/kubernetes/objects');
   if (!parseList(word).every((kind) => kind === 'all' || builtInKind(parseKindWord(kind)) !== undefined)) return false;
   const { prefixes } = selectObjects({ kinds: ['namespaces'], registryPrefixes: registryPrefix });
   const key = keyBytes(word);
   return (
-    (await isInAny([moment], { ranges: prefixes.map((prefix) => prefixRange(Buffer.from(prefix))) })) &&
-    !(await isInAny([moment], { ranges: [{ from: key, to: keyAfter(key) }] }))
+    (await isInAny([storedKeys], { ranges: prefixes.map((prefix) => prefixRange(Buffer.from(prefix))) })) &&
+    !(await isInAny([storedKeys], { ranges: [{ from: key, to: keyAfter(key) }] }))
   );
 }

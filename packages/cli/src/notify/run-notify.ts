@@ -18,10 +18,7 @@ import type { NotifyCommandOptions } from './notify-flags.ts';
 
 const VARIABLE = 'ETCD_OPS_SCHEDULER_NOTIFICATIONS';
 
-/**
- * Runs `etcd-ops notify test`: sends a test message to each configured receiver.
- * @throws EtcdOpsError NOTIFICATION_REFUSED if a receiver did not accept the message.
- */
+/** Runs `etcd-ops notify test`: sends a test message to each configured receiver. */
 export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const settings = await settingsOf(options);
@@ -34,21 +31,21 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
     signal: cancel.signal,
     text: options.text,
   });
-  const on = hasReceiver(settings) ? eventsWanted(settings) : [];
+  const events = hasReceiver(settings) ? eventsWanted(settings) : [];
   const refused = channels.filter(({ isDelivered }) => !isDelivered);
-  if (options.output === 'json') emitJson({ channels, on });
+  if (options.output === 'json') emitJson({ channels, on: events });
   else if (refused.length < channels.length) {
-    const taken = channels.filter(({ isDelivered }) => isDelivered);
+    const delivered = channels.filter(({ isDelivered }) => isDelivered);
     const lines = [
-      ...taken.map(({ channel }) => ({
+      ...delivered.map(({ channel }) => ({
         en: `The ${channel} accepted the test message.`,
         zh: `${channel} 已接受测试消息。`,
       })),
     ];
-    if (on.length > 0) {
-      lines.push({ en: `Events that are sent: ${on.join(', ')}.`, zh: `会发送的事件：${on.join('、')}。` });
+    if (events.length > 0) {
+      lines.push({ en: `Events that are sent: ${events.join(', ')}.`, zh: `会发送的事件：${events.join('、')}。` });
     }
-    if (on.length > 0 && !on.includes('problem')) {
+    if (events.length > 0 && !events.includes('problem')) {
       lines.push({
         en: 'Add `problem` to the events that are sent. Otherwise, no notification is sent if etcd loses its quorum.',
         zh: '请把 `problem` 加入列表，否则失去法定人数时不会有通知。',
@@ -60,9 +57,10 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   throw new EtcdOpsError('NOTIFICATION_REFUSED', { message: refused.map(({ reason }) => reason).join('; ') });
 }
 
+/** Reads the receivers from a fleet's file, from the flags, or else from the scheduler's environment variable. */
 async function settingsOf(options: NotifyCommandOptions): Promise<Notifications | undefined> {
-  const ofFlags = await notificationsFromOptions(options);
-  if (options.file !== undefined && ofFlags !== undefined) {
+  const fromFlags = await notificationsFromOptions(options);
+  if (options.file !== undefined && fromFlags !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: 'Receivers are specified both by --file and by --notify-... flags',
@@ -71,9 +69,9 @@ async function settingsOf(options: NotifyCommandOptions): Promise<Notifications 
     });
   }
   if (options.file !== undefined) return (await readFleetFile(options.file)).settings.notifications;
-  if (ofFlags !== undefined) return ofFlags;
-  const given = processEnvironment()[VARIABLE] || undefined;
-  const { data, error } = schedulerSettings.shape.schedulerNotifications.safeParse(given);
+  if (fromFlags !== undefined) return fromFlags;
+  const variableValue = processEnvironment()[VARIABLE] || undefined;
+  const { data, error } = schedulerSettings.shape.schedulerNotifications.safeParse(variableValue);
   if (error === undefined) return data;
   const faults = joinTexts(issueTexts(error.issues, (path) => path.join(': ')));
   throw new EtcdOpsError('CONFIG_INVALID', {

@@ -29,17 +29,19 @@ const GROUPS = {
 type Options = Record<string, unknown>;
 
 /**
- * Returns the flags that select the same backups or cluster from any directory and any shell. Unlike `reachFlags`, the result includes
- * settings from environment variables, files and the spec of a cluster.
+ * Returns the flags that select the same backups or cluster from any directory and any shell. Unlike `reachFlags`, which repeats only the
+ * command line, the result includes settings from environment variables, files and the spec of a cluster.
  */
 export function connectionFlags(group: keyof typeof GROUPS, options: object): string[] {
   const given = withAbsolutePaths(options, GROUPS[group]);
   const { storageProvider = 'Local', bucket, fromFile, dataDir, etcdUsername: user } = options as Options;
-  // The default bucket needs no flag, because `recover` then finds the daemon's repository by itself.
-  const isFound = group === 'repository' && bucket === repositoryFlags.bucket.defaultValue;
-  if (isFound || storageProvider !== 'Local' || (fromFile ?? dataDir) !== undefined) given['bucket'] = bucket;
+  // In three cases the bucket is not made absolute: it is remote, a file is read instead, or it is the default. `flagWords` omits the
+  // default, and `recover` then finds the daemon's repository by itself.
+  const isDefaultBucket = group === 'repository' && bucket === repositoryFlags.bucket.defaultValue;
+  if (isDefaultBucket || storageProvider !== 'Local' || (fromFile ?? dataDir) !== undefined) given['bucket'] = bucket;
   // Pass the etcd user as --write-username too, because commands write keys only as the user of --write-username.
   if (given['writeUsername'] === undefined && typeof user === 'string') {
+    // Without a password file, the user may be `name:password`, and the password must not be shown.
     given['writeUsername'] = given['etcdPasswordFile'] === undefined ? user.split(':')[0] : user;
     given['writePasswordFile'] = given['etcdPasswordFile'];
   }
@@ -77,14 +79,16 @@ export function undoFlags(options: object, call: Pick<Call, 'settings'> | undefi
 function withoutSaved(options: Options & SavedOptions, call: Pick<Call, 'settings'> | undefined): Options {
   const { savedByInit: saved, configPath, output } = options;
   if (saved === undefined || output === 'json') return options;
-  const ofBucketUrl = saved.includes('bucket')
+  // A saved bucket URL also implies the provider and the folder, unless those were set separately.
+  const impliedByBucket = saved.includes('bucket')
     ? ['storageProvider', 'storeFolder'].filter((name) => !call?.settings.has(name))
     : [];
-  const omitted = new Set([...saved, ...ofBucketUrl]);
+  const omitted = new Set([...saved, ...impliedByBucket]);
   const kept = Object.entries(options).filter(([name]) => name === 'clusterName' || !omitted.has(name));
   return { ...Object.fromEntries(kept), config: call?.settings.has('config') ? configPath : undefined };
 }
 
+/** Makes the values of path flags absolute. A path flag is one with shell completion (`completes`), and `-` is not a path. */
 export function withAbsolutePaths(options: object, flags: Flags = GROUPS.fleet): Options {
   const absolute = (path: unknown): unknown =>
     Array.isArray(path) ? path.map(absolute) : typeof path === 'string' && path !== '-' ? resolve(path) : path;

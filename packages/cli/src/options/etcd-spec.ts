@@ -11,6 +11,7 @@ export const ENDPOINTS_DEFAULT: readonly string[] = ['127.0.0.1:2379'];
 
 /** Normalises an endpoint, so that two spellings of one address compare equal. */
 export function addressOf(endpoint: string): string {
+  // For example, `HTTPS://localhost:2379/` becomes `127.0.0.1:2379`.
   return withoutIpv4Brackets(endpoint)
     .toLowerCase()
     .replace(/^https?:\/\//, '')
@@ -21,10 +22,7 @@ export function addressOf(endpoint: string): string {
 /** The connection options. All are optional, because some commands that connect to etcd have only some of the flags. */
 type ConnectionOptions = Partial<EtcdOptions>;
 
-/**
- * Converts the connection flags to the fields of a cluster spec.
- * @throws EtcdOpsError USAGE, CONFIG_INVALID.
- */
+/** Converts the connection flags to the fields of a cluster spec. */
 export function etcdSpecOf(options: ConnectionOptions): EtcdSpec {
   const { tls } = fieldsOfOptions(etcdAccessFlags, options);
   return { endpoints: endpointsOf(options), ...(tls && { tls }), ...authOf(options) };
@@ -37,12 +35,12 @@ export function hasEtcdCredentials({ cert, etcdUsername }: ConnectionOptions): b
 /** `--insecure-transport false` has the same meaning as in etcdctl: no unencrypted connections. */
 function endpointsOf({ endpoints = [...ENDPOINTS_DEFAULT], insecureTransport }: ConnectionOptions): string[] {
   if (insecureTransport !== false) return endpoints;
-  const plain = endpoints.filter((endpoint) => endpoint.startsWith('http://'));
-  if (plain.length > 0) {
+  const unencrypted = endpoints.filter((endpoint) => endpoint.startsWith('http://'));
+  if (unencrypted.length > 0) {
     throw new EtcdOpsError('USAGE', {
       message: {
-        en: `${plain.join(', ')} is unencrypted, which --insecure-transport false does not allow`,
-        zh: `${plain.join('、')} 是明文连接，而 --insecure-transport false 禁止明文`,
+        en: `${unencrypted.join(', ')} is unencrypted, which --insecure-transport false does not allow`,
+        zh: `${unencrypted.join('、')} 是明文连接，而 --insecure-transport false 禁止明文`,
       },
       remedy: {
         en: 'Use https://, or omit --insecure-transport false.',
@@ -80,18 +78,19 @@ export function withoutReplacedUsers(
 function credential(
   username: string | undefined,
   passwordFile: string | undefined,
-  flag: string,
+  passwordFlag: string,
 ): { username: string; passwordFile: string } | undefined {
   if (username === undefined) return undefined;
   if (passwordFile !== undefined) return { username, passwordFile: resolve(passwordFile) };
+  // The message shows only the part before a colon, because the user may have typed `name:password`.
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `No password was given for the etcd user ${username.split(':', 1)[0]}`,
       zh: `用户 ${username.split(':', 1)[0]} 没有密码`,
     },
     remedy: {
-      en: `Use ${flag}. A password on the command line would be visible to every user of the host.`,
-      zh: `请给出 ${flag}；写在命令行上的密码会被本机所有用户看到。`,
+      en: `Use ${passwordFlag}. A password on the command line would be visible to every user of the host.`,
+      zh: `请给出 ${passwordFlag}；写在命令行上的密码会被本机所有用户看到。`,
     },
   });
 }

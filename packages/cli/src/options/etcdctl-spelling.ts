@@ -3,7 +3,6 @@ import { beforeDashes, HELP_FLAGS } from './read-arguments.ts';
 
 export interface Respelt {
   readonly args: readonly string[];
-  /** A note for the user on how the arguments were interpreted. */
   readonly note?: LocalizedText;
 }
 
@@ -14,7 +13,6 @@ const ETCDCTL_COMMANDS: ReadonlySet<string> = new Set(
   ),
 );
 
-/** Maps commands of etcdctl to the etcd-ops commands that do the same job. */
 const EQUIVALENT_COMMANDS: Readonly<Record<string, string>> = {
   alarm: 'recover space',
   compaction: 'recover space',
@@ -31,24 +29,23 @@ const EQUIVALENT_COMMANDS: Readonly<Record<string, string>> = {
 /**
  * Rewrites a command line in etcdctl's style into that of etcd-ops. For example, `snapshot restore FILE` becomes `restore --from-file
  * FILE`, and `snapshot status FILE` becomes `inspect FILE`. For unsupported commands, the error names the alternative.
- * @throws UsageError for `snapshot save` and for etcdctl's other commands.
  */
-export function respell(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
-  const at = beforeDashes(args).findIndex(
+export function respell(args: readonly string[], isOwnCommand: (name: string) => boolean): Respelt {
+  const snapshotAt = beforeDashes(args).findIndex(
     (argument, index) => argument === 'snapshot' && /^(save|restore|status)$/.test(args[index + 1] ?? ''),
   );
-  if (at >= 0) return respellSnapshot(args, at);
+  if (snapshotAt >= 0) return respellSnapshot(args, snapshotAt);
   const [first, ...rest] = args;
   if (first === 'member' && rest[0] === 'list') return { args: ['members', ...rest] };
-  if (first?.startsWith('-') === true) return withCommandFirst(args, isOurs);
-  if (first === undefined || isOurs(first) || !ETCDCTL_COMMANDS.has(first)) return { args };
-  const ours = EQUIVALENT_COMMANDS[first];
+  if (first?.startsWith('-') === true) return withCommandFirst(args, isOwnCommand);
+  if (first === undefined || isOwnCommand(first) || !ETCDCTL_COMMANDS.has(first)) return { args };
+  const equivalent = EQUIVALENT_COMMANDS[first];
   throw new UsageError([
     {
       message: { en: `${first} is a command of etcdctl`, zh: `${first} 是 etcdctl 的命令` },
       remedy: {
-        en: `${ours === undefined ? 'Run' : `Run etcd-ops ${ours}, or`} etcdctl ${first} ...; \`etcd-ops help all\` lists the commands of etcd-ops.`,
-        zh: `请用 ${ours === undefined ? '' : `etcd-ops ${ours}，或 `}etcdctl ${first} ...；\`etcd-ops help all\` 列出 etcd-ops 的全部子命令。`,
+        en: `${equivalent === undefined ? 'Run' : `Run etcd-ops ${equivalent}, or`} etcdctl ${first} ...; \`etcd-ops help all\` lists the commands of etcd-ops.`,
+        zh: `请用 ${equivalent === undefined ? '' : `etcd-ops ${equivalent}，或 `}etcdctl ${first} ...；\`etcd-ops help all\` 列出 etcd-ops 的全部子命令。`,
       },
     },
   ]);
@@ -58,24 +55,28 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
  * Moves the command name to the front of the arguments, because etcdctl and kubectl allow flags before the command. A word directly after a
  * flag may be that flag's value. A word in that position is therefore treated as the command only if no other word is a command name.
  */
-function withCommandFirst(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
+function withCommandFirst(args: readonly string[], isOwnCommand: (name: string) => boolean): Respelt {
   if (/^(?:-[hv]|--help|--help-all|--version)$/.test(args[0]!)) return { args };
-  const commands = [...args.keys()].filter((index) => isOurs(args[index]!) || args[index] === 'member');
-  const at = commands.find((index) => !/^-[^=]*$/.test(args[index - 1]!)) ?? commands[0];
+  const commandIndexes = [...args.keys()].filter((index) => isOwnCommand(args[index]!) || args[index] === 'member');
+  // The pattern matches a flag without an attached `=value`.
+  const at = commandIndexes.find((index) => !/^-[^=]*$/.test(args[index - 1]!)) ?? commandIndexes[0];
   if (at === undefined) return { args };
   // Keep the positional arguments before the flags. After a flag such as --prefix, an argument could be mistaken for the flag's value.
-  const end = beforeDashes(args).length;
-  return at > end ? { args } : respell([...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)], isOurs);
+  const dashesAt = beforeDashes(args).length;
+  return at > dashesAt
+    ? { args }
+    : respell([...args.slice(at, dashesAt), ...args.slice(0, at), ...args.slice(dashesAt)], isOwnCommand);
 }
 
+/** Handles `snapshot save`, `snapshot restore` and `snapshot status`. `at` is the index of the word `snapshot`. */
 function respellSnapshot(args: readonly string[], at: number): Respelt {
   const verb = args[at + 1];
   const before = args.slice(0, at);
   const [file, ...behind] = args.slice(at + 2);
-  const isFile = file !== undefined && !file.startsWith('-');
-  const rest = [...before, ...(isFile ? behind : args.slice(at + 2))];
+  const hasFile = file !== undefined && !file.startsWith('-');
+  const rest = [...before, ...(hasFile ? behind : args.slice(at + 2))];
   if (verb === 'save') {
-    const saved = shellLine([isFile ? file : 'snapshot.db']);
+    const saved = shellLine([hasFile ? file : 'snapshot.db']);
     throw new UsageError([
       {
         message: {
@@ -89,9 +90,9 @@ function respellSnapshot(args: readonly string[], at: number): Respelt {
       },
     ]);
   }
-  const written = isFile ? file : '<file>';
-  const command = verb === 'restore' ? ['restore', '--from-file', written] : ['inspect', written];
-  if (!isFile) {
+  const fileOrPlaceholder = hasFile ? file : '<file>';
+  const command = verb === 'restore' ? ['restore', '--from-file', fileOrPlaceholder] : ['inspect', fileOrPlaceholder];
+  if (!hasFile) {
     const help = rest.filter((argument) => HELP_FLAGS.has(argument));
     if (help.length > 0) return { args: [command[0]!, ...help] };
     throw new UsageError([

@@ -2,7 +2,6 @@ import { type Command, flagName, type Flags } from './define-command.ts';
 import type { Flag } from './flag.ts';
 import { configFlag, verboseFlags } from './general-flags.ts';
 
-/** A flag of a command, together with the name that the help shows for it. */
 export interface NamedFlag {
   /** Key in the command's options: `dataDir`. */
   readonly key: string;
@@ -15,13 +14,13 @@ export interface NamedFlag {
 const impliedVerbose: Flag = { ...verboseFlags.verbose, defaultValue: undefined };
 
 /** Caches the results of `flagsOf`, which runs for each key of a configuration file. Without the cache, a short command is 10 % slower. */
-const namedFlags = new WeakMap<Flags, readonly NamedFlag[]>();
-const settingNames = new WeakMap<readonly NamedFlag[], ReadonlyMap<string, NamedFlag>>();
+const namedFlagsCache = new WeakMap<Flags, readonly NamedFlag[]>();
+const settingsIndexCache = new WeakMap<readonly NamedFlag[], ReadonlyMap<string, NamedFlag>>();
 
 /** Returns every flag of a command. Unless the command defines them, it adds `--config`, and `--verbose` if it works on a cluster. */
 export function flagsOf({ flags }: Pick<Command, 'flags'>): readonly NamedFlag[] {
-  if (!namedFlags.has(flags)) namedFlags.set(flags, nameFlags(flags));
-  return namedFlags.get(flags)!;
+  if (!namedFlagsCache.has(flags)) namedFlagsCache.set(flags, nameFlags(flags));
+  return namedFlagsCache.get(flags)!;
 }
 
 function nameFlags(flags: Flags): NamedFlag[] {
@@ -39,7 +38,6 @@ export function readsConfigFile(command: Pick<Command, 'flags'>): boolean {
   return !('config' in command.flags);
 }
 
-/** Indexes flags by their names and aliases, without leading dashes. */
 export function flagsByName(flags: readonly NamedFlag[]): Map<string, NamedFlag> {
   const byName = new Map<string, NamedFlag>();
   for (const named of flags) {
@@ -50,11 +48,12 @@ export function flagsByName(flags: readonly NamedFlag[]): Map<string, NamedFlag>
 
 /** Indexes flags by the names that environment variables and configuration files use, without leading dashes. */
 export function settingsByName(flags: readonly NamedFlag[]): ReadonlyMap<string, NamedFlag> {
-  if (!settingNames.has(flags)) settingNames.set(flags, indexSettings(flags));
-  return settingNames.get(flags)!;
+  if (!settingsIndexCache.has(flags)) settingsIndexCache.set(flags, indexSettings(flags));
+  return settingsIndexCache.get(flags)!;
 }
 
 function indexSettings(flags: readonly NamedFlag[]): Map<string, NamedFlag> {
+  // A `lineOnly` flag is accepted only on the command line, and `settingNames` are aliases that are accepted only outside it.
   const settings = flags.filter(({ flag }) => flag.lineOnly !== true);
   const byName = flagsByName(settings);
   for (const named of settings) for (const name of named.flag.settingNames ?? []) byName.set(name, named);
@@ -71,7 +70,7 @@ export function spellings({ name, flag }: NamedFlag): string[] {
 }
 
 export function shortForms({ short, otherShort }: Flag): string[] {
-  return [short, otherShort].filter((one) => one !== undefined);
+  return [short, otherShort].filter((form) => form !== undefined);
 }
 
 /** Returns the default value as a user would type it, or undefined if there is no default. */

@@ -12,12 +12,14 @@ export function flagWords(options: object, flags: Flags): string[] {
     if (value === undefined || value === false || value === defaultValue) return [];
     const name = `--${flagName(key)}`;
     if (value === true) return [name];
+    // Only time flags have `readTime`. Their value is in milliseconds since the epoch.
     if (readTime !== undefined) return [name, new Date(value as number).toISOString()];
     // With a password file, a colon is part of the user name, and does not introduce a password.
-    const isWhole = key === 'etcdUsername' && 'etcdPasswordFile' in options && options.etcdPasswordFile !== undefined;
-    return (Array.isArray(value) ? value : [value]).flatMap((one) => [
+    const keepsColon =
+      key === 'etcdUsername' && 'etcdPasswordFile' in options && options.etcdPasswordFile !== undefined;
+    return (Array.isArray(value) ? value : [value]).flatMap((item) => [
       name,
-      isWhole ? String(one) : withoutLogin(key, flag, String(one)),
+      keepsColon ? String(item) : withoutLogin(key, flag, String(item)),
     ]);
   });
 }
@@ -25,6 +27,7 @@ export function flagWords(options: object, flags: Flags): string[] {
 /** Removes the password from `user:password`, and the credentials from a URL. A NATS address can have credentials even without a scheme. */
 export function withoutLogin(key: string, { secret }: Flag, text: string): string {
   if (secret !== undefined) return text.split(':')[0]!;
+  // For example, `user:secret@a,nats://token@b` becomes `a,nats://b`.
   if (key === 'nats') return text.replaceAll(/(^|,)(\w+:\/\/)?[^,]*@/g, '$1$2');
   return text.replaceAll(/(?<=https?:\/\/)[^/,]*@/gi, '');
 }

@@ -35,7 +35,6 @@ export interface FlagSpec extends LocalizedText {
   readonly aliases?: readonly string[];
   /** The help section that lists the flag. By default, the flag is listed among the command's own options. */
   readonly section?: SectionName;
-  /** Names of flags that cannot be combined with this one. */
   readonly conflicts?: readonly string[];
   /**
    * When the boolean flag named in `by` is given, this flag is treated as the flag named in `to`. For example, `--before-delete KEY
@@ -49,7 +48,6 @@ export interface FlagSpec extends LocalizedText {
   readonly behindAt?: string;
   /** The text that help shows instead of the raw default value. */
   readonly defaultText?: LocalizedText;
-  /** A warning that is printed to standard error when the flag is used. */
   readonly warning?: LocalizedText;
   /** Like `warning`, but computed from the options. `origin` is the flag, environment variable or line of the file that set the value. */
   readonly note?: (origin: string, options: Readonly<Record<string, unknown>>) => LocalizedText | undefined;
@@ -90,6 +88,7 @@ export interface FlagSpec extends LocalizedText {
   readonly off?: { value: string | number; field: SpecField; to: false | 0; otherwise?: true };
 }
 
+/** A `list` flag is repeatable. An `unneeded` flag is accepted for compatibility, and ignored. */
 export type FlagKind = 'value' | 'list' | 'boolean' | 'unneeded';
 
 /** `Value` is the type that the command receives; it includes undefined where there is no default. */
@@ -107,6 +106,7 @@ export interface Flag<Value = unknown> extends FlagSpec {
 
 type Defaulted<Value> = FlagSpec & { readonly default: Value };
 
+/** Builds a flag. In the functions below, the overload with a `default` gives a flag whose value is never undefined. */
 function flagOf<Value>(
   spec: FlagSpec & { readonly default?: Value },
   kind: FlagKind,
@@ -127,7 +127,6 @@ export function text(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'text', ...spec }, 'value', isOneLine(spec) ? parseWord : parseText);
 }
 
-/** Defines a flag for the name of a cluster, which is also the name of its repository. */
 export function clusterName(spec: Defaulted<string>): Flag<string>;
 export function clusterName(spec: FlagSpec): Flag<string | undefined>;
 export function clusterName(spec: FlagSpec): Flag<string | undefined> {
@@ -171,9 +170,9 @@ export function duration(spec: Defaulted<string>): Flag<number>;
 export function duration(spec: FlagSpec): Flag<number | undefined>;
 export function duration(spec: FlagSpec & { readonly default?: string }): Flag<number | undefined> {
   const { default: written, ...rest } = spec;
-  const shown =
+  const defaults =
     written === undefined ? {} : { default: parseDuration(written), defaultText: { en: written, zh: written } };
-  return flagOf<number | undefined>({ value: 'duration', form: 'ascii', ...rest, ...shown }, 'value', parseDuration);
+  return flagOf<number | undefined>({ value: 'duration', form: 'ascii', ...rest, ...defaults }, 'value', parseDuration);
 }
 
 /** Defines a flag for a time, parsed into milliseconds since the epoch. `10m` and `14:03` are in the past, unless `direction` is set. */
@@ -212,7 +211,6 @@ export function choice<const Choice extends string>(
   };
 }
 
-/** Defines a repeatable flag with comma-separated values. */
 export function list(spec: Defaulted<string[]>): Flag<string[]>;
 export function list(spec: FlagSpec): Flag<string[] | undefined>;
 export function list(spec: FlagSpec): Flag<string[] | undefined> {
@@ -223,7 +221,6 @@ export function endpoints(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'urls', form: 'ascii', ...spec }, 'list', parseEndpoints);
 }
 
-/** Defines a repeatable flag for comma-separated paths of local files. */
 export function files(spec: FlagSpec): Flag<string[] | undefined> {
   const parse = (given: string): string[] => parseList(given).map(parsePath);
   return flagOf<string[] | undefined>({ value: 'files', ...spec }, 'list', parse);

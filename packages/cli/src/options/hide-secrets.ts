@@ -8,7 +8,7 @@ const MASK = '********';
  * Returns undefined when there is nothing to hide.
  */
 export function withoutSecrets(args: readonly string[], command: Pick<Command, 'flags'>): string[] | undefined {
-  const secretOf = new Map(
+  const secretPartBySpelling = new Map(
     flagsOf(command).flatMap((named) =>
       named.flag.secret === undefined
         ? []
@@ -19,7 +19,7 @@ export function withoutSecrets(args: readonly string[], command: Pick<Command, '
   for (const [index, argument] of args.entries()) {
     const equals = argument.indexOf('=');
     const spelling = equals < 0 ? argument : argument.slice(0, equals);
-    const secret = secretOf.get(spelling);
+    const secret = secretPartBySpelling.get(spelling);
     if (secret === undefined) continue;
     if (equals >= 0) shown[index] = `${spelling}=${masked(argument.slice(equals + 1), secret)}`;
     else if (args[index + 1] !== undefined) shown[index + 1] = masked(args[index + 1]!, secret);
@@ -52,11 +52,13 @@ export function secretMask(
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
 ): (text: string) => string {
+  // Pair each argument with its possible value: the text after `=`, or else the next argument.
   const flagValues = args.map((argument, index): [string, string | undefined] => {
     const [, name = argument, value = args[index + 1]] = /^(-[^=]*)=(.*)$/s.exec(argument) ?? [];
     return [name, value];
   });
   const masks = [...flagValues, ...Object.entries(environment)].flatMap(([name, value = '']) => {
+    // Only flags and the variables of etcd-ops and etcdctl can hold a secret. A user may be given as `name:password`.
     if (!/^(?:-|ETCD)/.test(name) || value === '') return [];
     if (/user(?:name)?$/i.test(name) && /:./s.test(value)) {
       return [{ secret: value, shown: masked(value, 'behind-colon') }];
@@ -69,10 +71,12 @@ export function secretMask(
       { secret: `${name}=${value}`, shown: `${name}=${MASK}` },
     ];
   });
-  const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+  const jsonEscaped = (text: string): string => JSON.stringify(text).slice(1, -1);
+  // Each secret is replaced both as it appears in JSON and as plain text. Replacer functions keep a `$` from being interpreted.
   return (text) =>
     masks.reduce(
-      (rest, { secret, shown }) => rest.replaceAll(inJson(secret), () => inJson(shown)).replaceAll(secret, () => shown),
+      (maskedText, { secret, shown }) =>
+        maskedText.replaceAll(jsonEscaped(secret), () => jsonEscaped(shown)).replaceAll(secret, () => shown),
       withoutSignatures(withoutUserinfo(text)),
     );
 }

@@ -16,6 +16,7 @@ const keepHistory: Flag<string | undefined> = {
     zh: '恢复出的数据库保留多少历史，如 2h 或 10000；all 可能超出配额',
   }),
   parse: (given) => {
+    // Only validate the value, because a request contains it as text.
     parseHistory(given);
     return given;
   },
@@ -33,10 +34,10 @@ const quotaBackendBytes: Flag<number | undefined> = {
   note(origin, options) {
     const quota = Number(options['quotaBackendBytes']);
     if (!(quota > 0 && quota < QUOTA_BYTES_MIN)) return undefined;
-    const meant = `${quota}${quota < 100 ? 'GiB' : 'MiB'}`;
+    const suggestion = `${quota}${quota < 100 ? 'GiB' : 'MiB'}`;
     return {
-      en: `${origin} ${quota} is read as a number of bytes, which is too small for any database. Did you mean ${meant}?`,
-      zh: `${origin} ${quota} 的单位是字节，没有这么小的数据库。您是否想写 ${meant}？`,
+      en: `${origin} ${quota} is read as a number of bytes, which is too small for any database. Did you mean ${suggestion}?`,
+      zh: `${origin} ${quota} 的单位是字节，没有这么小的数据库。您是否想写 ${suggestion}？`,
     };
   },
 };
@@ -61,10 +62,7 @@ export const historyFlags = {
 };
 export type HistoryOptions = OptionsOf<typeof historyFlags>;
 
-/**
- * Converts the history flags to the fields of a request. `--keep-history` overrides the auto-compaction flags.
- * @throws UsageError if the retention is not valid for the auto-compaction mode.
- */
+/** Converts the history flags to the fields of a request. `--keep-history` overrides the auto-compaction flags. */
 export function wantedHistoryOf(options: HistoryOptions): { keepHistory?: string; quotaBackendBytes?: number } {
   const {
     autoCompactionMode: mode = 'periodic',

@@ -32,7 +32,9 @@ const reporters = new WeakMap<object, IdleFlagReporter>();
 
 /** Warns once about each flag on the command line that has no effect in this invocation. */
 export class IdleFlagReporter {
+  /** The typed flags about which no warning has been issued yet. */
   readonly #unreported: Set<Setting>;
+  /** The keys of the watched options that the command has not read so far. */
   readonly #unread = new Set<string>();
   readonly #notes: IdleNotes;
   readonly #pending: LocalizedText[] = [];
@@ -76,6 +78,7 @@ export class IdleFlagReporter {
     for (const { named } of this.#unreported) {
       const { key, flag } = named;
       const isReadEarlier = READ_EARLIER.sections.includes(flag.section ?? 'own') || READ_EARLIER.options.test(key);
+      // A preset, or a flag that also passes on its raw text, may take effect through other options without being read itself.
       const setsOthers = (flag.implies ?? flag.textOption) !== undefined;
       if (isReadEarlier || setsOthers || !(key in options)) {
         continue;

@@ -40,6 +40,7 @@ function findRepeatedPrefix(call: ResolvedCall, key: string): UsageProblem[] {
 }
 
 function findAmbiguousSetting({ options, environment, file, read = (text) => text }: ResolvedCall): UsageProblem[] {
+  // An explicit --prefix says which keys are meant.
   if (options['prefix'] !== undefined) return [];
   const settings = [
     { where: 'ETCD_OPS_PREFIX', text: environment['ETCD_OPS_PREFIX'] ?? '' },
@@ -49,8 +50,9 @@ function findAmbiguousSetting({ options, environment, file, read = (text) => tex
     const text = read(written, 'word');
     // The `prefix` setting is harmless if its value is being used as the cluster name. Even if the user meant it as a key prefix, the
     // command then finds no cluster of that name, and so writes nothing.
-    const isName = !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
-    if (text === '' || isName) return [];
+    const isUsedAsClusterName =
+      !looksLikeKeys(text) && options['fromCluster'] !== true && options['clusterName'] === text;
+    if (text === '' || isUsedAsClusterName) return [];
     const word = shellWord(text);
     return {
       message: {

@@ -55,7 +55,6 @@ export const recipientFlags = {
   },
 };
 
-/** Keys for encrypted backups, on every command that reads them. */
 export const identityFlags = {
   identityFile: files({
     section: 'encryption',
@@ -76,10 +75,7 @@ export type PackingOptions = OptionsOf<typeof packingFlags>;
 export type RecipientOptions = OptionsOf<typeof recipientFlags>;
 export type IdentityOptions = OptionsOf<typeof identityFlags>;
 
-/**
- * Loads the private age keys of --identity-file and --identity-command. Returns undefined without these flags.
- * @throws EtcdOpsError CONFIG_INVALID naming the file and line of the mistake; IDENTITY_COMMAND_FAILED.
- */
+/** Loads the private age keys of --identity-file and --identity-command. Returns undefined without these flags. */
 export async function identitiesOf({
   identityFile = [],
   identityCommand,
@@ -97,10 +93,7 @@ export function recipientsSpecOf(
   return fieldsOfOptions(recipientFlags, options).encryption;
 }
 
-/**
- * Returns the compression and encryption that the flags select for new objects.
- * @throws EtcdOpsError CONFIG_INVALID for an invalid recipient, or a level that the codec does not support.
- */
+/** Returns the compression and encryption that the flags select for new objects. */
 export async function packingOf(options: PackingOptions): Promise<Packing> {
   const spec: RecipientsSpec | undefined = recipientsSpecOf(options);
   const core = await import('./core-packing.ts');

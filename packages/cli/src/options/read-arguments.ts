@@ -44,7 +44,7 @@ class ArgumentReader implements ReadArguments {
   readonly unknown: string[] = [];
   readonly problems: UsageProblem[] = [];
   helpAsked: HelpDetail | undefined;
-  readonly #rest: string[];
+  readonly #unread: string[];
   readonly #byName: ReadonlyMap<string, NamedFlag>;
   readonly #byShort: ReadonlyMap<string, NamedFlag>;
   /**
@@ -55,16 +55,16 @@ class ArgumentReader implements ReadArguments {
   #hasWideningSwitch = false;
 
   constructor(args: readonly string[], flags: readonly NamedFlag[]) {
-    this.#rest = [...args];
+    this.#unread = [...args];
     this.#byName = flagsByName(flags);
     this.#byShort = new Map(flags.flatMap((named) => shortForms(named.flag).map((short) => [short, named] as const)));
     this.#widenableFlag = flags.find(({ name, flag }) => flag.widened !== undefined && isOnLine(name, args));
   }
 
   readAll(): void {
-    for (let next = this.#rest.shift(); next !== undefined; next = this.#rest.shift()) {
+    for (let next = this.#unread.shift(); next !== undefined; next = this.#unread.shift()) {
       const argument = this.#withPlainDashes(next);
-      if (argument === '--') this.behindDashes = this.#rest.splice(0);
+      if (argument === '--') this.behindDashes = this.#unread.splice(0);
       else if (!argument.startsWith('-') || argument === '-') this.positional.push(argument);
       else this.#readFlag(argument);
     }
@@ -75,9 +75,10 @@ class ArgumentReader implements ReadArguments {
 
   /** Converts a long dash back to `--`, because word processors and chat programs replace `--` with a long dash. */
   #withPlainDashes(argument: string): string {
-    const [dashes = '', name = ''] = /^[\u2010-\u2015\u2212]+-?([a-z][a-z-]*)/.exec(argument) ?? [];
+    // For example, `—bucket=b` gives the name `bucket`. The whole match includes the name.
+    const [matched = '', name = ''] = /^[\u2010-\u2015\u2212]+-?([a-z][a-z-]*)/.exec(argument) ?? [];
     const isFlag = this.#byName.has(name) || this.#byName.has(name.replace(/^no-/, ''));
-    return isFlag ? `--${name}${argument.slice(dashes.length)}` : argument;
+    return isFlag ? `--${name}${argument.slice(matched.length)}` : argument;
   }
 
   #readFlag(argument: string): void {
@@ -86,9 +87,9 @@ class ArgumentReader implements ReadArguments {
     const inline = equals < 0 ? undefined : argument.slice(equals + 1);
     // Accept a value that is attached to a short flag, as in kubectl's `-oyaml` and `-lapp=web`. A word such as `-endpoints` is treated as
     // a misspelt long flag instead.
-    const joined = /^-[a-zA-Z][^=]/.test(argument) ? this.#byShort.get(argument[1]!) : undefined;
-    if (joined !== undefined && joined.flag.kind !== 'boolean' && !this.#byName.has(spelling.slice(1))) {
-      this.#readValue(joined, { spelling: argument.slice(0, 2), inline: argument.slice(2) });
+    const attachedTo = /^-[a-zA-Z][^=]/.test(argument) ? this.#byShort.get(argument[1]!) : undefined;
+    if (attachedTo !== undefined && attachedTo.flag.kind !== 'boolean' && !this.#byName.has(spelling.slice(1))) {
+      this.#readValue(attachedTo, { spelling: argument.slice(0, 2), inline: argument.slice(2) });
       return;
     }
     if (HELP_FLAGS.has(spelling)) {
@@ -114,12 +115,12 @@ class ArgumentReader implements ReadArguments {
     { spelling, inline }: { spelling: string; inline: string | undefined },
   ): void {
     const isValue = (text: string | undefined): text is string => text !== undefined && !text.startsWith('-');
-    const value = inline ?? (isValue(this.#rest[0]) ? this.#rest.shift() : undefined);
+    const value = inline ?? (isValue(this.#unread[0]) ? this.#unread.shift() : undefined);
     if (value === undefined || /^(true|false)$/i.test(value)) {
       this.#hasWideningSwitch = value?.toLowerCase() !== 'false';
       return;
     }
-    const other = this.#byName.get(spelling.slice(2))!.name;
+    const ordinaryName = this.#byName.get(spelling.slice(2))!.name;
     const { name, flag } = widened;
     this.problems.push({
       message: {
@@ -127,12 +128,13 @@ class ArgumentReader implements ReadArguments {
         zh: `${spelling} 与 --${name} 同用时不带值，却给了 ${value}`,
       },
       remedy: {
-        en: `To select all keys with this prefix, use --${flag.widened!.to} ${value}. Otherwise use --${other} ${value}.`,
-        zh: `若指以此开头的所有 key，请写 --${flag.widened!.to} ${value}；否则请写 --${other} ${value}。`,
+        en: `To select all keys with this prefix, use --${flag.widened!.to} ${value}. Otherwise use --${ordinaryName} ${value}.`,
+        zh: `若指以此开头的所有 key，请写 --${flag.widened!.to} ${value}；否则请写 --${ordinaryName} ${value}。`,
       },
     });
   }
 
+  /** Reassigns the values of the widenable flag to its wider form, such as `--before-delete-prefix`. */
   #widen(): void {
     const from = this.#widenableFlag!;
     const to = this.#byName.get(from.flag.widened!.to)!;
@@ -144,15 +146,15 @@ class ArgumentReader implements ReadArguments {
   /** Splits a value such as `--revision 184467@2` into `--revision 184467` and `--timeline 2`. */
   #splitAtSign(value: GivenValue): void {
     const { named, spelling, text } = value;
-    const other = named.flag.behindAt === undefined ? undefined : this.#byName.get(named.flag.behindAt);
-    const [, before, behind] = /^\s*([\d,]+)@t?(\d+)\s*$/.exec(text) ?? [];
-    if (other === undefined || before === undefined || behind === undefined) return;
+    const timelineFlag = named.flag.behindAt === undefined ? undefined : this.#byName.get(named.flag.behindAt);
+    const [, revision, timeline] = /^\s*([\d,]+)@t?(\d+)\s*$/.exec(text) ?? [];
+    if (timelineFlag === undefined || revision === undefined || timeline === undefined) return;
     const index = this.given.indexOf(value);
-    this.given[index] = { named, spelling, text: before };
+    this.given[index] = { named, spelling, text: revision };
     // If the flag is repeated, only its final value is used. An `@` in one of its earlier values must not set --timeline.
     if (this.given.findLastIndex((one) => one.named === named) !== index) return;
-    const explicit = this.given.findLast((one) => one.named === other);
-    if (explicit !== undefined && Number(explicit.text) !== Number(behind)) {
+    const explicit = this.given.findLast((one) => one.named === timelineFlag);
+    if (explicit !== undefined && Number(explicit.text) !== Number(timeline)) {
       this.problems.push({
         message: {
           en: `${spelling} ${text} and ${explicit.spelling} ${explicit.text} contradict each other`,
@@ -164,7 +166,7 @@ class ArgumentReader implements ReadArguments {
     }
     // Record the original flag with its value as the spelling. An error about --timeline then shows that the timeline came from the `@` in
     // that value.
-    this.given.push({ named: other, spelling: `${spelling} ${text}`, text: behind });
+    this.given.push({ named: timelineFlag, spelling: `${spelling} ${text}`, text: timeline });
   }
 
   #readNegatedOrUnknown(spelling: string, inline: string | undefined): void {
@@ -185,12 +187,12 @@ class ArgumentReader implements ReadArguments {
     } else {
       this.unknown.push(spelling);
       // Skip the next word, which is most likely the value of the unknown flag. A separate error for it would only confuse the user.
-      if (inline === undefined && this.#rest[0]?.startsWith('-') === false) this.#rest.shift();
+      if (inline === undefined && this.#unread[0]?.startsWith('-') === false) this.#unread.shift();
     }
   }
 
   #readValue(named: NamedFlag, { spelling, inline }: { spelling: string; inline: string | undefined }): void {
-    const [next] = this.#rest;
+    const [next] = this.#unread;
     const isBoolean = named.flag.kind === 'boolean';
     if (inline !== undefined) {
       // kubectl's `--dry-run=client` and `--dry-run=server` both count as true.
@@ -199,6 +201,7 @@ class ArgumentReader implements ReadArguments {
     } else if (isBoolean && !(next !== undefined && SWITCH_WORD.test(next))) {
       this.given.push({ named, spelling, text: 'true' });
     } else if (named.flag.bare !== undefined && (next === undefined || next.startsWith('-'))) {
+      // The flag may be given without a value, and `bare` is then its value.
       this.given.push({ named, spelling, text: named.flag.bare });
     } else if (next === undefined || next.startsWith('--')) {
       this.problems.push({
@@ -210,7 +213,7 @@ class ArgumentReader implements ReadArguments {
       });
     } else {
       this.given.push({ named, spelling, text: next });
-      this.#rest.shift();
+      this.#unread.shift();
     }
   }
 }

@@ -20,7 +20,6 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 export interface OptionSources {
   readonly flags: readonly NamedFlag[];
-  /** The flags on the command line. */
   readonly given: readonly GivenValue[];
   readonly environment: Environment;
   readonly file: readonly FileValue[];
@@ -82,7 +81,7 @@ export function completeSettings(
   }
   Object.assign(options, impliedOptions(flags, options, settings));
   const problems = [...settings.values()].flatMap((setting) => setting.problems);
-  return { options, settings, problems: [...problems, ...conflicts(settings)] };
+  return { options, settings, problems: [...problems, ...conflictProblems(settings)] };
 }
 
 function collectSettings(flags: readonly NamedFlag[], find: (named: NamedFlag) => Setting | undefined): Settings {
@@ -100,12 +99,12 @@ function impliedOptions(
   options: ResolvedOptions['options'],
   settings: Settings,
 ): Record<string, unknown> {
+  // `implies` maps a preset's value to the texts of other options.
   const implied = new Map(flags.flatMap(({ key, flag }) => Object.entries(flag.implies?.[String(options[key])] ?? {})));
   const unsetFlags = flags.filter(({ key }) => implied.has(key) && !settings.has(key));
   return Object.fromEntries(unsetFlags.map(({ key, flag }) => [key, flag.parse(implied.get(key)!)]));
 }
 
-/** Returns the usage error for a value that is invalid for its flag. */
 export function invalidValueProblem(
   origin: string,
   texts: readonly string[],
@@ -126,7 +125,8 @@ function contradictions(named: NamedFlag, sources: readonly { origin: string; te
   if (named.flag.kind === 'list') return [];
   const last = sources.at(-1)!;
   const other = sources.findLast(
-    ({ origin, text }) => positive(origin) !== positive(last.origin) && !isSame(named, text, last.text),
+    ({ origin, text }) =>
+      withoutNegation(origin) !== withoutNegation(last.origin) && !isSameValue(named, text, last.text),
   );
   if (other === undefined) return [];
   const [one, two] = [other, last].map(({ origin, text }) => `${origin} "${text}"`);
@@ -145,11 +145,11 @@ function contradictions(named: NamedFlag, sources: readonly { origin: string; te
 }
 
 /** Converts the spelling `--no-x` to `--x`, so that both count as the same spelling. */
-function positive(spelling: string): string {
+function withoutNegation(spelling: string): string {
   return spelling.replace(/^--no-/, '--');
 }
 
-function isSame({ flag }: NamedFlag, one: string, other: string): boolean {
+function isSameValue({ flag }: NamedFlag, one: string, other: string): boolean {
   if (one === other) return true;
   try {
     return flag.parse(one) === flag.parse(other);
@@ -175,6 +175,7 @@ function readVariable(named: NamedFlag, environment: Environment, read: OptionSo
     .filter(({ text }) => text !== '');
   if (values[0] === undefined) return undefined;
   const { origin, text } = values[0];
+  // The first variable wins, but `contradictions` expects the winner last.
   const problems = contradictions(named, values.toReversed());
   return parseSetting({ named, source: 'variable', origin, written: environment[origin]!, problems }, [text]);
 }
@@ -215,7 +216,8 @@ export function variablesOf({ name, flag }: NamedFlag): string[] {
   return [name, ...(flag.aliases ?? []), ...(flag.settingNames ?? [])].map(variableName);
 }
 
-function conflicts(settings: Settings): UsageProblem[] {
+/** Reports each pair of flags that are set although they cannot be combined, once. */
+function conflictProblems(settings: Settings): UsageProblem[] {
   const origins = new Map([...settings.values()].map(({ named, origin }) => [named.name, origin]));
   const problems: UsageProblem[] = [];
   const reported = new Set<string>();

@@ -24,9 +24,7 @@ const LOCATION_KEYS = [
 
 /**
  * Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and saves them in `options`. If a value looks like a
- * remote bucket but is interpreted as a local directory, the function warns, and saves the presumed bucket in `storeMistakenFor`. Earlier
- * versions of etcd-ops interpreted some paths differently. For example, they took `~/b` literally instead of expanding `~`. If the
- * directory that an earlier version would have used contains backups, the function reports a problem.
+ * remote bucket but is interpreted as a local directory, the function warns, and saves the presumed bucket in `storeMistakenFor`.
  */
 export function settleLocations(
   { options, settings }: Pick<ResolvedOptions, 'options' | 'settings'>,
@@ -36,27 +34,30 @@ export function settleLocations(
   const warnings: LocalizedText[] = [];
   for (const keys of LOCATION_KEYS) {
     const given = settings.get(keys.bucket);
-    const text = options[keys.bucket];
-    if (given === undefined || typeof text !== 'string') continue;
-    // A bucket without its own provider option uses the provider of --bucket.
+    const bucketText = options[keys.bucket];
+    if (given === undefined || typeof bucketText !== 'string') continue;
+    // A bucket without its own provider option uses the provider of --bucket. Its own option counts only if the user has set it.
     const hasOwnProvider = keys.provider in options;
     const givenProvider = hasOwnProvider
       ? settings.get(keys.provider) && options[keys.provider]
       : options['storageProvider'];
     try {
-      const location = parseLocation(text, givenProvider as StoreProvider | undefined);
+      const location = parseLocation(bucketText, givenProvider as StoreProvider | undefined);
       const { provider, bucket, folder } = location;
+      // Warn about a local path that was probably meant as a remote bucket.
       const mistakenFor =
         location.mistakenFor ??
-        (givenProvider === undefined ? guessRemoteBucket(options, text, keys.store) : undefined);
+        (givenProvider === undefined ? guessRemoteBucket(options, bucketText, keys.store) : undefined);
       if (mistakenFor !== undefined) {
         warnings.push(describeMistakenFolder(resolve(bucket), mistakenFor).whole);
         options[`${keys.store}MistakenFor`] = mistakenFor;
       }
+      // A bucket that shares the connection settings of --bucket must also share its account.
       if (hasOwnProvider) settleAccount(options, location, keys.store);
       else if (location.account !== undefined && location.account !== options['storeAccount']) {
-        throw otherAccount(location.account);
+        throw accountConflict(location.account);
       }
+      // Earlier versions read some paths differently, such as `~/b` without expanding `~`. It is a problem if that directory has backups.
       const oldPathProblem = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
       if (oldPathProblem !== undefined && (givenProvider === undefined || givenProvider === 'Local')) {
         problems.push(oldPathProblem);
@@ -64,21 +65,22 @@ export function settleLocations(
       options[keys.bucket] = bucket;
       if (hasOwnProvider) options[keys.provider] = provider;
       if (folder === undefined) continue;
-      if (!hasOwnProvider || options[keys.folder] !== undefined) throw twoFolders(text);
+      // A folder in the URL needs its own folder option, and that option must still be unset.
+      if (!hasOwnProvider || options[keys.folder] !== undefined) throw folderConflict(bucketText);
       options[keys.folder] = folder;
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
-      problems.push(invalidValueProblem(given.origin, [text], error));
+      problems.push(invalidValueProblem(given.origin, [bucketText], error));
     }
   }
   const rawNameProblem = problems.length === 0 ? findBackupsUnderRawName({ options, settings }, encode) : undefined;
   return { problems: rawNameProblem === undefined ? problems : [...problems, rawNameProblem], warnings };
 }
 
-function guessRemoteBucket(options: ResolvedOptions['options'], text: string, store: string): string | undefined {
+function guessRemoteBucket(options: ResolvedOptions['options'], bucketText: string, store: string): string | undefined {
   const storeOption = (name: string): unknown => options[`${store}${name}`];
   const credentials = storeOption('CredentialsDir') ?? storeOption('CredentialsFile') ?? storeOption('Profile');
-  return intendedBucket(text, {
+  return intendedBucket(bucketText, {
     endpoint: storeOption('Endpoint'),
     region: storeOption('Region'),
     account: storeOption('Account'),
@@ -86,10 +88,7 @@ function guessRemoteBucket(options: ResolvedOptions['options'], text: string, st
   });
 }
 
-/**
- * Copies the account and endpoint of a location into the options. `store` is the prefix of the option keys.
- * @throws ValueError if the options already name a different account.
- */
+/** Copies the account and endpoint of a location into the options. `store` is the prefix of the option keys. */
 function settleAccount(
   options: ResolvedOptions['options'],
   { account, endpoint }: BucketLocation,
@@ -124,14 +123,14 @@ function findBackupsUnderRawName(
   }
 }
 
-function twoFolders(text: string): ValueError {
+function folderConflict(bucketText: string): ValueError {
   return new ValueError({
-    en: `${text} includes a folder in the bucket, but here the folder can only be set with --store-folder.`,
-    zh: `${text} 中包含 bucket 内的目录，而此处只能用 --store-folder 指定。`,
+    en: `${bucketText} includes a folder in the bucket, but here the folder can only be set with --store-folder.`,
+    zh: `${bucketText} 中包含 bucket 内的目录，而此处只能用 --store-folder 指定。`,
   });
 }
 
-function otherAccount(account: string): ValueError {
+function accountConflict(account: string): ValueError {
   return new ValueError({
     en: `This bucket uses the connection settings of --bucket. If both buckets are in the storage account ${account}, add --store-account ${account}.`,
     zh: `该 bucket 使用 --bucket 的连接设置；若二者都在此账户中，请给出 --store-account ${account}。`,

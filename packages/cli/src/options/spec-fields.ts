@@ -31,15 +31,16 @@ export function isPathFlag({ completes }: Flag): boolean {
 export function fieldsOfOptions(flags: Flags, options: object): Partial<ClusterSpecInput> {
   const spec: Values = {};
   const set = (field: SpecField, value: unknown): void => {
-    const [name, inner] = field.split('.') as [string, string?];
-    spec[name] = inner === undefined ? value : { ...(spec[name] as Values | undefined), [inner]: value };
+    const [name, subfield] = field.split('.') as [string, string?];
+    spec[name] = subfield === undefined ? value : { ...(spec[name] as Values | undefined), [subfield]: value };
   };
   for (const [key, flag] of Object.entries(flags)) {
     const { field, off, kind, defaultValue } = flag;
     const value = (options as Values)[key];
     if (field === undefined || value === undefined || (kind === 'boolean' && value === defaultValue)) continue;
-    const meant = typeof value === 'string' && NEVER.test(value) ? 'never' : value;
-    if (off !== undefined && meant === off.value) {
+    const normalized = typeof value === 'string' && NEVER.test(value) ? 'never' : value;
+    // `off` describes a value, such as `never`, that sets a different field to turn the feature off.
+    if (off !== undefined && normalized === off.value) {
       set(off.field, off.to);
       continue;
     }
@@ -61,6 +62,7 @@ export function optionsOfFields(flags: Flags, spec: ClusterSpec): Values {
   for (const [key, { field, off, defaultValue }] of Object.entries(flags)) {
     if (field === undefined) continue;
     options[key] = off !== undefined && get(off.field) === off.to ? off.value : get(field);
+    // `fieldsOfOptions` omits a switch that has its default value, so restore that default.
     if (defaultValue === true) options[key] ??= true;
   }
   return options;

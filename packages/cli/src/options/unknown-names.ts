@@ -5,7 +5,6 @@ import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts
 import { commandForWord, FLAG_WORDS, formsOf, TASK_STEPS } from './near-misses.ts';
 import { variablesOf } from './resolve-options.ts';
 
-/** Returns the error for an unknown command, which suggests the most similar one. */
 export function unknownCommand(name: string, names: readonly string[]): UsageError {
   if (name.startsWith('-')) {
     return new UsageError([
@@ -23,10 +22,11 @@ export function unknownCommand(name: string, names: readonly string[]): UsageErr
   }
   // The word `key` is a special case. Typed as a command, it probably means restic's `key` command, which manages encryption keys. Typed as
   // a help topic, it means a key in etcd.
-  const meant = name === 'key' ? 'help rotation' : formsOf(name).map(commandForWord).find(Boolean);
-  const nearest = meant === undefined ? nearestName(name, names) : `\`etcd-ops ${meant}\``;
+  const meantCommand = name === 'key' ? 'help rotation' : formsOf(name).map(commandForWord).find(Boolean);
+  const nearest = meantCommand === undefined ? nearestName(name, names) : `\`etcd-ops ${meantCommand}\``;
   const suggestion = nearest === undefined ? NO_SUGGESTION : didYouMean(nearest);
-  const steps = TASK_STEPS[meant ?? ''] ?? NO_SUGGESTION;
+  // Some tasks need several commands, and `TASK_STEPS` lists them.
+  const steps = TASK_STEPS[meantCommand ?? ''] ?? NO_SUGGESTION;
   return new UsageError([
     {
       message: { en: `There is no command ${name}`, zh: `没有子命令 ${name}` },
@@ -43,16 +43,19 @@ export function unknownFlag(spelling: string, command: Command, commands: readon
     ...spellings(named),
     ...(named.flag.kind === 'boolean' ? [`--no-${named.name}`] : []),
   ]);
+  // `FLAG_WORDS` maps flags of other tools to our flags, which may include a value. Keep those that this command has.
   const equivalents = FLAG_WORDS.find(([word]) => word.test(spelling))?.[1];
-  const meant = equivalents?.filter((flag) => known.includes(flag.split(' ')[0]!));
+  const knownEquivalents = equivalents?.filter((flag) => known.includes(flag.split(' ')[0]!));
   // Normalise the spelling first, because users of other tools may type one dash, camel case or underscores.
   const word = kebab(spelling.replace(/^-+/, ''));
+  // The user may have typed an action as a flag, as in `mirror --status`.
   const isAction = command.argument?.choices?.includes(word) === true && !known.includes(`--${word}`);
   const nearest = isAction
     ? `\`etcd-ops ${command.name} ${word}\``
-    : meant?.join(' / ') || nearestName(`--${word}`, known);
-  const owners = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
-  const suggestion = command.flagHint?.(spelling) ?? (nearest === undefined ? belongsTo(owners) : didYouMean(nearest));
+    : knownEquivalents?.join(' / ') || nearestName(`--${word}`, known);
+  const commandsWithFlag = commands.filter((other) => flagsByName(flagsOf(other)).has(spelling.replace(/^-+/, '')));
+  const suggestion =
+    command.flagHint?.(spelling) ?? (nearest === undefined ? belongsTo(commandsWithFlag) : didYouMean(nearest));
   return {
     message: {
       en: `There is no flag ${spelling} on etcd-ops ${command.name}`,
@@ -71,9 +74,9 @@ export function didYouMean(nearest: string): LocalizedText {
   return { en: `Did you mean ${nearest}? `, zh: `是否想写 ${nearest}？` };
 }
 
-function belongsTo(owners: readonly Command[]): LocalizedText {
-  if (owners.length === 0) return NO_SUGGESTION;
-  const names = owners.map((owner) => `etcd-ops ${owner.name}`).join(', ');
+function belongsTo(commandsWithFlag: readonly Command[]): LocalizedText {
+  if (commandsWithFlag.length === 0) return NO_SUGGESTION;
+  const names = commandsWithFlag.map((owner) => `etcd-ops ${owner.name}`).join(', ');
   return { en: `This flag belongs to ${names}. `, zh: `它属于 ${names}。` };
 }
 

@@ -6,15 +6,13 @@ import { type LocalizedText, ownText, visible, withCommandPrefix } from '@etcd-o
 export interface ConfirmOptions {
   /** Describes what will happen, as a sentence: `3 full snapshots and 12 deltas of prod will be deleted.` */
   what: LocalizedText;
-  /** The value of --yes. */
   yes: boolean;
   input?: Readable & { isTTY?: boolean };
   output?: Writable & { isTTY?: boolean };
 }
 
 /**
- * Asks for confirmation on the terminal before data is destroyed; only `y` and `yes` count as consent. Without a terminal, `--yes` is
- * required.
+ * Asks for confirmation on the terminal before data is destroyed, unless --yes is given.
  * @throws EtcdOpsError USAGE without a terminal and without --yes; CANCELLED when the answer was no.
  */
 export async function confirm({
@@ -44,7 +42,6 @@ function isTerminal(input: { isTTY?: boolean }, output: { isTTY?: boolean }): bo
   return input.isTTY === true && output.isTTY === true;
 }
 
-/** Asks a yes-or-no question. Only `y` and `yes` count as yes. */
 export async function askYesOrNo(
   question: LocalizedText,
   terminal: { input: Readable; output: Writable } = { input: process.stdin, output: process.stderr },
@@ -52,10 +49,7 @@ export async function askYesOrNo(
   return /^y(es)?$/i.test(await ask(`${ownText(question)} [y/N] `, terminal));
 }
 
-/**
- * Lets the user choose on the terminal, by number or by name. There is no default choice.
- * @throws EtcdOpsError CANCELLED for any other answer.
- */
+/** Lets the user choose on the terminal, by number or by name. There is no default choice. */
 export async function choose({ what, choices }: { what: LocalizedText; choices: readonly string[] }): Promise<string> {
   const lines = [ownText(what), ...choices.map((choice, index) => `  ${index + 1}  ${choice}`)];
   const answer = await ask(`${lines.join('\n')}\n[1-${choices.length}] `, {
@@ -73,9 +67,9 @@ async function ask(question: string, terminal: { input: Readable; output: Writab
   try {
     const ended = new AbortController();
     prompt.once('close', () => ended.abort());
-    return (
-      await prompt.question(visible(withCommandPrefix(question)), { signal: ended.signal }).catch(() => '')
-    ).trim();
+    // `visible` escapes control characters, because the question may quote a key or a path.
+    const shownQuestion = visible(withCommandPrefix(question));
+    return (await prompt.question(shownQuestion, { signal: ended.signal }).catch(() => '')).trim();
   } finally {
     prompt.close();
   }

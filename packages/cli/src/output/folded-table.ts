@@ -17,27 +17,29 @@ export function renderFoldedTable(
   }: { keys: number; terminalWidth?: number | undefined },
 ): string {
   const columns = headings.map((_, column) => column);
-  const used = columns.filter((column) => column < keys || rows.some((row) => (row[column] ?? '') !== ''));
-  const keyColumns = used.slice(0, keys);
-  const width = (column: number): number =>
+  const usedColumns = columns.filter((column) => column < keys || rows.some((row) => (row[column] ?? '') !== ''));
+  const keyColumns = usedColumns.slice(0, keys);
+  const columnWidth = (column: number): number =>
     Math.max(displayWidth(headings[column]!), ...rows.map((row) => displayWidth(row[column] ?? ''))) + GAP_WIDTH;
-  const widthOf = (some: readonly number[]): number => some.reduce((sum, column) => sum + width(column), 0);
-  const availableWidth = (terminalWidth ?? Infinity) + GAP_WIDTH - widthOf(keyColumns);
+  const totalWidth = (some: readonly number[]): number => some.reduce((sum, column) => sum + columnWidth(column), 0);
+  // Each width includes the gap after the column, but the last column of a table needs no gap.
+  const availableWidth = (terminalWidth ?? Infinity) + GAP_WIDTH - totalWidth(keyColumns);
+  // Fill the tables from left to right. Each block lists the columns of one table, without the key columns.
   const blocks: number[][] = [[]];
-  for (const column of used.slice(keys)) {
+  for (const column of usedColumns.slice(keys)) {
     const block = blocks.at(-1)!;
-    const needed = column === headings.length - 1 ? Math.min(width(column), LAST_WIDTH_MIN) : width(column);
-    if (block.length > 0 && widthOf(block) + needed > availableWidth) blocks.push([column]);
+    const needed = column === headings.length - 1 ? Math.min(columnWidth(column), LAST_WIDTH_MIN) : columnWidth(column);
+    if (block.length > 0 && totalWidth(block) + needed > availableWidth) blocks.push([column]);
     else block.push(column);
   }
-  const pick = (cells: readonly string[], block: readonly number[]): string[] =>
+  const cellsOfBlock = (cells: readonly string[], block: readonly number[]): string[] =>
     [...keyColumns, ...block].map((column) => cells[column] ?? '');
   return blocks
     .map((block, index) => {
       const shown = index === 0 ? rows : rows.filter((row) => block.some((column) => (row[column] ?? '') !== ''));
       return renderTable(
-        pick(headings, block),
-        shown.map((row) => pick(row, block)),
+        cellsOfBlock(headings, block),
+        shown.map((row) => cellsOfBlock(row, block)),
         terminalWidth,
       );
     })

@@ -28,11 +28,12 @@ const OUTAGE_TEXT = {
 };
 
 /** Several progress lines may share one output stream. This map holds the most recently updated line of each stream. */
-const latest = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
+const latestByOutput = new WeakMap<ProgressOutput, { line: ProgressLine; atMs: number }>();
 
 /** Shows the phase, the amount of data, the rate and the remaining time of a command's work. */
 export class ProgressLine implements Disposable {
   readonly #output: ProgressOutput;
+  /** `line` redraws one line on a terminal. `plain` and `json` print a new line for each update. */
   readonly #style: 'line' | 'plain' | 'json' | 'none';
   readonly #now: () => number;
   #phase = '';
@@ -48,12 +49,12 @@ export class ProgressLine implements Disposable {
   }
 
   get isLatest(): boolean {
-    return latest.get(this.#output)?.line === this;
+    return latestByOutput.get(this.#output)?.line === this;
   }
 
   /** The time at which another progress line last wrote to the same output stream. It is -Infinity if this line wrote more recently. */
   get othersUpdatedMs(): number {
-    return this.isLatest ? -Infinity : (latest.get(this.#output)?.atMs ?? -Infinity);
+    return this.isLatest ? -Infinity : (latestByOutput.get(this.#output)?.atMs ?? -Infinity);
   }
 
   /** Starts the clock for the rate of a phase. `update` calls this method when the phase changes. */
@@ -69,10 +70,11 @@ export class ProgressLine implements Disposable {
     this.#isInOutage = false;
     if (phase !== this.#phase) this.begin(phase);
     const now = this.#now();
-    latest.set(this.#output, { line: this, atMs: now });
-    const isEmpty = bytesDone < SHOWN_BYTES_MIN && bytesTotal === 0;
+    latestByOutput.set(this.#output, { line: this, atMs: now });
+    const hasNoFigures = bytesDone < SHOWN_BYTES_MIN && bytesTotal === 0;
     if (now - this.#printedAtMs < PERIODS_MS[this.#style]) return;
-    if (isEmpty && this.#style === 'plain' && counter === undefined) return;
+    // In a log, a line with nothing but the phase is not worth printing.
+    if (hasNoFigures && this.#style === 'plain' && counter === undefined) return;
     this.#printedAtMs = now;
     const [elapsedMs, suffix] = [now - this.#phaseBeganMs, counter === undefined ? '' : ` ${counter}`];
     const facts = progressFacts({ phase, bytesDone, bytesTotal, elapsedMs });
@@ -84,6 +86,7 @@ export class ProgressLine implements Disposable {
     else this.#output.write(CLEAR_LINE + cutToWidth(text, (this.#output.columns ?? 80) - 1));
   }
 
+  /** Prints a lasting notice once for each outage of the store. */
   #showOutage(): void {
     if (this.#isInOutage) return;
     this.#isInOutage = true;
@@ -101,7 +104,6 @@ export class ProgressLine implements Disposable {
     };
   }
 
-  /** Removes the progress line, so that the next output begins on a new line. */
   clear(): void {
     if (this.#style === 'line') this.#output.write(CLEAR_LINE);
   }

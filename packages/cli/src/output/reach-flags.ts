@@ -13,17 +13,17 @@ const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder
  * Returns the flags of the running command that locate the cluster and its backups, without passwords. They are added to a suggested
  * command, so that the user can paste it unchanged. `inherits` in the suggested command's definition selects which flags it gets. Settings
  * from environment variables are not repeated.
- * @param advised The arguments of the suggested command.
  */
-export function reachFlags(advised: readonly string[], call = currentCall()): string[] {
-  const [name, action = ''] = advised;
+export function reachFlags(suggestedArgs: readonly string[], call = currentCall()): string[] {
+  const [name, action = ''] = suggestedArgs;
   const suggested = call?.commands.find((command) => command.name === name);
   if (call === undefined || suggested?.inherits === undefined) return [];
+  // A suggestion to repeat the running command may inherit more flags.
   const isRepeated = call.command.name === name && call.argument === action;
   const inherited = flagsOf({ flags: suggested.inherits({ action, isRepeated }) }).map((named) => named.name);
   const { isDaemon = false } = usesOfCall(call);
   const isWanted = (flag: string): boolean =>
-    inherited.includes(flag) && !advised.includes(`--${flag}`) && (!isDaemon || PORTABLE_FLAGS.test(flag));
+    inherited.includes(flag) && !suggestedArgs.includes(`--${flag}`) && (!isDaemon || PORTABLE_FLAGS.test(flag));
   return givenFlags(isWanted, call);
 }
 
@@ -33,6 +33,7 @@ export function givenFlags(isWanted: (name: string) => boolean, call = currentCa
   return call.given.flatMap(({ named: { name, key: option, flag }, spelling, text }) => {
     if (flag.secret === 'whole' || !isWanted(name)) return [];
     if (flag.kind === 'boolean') {
+      // `--flag` and `--no-flag` already include their value.
       return text === 'true' || spelling.startsWith('--no-') ? spelling : `${spelling}=${text}`;
     }
     // A relative time such as `2h` is replaced by the exact time, because it would mean a different point in time when the command is

@@ -2,7 +2,6 @@ import { asText } from '@etcd-ops/core';
 
 /** Control characters, which can move the cursor or change the terminal's state, and marks that change the text direction. */
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}\p{Cn}\p{Cs}]/u;
-/** Number of bytes that a terminal shows of a binary value. */
 const ESCAPED_BYTES_MAX = 256;
 
 /** Formats a string like Go's %q, which `etcdctl -w fields` uses. Source: strconv.Quote. */
@@ -18,7 +17,7 @@ export function forTerminal(bytes: Uint8Array): string {
   return bytes.length <= ESCAPED_BYTES_MAX ? shown : `${shown}... (${bytes.length} bytes, binary)`;
 }
 
-const NAMED: Readonly<Record<string, string>> = {
+const NAMED_ESCAPES: Readonly<Record<string, string>> = {
   '\u0007': String.raw`\a`,
   '\b': String.raw`\b`,
   '\f': String.raw`\f`,
@@ -28,7 +27,8 @@ const NAMED: Readonly<Record<string, string>> = {
   '\v': String.raw`\v`,
 };
 
-function escaped(bytes: Uint8Array, special: string): string {
+/** Escapes invalid UTF-8 and unprintable characters ("runes" in Go). The characters in `alsoEscaped` get a backslash. */
+function escaped(bytes: Uint8Array, alsoEscaped: string): string {
   const parts: string[] = [];
   for (let at = 0; at < bytes.length;) {
     const length = runeLength(bytes, at);
@@ -37,16 +37,17 @@ function escaped(bytes: Uint8Array, special: string): string {
       at++;
       continue;
     }
-    parts.push(escapedRune(Buffer.from(bytes.buffer, bytes.byteOffset + at, length).toString(), special));
+    parts.push(escapedRune(Buffer.from(bytes.buffer, bytes.byteOffset + at, length).toString(), alsoEscaped));
     at += length;
   }
   return parts.join('');
 }
 
-function escapedRune(rune: string, special: string): string {
-  if (special.includes(rune)) return `\\${rune}`;
-  const named = NAMED[rune];
+function escapedRune(rune: string, alsoEscaped: string): string {
+  if (alsoEscaped.includes(rune)) return `\\${rune}`;
+  const named = NAMED_ESCAPES[rune];
   if (named !== undefined) return named;
+  // The ordinary space is the only separator (\p{Z}) that is printed as it is.
   if (rune === ' ' || (!UNSAFE.test(rune) && !/\p{Z}/u.test(rune))) return rune;
   const code = rune.codePointAt(0)!;
   if (code < 0x80) return String.raw`\x` + code.toString(16).padStart(2, '0');
@@ -57,6 +58,7 @@ function escapedRune(rune: string, special: string): string {
 
 /** Returns the length of the UTF-8 character at `at`; 0 when it is invalid. */
 function runeLength(bytes: Uint8Array, at: number): number {
+  // The first byte gives the length. The bytes 0x80 to 0xc1 and 0xf5 to 0xff cannot start a character.
   const first = bytes[at]!;
   const length =
     first < 0x80

@@ -38,10 +38,11 @@ export function emitRebuildPlan(plan: RebuildPlan, { isConfirmed }: { isConfirme
     ...describeTargetState(plan),
     ...warningsBefore(plan, isConfirmed ? 'confirmed' : 'proposed'),
   ];
-  const numbered = isConfirmed
+  // With --yes, there is nothing to decide, so the steps are not listed in advance.
+  const stepLines = isConfirmed
     ? []
     : steps.map((step, index) => `${String(index + 1).padStart(3)}. ${ownText(STEPS[step])}`);
-  emitText(['', ...sentences.map((one) => ownText(one)), ...numbered].join('\n'));
+  emitText(['', ...sentences.map((sentence) => ownText(sentence)), ...stepLines].join('\n'));
 }
 
 /** Describes the state that the cluster will have. Returns nothing if the plan has no step `build`, which prepares the new data. */
@@ -52,6 +53,7 @@ function describeTargetState({
   liveRevision,
 }: RebuildPlan): LocalizedText[] {
   if (!steps.includes('build')) return [];
+  // `undoes` is the earlier recovery whose saved data this one brings back.
   if (undoes !== undefined) {
     return [
       {
@@ -107,10 +109,12 @@ export function replacementLines({
   result,
   targets,
 }: Pick<ReplacePlan, 'changes' | 'result' | 'targets'>): LocalizedText[] {
+  // `changes` are the planned changes to the member list. Without them, as when an interrupted join is finished, `result` has the steps.
   const orderedSteps =
     changes?.order ?? result.members.flatMap((member) => result.steps.map((step) => ({ step, member })));
   const lines = planLines(orderedSteps).map((line, index) => {
     const { step, member } = orderedSteps[index]!;
+    // Normally the operator starts the member. If its host is reachable over ssh, this command does it, so the line is replaced.
     if (step !== 'start' || targets.find(({ name }) => name === member)?.host === undefined) return line;
     return {
       en: `  ${index + 1}. Stop etcd on the host of ${member}, move its data aside, and start it again.`,
@@ -162,6 +166,7 @@ export function describeConsequence({ hosts, steps, absent, record }: RebuildPla
 
 /** Returns whether some host has old data that `recover undo` could put back. A recovery keeps that data in `member.lost-<keptAs>`. */
 export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
+  // Until the step `swap` has run, the old data is still in `member`.
   const names = [`member.lost-${record.keptAs}`, ...(steps.includes('swap') ? ['member'] : [])];
   return hosts.some(({ disk }) => names.some((name) => disk.entries.includes(name)));
 }
@@ -171,15 +176,16 @@ export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string
   const { record, steps, liveRevision = 0 } = plan;
   const { revision = 0, raisedTo = 0, backups } = result;
   const [state, raised] = [formatCount(revision), formatCount(raisedTo)];
-  const undone = [
+  const undoLines = [
     { en: 'etcd is running with its old data.', zh: 'etcd 正以其旧数据运行。' },
     {
       en: 'The revision has decreased, so restart all clients that watch etcd, including kubelets.',
       zh: '其 revision 已回落，因此请重启 watch 它的客户端，包括 kubelet。',
     },
   ];
-  const recovered = [
-    !steps.includes('swap') && liveRevision > raisedTo
+  const wasAlreadyInUse = !steps.includes('swap') && liveRevision > raisedTo;
+  const recoveryLines = [
+    wasAlreadyInUse
       ? {
           en: `The earlier recovery to revision ${state} is now finished. This run restored nothing, and all writes since that recovery are kept.`,
           zh: `先前到 revision ${state} 的恢复现已完成。本次没有恢复任何数据，此后的写入全部保留。`,
@@ -205,6 +211,7 @@ export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string
       : []),
     ...keptFilesLines(plan),
   ].filter((line) => line !== false);
-  const lines = record.action === 'undo' ? undone.slice(0, steps.includes('put-back') ? 2 : 1) : recovered;
+  // The revision decreases only if old data was really put back, so only then does the second line of an undo apply.
+  const lines = record.action === 'undo' ? undoLines.slice(0, steps.includes('put-back') ? 2 : 1) : recoveryLines;
   emitText([...lines, ...warningsAfter(plan, result)].map((line) => ownText(line)).join('\n'));
 }

@@ -23,32 +23,34 @@ export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[]
       .toSorted()
       .join(', '),
   );
-  const ofStandIns = [
+  const standInLines = [
     { en: `New members: ${newMembers}.`, zh: `新成员：${newMembers}。` },
     {
       en: `The new members replace these old members, which do not respond and must stay shut down: ${replaced}.`,
       zh: `它们将替代以下成员；这些成员没有响应，且必须保持停机：${replaced}。`,
     },
   ];
-  const entries = hosts.flatMap(({ name, restoredFiles: { files = [], skipped = [] } = {} }) => [
+  const fileEntries = hosts.flatMap(({ name, restoredFiles: { files = [], skipped = [] } = {} }) => [
     ...files
+      // A directory is listed only if it replaces something.
       .filter(({ type, state }) => type !== 'directory' || state === 'replaced')
       .map(({ path, state }) => ({ name, path, state })),
     ...skipped.map((path) => ({ name, path, state: 'skipped' as const })),
   ]);
+  // Group twice: first collect the hosts of each file, and then collect the files that have the same list of hosts under one heading.
   const byFile = Map.groupBy(
-    entries.toSorted((left, right) => left.path.localeCompare(right.path)),
+    fileEntries.toSorted((left, right) => left.path.localeCompare(right.path)),
     ({ path, state }) => state + path,
   );
-  const byHosts = Map.groupBy(byFile.values(), (same) => same.map(({ name }) => name).join(', '));
-  const ofFiles = [...byHosts].flatMap(([names, files]) => [
+  const byHosts = Map.groupBy(byFile.values(), (entriesOfFile) => entriesOfFile.map(({ name }) => name).join(', '));
+  const fileLines = [...byHosts].flatMap(([names, files]) => [
     { en: `Files from the backups for ${names}:`, zh: `从备份写入 ${names} 的文件：` },
     ...files.map(([file]) => ({
       en: `  ${file!.path}${FILE_STATE_NOTES[file!.state].en}`,
       zh: `  ${file!.path}${FILE_STATE_NOTES[file!.state].zh}`,
     })),
   ]);
-  return [...(replaced === '' ? [] : ofStandIns), ...ofFiles];
+  return [...(replaced === '' ? [] : standInLines), ...fileLines];
 }
 
 export function keptFilesLines({ hosts, record }: RebuildPlan): LocalizedText[] {

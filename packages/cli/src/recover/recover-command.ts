@@ -7,6 +7,7 @@ import { inheritedByRecover } from './recover-inherits.ts';
 
 /** Checks that only `recover cluster` is given a restore point such as --time, and that `cluster` and `undo` have --ssh. */
 function checkFlagsOfAction(action: string | undefined, options: Readonly<Record<string, unknown>>): void {
+  // Find the first flag of `recover cluster` that does not have its default value.
   const [restoreOption] =
     Object.entries(clusterFlags).find(([key, { defaultValue }]) => (options[key] ?? defaultValue) !== defaultValue) ??
     [];
@@ -29,7 +30,6 @@ function checkFlagsOfAction(action: string | undefined, options: Readonly<Record
   }
 }
 
-/** `etcd-ops recover`: repairs a cluster, or returns it to an earlier state. */
 export const recoverCommand = defineCommand({
   name: 'recover',
   task: 'recover',
@@ -224,6 +224,7 @@ export const recoverCommand = defineCommand({
   },
 });
 
+/** Declares what this call needs, and which flags have no effect (`idle`). The shared code prepares those things before `run`. */
 function recoverUses({ options, words: [action] }: CallView<OptionsOf<typeof recoverFlags>>): Uses {
   const idle = idleIf(action !== 'quorum' && action !== 'cluster', {
     options: [
@@ -238,6 +239,7 @@ function recoverUses({ options, words: [action] }: CallView<OptionsOf<typeof rec
       zh: '只有 recover quorum 和 cluster 才会恢复数据库',
     },
   });
+  // These actions work through etcd's API. All others, below, work on the hosts over ssh.
   if (action === 'space' || (!isOn(options, 'ssh') && (action === 'member' || action === 'quorum'))) {
     const because = { en: 'this command does not connect to the hosts', zh: '本次执行不操作主机' };
     idle.push({ options: ['ssh', 'allowOtherCluster'], because });

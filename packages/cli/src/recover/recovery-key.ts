@@ -16,16 +16,17 @@ const QUESTION = {
 
 /**
  * Obtains the recovery key. A recovery needs it to decrypt the certificates and manifests for a freshly installed host. It tries the file
- * that `init` linked to, and then asks on the terminal until `opens` accepts a key. An empty answer returns undefined.
+ * that `init` linked to, and then asks on the terminal until `canDecrypt` accepts a key. An empty answer returns undefined.
  */
 export async function obtainRecoveryKey(
   { identityFile = [] }: { identityFile?: string[] },
-  opens: (key: Identities) => Promise<boolean>,
+  canDecrypt: (key: Identities) => Promise<boolean>,
 ): Promise<Identities | undefined> {
   const files = identityFile.map((path) => join(dirname(path), RECOVERY_KEY_LINK)).filter((path) => existsSync(path));
-  const linked = await orError(() => Identities.fromFiles(files));
-  if (files.length > 0 && !isEtcdOpsError(linked) && (await opens(linked))) {
-    return linked;
+  // `orError` returns the error instead of throwing it.
+  const linkedKey = await orError(() => Identities.fromFiles(files));
+  if (files.length > 0 && !isEtcdOpsError(linkedKey) && (await canDecrypt(linkedKey))) {
+    return linkedKey;
   }
   while (process.stdin.isTTY && process.stderr.isTTY) {
     const answer = await askKey(QUESTION);
@@ -34,7 +35,7 @@ export async function obtainRecoveryKey(
       break;
     }
     const key = await orError(() => readTypedKey(text));
-    if (!isEtcdOpsError(key) && (await opens(key))) {
+    if (!isEtcdOpsError(key) && (await canDecrypt(key))) {
       return key;
     }
     say(
@@ -51,6 +52,7 @@ export async function obtainRecoveryKey(
  * always parsed as a key. If it were treated as a path, a mistyped private key would be printed in the "file not found" error.
  */
 export async function readTypedKey(text: string): Promise<Identities> {
+  // Text that contains a private key is never tried as a path.
   const path = findIdentities(text).length > 0 ? '' : parsePath(text);
   return await Identities.from(existsSync(path) ? { files: [path] } : { texts: [{ name: '--identity-file', text }] });
 }

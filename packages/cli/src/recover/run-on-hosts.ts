@@ -47,6 +47,7 @@ export type HostsOptions = RecoverOptions & { ssh: string[] };
 export async function runRebuild(action: HostAction, options: HostsOptions): Promise<void> {
   const { ssh, timeline, allowOlder, skipHashCheck, keepPassword, bumpRevision = 0, yes } = options;
   const isJson = options.output === 'json';
+  // Only `recover cluster` takes a point in time. The other actions use the newest state.
   const to = wantedMomentOf(
     action === 'cluster' ? options : { allowOlder, ...(timeline !== undefined && { timeline }) },
   );
@@ -75,6 +76,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     if (!isJson) emitRebuildPlan(plan, { isConfirmed: yes && !options.plan });
     if (options.plan) return isJson ? emitJson(describeRebuild(plan)) : undefined;
     await confirm({ what: describeConsequence(plan), yes });
+    // Show the way back before anything changes, because an interrupted run may not be able to print it.
     if (action !== 'undo' && hasOldData(plan)) {
       const text = {
         en: 'if the recovery is interrupted, run the same command with --resume to continue, or go back to the old data with',
@@ -93,6 +95,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     let lastRecord: HostRecord | undefined;
     const onRecord = (record: HostRecord): Promise<void> => saveRecoveryNote(options, (lastRecord = record));
     const result = await applyRebuild(plan, { ...context, onRecord }).catch(async (error: unknown) => {
+      // Only a recovery that has begun and not finished is reported as interrupted.
       throw lastRecord === undefined || lastRecord.step === 'done'
         ? error
         : await reportInterruption(
@@ -106,6 +109,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   });
 }
 
+/** Runs `recover member` with --ssh: prints the plan, asks for confirmation, and lets the members rejoin with fresh data. */
 export async function runReplacement(members: readonly string[], options: HostsOptions): Promise<void> {
   const isJson = options.output === 'json';
   await withHosts(options, async (context) => {
@@ -113,9 +117,9 @@ export async function runReplacement(members: readonly string[], options: HostsO
       { ...options, members, timeoutMs: options.timeout, isPreview: options.plan },
       context,
     );
-    const { result, targets, sound } = plan;
+    const { result, targets, sound: healthyHosts } = plan;
     if (!isJson) {
-      emitHosts([...sound, ...targets.flatMap(({ host }) => host ?? [])].map(describeHost));
+      emitHosts([...healthyHosts, ...targets.flatMap(({ host }) => host ?? [])].map(describeHost));
       emitText(['', ...replacementLines(plan).map((line) => ownText(line))].join('\n'));
     }
     if (options.plan) return isJson ? emitJson(result) : undefined;
@@ -129,6 +133,7 @@ export async function runReplacement(members: readonly string[], options: HostsO
   });
 }
 
+/** Runs `work` with a context that provides ssh, the backups, prompts and the progress line. */
 async function withHosts(options: HostsOptions, work: (context: HostsContext) => Promise<void>): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;

@@ -30,7 +30,10 @@ import type { RecoverOptions } from './recover-flags.ts';
  */
 export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, context: base }) => {
-    const context = { ...base, connect: options.nats === undefined ? undefined : () => connectRequests(options) };
+    const context = {
+      ...base,
+      connect: options.nats === undefined ? undefined : () => connectRequests(options),
+    };
     const request = {
       ...options,
       timeoutMs: options.timeout,
@@ -48,9 +51,10 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
     for (const note of plan.notes) say(note);
     if (options.plan || plan.kind === 'stop-first') checkStartFiles(plan, options);
     if (!options.plan) return await confirmAndApply(plan, context, options);
+    // `forecast` describes a restore on this machine, and `onHosts` one by the restorer services on the members' hosts.
     const { forecast, onHosts } = await previewQuorumRecovery(plan, context);
     if (forecast !== undefined && plan.kind === 'here') emitPlan(forecast, plan.directories, options);
-    if (onHosts !== undefined) emitOnHosts(onHosts, options);
+    if (onHosts !== undefined) emitRemoteRestore(onHosts, options);
   });
 }
 
@@ -62,6 +66,7 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
 function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig }: RecoverOptions): void {
   if (startFiles === undefined || newMembers === undefined) return;
   const { members: initialCluster, clientUrls, isBegun } = newMembers;
+  // If the recovery has already begun, an interrupted run may have written the files.
   if (!isBegun) for (const { name } of initialCluster) refuseExistingFiles(name, { startFiles });
   const members = initialCluster.map((spec) => ({ spec, dataDir: '' }));
   const [start] = planStart(
@@ -74,9 +79,14 @@ function checkStartFiles({ newMembers }: QuorumPlan, { startFiles, memberConfig 
 async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<void> {
   // The TLS options are dropped, because they contain the certificates of this client, not those of the members.
   const { cacert: _, cert: __, key: ___, clientUrls = plan.newMembers?.clientUrls, output, ...others } = options;
-  const files = { startDataDir: '/var/lib/etcd', ...others, ...(clientUrls && { clientUrls: clientUrls.join(',') }) };
-  const starts = plan.kind === 'here' ? await planMemberStarts(plan.directories, plan.restore, files, plan) : [];
+  const fileFlags = {
+    startDataDir: '/var/lib/etcd',
+    ...others,
+    ...(clientUrls && { clientUrls: clientUrls.join(',') }),
+  };
+  const starts = plan.kind === 'here' ? await planMemberStarts(plan.directories, plan.restore, fileFlags, plan) : [];
   if (plan.kind === 'here' && !options.yes) sayWarnings(plan.restore.plan.warnings);
+  // Only a plan that creates a new cluster has `members`, and needs confirmation.
   if ('members' in plan) {
     const names = plan.members.map(({ name }) => name);
     const what = {
@@ -89,10 +99,11 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
     applyQuorumRecovery(plan, {
       ...context,
       onRestoreProgress,
+      // This is called once the data directories exist. `finished` is the saved result if an earlier run had already created them.
       async onMade({ onHosts, report, finished }) {
         line.clear();
-        const startFiles = starts.length === 0 ? [] : await writeFiles(starts, files);
-        if (onHosts !== undefined) emitOnHosts(onHosts, options);
+        const startFiles = starts.length === 0 ? [] : await writeFiles(starts, fileFlags);
+        if (onHosts !== undefined) emitRemoteRestore(onHosts, options);
         if (finished !== undefined) emitFinished(finished, startFiles, output);
         if (report !== undefined && plan.kind === 'here') {
           emitReport(report, plan.restore, { startFiles, output, verbose: options.verbose });
@@ -103,7 +114,7 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
   if (compared !== undefined && output === 'json') emitJson(compared);
 }
 
-function emitOnHosts(result: OnHostsResult, { output }: RecoverOptions): void {
+function emitRemoteRestore(result: OnHostsResult, { output }: RecoverOptions): void {
   if (output === 'json') return emitJson(result);
   const { cluster, revision, latestObserved, bumped, members } = result;
   const untranslated = (text: string) => ({ en: text, zh: text });

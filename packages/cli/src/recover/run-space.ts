@@ -6,7 +6,7 @@ import { say } from '../output/say.ts';
 import { runRecovery } from './run-recover.ts';
 import type { RecoverOptions } from './recover-flags.ts';
 
-const QUESTION = {
+const COMPACT_QUESTION = {
   en: "A backup will be taken, and etcd's history up to that backup will be compacted. Each member then pauses while it is defragmented.",
   zh: '将先做一次备份，再从 etcd 中删除此前的历史；每个成员在碎片整理期间会暂停服务。',
 };
@@ -20,27 +20,24 @@ const HEADINGS = [
   { en: 'after', zh: '之后' },
 ];
 
-/**
- * Frees space in a cluster near its quota.
- * @throws EtcdOpsError NOTHING_TO_DO, DEFRAG_REFUSED, ETCD_*, STORE_*, CANCELLED.
- */
+/** Frees space in a cluster near its quota. */
 export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const { hash, skipDiskCheck } = options;
     // On a terminal, defragmentation is always offered, because the user can see how much space it would free and then decide. A scheduled
     // job cannot be asked, so it defragments only with --defragment.
-    const isAsked = canAsk(options);
-    const defragment = options.defragment || isAsked;
+    const canAskUser = canAsk(options);
+    const defragment = options.defragment || canAskUser;
     const request = { defragTimeoutMs: cluster.timeouts.defragMs, hash, defragment, skipDiskCheck };
     const plan = await planSpaceRecovery(request, context);
     if (options.plan) {
       if (options.output === 'json') return emitJson(plan.result);
       return emitText(
-        [ownText(plan.why), ...plan.steps.map((step) => `  ${step}`), ...diskNotes(plan).map(ownText)].join('\n'),
+        [ownText(plan.why), ...plan.steps.map((step) => `  ${step}`), ...diskSpaceNotes(plan).map(ownText)].join('\n'),
       );
     }
-    for (const note of [plan.why, ...diskNotes(plan)]) say(note);
-    const what = plan.steps.includes('compact') ? QUESTION : DEFRAG_QUESTION;
+    for (const note of [plan.why, ...diskSpaceNotes(plan)]) say(note);
+    const what = plan.steps.includes('compact') ? COMPACT_QUESTION : DEFRAG_QUESTION;
     if (plan.steps.includes('defragment')) await confirm({ what, yes: options.yes });
     const result = await applySpaceRecovery(plan, context);
     if (options.output === 'json') emitJson(result);
@@ -48,7 +45,7 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   });
 }
 
-function diskNotes({ diskNeeded }: Pick<SpaceResult, 'diskNeeded'>): LocalizedText[] {
+function diskSpaceNotes({ diskNeeded }: Pick<SpaceResult, 'diskNeeded'>): LocalizedText[] {
   if (diskNeeded.length === 0) return [];
   const sizes = diskNeeded.map(({ name, bytes }) => `${name} ${formatBytes(bytes)}`).join(', ');
   return [

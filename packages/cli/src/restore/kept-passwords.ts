@@ -4,7 +4,7 @@ import { hashPasswords } from '@etcd-ops/actions/restore';
 import { BoltFile, EtcdOpsError, isMissing, passwordHashOf } from '@etcd-ops/core';
 import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
 
-const DATABASE = 'member/snap/db';
+const DATABASE_PATH = 'member/snap/db';
 
 /**
  * Reads the files of `--keep-password [USER=]FILE`, and returns the password hashes by user. A restore writes them over the hashes in the
@@ -13,8 +13,9 @@ const DATABASE = 'member/snap/db';
  */
 export async function readKeptPasswords(values: readonly string[]): Promise<Record<string, string>> {
   const users = values.map((value) => {
-    const at = existsSync(value) ? -1 : value.indexOf('=');
-    return { username: at > 0 ? value.slice(0, at) : 'root', passwordFile: value.slice(at + 1) };
+    // The name of an existing file may itself contain `=`. With -1, the whole value is the file.
+    const equalsAt = existsSync(value) ? -1 : value.indexOf('=');
+    return { username: equalsAt > 0 ? value.slice(0, equalsAt) : 'root', passwordFile: value.slice(equalsAt + 1) };
   });
   // The error does not quote the value, because the user may have passed the password itself.
   if (users.some(({ passwordFile }) => isMissing(passwordFile))) {
@@ -32,17 +33,18 @@ export async function readKeptPasswords(values: readonly string[]): Promise<Reco
       remedy: { en: 'Use USER=FILE for each user other than root.', zh: '除 root 外，每个用户请写成 USER=FILE。' },
     });
   }
+  // `stored` are the users whose FILE is a data directory, and `typed` those whose FILE contains the password.
   const { stored = [], typed = [] } = Object.groupBy(users, ({ passwordFile }) =>
-    existsSync(join(passwordFile, DATABASE)) ? 'stored' : 'typed',
+    existsSync(join(passwordFile, DATABASE_PATH)) ? 'stored' : 'typed',
   );
   return {
     ...Object.fromEntries(stored.map(({ username, passwordFile }) => [username, readHash(username, passwordFile)])),
-    ...(await hashPasswords(await Promise.all(typed.map(readUser)))),
+    ...(await hashPasswords(await Promise.all(typed.map(readLogin)))),
   };
 }
 
 function readHash(username: string, dataDir: string): string {
-  using file = BoltFile.open(join(dataDir, DATABASE));
+  using file = BoltFile.open(join(dataDir, DATABASE_PATH));
   const hash = passwordHashOf(file.bucket('authUsers')?.get(Buffer.from(username)));
   if (hash !== undefined) return hash;
   throw new EtcdOpsError('USAGE', {
@@ -61,7 +63,7 @@ function readHash(username: string, dataDir: string): string {
  * Reads an etcd user's password from a file, and refuses a password with surrounding whitespace. The password cannot be tested by logging
  * in, and a wrong password would lock the user out after the restore.
  */
-async function readUser({ username, passwordFile }: { username: string; passwordFile: string }): Promise<EtcdAuth> {
+async function readLogin({ username, passwordFile }: { username: string; passwordFile: string }): Promise<EtcdAuth> {
   const password = (await readPassword({ username, passwordFile })).replace(/[\r\n]\s*$/, '');
   if (/^\s|\s$|[\r\n]/.test(password)) {
     throw new EtcdOpsError('USAGE', {

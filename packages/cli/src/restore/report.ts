@@ -55,7 +55,6 @@ const DATABASE = { en: 'database', zh: '数据库' };
 const REVISION = 'revision';
 const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
-/** Prints the result of `restore --plan`, as a table or as JSON. */
 export function emitPlan(
   planned: ForecastRestore & WatchNote,
   { members }: MemberPlan,
@@ -63,7 +62,7 @@ export function emitPlan(
 ): void {
   if (output === 'json') return emitJson({ ...describeRestorePlan(planned, members), ...watchField(planned) });
   const { plan } = planned;
-  const cut = plan.cutFull
+  const cutNote = plan.cutFull
     ? ownText({ en: ' (without its changes after the restored revision)', zh: '（不含该 revision 之后的变更）' })
     : '';
   const size = formatBytes(plan.expectedDbBytes);
@@ -72,11 +71,11 @@ export function emitPlan(
     ...freshnessRows(planned),
     ...originRows(planned.origin),
     ...changeRows(planned, { verbose }),
-    [{ en: 'full snapshot', zh: '全量备份' }, `${plan.full.key}${cut}`],
+    [{ en: 'full snapshot', zh: '全量备份' }, `${plan.full.key}${cutNote}`],
     [{ en: 'deltas', zh: '增量备份' }, formatCount(plan.deltas.length)],
     [{ en: 'to download', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
     [DATABASE, { en: `about ${size}`, zh: `约 ${size}` }],
-    ...outcomeRows(planned.database),
+    ...quotaAndHistoryRows(planned.database),
     usersRow(usersOf(plan.full.manifest)),
     ...unpackedRows(planned.database?.unpackedBytes),
     ...members.map(({ member, dataDir }) => dataDirectoryRow(member, dataDir)),
@@ -85,7 +84,6 @@ export function emitPlan(
   ]);
 }
 
-/** Prints the report of a finished restore into data directories. */
 export function emitReport(
   report: RestoreAroundReport,
   planned: PlannedRestore & WatchNote,
@@ -106,6 +104,7 @@ export function emitReport(
   }
   const tookMs = Object.values(report.phaseMs).reduce((sum, ms) => sum + ms, 0);
   const { kept, fromDeltas, unknown, dropped } = writtenLeases(report.leases, planned.changes.leases);
+  // `dropped` is set only if the restore was told to drop all leases.
   const leases =
     dropped === undefined
       ? {
@@ -127,7 +126,7 @@ export function emitReport(
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }, { verbose }),
     usersRow(report.users),
     [DATABASE, formatBytes(report.databaseBytes)],
-    ...outcomeRows(report.database),
+    ...quotaAndHistoryRows(report.database),
     [FOR_ETCD, report.target],
     ...(verbose ? details : []),
     ...memberRows(report.members, startFiles),
@@ -154,7 +153,7 @@ export function emitFile(
     ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
     [{ en: 'file', zh: '文件' }, file.path],
     [{ en: 'size', zh: '大小' }, formatBytes(file.bytes)],
-    ...outcomeRows(report.database),
+    ...quotaAndHistoryRows(report.database),
     usersRow(report.users),
     ['sha-256', file.sha256],
     [FOR_ETCD, report.target],
@@ -198,7 +197,7 @@ function usersRow({ asOf, authEnabled }: RestoredUsers): FactRow {
     asOf === undefined
       ? { en: 'as in the snapshot', zh: '与快照中的相同' }
       : { en: `as of ${formatTime(asOf)}`, zh: `截至 ${formatTime(asOf)}` };
-  const state = authEnabled
+  const authState = authEnabled
     ? {
         en: '; authentication is on (if a password has changed since, see --keep-password)',
         zh: '；已启用认证（可用 --keep-password 设置较新的密码）',
@@ -206,7 +205,8 @@ function usersRow({ asOf, authEnabled }: RestoredUsers): FactRow {
     : { en: '; authentication is off', zh: '；未启用认证' };
   return [
     { en: 'users', zh: '用户' },
-    authEnabled === undefined ? time : { en: time.en + state.en, zh: time.zh + state.zh },
+    // If the backup does not say whether authentication is on, only the time is shown.
+    authEnabled === undefined ? time : { en: time.en + authState.en, zh: time.zh + authState.zh },
   ];
 }
 
@@ -225,10 +225,10 @@ const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
   request: { en: 'as requested', zh: '按要求保留' },
 };
 
-/** Returns the report's rows about the quota and the kept history of the database. */
-function outcomeRows(database: DatabaseOutcome | undefined): string[][] {
+function quotaAndHistoryRows(database: DatabaseOutcome | undefined): string[][] {
   if (database === undefined) return [];
   const { quotaBytes, quotaSource, compactRevision, keptBy } = database;
+  // A database that was never compacted has its history from revision 1.
   const [source, kept, from] = [QUOTA_SOURCES[quotaSource], KEPT_BY[keptBy], formatCount(Math.max(compactRevision, 1))];
   const size = quotaBytes === undefined ? { en: 'none', zh: '无' } : formatBytes(quotaBytes);
   const rows: FactRow[] = [

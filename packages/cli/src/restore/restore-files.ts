@@ -21,7 +21,6 @@ export type RestoreFilesOptions = RestoreOptions & { filesTo: string };
 /**
  * Runs `restore --files-to`: restores a host's files, such as certificates and manifests, that were backed up with a full snapshot. With
  * --plan, it only lists them.
- * @throws EtcdOpsError HOST_FILES_MISSING, IDENTITY_MISSING, TARGET_OCCUPIED; errors of the store.
  */
 export async function runRestoreFiles(options: RestoreFilesOptions): Promise<void> {
   const { filesTo, filesHost = hostname(), filesOverwrite, output } = options;
@@ -39,17 +38,18 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
   }
   const { store, inventory } = await readLayout(options);
   const identities = await identitiesOf(options);
-  const entry = await findHostFiles(store, inventory, {
+  // One stored object contains all files of a host. The point in time selects which of these objects is used.
+  const archive = await findHostFiles(store, inventory, {
     host: filesHost,
     target: targetOf(options, undefined),
     identities,
   });
-  const files = await fetchHostFiles(store, entry, identities);
-  if (options.plan) return emitFiles(entry, files, output);
+  const files = await fetchHostFiles(store, archive, identities);
+  if (options.plan) return emitFileList(archive, files, output);
   const directory = resolve(filesTo);
   const { written, unchanged } = await writeHostFiles(files, { directory, overwrite: filesOverwrite });
-  const { key, host, revision } = entry;
-  const createdAt = new Date(entry.createdAtMs).toISOString();
+  const { key, host, revision } = archive;
+  const createdAt = new Date(archive.createdAtMs).toISOString();
   if (output === 'json') return emitJson({ key, host, revision, createdAt, directory, written, unchanged });
   emitText(
     renderTable(
@@ -87,11 +87,11 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
 }
 
 /** Escapes control characters in a path, because anyone who can write to the store can choose the file names. */
-function shown(path: string): string {
+function escapedPath(path: string): string {
   return keyText(Buffer.from(path));
 }
 
-function emitFiles({ key, host }: HostFilesEntry, files: readonly HostFile[], output: 'table' | 'json'): void {
+function emitFileList({ key, host }: HostFilesEntry, files: readonly HostFile[], output: 'table' | 'json'): void {
   const described = files.map(({ path, type, mode, uid, gid, mtime, content, target }) => ({
     path: `/${path.toString()}`,
     type,
@@ -108,7 +108,7 @@ function emitFiles({ key, host }: HostFilesEntry, files: readonly HostFile[], ou
     `${uid}:${gid}`,
     bytes === undefined ? '' : formatBytes(bytes),
     formatTime(modified),
-    target === undefined ? shown(path) : `${shown(path)} -> ${shown(target)}`,
+    target === undefined ? escapedPath(path) : `${escapedPath(path)} -> ${escapedPath(target)}`,
   ]);
   emitText(
     renderTable(

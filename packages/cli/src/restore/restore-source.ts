@@ -27,7 +27,6 @@ export interface SourceOptions
   progress: ProgressMode;
 }
 
-/** Opens the backups that the flags specify, and plans the requested restore. */
 export async function planSource(options: SourceOptions, signal: AbortSignal): Promise<PlannedRestore> {
   const { target, allowOlder, skipHashCheck, maxFetchers, fromFile, keepPassword } = options;
   const wanted = {
@@ -40,18 +39,20 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
     passwordHashes: keepPassword && (await (await import('./kept-passwords.ts')).readKeptPasswords(keepPassword)),
     ...wantedChangesOf(options),
   };
-  const plan = async (backups: RestoreBackups): Promise<PlannedRestore> =>
+  const planFrom = async (backups: RestoreBackups): Promise<PlannedRestore> =>
     await withProgress(options.progress, (onProgress) =>
       planClusterRestore(wanted, { backups, signal, onProgress, isPreview: options.plan }),
     );
   if (fromFile !== undefined) {
-    return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
+    return await planFrom({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
   }
   // --safe-bump needs to know the cluster's highest revision. With that flag, the daemon is asked to upload all captured changes, even
   // those after the point in time that is restored.
   const backups = await openBackups(options, signal, wanted.safeBump === true ? undefined : wanted.to);
-  if (backups.kind === 'foreign') return await plan(backups);
-  return await orOtherLayout(() => plan(backups), { store: backups.store, options, signal });
+  // `foreign` means that another tool wrote the backups.
+  if (backups.kind === 'foreign') return await planFrom(backups);
+  // If the point in time is not in these backups, `orOtherLayout` adds a hint about another tool's backups to the error.
+  return await orOtherLayout(() => planFrom(backups), { store: backups.store, options, signal });
 }
 
 /** Returns the restore point that the flags specify. A `before-delete` point still has to be searched for in the backups. */

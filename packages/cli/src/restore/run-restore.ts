@@ -34,28 +34,29 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   // Wrong member flags are refused before any backup is read.
   planMemberDirectories(options);
   using cancel = cancelOnSignal();
-  await using source = await planSource(options, cancel.signal);
+  await using planned = await planSource(options, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
   // Warn that clients' watches may miss changes after the restore. Skip the warning when restoring the target of a mirror, because that new
   // cluster has no clients yet.
-  const staleWatches = options.forMirror === undefined ? staleWatchesWarning(source, asFlags) : undefined;
+  const staleWatches = options.forMirror === undefined ? staleWatchesWarning(planned, asFlags) : undefined;
   if (toFile !== undefined) {
     const written = await withProgress(options.progress, (onProgress) =>
-      applyRestoreToFile(source, toFile, { signal, onProgress }),
+      applyRestoreToFile(planned, toFile, { signal, onProgress }),
     );
-    return emitFile(written, { ...source, staleWatches }, output);
+    return emitFile(written, { ...planned, staleWatches }, output);
   }
-  const { members, recordedClientUrls } = chooseMembers(source, options);
-  const restoring = withMemberNotes(source, members, options);
+  const { members, recordedClientUrls } = chooseMembers(planned, options);
+  const plannedWithNotes = withMemberNotes(planned, members, options);
   // The code for start files is loaded only if needed. It imports the YAML library, which takes longer to load than a small restore takes
   // to run.
-  const files =
+  const startFilesModule =
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
+  // The client URLs from the backups are only a default, which --client-urls overrides.
   const startOptions = recordedClientUrls === undefined ? options : { clientUrls: recordedClientUrls, ...options };
-  const starts = (await files?.planMemberStarts(members, restoring, startOptions)) ?? [];
+  const starts = (await startFilesModule?.planMemberStarts(members, plannedWithNotes, startOptions)) ?? [];
   if (options.plan) {
-    const forecast = await previewRestore(restoring, members, previewOptions(options, signal));
+    const forecast = await previewRestore(plannedWithNotes, members, previewOptions(options, signal));
     return emitPlan({ ...forecast, staleWatches }, members, options);
   }
 
@@ -65,13 +66,13 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     token: members.token,
     owner,
     sha256: options.verify === 'sha256',
-    lastKeys: options.forMirror === undefined ? undefined : await lastKeysFor(options.forMirror, source, options),
+    lastKeys: options.forMirror === undefined ? undefined : await lastKeysFor(options.forMirror, planned, options),
   };
   const report = await withProgress(options.progress, (onProgress) =>
-    applyClusterRestore(restoring, destination, { signal, onProgress }),
+    applyClusterRestore(plannedWithNotes, destination, { signal, onProgress }),
   );
-  const startFiles = (await files?.writeFiles(starts, options)) ?? [];
-  emitReport(report, { ...restoring, staleWatches }, { startFiles, output, verbose: options.verbose });
+  const startFiles = (await startFilesModule?.writeFiles(starts, options)) ?? [];
+  emitReport(report, { ...plannedWithNotes, staleWatches }, { startFiles, output, verbose: options.verbose });
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
 }
 
@@ -88,14 +89,15 @@ async function lastKeysFor(
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
 }
 
-/** Adds notes about the members that this command does not restore. */
-function withMemberNotes(source: PlannedRestore, members: MemberPlan, options: RestoreOptions): PlannedRestore {
-  const planned = withWarnings(source, sameRevisionHints(source, members, options));
-  const others = otherMembersWarnings(source, members, options, asFlags);
-  if (options.output !== 'json') return withWarnings(planned, others);
+function withMemberNotes(planned: PlannedRestore, members: MemberPlan, options: RestoreOptions): PlannedRestore {
+  const withHints = withWarnings(planned, sameRevisionHints(planned, members, options));
+  const otherMembersNotes = otherMembersWarnings(planned, members, options, asFlags);
+  if (options.output !== 'json') return withWarnings(withHints, otherMembersNotes);
   // In JSON, the note about the cluster's other members goes into `origin`, because scripts may treat any warning as a failure.
-  const { origin } = planned;
-  return origin && others[0] ? { ...planned, origin: { ...origin, otherMembers: others[0].text } } : planned;
+  const { origin } = withHints;
+  return origin && otherMembersNotes[0]
+    ? { ...withHints, origin: { ...origin, otherMembers: otherMembersNotes[0].text } }
+    : withHints;
 }
 
 /** If only some members are restored here, returns hints with the flags that restore exactly the same data for the other members. */

@@ -27,15 +27,15 @@ const CONFIRMED = {
 
 /**
  * Runs `etcd-ops gc confirm`. It reads the retention rules from the cluster's record, because this machine may have other rules or none.
- * @throws EtcdOpsError of the store; CANCELLED if the user declines.
  */
 export async function runGcConfirm(options: GcOptions): Promise<void> {
   const { clusterName: cluster, destination: onlyDestination } = options;
   const store = await openGivenStore(storeSpec(options));
+  // Without --destination, the changes of all stores are confirmed. The primary store has no `destination`.
   const waiting = (await readPendingChanges(store, cluster)).filter(
     ({ destination }) => destination === (onlyDestination ?? destination),
   );
-  const changes = waiting.map(({ destination, inForce, retention }) => {
+  const descriptions = waiting.map(({ destination, inForce, retention }) => {
     const [location, before, after] = [
       destination ?? store.description,
       summarizePolicy(inForce),
@@ -47,7 +47,7 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
     };
   });
   if (waiting.length > 0) {
-    const what = inEachLanguage((language) => changes.map((change) => change[language]).join('\n'));
+    const what = inEachLanguage((language) => descriptions.map((change) => change[language]).join('\n'));
     await confirm({ what, yes: options.yes });
   }
   const confirmed = waiting.map(({ pending }) => pending);
@@ -57,8 +57,11 @@ export async function runGcConfirm(options: GcOptions): Promise<void> {
   if (options.output === 'json') {
     return emitJson({ cluster, confirmed: waiting.map(({ destination, retention }) => ({ destination, retention })) });
   }
-  const otherwise = hadWarning ? WARNING_ENDED : NONE_WAITS;
-  emitText([...(options.yes ? changes : []), waiting.length > 0 ? CONFIRMED : otherwise].map(ownText).join('\n'));
+  const nothingWaitingText = hadWarning ? WARNING_ENDED : NONE_WAITS;
+  // With --yes, no prompt has shown the changes, so they are printed now.
+  emitText(
+    [...(options.yes ? descriptions : []), waiting.length > 0 ? CONFIRMED : nothingWaitingText].map(ownText).join('\n'),
+  );
 }
 
 /**
@@ -76,12 +79,17 @@ export async function confirmApplied(
   await endPendingRetentions(await openGivenStore(storeSpec(options)), cluster, [waiting.pending]);
 }
 
+/** Returns each store that has a pending retention change, with its new rules (`retention`) and those that still apply (`inForce`). */
 async function readPendingChanges(store: ObjectStore, cluster: string) {
   const record = await readClusterRecord(store, cluster);
   const spec = parseRecordedSpec(record?.spec);
   if (record === undefined || spec === undefined) return [];
-  return storesOf(spec).flatMap((own) => {
-    const pending = standingRetentions(record, Date.now()).find(({ destination }) => destination === own.destination);
-    return pending === undefined ? [] : { ...own, pending, inForce: retentionInForce(record, own, Date.now()) };
+  return storesOf(spec).flatMap((storeRules) => {
+    const pending = standingRetentions(record, Date.now()).find(
+      ({ destination }) => destination === storeRules.destination,
+    );
+    return pending === undefined
+      ? []
+      : { ...storeRules, pending, inForce: retentionInForce(record, storeRules, Date.now()) };
   });
 }

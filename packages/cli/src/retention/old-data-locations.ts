@@ -41,6 +41,7 @@ interface SearchContext extends Removal {
   store: ObjectStore;
   options: ChosenStoreOptions & { offsite?: DestinationSpec; stateDir?: string };
   spec: ClusterSpec | undefined;
+  /** Whether all captured changes have been uploaded. */
   isFlushed: boolean;
   /** Whether this is a preview, in which the planned deletions have not been carried out yet. */
   isPreview: boolean;
@@ -53,6 +54,7 @@ const { command } = TERMINAL;
 const backupLocation = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: true, text });
 const otherLocation = (kind: string, text: LocalizedText): OldDataLocation => ({ kind, isBackup: false, text });
 
+/** Lists every place that has, or may have, data from before the cutoff. It only reads. */
 export async function findOldDataLocations(
   collection: CutoffCollection,
   context: SearchContext,
@@ -62,7 +64,7 @@ export async function findOldDataLocations(
     ...inDisplacedStores(collection),
     ...(await inVersions(collection, context)),
     ...(await inOtherStores(context)),
-    ...inPause(context),
+    ...uncertainChanges(context),
     ...outsideBackups(collection, context),
   ];
 }
@@ -89,6 +91,7 @@ function inRepository(
       zh: `固定点保留着 revision ${revision}（${reason}）。可用 ${command('unpin', name, ...destinationFlags)} 解除。`,
     }),
   );
+  // Report the objects that are locked, that cannot be read, or that were to be deleted but are still there (`left`).
   const groups: Record<string, RetentionDecision[]> = {
     locked: plan.keep
       .filter(({ code }) => code === 'locked')
@@ -143,14 +146,16 @@ async function inVersions(
   const { versions } = store;
   const versioning = versions && (await store.bucketFacts?.({ signal }))?.versioning;
   if (versions === undefined || versioning === 'off') return [];
-  const rebuilt = inventory.timelines
+  // A full snapshot that was not taken from the cluster may be the rewritten one. Those that it replaces have older data too.
+  const rewrittenFull = inventory.timelines
     .flatMap(({ fulls }) => fulls)
     .findLast((full) => !isOfCluster(full) && full.manifest.compactRevision <= cutoff.revision);
   const isOld = (key: string): boolean => {
     if (displacedFolder(key) !== undefined) return true;
     const parsed = parseObjectKey(key);
-    return isNamedBefore(key, cutoff) || (parsed?.kind === 'full' && !precedes(rebuilt ?? cutoff, parsed));
+    return isNamedBefore(key, cutoff) || (parsed?.kind === 'full' && !precedes(rewrittenFull ?? cutoff, parsed));
   };
+  // In a preview, the objects that are about to be deleted will become noncurrent versions too.
   const noncurrentKeys = new Set(isPreview && versioning === 'on' ? plan.remove.flatMap(({ keys }) => keys) : []);
   const failure = await orError(async () => {
     for await (const history of versions.list(clusterPrefix(cluster), { signal })) {
@@ -185,16 +190,21 @@ async function inVersions(
 async function inOtherStores(context: SearchContext): Promise<OldDataLocation[]> {
   const { options, spec, cutoff } = context;
   const { offsite, destination } = options;
-  const copies = new Map(
+  // An undefined store is one that is not contacted.
+  const secondaryStores = new Map(
     (spec?.destinations ?? []).map(
       ({ name, store }) =>
         [name, store.provider === 'Local' ? store : undefined] as [string, ClusterSpec['store'] | undefined],
     ),
   );
-  if (offsite !== undefined) copies.set(offsite.name, offsite.store);
+  if (offsite !== undefined) secondaryStores.set(offsite.name, offsite.store);
   const locations: OldDataLocation[] = [];
-  for (const [name, location] of destination === undefined ? copies : ([[undefined, storeSpec(options)]] as const)) {
+  // With --destination, the only other store is the primary store, which has no name.
+  for (const [name, location] of destination === undefined
+    ? secondaryStores
+    : ([[undefined, storeSpec(options)]] as const)) {
     const isPlanned = context.isPreview && context.includesOffsite && name === offsite?.name;
+    // Only `false` proves that the store is clean. Undefined or an error means that it was not read.
     const hasOlder =
       location && (await orError(async () => await hasOlderData(await openGivenStore(location), context, isPlanned)));
     if (hasOlder === false) continue;
@@ -230,6 +240,7 @@ async function hasOlderData(
   if (found === undefined) return undefined;
   const { plan, cutoff } = found;
   return (
+    // The code `laterCommand` marks an object from after the cutoff.
     [...(isPlanned ? [] : plan.remove), ...plan.keep].some(({ code }) => code !== 'later') ||
     (await inVersions(found, { ...context, store, cutoff })).length > 0
   );
@@ -239,33 +250,36 @@ async function hasOlderData(
  * Lists changes that the daemon received from etcd with a delay, so that their exact time is unknown. Only the user can know whether they
  * happened before the cutoff time of `gc --before`. These changes are therefore reported, but do not make the command fail.
  */
-function inPause({ cutoff: { revision, timeline, uncertainTo }, scope }: SearchContext): OldDataLocation[] {
+function uncertainChanges({ cutoff: { revision, timeline, uncertainTo }, scope }: SearchContext): OldDataLocation[] {
   if (uncertainTo === undefined) return [];
-  const later = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
+  const laterCommand = command('gc', 'apply', '--before', `${uncertainTo}@${timeline}`, ...scope);
   return [
     otherLocation('pause', {
-      en: `The changes up to revision ${uncertainTo} were captured after a pause in the backups, so their exact time is unknown. They may be older than the time of --before, so older data may remain. To delete revision ${revision} as well, run ${later}.`,
-      zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${later}。`,
+      en: `The changes up to revision ${uncertainTo} were captured after a pause in the backups, so their exact time is unknown. They may be older than the time of --before, so older data may remain. To delete revision ${revision} as well, run ${laterCommand}.`,
+      zh: `直到 revision ${uncertainTo} 的变更是在一次中断之后捕获的，可能早于该时间，因此可能仍留有更早的数据。若要连 revision ${revision} 一并放弃，请执行 ${laterCommand}。`,
     }),
   ];
 }
 
 function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options }: SearchContext): OldDataLocation[] {
-  const nats = join(options.stateDir ?? stateDirectory(options), 'nats');
+  const natsDir = join(options.stateDir ?? stateDirectory(options), 'nats');
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+  // If etcd is on a newer timeline, the cutoff's revision does not apply to it, so the newest full snapshot's revision is suggested.
   const revision = fulls.at(-1)?.timeline === cutoff.timeline ? cutoff.revision : fulls.at(-1)?.revision;
-  const later = new Set(plan.keep.flatMap(({ code, keys }) => (code === 'later' ? keys : [])));
-  const snapshots = fulls.filter((full) => later.has(full.key) && full.manifest.cause !== 'compact').length;
+  const laterKeys = new Set(plan.keep.flatMap(({ code, keys }) => (code === 'later' ? keys : [])));
+  const laterSnapshotCount = fulls.filter(
+    (full) => laterKeys.has(full.key) && full.manifest.cause !== 'compact',
+  ).length;
   const hosts = [...new Set(fulls.flatMap(({ hostFiles = [] }) => hostFiles.map(({ host }) => host)))].join(', ');
   return [
     otherLocation('etcd', {
       en: `etcd's own history and free pages may contain older data, and are copied into every new full snapshot. If you have not done so, run \`etcdctl compact --physical ${revision}\` and \`etcdctl defrag --cluster\`. etcd's write-ahead log keeps old values for longer.`,
       zh: `etcd 自身的历史与空闲页，每个新的全量备份都会复制它们。若尚未执行，请运行 \`etcdctl compact --physical ${revision}\` 和 \`etcdctl defrag --cluster\`。其预写日志保留得更久。`,
     }),
-    snapshots > 0 &&
+    laterSnapshotCount > 0 &&
       otherLocation('free-pages', {
-        en: `The free pages in later full snapshots (${snapshots}) may contain older data, unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
-        zh: `之后的全量备份（${snapshots} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时间点可将其一并删除。`,
+        en: `The free pages in later full snapshots (${laterSnapshotCount}) may contain older data, unless etcd was defragmented before they were taken. To delete these snapshots too, pass a later point in time.`,
+        zh: `之后的全量备份（${laterSnapshotCount} 个）中的空闲页，除非此前已整理 etcd 的碎片。指定更晚的时间点可将其一并删除。`,
       }),
     hosts !== '' &&
       otherLocation('host-files', {
@@ -277,10 +291,10 @@ function outsideBackups({ inventory, plan }: CutoffCollection, { cutoff, options
         en: `The repository contains files of other programs, such as ${inventory.foreign[0]}.`,
         zh: `其他程序的文件，如 ${inventory.foreign[0]}。`,
       }),
-    existsSync(nats) &&
+    existsSync(natsDir) &&
       otherLocation('state', {
-        en: `${nats} contains recent changes in plain text. Stop the daemon, and then delete this directory. At its next start, the daemon continues from the backups.`,
-        zh: `${nats} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
+        en: `${natsDir} contains recent changes in plain text. Stop the daemon, and then delete this directory. At its next start, the daemon continues from the backups.`,
+        zh: `${natsDir} 以明文保存着最近的变更。请在停止守护进程后删除它；下次启动会从备份接续。`,
       }),
     otherLocation('hosts', {
       en: 'Also check any other NATS server, the cache of `etcd-ops get` and `etcd-ops at` (~/.cache/etcd-ops), mirrors, and your own copies and restores.',

@@ -18,8 +18,8 @@ export function protectionLines(protection: Protection): string[] {
       }),
     ];
   }
-  const all = byDay(protection.ranges);
-  const rows = all
+  const ranges = mergeByExpiryDay(protection.ranges);
+  const rows = ranges
     .slice(-ROWS_MAX)
     .map(({ timeline, from, to, untilMs }) => [
       String(timeline),
@@ -29,7 +29,7 @@ export function protectionLines(protection: Protection): string[] {
         ? ownText({ en: 'not protected', zh: '未受保护' })
         : formatTime(new Date(untilMs).toISOString()),
     ]);
-  const isCut = protection.isPartial || rows.length < all.length;
+  const isTruncated = protection.isPartial || rows.length < ranges.length;
   const header = [
     { en: 'timeline', zh: '时间线' },
     { en: 'from revision', zh: '起始 revision' },
@@ -49,7 +49,7 @@ export function protectionLines(protection: Protection): string[] {
   return [
     '',
     ownText(
-      isCut
+      isTruncated
         ? { en: 'Protected by locks (only the newest revisions are shown)', zh: '锁定保护（只显示最新的 revision）' }
         : { en: 'Protected by locks', zh: '锁定保护' },
     ),
@@ -68,11 +68,12 @@ function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boo
 }
 
 /** Merges adjacent ranges whose protection ends on the same day, and keeps the earlier end. */
-function byDay(ranges: readonly ProtectedRange[]): ProtectedRange[] {
+function mergeByExpiryDay(ranges: readonly ProtectedRange[]): ProtectedRange[] {
   const dayOf = ({ untilMs = 0 }: ProtectedRange): number => Math.floor(untilMs / DAY_MS);
   const joined: ProtectedRange[] = [];
   for (const range of ranges) {
     const last = joined.at(-1);
+    // Start a new row for another timeline, after a gap, or for another day.
     if (last?.timeline !== range.timeline || last.to + 1 !== range.from || dayOf(last) !== dayOf(range)) {
       joined.push({ ...range });
       continue;

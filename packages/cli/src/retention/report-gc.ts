@@ -70,12 +70,12 @@ export function emitPlan(collection: Collection, { settings, output, before }: G
         timeZone,
         graceMs: settings.graceMs,
       },
-      keep: plan.keep.map((decision) => describe(decision)),
-      remove: stagesOf(collection).map(({ decision, ...stage }) => ({ ...describe(decision), ...stage })),
+      keep: plan.keep.map((decision) => decisionDocument(decision)),
+      remove: stagesOf(collection).map(({ decision, ...stage }) => ({ ...decisionDocument(decision), ...stage })),
       kept: totalOf(plan.keep),
       removed: totalOf(plan.remove),
-      unrestorable: losses.lost.map(describeRange),
-      restorable: losses.left.map(describeRange),
+      unrestorable: losses.lost.map(rangeDocument),
+      restorable: losses.left.map(rangeDocument),
     });
     return;
   }
@@ -96,7 +96,6 @@ export function emitPlan(collection: Collection, { settings, output, before }: G
   );
 }
 
-/** Prints the result of `gc apply`: what was marked, removed or refused. */
 export function emitApplied(
   collection: Collection,
   report: CollectionReport,
@@ -117,12 +116,12 @@ export function emitApplied(
       pinnedMeanwhile: report.pinnedMeanwhile,
       swept: report.swept,
       graceMs: settings.graceMs,
-      unrestorable: losses.lost.map(describeRange),
-      restorable: losses.left.map(describeRange),
+      unrestorable: losses.lost.map(rangeDocument),
+      restorable: losses.left.map(rangeDocument),
     });
     return;
   }
-  const after =
+  const graceNote =
     settings.graceMs === 0
       ? ''
       : ownText({
@@ -140,8 +139,8 @@ export function emitApplied(
     report.marked.length === 0 || settings.graceMs === 0
       ? undefined
       : ownText({
-          en: `Marked: ${countObjects(report.marked).en}${after}.`,
-          zh: `已标记：${countObjects(report.marked).zh}${after}。`,
+          en: `Marked: ${countObjects(report.marked).en}${graceNote}.`,
+          zh: `已标记：${countObjects(report.marked).zh}${graceNote}。`,
         }),
     waiting.length === 0
       ? undefined
@@ -181,36 +180,37 @@ export function emitApplied(
   emitText((before === undefined ? lines : [before.heading, ...lines, ...before.lines]).join('\n'));
 }
 
-/** Describes what will be removed, for the confirmation prompt. */
 export function describeRemoval({ stage, losses }: Collection, { graceMs }: { graceMs: number }): LocalizedText {
   const { mark, remove } = stage;
-  const now = graceMs === 0 ? [...remove, ...mark] : remove;
-  const later = graceMs === 0 ? [] : mark;
-  const lost = losses.lost.slice(-3).map(({ timeline, from, to }) => {
+  // Without a grace period, the backups that would be marked are removed at once.
+  const removedNow = graceMs === 0 ? [...remove, ...mark] : remove;
+  const markedNow = graceMs === 0 ? [] : mark;
+  // Only the three newest ranges are named.
+  const shownLosses = losses.lost.slice(-3).map(({ timeline, from, to }) => {
     const span = revisionRange(from, to);
     return { en: `${span.en} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${span.zh}` };
   });
   const sentences = [
-    now.length === 0
+    removedNow.length === 0
       ? undefined
       : {
-          en: `${countObjects(now).en} will be removed.`,
-          zh: `将删除 ${countObjects(now).zh}。`,
+          en: `${countObjects(removedNow).en} will be removed.`,
+          zh: `将删除 ${countObjects(removedNow).zh}。`,
         },
-    later.length === 0
+    markedNow.length === 0
       ? undefined
       : {
-          en: `${countObjects(later).en} will be marked for removal. Garbage collection removes marked backups after a grace period of ${describeDuration(graceMs)}.`,
-          zh: `将标记 ${countObjects(later).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
+          en: `${countObjects(markedNow).en} will be marked for removal. Garbage collection removes marked backups after a grace period of ${describeDuration(graceMs)}.`,
+          zh: `将标记 ${countObjects(markedNow).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
         },
-    lost.length === 0
+    shownLosses.length === 0
       ? {
           en: 'Every revision that can be restored now stays restorable.',
           zh: '现在可恢复的 revision 都仍可恢复。',
         }
       : {
-          en: `These revisions will no longer be restorable: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${lost.map(({ en }) => en).join(', ')}.`,
-          zh: `此后以下 revision 将无法恢复：${losses.lost.length > 3 ? `${losses.lost.length - 3} 个更早的范围、` : ''}${lost.map(({ zh }) => zh).join('、')}。`,
+          en: `These revisions will no longer be restorable: ${losses.lost.length > 3 ? `${losses.lost.length - 3} older ranges, ` : ''}${shownLosses.map(({ en }) => en).join(', ')}.`,
+          zh: `此后以下 revision 将无法恢复：${losses.lost.length > 3 ? `${losses.lost.length - 3} 个更早的范围、` : ''}${shownLosses.map(({ zh }) => zh).join('、')}。`,
         },
   ].filter((sentence) => sentence !== undefined);
   return inEachLanguage((language) => sentences.map((sentence) => sentence[language]).join(' '));
@@ -351,7 +351,7 @@ function decisionLabel({ keys, kind }: RetentionDecision): string {
   return keys.at(-1)!;
 }
 
-function describe({ keys, kind, bytes, code, reason }: RetentionDecision): Record<string, unknown> {
+function decisionDocument({ keys, kind, bytes, code, reason }: RetentionDecision): Record<string, unknown> {
   const parsed = parseObjectKey(keys.at(-1)!);
   const position =
     parsed?.kind === 'full'
@@ -364,7 +364,7 @@ function describe({ keys, kind, bytes, code, reason }: RetentionDecision): Recor
   return { kind, keys, ...position, bytes, code, reason };
 }
 
-function describeRange({ fromTimeMs, toTimeMs, ...range }: RestorableRange): Record<string, unknown> {
+function rangeDocument({ fromTimeMs, toTimeMs, ...range }: RestorableRange): Record<string, unknown> {
   return {
     ...range,
     ...(fromTimeMs === undefined ? {} : { fromTime: iso(fromTimeMs) }),
@@ -372,6 +372,7 @@ function describeRange({ fromTimeMs, toTimeMs, ...range }: RestorableRange): Rec
   };
 }
 
+/** Counts backups (`things`) and their objects. A backup may have several objects, such as a full snapshot and its manifest. */
 function totalOf(decisions: readonly RetentionDecision[]): { things: number; objects: number; bytes: number } {
   const objects = decisions.reduce((count, { keys }) => count + keys.length, 0);
   return { things: decisions.length, objects, bytes: totalBytes(decisions) };

@@ -48,6 +48,7 @@ type BeforeOptions = GcOptions & EncryptionOptions & { capturedBy?: CapturedBy; 
 type Removing = Removal & { store: ObjectStore; options: BeforeOptions; recipients: Recipients | undefined };
 type Offsite = { spec: DestinationSpec; store: ObjectStore; planned: CutoffCollection };
 
+/** A policy that removes nothing by itself, so that only the cutoff decides. It has no grace period. */
 const CUTOFF_POLICY = { policy: 'KeepAlways', maxBackups: 1, graceMs: 0 } as const;
 
 /**
@@ -67,7 +68,8 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const { inventory, identities } = backups;
   const isFlushed = backups.unstored === undefined;
   const cutoff = await resolveCutoff(backups, target, signal);
-  requireReached(inventory, target, isFlushed && (await isCapturing(options)));
+  // If a daemon is running and has uploaded everything, the backups reach the present.
+  refuseTimeAfterBackups(inventory, target, isFlushed && (await isCapturing(options)));
   refuseDuringLoss(inventory);
   const spec = (await readStoredSpec(store, cluster))?.spec;
   const context = { store, cluster, cutoff, identities, signal, now: Date.now, options, spec };
@@ -76,7 +78,7 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   const scope = scopeFlags({ ...options, includeOffsite: options.includeOffsite || offsite !== undefined });
   const searchContext = { ...context, isFlushed, scope, includesOffsite: offsite !== undefined };
   const heading = describeCutoff(cutoff, planned, offsite?.planned);
-  const reportOf = (locations: readonly OldDataLocation[]) => ({
+  const reportContext = (locations: readonly OldDataLocation[]) => ({
     settings: CUTOFF_POLICY,
     output,
     before: {
@@ -95,13 +97,14 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
   });
   if (output !== 'json') sayWarnings(cutoff.warnings);
   if (action === 'plan') {
-    return emitPlan(planned, reportOf(await findOldDataLocations(planned, { ...searchContext, isPreview: true })));
+    return emitPlan(planned, reportContext(await findOldDataLocations(planned, { ...searchContext, isPreview: true })));
   }
 
   const plans = offsite === undefined ? [planned] : [planned, offsite.planned];
+  // A backup that spans the cutoff is rewritten: `rebuild` lists the full snapshots, and `trim` the deltas.
   const isRewriting = plans.some(({ rebuild, trim }) => rebuild.length + trim.length > 0);
   const encryption = isRewriting ? await chooseEncryption(store, spec, options) : undefined;
-  const removing = { ...context, recipients: encryption && (await readRecipients(encryption)) };
+  const removalContext = { ...context, recipients: encryption && (await readRecipients(encryption)) };
   if (isRewriting || plans.some(({ plan }) => plan.remove.length > 0)) {
     const removal = describeRemoval(planned, CUTOFF_POLICY);
     await confirm({
@@ -109,18 +112,19 @@ export async function runGcBefore(options: BeforeOptions, moment: string, action
       yes: options.yes,
     });
   }
-  const { collection, report } = await remove(cutoff, removing);
-  const failure = offsite && (await orError(() => removeOffsite(offsite, removing)));
+  const { collection, report } = await applyInStore(cutoff, removalContext);
+  // A failure in the off-site copy is thrown only after the report. The search plans again, to see what is really left.
+  const offsiteFailure = offsite && (await orError(() => removeOffsite(offsite, removalContext)));
   const locations = await findOldDataLocations(await planCutoff(cutoff, context), {
     ...searchContext,
     isPreview: false,
   });
-  emitApplied(collection, report, reportOf(locations));
-  if (failure !== undefined || locations.some(({ isBackup }) => isBackup)) {
+  emitApplied(collection, report, reportContext(locations));
+  if (offsiteFailure !== undefined || locations.some(({ isBackup }) => isBackup)) {
     const retryFlags = ['--before', fixedMoment(cutoff), ...scope];
     throw new EtcdOpsError('REMOVAL_INCOMPLETE', {
       message: `Some backups of ${cluster} that are older than --before may still exist`,
-      cause: failure,
+      cause: offsiteFailure,
       remedy: (say) => ({
         en: `Resolve the items in the report above, and run ${say.command('gc', 'apply', ...retryFlags)}.`,
         zh: `请处理报告中列出的各项，再执行 ${say.command('gc', 'apply', ...retryFlags)}。`,
@@ -163,8 +167,8 @@ async function planOffsite(
  * beforehand, for two reasons. First, the off-site store then has the newer backups that must remain after the deletion. Second, if the
  * off-site store holds backups from a different source, the copying fails before anything is deleted.
  */
-async function removeOffsite({ spec, store }: Offsite, removing: Removing): Promise<void> {
-  const { store: source, cluster, signal } = removing;
+async function removeOffsite({ spec, store }: Offsite, removalContext: Removing): Promise<void> {
+  const { store: source, cluster, signal } = removalContext;
   const policy = retentionPolicyOf(spec.retention);
   await replicate({
     source,
@@ -172,14 +176,14 @@ async function removeOffsite({ spec, store }: Offsite, removing: Removing): Prom
     cluster,
     destination: spec.name,
     policy,
-    identities: async () => removing.identities,
+    identities: async () => removalContext.identities,
     signal,
   });
   refuseDuringLoss(await readInventory(store, cluster, { signal }));
-  await remove(await resolveElsewhere(store, removing), { ...removing, store });
+  await applyInStore(await resolveElsewhere(store, removalContext), { ...removalContext, store });
 }
 
-function remove(cutoff: Cutoff, { options, ...context }: Removing): ReturnType<typeof applyCutoff> {
+function applyInStore(cutoff: Cutoff, { options, ...context }: Removing): ReturnType<typeof applyCutoff> {
   const { progress, tempDir: scratchRoot } = options;
   const collecting = {
     ...context,
@@ -204,6 +208,7 @@ function describeCutoff(
   };
 }
 
+/** Returns whether a fleet is configured, or this host's daemon is running. */
 async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOptions): Promise<boolean> {
   return (nats ?? (stateDir && (await localDaemon(stateDir).catch(() => undefined)))) !== undefined;
 }
@@ -212,7 +217,7 @@ async function isCapturing({ capturedBy: { nats, stateDir } = {} }: BeforeOption
  * Refuses a --before time that is later than the end of the backups. The newest backup is always kept, so the data that the user wants to
  * erase could remain in that backup.
  */
-function requireReached(inventory: Inventory, target: RestoreTarget, areBackupsCurrent: boolean): void {
+function refuseTimeAfterBackups(inventory: Inventory, target: RestoreTarget, areBackupsCurrent: boolean): void {
   const endMs = areBackupsCurrent ? Date.now() : (restorableRanges(inventory).at(-1)?.toTimeMs ?? 0);
   if (target.kind !== 'time' || target.timeMs <= endMs) return;
   throw new EtcdOpsError('USAGE', {

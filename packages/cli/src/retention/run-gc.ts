@@ -35,7 +35,7 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   const store = await openChosenStore(options);
   const timeZone = await retentionZone(store, options);
   const settings = { ...retention, timeZone };
-  const collecting: CollectionOptions = {
+  const collectionOptions: CollectionOptions = {
     store,
     cluster: options.clusterName,
     policy: retentionPolicyOf(settings),
@@ -45,14 +45,14 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
     now: Date.now,
     signal: cancel.signal,
   };
-  const collection = await planCollection(collecting);
-  requireBackup(collection, collecting);
+  const collection = await planCollection(collectionOptions);
+  requireBackup(collection, collectionOptions);
   if (action === 'plan') return emitPlan(collection, { settings, output: options.output });
   const { mark, remove } = collection.stage;
   if (mark.length + remove.length > 0) {
     await confirm({ what: describeRemoval(collection, retention), yes: options.yes });
   }
-  const report = await applyCollection(collection, collecting);
+  const report = await applyCollection(collection, collectionOptions);
   // Ignore a failure to record that the new retention rules are confirmed, because a store without free space rejects that write. `status`
   // then continues to show the retention change as pending.
   if (mark.length + remove.length > 0) await orError(() => confirmApplied(store, retention, options));
@@ -61,15 +61,17 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   // Also delete the records that describe the deleted backups, as the daemon does. Some of these records list the names of deleted etcd
   // keys.
   await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
+    // A refused deletion is the more useful error, and is thrown below.
     if (refusals.length === 0) throw error;
   });
-  const [refused] = refusals;
-  if (refused !== undefined) {
-    const others = refusals.length + report.untried - 1;
+  const [firstRefusal] = refusals;
+  if (firstRefusal !== undefined) {
+    // `untried` counts the deletions that were skipped after several refusals. The first refusal is named, and so not counted.
+    const moreCount = refusals.length + report.untried - 1;
     throw new EtcdOpsError('STORE_FAILED', {
       message: {
-        en: `The store refused to delete ${refused.key}${others === 0 ? '' : ` and ${others} more`}: ${refused.problem}`,
-        zh: `存储拒绝删除 ${refused.key}${others === 0 ? '' : ` 及另外 ${others} 个对象`}`,
+        en: `The store refused to delete ${firstRefusal.key}${moreCount === 0 ? '' : ` and ${moreCount} more`}: ${firstRefusal.problem}`,
+        zh: `存储拒绝删除 ${firstRefusal.key}${moreCount === 0 ? '' : ` 及另外 ${moreCount} 个对象`}`,
       },
       remedy: {
         en: 'All other deletions succeeded. Grant the credentials permission to delete, or wait until the object lock expires. Later runs retry the deletion.',
@@ -79,18 +81,17 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   }
 }
 
-/**
- * Validates the retention flags, and returns them as the `retention` of a cluster spec.
- * @throws EtcdOpsError CONFIG_INVALID naming the flag.
- */
+/** Validates the retention flags, and returns them as the `retention` of a cluster spec. */
 export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['retention'] {
   const parsed = clusterSpecSchema.shape.retention.safeParse(retentionSpec(options));
   if (parsed.success) return parsed.data;
-  const said = issueTexts(parsed.error.issues, (path) => flagOfField(retentionFlags, ['retention', ...path].join('.')));
+  const issues = issueTexts(parsed.error.issues, (path) =>
+    flagOfField(retentionFlags, ['retention', ...path].join('.')),
+  );
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
-      en: `The retention policy is invalid: ${joinTexts(said).en}`,
-      zh: `保留策略无法使用：${joinTexts(said).zh}`,
+      en: `The retention policy is invalid: ${joinTexts(issues).en}`,
+      zh: `保留策略无法使用：${joinTexts(issues).zh}`,
     },
   });
 }

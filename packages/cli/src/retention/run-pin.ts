@@ -22,16 +22,14 @@ interface PinOptions extends ChosenStoreOptions, IdentityOptions, PinWords {
   output: 'table' | 'json';
 }
 
-/**
- * Runs `etcd-ops pin`: pins a restore point.
- * @throws EtcdOpsError USAGE; errors of planning a restore to this point.
- */
+/** Runs `etcd-ops pin`: pins a restore point. */
 export async function runPin(options: PinOptions, point: string): Promise<void> {
   const { clusterName: cluster, output } = options;
   const requestedPin = wantedPin(options);
   const { name, reason } = requestedPin;
   const store = await openChosenStore(options);
   const target = await resolvePoint(point, options);
+  // `growingBackups` lets the daemon upload its backlog, so that a very recent point in time can be pinned.
   const resolved = await resolveMoment(growingBackups(store, options), target);
   const pinning = { ...requestedPin, cluster, target, plan: resolved.plan, inventory: resolved.backups.inventory };
   const { record, plan, warnings } = await createPin(store, pinning);
@@ -59,10 +57,7 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
   ]);
 }
 
-/**
- * Runs `etcd-ops unpin`: removes the pin from restore points, so that the retention policy can delete them again.
- * @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins.
- */
+/** Runs `etcd-ops unpin`: removes the pin from restore points, so that the retention policy can delete them again. */
 export async function runUnpin(
   options: ChosenStoreOptions & { output: 'table' | 'json' },
   ids: readonly string[],
@@ -71,6 +66,7 @@ export async function runUnpin(
   const removed = await removePins(store, { cluster: options.clusterName, ids });
   if (options.output === 'json') {
     const pins = removed.map(({ id, record }) => ({ id, timeline: record?.timeline, revision: record?.revision }));
+    // The first pin's fields are at the top level. The list is added only if several pins were given.
     emitJson({ ...pins[0], ...(ids.length > 1 && { pins }) });
     return;
   }
@@ -83,13 +79,14 @@ async function reportRemoval(
   id: string,
   record: PinRecord | undefined,
 ): Promise<void> {
-  const what = record === undefined ? '' : `: revision ${formatCount(record.revision)} (${record.reason})`;
+  const detail = record === undefined ? '' : `: revision ${formatCount(record.revision)} (${record.reason})`;
   emitText(
     ownText({
-      en: `The pin ${id} was removed${what}. The retention policy applies again to the backups that the pin protected.`,
-      zh: `已解除固定 ${id}${what}。保留策略重新生效。`,
+      en: `The pin ${id} was removed${detail}. The retention policy applies again to the backups that the pin protected.`,
+      zh: `已解除固定 ${id}${detail}。保留策略重新生效。`,
     }),
   );
+  // Removing the pin of a dispute settles it in favour of the displaced host.
   const displaced = record?.dispute && (await readDisplacedHost(store, cluster, record.dispute.timeline));
   if (displaced === undefined) return;
   emitText(

@@ -31,6 +31,7 @@ import type { ProtectOptions } from './protect-flags.ts';
 export async function runProtect(options: ProtectOptions, word: string | undefined): Promise<void> {
   using cancel = cancelOnSignal();
   const { clusterName: cluster, until: untilMs, lockMode: mode } = options;
+  // --timeline alone selects the newest state of that timeline.
   const pointText = word ?? (options.timeline === undefined ? undefined : 'latest');
   const point = pointText === undefined ? undefined : await resolvePoint(pointText, options);
   const context = {
@@ -41,23 +42,23 @@ export async function runProtect(options: ProtectOptions, word: string | undefin
   };
   const plan = await planProtect({ cluster, point, untilMs, mode }, context);
   sayWarnings(plan.point?.warnings ?? []);
-  if (!options.plan && plan.changes.length > 0) await confirm({ what: question(plan), yes: options.yes });
+  if (!options.plan && plan.changes.length > 0) await confirm({ what: describeLocking(plan), yes: options.yes });
   const outcome = await (options.plan ? previewProtect : applyProtect)(plan, context);
   if (options.output === 'json') emitJson(outcome.result);
-  else emitText([ownText(summary(outcome)), ...protectionLines(outcome.protection)].join('\n'));
+  else emitText([ownText(describeOutcome(outcome)), ...protectionLines(outcome.protection)].join('\n'));
   if (outcome.failure !== undefined) throw outcome.failure;
 }
 
-function question({ changes }: ProtectPlan): LocalizedText {
+function describeLocking({ changes }: ProtectPlan): LocalizedText {
   const until = formatTime(new Date(changes.reduce((most, one) => Math.max(most, one.retainUntilMs), 0)).toISOString());
-  const isFinal = changes.some(({ mode }) => mode === 'compliance');
+  const isIrreversible = changes.some(({ mode }) => mode === 'compliance');
   return {
-    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isFinal ? ' This cannot be undone, and you pay for the storage until the locks expire.' : ''}`,
-    zh: `将锁定 ${formatCount(changes.length)} 个对象，最晚至 ${until}。${isFinal ? '任何人都无法撤销，到期前须一直支付其存储费用。' : ''}`,
+    en: `${formatNumberOf(changes.length, 'object')} will be locked, at most until ${until}.${isIrreversible ? ' This cannot be undone, and you pay for the storage until the locks expire.' : ''}`,
+    zh: `将锁定 ${formatCount(changes.length)} 个对象，最晚至 ${until}。${isIrreversible ? '任何人都无法撤销，到期前须一直支付其存储费用。' : ''}`,
   };
 }
 
-function summary({ result: { plan, point, locks, sufficient } }: Protected): LocalizedText {
+function describeOutcome({ result: { plan: isPlan, point, locks, sufficient } }: Protected): LocalizedText {
   const position = point && revisionOfTimeline(point.revision, point.timeline);
   const [count, alreadyLocked] = [formatCount(locks.length), formatCount(sufficient)];
   const latest = locks
@@ -66,7 +67,7 @@ function summary({ result: { plan, point, locks, sufficient } }: Protected): Loc
     .at(-1);
   const until = latest === undefined ? undefined : formatTime(latest);
   return {
-    en: `${plan ? 'Locks to extend' : 'Locks extended'}${position ? ` for revision ${position.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${alreadyLocked}.`,
-    zh: `${position ? `revision ${position.zh}：` : ''}${plan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${alreadyLocked} 个。`,
+    en: `${isPlan ? 'Locks to extend' : 'Locks extended'}${position ? ` for revision ${position.en}` : ''}: ${count}${until ? `, at most until ${until}` : ''}. Already locked long enough: ${alreadyLocked}.`,
+    zh: `${position ? `revision ${position.zh}：` : ''}${isPlan ? '将延长' : '已延长'} ${count} 个对象的锁定${until ? `，最晚至 ${until}` : ''}。无需延长的有 ${alreadyLocked} 个。`,
   };
 }

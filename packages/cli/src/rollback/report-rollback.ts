@@ -32,7 +32,7 @@ export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): 
   const report = rollbackReportOf(result, style);
   const texts = ROLLBACK_TEXTS[style.language];
   const { revision, continues, unpinnable, changes, present, leftOut } = result;
-  const counts = ACTIONS.map((wanted) => changes.filter(({ action }) => action === wanted).length);
+  const countsByAction = ACTIONS.map((wanted) => changes.filter(({ action }) => action === wanted).length);
   const diffs = diffLines(changes, report);
   const parts = [
     ...volumePlanParagraphs(result, report),
@@ -47,7 +47,7 @@ export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): 
     ...guardParagraphs(result, report),
     changes.some(({ leased }) => leased === true) ? [texts.leasedHint] : [],
     guardLines(result, report),
-    [texts.total(counts, present, leftOut.length)],
+    [texts.total(countsByAction, present, leftOut.length)],
   ];
   // The diffs show the user's data, so the command prefix is not inserted into them.
   return paragraphs(parts.map((lines) => (lines === diffs ? lines : lines.map((line) => withCommandPrefix(line)))));
@@ -90,10 +90,12 @@ function changeLines(changes: readonly RollbackChange[], report: Report): string
     );
   }
   const actionCount = new Set(changes.map(({ action }) => action)).size;
+  // If the list must be shortened, each action gets an equal share of the rows.
   const rowsMax = Math.ceil(UNFOLDED_ROWS_MAX / (changes.length > UNFOLDED_ROWS_MAX ? actionCount : 1));
   const shown = ACTIONS.flatMap((wanted) =>
     changes.filter(({ action }) => action === wanted).slice(0, showAll ? undefined : rowsMax),
   );
+  // A change may be part of another deletion (`goesWith`), wait for something, lose its owner, or concern a key with a lease.
   const noteOf = ({ orphaned, leased, goesWith, waitsFor }: RollbackChange): string => {
     if (goesWith !== undefined) return texts.goesWith(nameOf(goesWith));
     if (waitsFor !== undefined) return texts.waitsFor(waitsFor.join(', '));
@@ -106,6 +108,7 @@ function changeLines(changes: readonly RollbackChange[], report: Report): string
   return tableLines(
     withoutEmptyColumns([action, namespace, key, texts.note]),
     rows.map(withoutEmptyColumns),
+    // The rows are already shortened. `changes.length` lets the table say how many are hidden.
     { ...report, showAll: true },
     changes.length,
   );
@@ -116,14 +119,14 @@ function diffLines(changes: readonly RollbackChange[], { fullNameOf, language, s
   const reverts = changes.filter(({ action }) => action === 'revert');
   const lines: string[] = [];
   const linesMax = changes.length > FEW_CHANGES_MAX ? DIFF_LINES_MAX : Infinity;
-  let revertsCovered = 0;
+  let visitedCount = 0;
   for (const { key, diff } of reverts) {
     if (!showAll && lines.length >= linesMax) break;
-    revertsCovered++;
+    visitedCount++;
     if (diff !== undefined) lines.push(fullNameOf(key), ...diff.map((line) => `  ${line}`));
   }
   if (lines.length === 0) return [];
-  const others = revertsCovered === reverts.length ? [] : [texts.moreDiffs(reverts.length - revertsCovered)];
+  const others = visitedCount === reverts.length ? [] : [texts.moreDiffs(reverts.length - visitedCount)];
   return [texts.diffs, ...lines, ...others];
 }
 

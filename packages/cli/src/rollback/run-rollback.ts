@@ -45,23 +45,25 @@ interface RollbackRun {
  * reports the outcome with the command that undoes it. The "registry" is the key prefix of Kubernetes, usually `/registry`.
  */
 export async function runRollback(
-  typed: WithoutRegistry<RollbackCommandOptions>,
+  typedOptions: WithoutRegistry<RollbackCommandOptions>,
   words: readonly string[],
 ): Promise<void> {
-  if (typed.nats === undefined) refusePastTarget('rollback', typed);
-  await withChosenRegistry(typed, (options, checkRegistry) => rollBack(options, words, checkRegistry));
+  // Refuse to write to the read-only API of `etcd-ops at`, which serves a past state.
+  if (typedOptions.nats === undefined) refusePastTarget('rollback', typedOptions);
+  await withChosenRegistry(typedOptions, (options, checkRegistry) => rollBack(options, words, checkRegistry));
 }
 
 async function rollBack(
-  typed: RollbackCommandOptions,
+  typedOptions: RollbackCommandOptions,
   words: readonly string[],
   checkRegistry: CheckRegistry,
 ): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const { signal } = cancel;
-  const history = historyOfFlags(typed, { opened, signal });
-  const { options, keys } = await settleWords(typed, words, history);
+  // The keys that have ever existed decide whether an argument such as `deploy` is a key or a Kubernetes kind.
+  const history = historyOfFlags(typedOptions, { opened, signal });
+  const { options, keys } = await settleWords(typedOptions, words, history);
   const request = rollbackRequestOf(await withNewestRevisionOfFile(options, signal), keys);
   checkKubeconfigFlags(options);
   const run = { options, request, opened, signal };
@@ -116,6 +118,7 @@ async function askToWrite(
     allowed = { ...allowed, allowDelete: guards };
   }
   assertAllowed({ request: allowed, result });
+  // Only a direct write to etcd needs an etcd user for writing.
   if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
   const deleted = changes.filter(({ action }) => action === 'delete').length;
   if (changes.length > 0) {
@@ -151,16 +154,17 @@ async function applyWithUndoCommand(
   { options, request }: RollbackRun,
 ): Promise<RollbackResult> {
   const flags = undoFlags(options);
-  let command: string | undefined;
+  let undoCommand: string | undefined;
   const onProgress = (progress: UndeleteProgress): void => {
+    // The state before the rollback is pinned first. From then on, the undo command is known.
     if (progress.phase !== 'pinned') return sayProgress(progress);
-    ({ command } = withUndoCommand({ ...plan.result, undo: progress.undo }, request, flags).undo);
+    ({ command: undoCommand } = withUndoCommand({ ...plan.result, undo: progress.undo }, request, flags).undo);
   };
   try {
     return withUndoCommand((await applyRollback(plan, { ...context, onProgress })).result, request, flags);
   } catch (error) {
     const { interrupted } = ROLLBACK_TEXTS[terminalLanguage()];
-    if (command !== undefined) writeStderr(`etcd-ops: ${interrupted}\n  ${command}\n`);
+    if (undoCommand !== undefined) writeStderr(`etcd-ops: ${interrupted}\n  ${undoCommand}\n`);
     throw error;
   }
 }

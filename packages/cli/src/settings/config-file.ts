@@ -47,7 +47,6 @@ const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] }
  * command name apply to that command only and take precedence. Reports unknown keys, values that the flag refuses and duplicate keys
  * together, with their lines.
  * @param commands All commands, because one file may serve all of them.
- * @throws UsageError when the file cannot be read or is not YAML.
  */
 export async function readConfigFile(path: string, command: Reader, commands: readonly Command[]): Promise<ConfigFile> {
   const fileText = await readConfigText(path);
@@ -62,6 +61,7 @@ export async function readConfigFile(path: string, command: Reader, commands: re
     return { ...NO_SETTINGS, warning };
   }
   const name = basename(path);
+  // If the file cannot be used and looks like etcd's own configuration file, the error says so instead.
   const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands }));
   if (file.problems.length > 0) refuseEtcdConfig(name, text);
   if (!INIT_FILE_MARKER.test(text)) return file;
@@ -85,6 +85,7 @@ export function parseConfigFile(
   source: string,
   { name, command, commands }: { name: string; command: Reader; commands: readonly Command[] },
 ): ConfigFile {
+  // Duplicate keys are allowed here, because `SectionReader` reports them with both line numbers.
   const { document, lines, faults } = readYaml(source, { uniqueKeys: false });
   if (faults.length > 0) {
     throw new UsageError(
@@ -111,18 +112,22 @@ export function parseConfigFile(
   }
   const reader = new SectionReader(name, lines, commands);
   const top = reader.readTop(document.contents);
-  const valuesOf = (one: Reader): FileValue[] => {
-    const flags = settingsByName(flagsOf(one));
-    const own = [one.aliasOf ?? '', one.name].flatMap((section) => reader.sections.get(section) ?? []);
-    return [...top, ...own].flatMap((setting) => {
+  const valuesOf = (consumer: Reader): FileValue[] => {
+    const flags = settingsByName(flagsOf(consumer));
+    // Later values win: the top level comes first, then the section of the command that this one is an alias of, and then its own.
+    const sectionEntries = [consumer.aliasOf ?? '', consumer.name].flatMap(
+      (section) => reader.sections.get(section) ?? [],
+    );
+    return [...top, ...sectionEntries].flatMap((setting) => {
       const named = setting.claimed ?? flags.get(setting.name);
       return named === undefined
         ? []
         : [{ key: named.key, name: setting.name, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
     });
   };
-  const saved = reader.sections.get(DAEMON_COMMAND.name)?.find((setting) => setting.name === 'state-dir')?.texts[0];
-  const daemonStateDir = saved !== undefined && isAbsolute(saved) ? saved : undefined;
+  const savedStateDir = reader.sections.get(DAEMON_COMMAND.name)?.find((setting) => setting.name === 'state-dir')
+    ?.texts[0];
+  const daemonStateDir = savedStateDir !== undefined && isAbsolute(savedStateDir) ? savedStateDir : undefined;
   return { values: valuesOf(command), problems: reader.problems, daemonStateDir, valuesOf };
 }
 
@@ -137,24 +142,25 @@ interface FileEntry {
   claimed: NamedFlag | undefined;
 }
 
+/** Validates the keys and values of the file. It collects the entries of each command's section, and all mistakes. */
 class SectionReader {
   readonly problems: UsageProblem[] = [];
   readonly sections = new Map<string, FileEntry[]>();
-  readonly #name: string;
+  readonly #fileName: string;
   readonly #lines: LineCounter;
   readonly #commands: readonly Command[];
 
   constructor(name: string, lines: LineCounter, commands: readonly Command[]) {
-    this.#name = name;
+    this.#fileName = name;
     this.#lines = lines;
     this.#commands = commands;
   }
 
   readTop(map: YAMLMap): FileEntry[] {
-    return this.#read(map, undefined);
+    return this.#readSection(map, undefined);
   }
 
-  #read(map: YAMLMap, section: Command | undefined): FileEntry[] {
+  #readSection(map: YAMLMap, section: Command | undefined): FileEntry[] {
     const settings: FileEntry[] = [];
     const linesByName = new Map<string, string>();
     for (const pair of map.items) {
@@ -165,22 +171,18 @@ class SectionReader {
       const where = this.#whereOf(pair);
       const sectionCommand = section === undefined ? this.#commands.find((command) => command.name === key) : undefined;
       if (sectionCommand !== undefined && isMap(pair.value)) {
-        this.sections.set(sectionCommand.name, this.#read(pair.value, sectionCommand));
+        this.sections.set(sectionCommand.name, this.#readSection(pair.value, sectionCommand));
         continue;
       }
       // A section without a value is accepted. It occurs when the user has commented out all of its lines.
-      if (
-        sectionCommand !== undefined &&
-        isScalar(pair.value) &&
-        pair.value.type === 'PLAIN' &&
-        pair.value.source === ''
-      ) {
+      const hasNoValue = isScalar(pair.value) && pair.value.type === 'PLAIN' && pair.value.source === '';
+      if (sectionCommand !== undefined && hasNoValue) {
         continue;
       }
-      const claimed = section && claimant(section, key, textsOf(pair.value));
-      const named = claimed ?? this.#find(key, section);
+      const claimed = section && findClaimingFlag(section, key, textsOf(pair.value));
+      const named = claimed ?? this.#findFlag(key, section);
       if (named === undefined) {
-        this.problems.push(this.#unknown(key, where, section));
+        this.problems.push(this.#unknownKeyProblem(key, where, section));
         continue;
       }
       const firstLocation = linesByName.get(named.name);
@@ -195,18 +197,21 @@ class SectionReader {
         });
         continue;
       }
-      const texts = this.#texts(pair, { key, where, named });
+      const texts = this.#validTexts(pair, { key, where, named });
       if (texts !== undefined) settings.push({ name: key, texts, where, claimed });
     }
     return settings;
   }
 
-  #find(key: string, section: Command | undefined): NamedFlag | undefined {
+  #findFlag(key: string, section: Command | undefined): NamedFlag | undefined {
     const candidates = section === undefined ? this.#commands : [section];
     return candidates.map((command) => settingsByName(flagsOf(command)).get(key)).find((named) => named !== undefined);
   }
 
-  #texts(pair: Pair, { key, where, named }: { key: string; where: string; named: NamedFlag }): string[] | undefined {
+  #validTexts(
+    pair: Pair,
+    { key, where, named }: { key: string; where: string; named: NamedFlag },
+  ): string[] | undefined {
     const texts = textsOf(pair.value);
     if (named.flag.notInFile === true) {
       this.problems.push({
@@ -244,7 +249,7 @@ class SectionReader {
     }
   }
 
-  #unknown(key: string, where: string, section: Command | undefined): UsageProblem {
+  #unknownKeyProblem(key: string, where: string, section: Command | undefined): UsageProblem {
     const candidates = section === undefined ? this.#commands : [section];
     const nearest = candidates.map((command) => nearestConfigKey(key, command)).find((name) => name !== undefined);
     const suggestion = nearest === undefined ? { en: '', zh: '' } : didYouMean(nearest);
@@ -264,11 +269,11 @@ class SectionReader {
   #whereOf(pair: Pair): string {
     const key = pair.key;
     const offset = isScalar(key) ? (key.range?.[0] ?? 0) : 0;
-    return `${this.#name}, line ${this.#lines.linePos(offset).line}`;
+    return `${this.#fileName}, line ${this.#lines.linePos(offset).line}`;
   }
 }
 
-function claimant(command: Command, key: string, texts: readonly string[] = []): NamedFlag | undefined {
+function findClaimingFlag(command: Command, key: string, texts: readonly string[] = []): NamedFlag | undefined {
   return flagsOf(command).find(({ name, flag }) => name === key && texts.some((text) => flag.claims?.(text)));
 }
 

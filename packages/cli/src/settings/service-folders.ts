@@ -28,14 +28,13 @@ export function defaultConfigPaths({
   system: string;
 } {
   const { XDG_CONFIG_HOME: configHome, HOME: home } = environment;
-  const folder = configHome !== undefined && isAbsolute(configHome) ? configHome : home && join(home, '.config');
+  const userConfigDir = configHome !== undefined && isAbsolute(configHome) ? configHome : home && join(home, '.config');
   return {
-    user: folder ? join(folder, 'etcd-ops', 'config.yaml') : undefined,
+    user: userConfigDir ? join(userConfigDir, 'etcd-ops', 'config.yaml') : undefined,
     system: join(service.settings, 'config.yaml'),
   };
 }
 
-/** Returns whether a path is the configuration file of the installed service. */
 export function isServiceConfig(path: string | undefined, host: Parameters<typeof defaultConfigPaths>[0]): boolean {
   return path !== undefined && resolve(path) === defaultConfigPaths(host).system;
 }

@@ -64,6 +64,7 @@ export const snapshotCommand = defineCommand({
     const message = { en: '--standby and --once cannot be given together', zh: '--standby 与 --once 不能同时使用' };
     return [{ message, remedy: { en: 'Remove one of them.', zh: '请去掉其中一个。' } }];
   },
+  // `uses` declares what the shared code must find before `run`, and which flags have no effect (`idle`).
   uses: ({ options }) => ({
     repository: isOn(options, 'likeDaemon', 'retireStandby') ? 'finds' : 'creates',
     etcd: 'of-backups',
@@ -79,6 +80,7 @@ export const snapshotCommand = defineCommand({
   }),
   flagScopes: [CONSOLE_SCOPE, { options: ['progress', 'output'], needs: ['once'] }],
   inherits: () => ({ ...READ_BACKUPS, ...etcdFlags }),
+  // The command takes no argument. These rules guess what an unexpected word means, and suggest the right flag.
   strayWords: [
     verbOfOtherTool,
     valueFor('address', '--endpoints'),
@@ -88,6 +90,7 @@ export const snapshotCommand = defineCommand({
   ],
   exitCodes: [8, 9, 10, 12],
   run: async (options) => {
+    // Three flags select a one-off job instead of the daemon.
     if (options.sealFiles) {
       return await (await import('../daemon/run-seal-files.ts')).runSealFiles(options);
     }

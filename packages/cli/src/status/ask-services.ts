@@ -50,16 +50,18 @@ export async function askServices(address: ServicesAddress): Promise<ServicesAns
       // A daemon that restarts has a new port, so reconnecting would only wait for the timeout.
       reconnects: nats !== undefined,
     });
-    const asking =
+    const statusRequest =
       cluster === undefined ? askFleetStatus(bus) : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
-    const status = await asking.catch((error: unknown) => {
+    const status = await statusRequest.catch((error: unknown) => {
       throw nats === undefined && bus.nc.isClosed() ? stoppedMeanwhile(stateDir) : error;
     });
     // The clusters' settings are needed to query their etcd members, and are read only from a local daemon. A fleet is skipped, because its
     // clusters may be unreachable from this machine, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     const reports = status.clusters.map((one) => reportFromStatus(one, { pins: undefined, nowMs: Date.now() }));
+    // A local daemon that is starting or stopping gives an incomplete answer, which must not count as a failure of its services.
     const isChanging = nats === undefined && (await isAnswerOfChange(stateDir, status.services, reports));
+    // The restorer's reports are optional, so a failure to get them is ignored.
     return { status, specs, isChanging, ...(await fetchReports(bus, address, status).catch(() => undefined)) };
   } catch (thrown) {
     const error = firstFailure(thrown);
@@ -106,12 +108,13 @@ export function reportOf(
 
 async function readSpecs(bus: Bus, { clusters }: StatusAnswer): Promise<ClusterSpec[]> {
   const specs = clusterSpecs(bus);
-  const found = await Promise.all(
+  const entries = await Promise.all(
     clusters.slice(0, SPECS_MAX).map(({ cluster }) => specs.get(clusterKey(cluster)).catch(() => undefined)),
   );
-  return found.flatMap((entry) => entry?.value ?? []);
+  return entries.flatMap((entry) => entry?.value ?? []);
 }
 
+/** Reads the restorer service's reports page by page, until it has all of them, or the report of the one requested cluster. */
 async function fetchReports(
   bus: Bus,
   { cluster, named = cluster }: ServicesAddress,

@@ -7,7 +7,6 @@ import type { Invariants } from '@etcd-ops/texts';
 import type { ShownRetention } from '@etcd-ops/texts/retention';
 import type { RepositoryAnswer } from './repository-status.ts';
 
-/** Status of one cluster as the daemon reports it. */
 type ReportedCluster = StatusAnswer['clusters'][number];
 
 /** Status of one cluster, combined from the daemon and the repository. */
@@ -27,14 +26,12 @@ export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
 
 export interface Status extends Pick<StatusAnswer, 'oldRestores'> {
   daemon: { running: boolean; stateDir?: string };
-  /** Running services by name. */
   services?: RunningServices;
   /** The problems of the daemon or fleet as a whole. */
   problems: DescribedProblem[];
   clusters: ClusterStatus[];
 }
 
-/** Combines the reports of the daemon and the repository. */
 export function describeCluster(
   reported: ReportedCluster,
   nowMs: number,
@@ -42,6 +39,7 @@ export function describeCluster(
 ): Omit<ClusterStatus, 'problems' | 'invariants'> {
   const { owner, schedules, failures = [], events, position } = reported;
   const { revision, headRevision, lagMs } = owner?.capture ?? {};
+  // The seconds are rounded to one decimal place.
   const lag =
     revision === undefined || headRevision === undefined
       ? undefined
@@ -53,7 +51,7 @@ export function describeCluster(
       ? {}
       : { backlog: { messages: Math.max(0, events.lastSequence - (position?.sequence ?? 0)) } }),
     ...(schedules === undefined ? {} : { next: nextTicks(schedules, nowMs) }),
-    failures: failures.map((failure) => ({ ...failure, remedy: failure.remedy ?? remedyOf(failure.code) })),
+    failures: failures.map((failure) => ({ ...failure, remedy: failure.remedy ?? defaultRemedy(failure.code) })),
     ...repository,
   };
 }
@@ -71,11 +69,13 @@ export function withPinsLeft(
   const alarms = standing.alarms.map((alarm) => {
     // An alarm without a pin has an empty `pinnedUntil`, which parses as NaN and fails the comparison.
     const { pin = '', pinnedUntil = '', ...unpinned } = alarm;
-    return Date.parse(pinnedUntil) > nowMs && pins?.includes(pin) !== false ? alarm : unpinned;
+    const isUnexpired = Date.parse(pinnedUntil) > nowMs;
+    // If the pins were not read, the pin is assumed to exist.
+    return isUnexpired && pins?.includes(pin) !== false ? alarm : unpinned;
   });
   return { ...standing, alarms };
 }
 
-function remedyOf(code: string): string {
+function defaultRemedy(code: string): string {
   return Object.hasOwn(ERROR_CODES, code) ? generalRemedy(code as ErrorCode) : 'See the log of the daemon for details.';
 }

@@ -32,29 +32,30 @@ export class DetailRows {
     // Older versions of the restorer service report only `position`, so it is used if `durable` is missing.
     const stored = this.#cluster.durable ?? (position && { ...position, at: position.updatedAt });
     const texts = this.#texts;
-    const durable = stored && texts.revisionOf(stored.revision, stored.timeline, this.#at(stored.at));
+    const durable = stored && texts.revisionOf(stored.revision, stored.timeline, this.#formatWhen(stored.at));
     return [
-      ...this.#capture(),
+      ...this.#captureRows(),
       [texts.rows.durable, durable ?? texts.noneYet],
-      [texts.rows.waiting, this.#waiting()],
-      ...this.#ttls(),
-      ...this.#lastStored(),
+      [texts.rows.waiting, this.#describeBacklog()],
+      ...this.#ttlRows(),
+      ...this.#lastBackupRows(),
       ...Object.entries(last)
+        // Full snapshots and deltas already have their rows above.
         .filter(([kind]) => kind !== 'full' && kind !== 'delta')
-        .map(([kind, lastTask]): Row => [texts.last(this.#kind(kind)), this.#outcome(lastTask)]),
+        .map(([kind, lastTask]): Row => [texts.last(this.#taskName(kind)), this.#outcome(lastTask)]),
       ...Object.entries(next).map(([kind, time]): Row => [
-        texts.next(this.#kind(kind)),
+        texts.next(this.#taskName(kind)),
         texts.ahead(time, this.#nowMs),
       ]),
-      ...this.#failures(),
-      ...this.#deletions(),
-      ...this.#repository(),
+      ...this.#failureRows(),
+      ...this.#deletionRows(),
+      ...this.#repositoryRows(),
     ];
   }
 
   /** Returns the rows that can be shown without a daemon, from the repository alone. */
   stored(): Row[] {
-    return [...this.#lastStored(), ...this.#repository()];
+    return [...this.#lastBackupRows(), ...this.#repositoryRows()];
   }
 
   /** Returns a row for each secondary store and each mirror. */
@@ -76,10 +77,11 @@ export class DetailRows {
     ];
   }
 
-  #capture(): Row[] {
+  #captureRows(): Row[] {
     const { owner, lag, failures } = this.#cluster;
     const texts = this.#texts;
     const { capture: title, captured } = texts.rows;
+    // `owner` is the watcher that captures this cluster. It may not have reported its progress (`capture`) yet.
     if (owner === undefined) return [[title, texts.notWatched]];
     const { capture } = owner;
     const watchedBy = texts.watchedBy(owner.watcher.slice(0, 8), formatTime(owner.since));
@@ -99,7 +101,7 @@ export class DetailRows {
    * Describes the captured changes that are waiting in the NATS stream to be uploaded. The stream's size alone would be misleading, because
    * the newest message stays in the stream even after its upload.
    */
-  #waiting(): string {
+  #describeBacklog(): string {
     const { backlog, events } = this.#cluster;
     if (backlog === undefined || backlog.messages === 0) return this.#texts.nothing;
     return this.#texts.inStream(backlog.messages, events?.bytes);
@@ -110,7 +112,7 @@ export class DetailRows {
    * `ttlsWaiting` counts those that are waiting in the NATS stream. `ttlsWaiting` is a few seconds old, so it is ignored when the stream is
    * empty.
    */
-  #ttls(): Row[] {
+  #ttlRows(): Row[] {
     const { owner, backlog } = this.#cluster;
     const { ttlsAsked = 0, ttlsWaiting = 0 } = owner?.capture ?? {};
     const inStream = backlog === undefined || backlog.messages === 0 ? 0 : ttlsWaiting;
@@ -121,45 +123,49 @@ export class DetailRows {
    * Describes the most recent full snapshot and delta. The repository's contents take precedence over the results of the daemon's tasks,
    * because the repository shows which backups exist now.
    */
-  #lastStored(): Row[] {
+  #lastBackupRows(): Row[] {
     const { repository } = this.#cluster;
     const texts = this.#texts;
     const inRepository = { full: repository?.newestFull, delta: repository?.newestDelta };
     return (['full', 'delta'] as const).map((kind): Row => {
       const lastTask = this.#cluster.last[kind];
-      const failed = lastTask?.ok === false ? texts.failedBefore(this.#at(lastTask.finishedAt)) : '';
-      const stored = inRepository[kind] ?? (lastTask?.ok === true ? storedBy(lastTask) : undefined);
+      const failed = lastTask?.ok === false ? texts.failedBefore(this.#formatWhen(lastTask.finishedAt)) : '';
+      const stored = inRepository[kind] ?? (lastTask?.ok === true ? uploadedBy(lastTask) : undefined);
       // If the last task failed and the repository was not read, earlier backups may exist. The row then refers to `list` instead of saying
       // that there are none.
       const noBackupText = failed !== '' && repository === undefined ? texts.seeList : texts.noneYet;
       const text =
-        stored === undefined ? noBackupText : texts[kind](stored.revision, stored.bytes, this.#at(stored.time));
-      return [texts.last(this.#kind(kind)), `${failed}${text}`];
+        stored === undefined ? noBackupText : texts[kind](stored.revision, stored.bytes, this.#formatWhen(stored.time));
+      return [texts.last(this.#taskName(kind)), `${failed}${text}`];
     });
   }
 
-  #failures(): Row[] {
+  #failureRows(): Row[] {
     return this.#cluster.failures.map((failure): Row => {
       const { of, at, attempts = 1 } = failure;
       const cause = describeCause(failure).cause[this.#language];
-      return [this.#texts.rows.error, this.#texts.failure({ kind: this.#kind(of), at: this.#at(at), attempts, cause })];
+      return [
+        this.#texts.rows.error,
+        this.#texts.failure({ kind: this.#taskName(of), at: this.#formatWhen(at), attempts, cause }),
+      ];
     });
   }
 
-  #deletions(): Row[] {
+  #deletionRows(): Row[] {
     const { alarms = [], unreported = 0 } = this.#cluster.deletions ?? {};
     const texts = this.#texts;
     const rows = alarms.slice(0, ALARMS_MAX).map((alarm): Row => {
       const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
-      const [what, at] = [deletionInWords(alarm)[this.#language] + tenant, this.#at(alarm.at)];
+      const [what, at] = [deletionInWords(alarm)[this.#language] + tenant, this.#formatWhen(alarm.at)];
       const until = alarm.pinnedUntil && formatTime(alarm.pinnedUntil);
       return [texts.rows.deleted, alarm.backAt === undefined ? texts.gone(what, at, until) : texts.back(what, at)];
     });
+    // `unreported` counts further deletions that raised no alarm because of the hourly limit.
     const more = alarms.length - rows.length + unreported;
     return more === 0 ? rows : [...rows, [texts.rows.deleted, texts.moreDeletions(more)]];
   }
 
-  #repository(): Row[] {
+  #repositoryRows(): Row[] {
     const { repository } = this.#cluster;
     if (repository === undefined) return [];
     const { restorable, incomplete } = repository;
@@ -170,21 +176,21 @@ export class DetailRows {
     ];
   }
 
-  #kind(kind: string): string {
+  #taskName(kind: string): string {
     return this.#texts.kinds[kind] ?? kind;
   }
 
   #outcome(lastTask: LastDone): string {
-    return this.#texts.outcome(lastTask.ok, this.#at(lastTask.finishedAt));
+    return this.#texts.outcome(lastTask.ok, this.#formatWhen(lastTask.finishedAt));
   }
 
-  #at(time: string | undefined): string {
+  #formatWhen(time: string | undefined): string {
     return time === undefined ? this.#texts.unknownTime : this.#texts.at(time, this.#nowMs);
   }
 }
 
 /** Returns the backup that a task uploaded, or undefined for a delta task that had nothing to upload. */
-function storedBy({ summary, finishedAt }: LastDone): { revision: number; bytes: number; time: string } | undefined {
+function uploadedBy({ summary, finishedAt }: LastDone): { revision: number; bytes: number; time: string } | undefined {
   const { revision = 0, bytes = 0 } = readOverview(summary);
   return revision === 0 ? undefined : { revision, bytes, time: finishedAt };
 }

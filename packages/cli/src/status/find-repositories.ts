@@ -27,12 +27,14 @@ export async function findRepositories(
   known: { specs: readonly Pick<ClusterSpec, 'name' | 'store'>[]; reported: readonly string[] },
 ): Promise<FoundRepositories> {
   const namedRepository = await readRepository(options);
+  // The search ends if the repository has backups, or if its store cannot be read.
   if (hasBackups(namedRepository) || namedRepository.status.repository === undefined) {
     return { readings: [namedRepository], isImplied: false };
   }
   const hasClusterName = options.clusterName !== DEFAULT_CLUSTER;
   const isKnownToDaemon = [...known.reported, ...known.specs.map(({ name }) => name)].includes(options.clusterName);
   const isDefaultBucket = basename(options.bucket) === DEFAULT_BUCKET;
+  // List the bucket's clusters only if the daemon does not already tell which repository is meant.
   const stored = isKnownToDaemon || (isDefaultBucket && known.specs.length > 0) ? [] : await storedClusters(options);
   // The user has named no bucket, so read the stores that the daemon is configured with.
   if (isDefaultBucket && stored.length === 0) {
@@ -42,6 +44,7 @@ export async function findRepositories(
     const readings = specs.map(({ name, store }) => readRepository({ ...options, clusterName: name }, store));
     return { readings: await Promise.all(readings), isImplied: true };
   }
+  // An entry has a `store` if it is not directly in the given location, and so cannot be the repository that was just read.
   const hasOnlyOtherClusters =
     stored.length > 0 && stored.every(({ name, store }) => store !== undefined || name !== options.clusterName);
   const others = hasOnlyOtherClusters ? severalStored(stored, options) : undefined;

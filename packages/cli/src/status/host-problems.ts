@@ -13,6 +13,7 @@ export async function findHostProblems(
   { report, backups, lease }: Pick<HealthFacts, 'report' | 'backups'> & { lease?: Lease | undefined },
   { cluster, stateDir, ownStateDir }: { cluster: string; stateDir: string; ownStateDir: string },
 ): Promise<HealthProblem[]> {
+  // With a report, the daemon is active and reports most problems itself.
   if (report !== undefined) {
     return [...(await readStateProblems(stateDir)), ...(await findEditedFile(ownStateDir, cluster))];
   }
@@ -21,6 +22,7 @@ export async function findHostProblems(
     spec === undefined
       ? []
       : [...(await readStateProblems(stateDir)), ...(await findInactiveDaemonProblems(spec, backups, stateDir))];
+  // If the lease is held, another daemon is active, so this host's daemon should be running as a standby.
   if (lease?.state !== 'held') return problems;
   return [
     ...problems,
@@ -43,9 +45,11 @@ async function findInactiveDaemonProblems(
 ): Promise<HealthProblem[]> {
   const fenced = await readFenceProblems(new FenceFiles(stateDir, localSpec));
   if (fenced.length > 0 || backups === undefined || backups instanceof EtcdOpsError) return fenced;
-  const configured = await readFingerprints(localSpec);
-  const inUse = backups.recipients ?? backups.chain?.recipients.at(-1) ?? [];
-  const lacksRecipient = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
+  const configuredFingerprints = await readFingerprints(localSpec);
+  const fingerprintsInUse = backups.recipients ?? backups.chain?.recipients.at(-1) ?? [];
+  const lacksRecipient =
+    configuredFingerprints !== undefined &&
+    fingerprintsInUse.some((recipient) => !configuredFingerprints.includes(recipient));
   const hostFilesProblems = await readHostFilesProblems(stateDir);
   return lacksRecipient
     ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...hostFilesProblems]
@@ -82,7 +86,10 @@ export async function findEditedFile(stateDir: string, cluster: string): Promise
   const { config, hasEnded, isDeadStandby } = readDaemonRecord(stateDir) ?? {};
   if (config === undefined || hasEnded === true || isDeadStandby === true) return [];
   if (!specsOfStateDir(stateDir).some(({ name }) => name === cluster)) return [];
+  // `config` has a digest of each setting from the daemon's start. If the file cannot be read now, nothing counts as changed.
   const { file, digests } = (await readConfigDigests(config.file)) ?? config;
-  const settings = Object.keys({ ...config.digests, ...digests }).filter((key) => digests[key] !== config.digests[key]);
-  return settings.length === 0 ? [] : [{ id: 'restart-needed', facts: { file, settings } }];
+  const changedSettings = Object.keys({ ...config.digests, ...digests }).filter(
+    (key) => digests[key] !== config.digests[key],
+  );
+  return changedSettings.length === 0 ? [] : [{ id: 'restart-needed', facts: { file, settings: changedSettings } }];
 }

@@ -20,7 +20,7 @@ export type EtcdReach = Pick<Partial<EtcdOptions>, 'endpoints' | 'cacert' | 'cer
 export async function membersFromHere(
   reading: RepositoryReading,
   ownSpec: ClusterSpec | undefined,
-  given: EtcdReach,
+  flags: EtcdReach,
 ): Promise<Pick<HealthFacts, 'members' | 'compared'>> {
   const { cluster: name, location, backups } = reading;
   const withBackupComparison = async (spec: ClusterSpec, members: Assessment | undefined) => ({
@@ -30,12 +30,14 @@ export async function membersFromHere(
   if (ownSpec !== undefined) {
     return await withBackupComparison(ownSpec, (await askMembers([ownSpec], { withSilent: true })).get(name));
   }
+  // Without a daemon's settings, use what the repository has recorded about the cluster. A failure to read it gives undefined.
   const recorded =
     location &&
     (await fromStore({}, { openStore: () => openGivenStore(location) }, (store) => readRecordedEtcd(store, name)));
   if (recorded === undefined) return {};
-  const { endpoints, cacert, cert, key } = { ...etcdctlOptions(given, processEnvironment()), ...given } as EtcdReach;
+  const { endpoints, cacert, cert, key } = { ...etcdctlOptions(flags, processEnvironment()), ...flags } as EtcdReach;
   const tls = { ...(cacert && { cacert }), ...(cert && { cert }), ...(key && { key }) };
+  // Recorded loopback addresses are useless here, because they belong to another host.
   const connection = endpoints ? { endpoints } : recorded.isOnlyLocal ? undefined : reachOfRecord(recorded, tls);
   if (connection === undefined) return {};
   const spec = clusterSpecSchema.parse({ version: 1, name, store: location, ...etcdSpecOf({ ...tls, ...connection }) });

@@ -55,7 +55,6 @@ import type { StatusOptions } from './status-flags.ts';
 interface StatusContext extends FoundRepositories {
   options: StatusOptions;
   language: Language;
-  /** Receives notes for the user. */
   tell: (note: LocalizedText) => void;
   stateDir: string;
   /** The state directory in this host's settings. */
@@ -78,8 +77,8 @@ export interface StatusReading extends StatusContext {
 }
 
 /**
- * Reads the status from all sources that this machine can reach. A source that fails is reported in the result. `acceptsUnused` is passed
- * to `judgeAbsence`.
+ * Reads the status from all sources that this machine can reach. A source that fails is reported in the result. `acceptsUnused` accepts
+ * a repository to which no daemon has ever written.
  */
 export async function readStatus(
   options: StatusOptions,
@@ -89,22 +88,23 @@ export async function readStatus(
   const nats = natsAccess(requestOptions(options));
   const isFleet = nats !== undefined;
   // The services are queried before the repository is read. That way, every backup that they report is already in the repository's listing.
-  const asked = await askServices({ nats, stateDir, named: options.clusterName });
-  const answer = asked instanceof EtcdOpsError ? undefined : asked;
+  const answerOrError = await askServices({ nats, stateDir, named: options.clusterName });
+  const answer = answerOrError instanceof EtcdOpsError ? undefined : answerOrError;
   const services = answer?.status.services;
-  const isEmpty = isFleet && services === undefined && (await isNatsEmpty(options));
+  const hasEmptyNats = isFleet && services === undefined && (await isNatsEmpty(options));
+  // A daemon that is down has left its specs in its state directory.
   const specs = answer?.specs ?? (isFleet ? [] : specsOfStateDir(stateDir));
-  const remembered = isEmpty ? rememberedClusters(answer?.status) : [];
+  const rememberedSpecs = hasEmptyNats ? rememberedClusters(answer?.status) : [];
   const reported = answer?.status.clusters.map(({ cluster }) => cluster) ?? [];
   const [repositories, members] = await Promise.all([
-    findRepositories(options, { specs: [...specs, ...remembered], reported }),
+    findRepositories(options, { specs: [...specs, ...rememberedSpecs], reported }),
     askMembers(answer?.specs ?? []),
   ]);
   // This comes after the slow reading of the store, during which a daemon may have finished its restart.
   const ownStateDir = options.stateDir ?? options.daemonStateDir ?? stateDir;
   const absent: AbsentServices =
-    asked instanceof EtcdOpsError
-      ? await findAbsentServices(asked, { isFleet, stateDir, ownStateDir })
+    answerOrError instanceof EtcdOpsError
+      ? await findAbsentServices(answerOrError, { isFleet, stateDir, ownStateDir })
       : { state: 'none' };
   const hasDaemon = !isFleet && (answer !== undefined || specs.length > 0);
   const disk = hasDaemon ? await readHostDisk(stateDir, readDaemonRecord(stateDir)?.reserveBytes) : undefined;
@@ -117,7 +117,7 @@ export async function readStatus(
     stateDir,
     ownStateDir,
     isFleet,
-    isEmpty,
+    isEmpty: hasEmptyNats,
     specs,
     disk,
   };
@@ -126,6 +126,7 @@ export async function readStatus(
   // access to the daemon or fleet, the user may have meant one of its repositories.
   const showsEmptyRepositories =
     answer === undefined && !isFleet && (repositories.others === undefined || options.output === 'json');
+  // The lease is `unknown` if the store could not be read. Such a repository is shown for its error, unless services can report instead.
   const isShown = (one: RepositoryReading): boolean =>
     hasBackups(one) ||
     (one.lease.state === 'unknown'
@@ -135,6 +136,7 @@ export async function readStatus(
   const isPast = options.storeAsOf !== undefined && repositories.readings.some(hasBackups);
   const leases = repositories.readings.map(({ lease }) => lease);
   const absence = isPast ? undefined : judgeAbsence(absent, leases, { acceptsUnused });
+  // First come the clusters that a daemon or fleet has reported, and then those that are known only from their repositories.
   const clusters = await Promise.all([
     ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
     ...repositories.readings.flatMap((one, index) =>
@@ -145,10 +147,10 @@ export async function readStatus(
   ]);
   // A full disk is already reported as a problem of each cluster. Advice to start the daemon would not help in that case.
   const isDownForFullDisk = 'pid' in absent && disk !== undefined && isCriticallyFull(disk);
-  const ofAbsence = isDownForFullDisk ? [] : (absence?.problems ?? []);
-  const ofServices =
-    answer === undefined ? ofAbsence : judgeServices(services ?? {}, { isFleet, isChanging: answer.isChanging });
-  const problems = isEmpty ? emptyNatsProblems(remembered) : ofServices;
+  const absenceProblems = isDownForFullDisk ? [] : (absence?.problems ?? []);
+  const serviceProblems =
+    answer === undefined ? absenceProblems : judgeServices(services ?? {}, { isFleet, isChanging: answer.isChanging });
+  const problems = hasEmptyNats ? emptyNatsProblems(rememberedSpecs) : serviceProblems;
   const status: Status = {
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
     ...(services === undefined ? {} : { services }),
@@ -160,17 +162,22 @@ export async function readStatus(
     ...(answer?.status.oldRestores && { oldRestores: answer.status.oldRestores }),
     clusters: clusters.map((cluster) => cluster.status),
   };
-  const isUnanswered = asked instanceof EtcdOpsError && absence?.isNormal === false;
-  return { ...context, status, clusters, unanswered: isUnanswered ? { error: asked, services: absent } : undefined };
+  const isUnanswered = answerOrError instanceof EtcdOpsError && absence?.isNormal === false;
+  return {
+    ...context,
+    status,
+    clusters,
+    unanswered: isUnanswered ? { error: answerOrError, services: absent } : undefined,
+  };
 }
 
 /**
  * Builds the status of a cluster that no daemon has reported, from its repository and by asking its members directly.
- * @param ofLease The problems that the repository's lease shows.
+ * @param leaseProblems The problems that the repository's lease shows.
  */
 async function storedCluster(
   reading: RepositoryReading,
-  ofLease: readonly HealthProblem[],
+  leaseProblems: readonly HealthProblem[],
   context: StatusContext,
 ): Promise<ShownCluster> {
   const { options, language, specs, stateDir, ownStateDir } = context;
@@ -190,15 +197,16 @@ async function storedCluster(
   const seenAt = reading.status.repository?.writer?.seenAt;
   const recovery = isCurrentState ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
   const facts = { ...reading.remote, recovery, backups, members, compared, found: observedProblems };
-  const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
-  const removed = isCurrentState && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
-  const judged = [...(removed.length === 0 ? ofLease : removed), ...ofCluster];
+  const { invariants, problems: clusterProblems } = judgeCluster(facts, { nowMs: Date.now() });
+  const removalProblems = isCurrentState && !context.isFleet ? await askWhetherRemoved(reading, context) : [];
+  // The removal of the cluster from the daemon explains the state of the lease, so it replaces the lease's problems.
+  const judged = [...(removalProblems.length === 0 ? leaseProblems : removalProblems), ...clusterProblems];
   const isPlaceholderName = name === DEFAULT_CLUSTER && ownSpec === undefined && !hasBackups(reading);
   const problems = describeProblems(
     judged,
     isPlaceholderName ? undefined : name,
     language,
-    checkDecryptionKey(reading, context),
+    missingKeyFacts(reading, context),
   );
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
   const { destinations = [] } = reading.replicas ?? {};
@@ -225,9 +233,9 @@ async function askWhetherRemoved(reading: RepositoryReading, context: StatusCont
   if (context.hasAnswer) return await findRemovedCluster(reading, context.stateDir);
   const stateDir = context.options.daemonStateDir;
   if (stateDir === undefined || stateDir === context.stateDir) return [];
-  const asked = await askServices({ nats: undefined, stateDir });
-  if (asked instanceof EtcdOpsError) return [];
-  if (asked.status.clusters.some(({ cluster }) => cluster === reading.cluster)) return [];
+  const answerOrError = await askServices({ nats: undefined, stateDir });
+  if (answerOrError instanceof EtcdOpsError) return [];
+  if (answerOrError.status.clusters.some(({ cluster }) => cluster === reading.cluster)) return [];
   return await findRemovedCluster(reading, stateDir);
 }
 
@@ -247,12 +255,14 @@ async function reportedCluster(
     listedReading &&
     (!context.isImplied || (context.isFleet ? hasBackups(listedReading) : listedReading.location !== undefined));
   const reading = isUsable === true ? listedReading : undefined;
+  // Failed backups of the host's files belong to no cluster, so they are shown with the selected or only one.
   const ownsHostFiles = name === context.options.clusterName || answer.status.clusters.length === 1;
   const hostFailures = ownsHostFiles ? await readHostFilesFailures(context.stateDir) : [];
   const reported = { ...withoutStore, failures: [...hostFailures, ...(clusterAnswer.failures ?? [])] };
   const { backups: readBackups, pins, status: stored } = reading ?? {};
   // Only the repository that a daemon writes to is compared with etcd. A copy, or a view with --store-as-of, is expected to lag.
   const isActiveRepository = stored?.repository?.writer !== undefined && context.options.storeAsOf === undefined;
+  // `withStoredEnd` detects that the store ends before the revision that the services have uploaded.
   const backups =
     isActiveRepository && readBackups && !(readBackups instanceof EtcdOpsError)
       ? withStoredEnd(readBackups, clusterAnswer.durable)
@@ -283,7 +293,7 @@ async function reportedCluster(
     ...(clusterAnswer.destinations && { destinations: withReceipts(clusterAnswer.destinations, reading?.replicas) }),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
-    problems: describeProblems(judged, name, context.language, checkDecryptionKey(reading, context)),
+    problems: describeProblems(judged, name, context.language, missingKeyFacts(reading, context)),
     invariants,
   };
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
@@ -317,7 +327,7 @@ function retentionOf(reading: RepositoryReading | undefined, spec?: ClusterSpec)
   return retention === undefined ? {} : { retention };
 }
 
-function checkDecryptionKey(
+function missingKeyFacts(
   reading: RepositoryReading | undefined,
   { options, stateDir }: StatusContext,
 ): { lacksKey: boolean } {

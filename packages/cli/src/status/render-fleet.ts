@@ -34,14 +34,16 @@ export function fitsScreen(text: string, { rows, columns }: Screen): boolean {
  * Among equally urgent problems, the oldest comes first.
  */
 export function groupByCause(problems: readonly FleetProblem[]): FleetProblem[][] {
-  const ids: readonly string[] = PROBLEM_IDS;
+  const idsByUrgency: readonly string[] = PROBLEM_IDS;
   const sorted = problems.toSorted(
     ({ cluster: leftCluster, problem: left }, { cluster: rightCluster, problem: right }) =>
       Number(right.severity === 'critical') - Number(left.severity === 'critical') ||
+      // A problem of the services comes before a problem of a cluster.
       Number(rightCluster === undefined) - Number(leftCluster === undefined) ||
-      ids.indexOf(left.id) - ids.indexOf(right.id) ||
+      idsByUrgency.indexOf(left.id) - idsByUrgency.indexOf(right.id) ||
       Date.parse(left.since ?? '') - Date.parse(right.since ?? ''),
   );
+  // A problem without a group is its own key, and so forms a group by itself.
   return [...Map.groupBy(sorted, (one) => one.group?.key ?? one).values()];
 }
 
@@ -56,9 +58,11 @@ export function clustersOf(cause: readonly FleetProblem[]): string[] {
  */
 export function renderFleet(causes: readonly FleetProblem[][], verdict: string, options: FleetOptions): string {
   const texts = STATUS_TEXTS[options.language];
+  // Each cause needs at least one row, so more than this can never fit.
   const candidates = causes.slice(0, options.screen.rows);
   const paragraphs = candidates.map((cause) => causeInFull(cause, options));
   const lines = candidates.map((cause) => causeInOneLine(cause, options));
+  // Of the first `shownCount` causes, the first `fullCount` get a paragraph, and the others a line. The rest are only counted.
   const layOut = (fullCount: number, shownCount: number): string => {
     const rest = causes.slice(shownCount);
     const critical = rest.filter(([first]) => first!.problem.severity === 'critical').length;

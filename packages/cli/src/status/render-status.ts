@@ -58,44 +58,47 @@ const VERDICT_TEXTS = {
 /**
  * Renders `etcd-ops status`: the verdict, the problems by urgency, and what can be restored. If the user has named a cluster, the others
  * are only counted. If several clusters share a problem, or do not fit the screen, the problems are grouped by cause.
- * @param ofServices The problems of the daemon or fleet as a whole.
+ * @param serviceProblems The problems of the daemon or fleet as a whole.
  */
 export function renderStatus(
-  ofServices: readonly DescribedProblem[],
+  serviceProblems: readonly DescribedProblem[],
   clusters: readonly ShownCluster[],
   options: RenderOptions,
 ): string {
   const texts = STATUS_TEXTS[options.language];
-  const hint = options.verbose || clusters.every(isUnseen) ? [] : [texts.moreWithVerbose];
+  const hint = options.verbose || clusters.every(hasNoBackupInfo) ? [] : [texts.moreWithVerbose];
   const selected =
     clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
   const troubledOthers = clusters.filter((cluster) => cluster !== selected && cluster.status.problems.length > 0);
   if (selected !== undefined) {
-    const problems = problemsByUrgency([...ofServices, ...selected.status.problems]);
+    const problems = problemsByUrgency([...serviceProblems, ...selected.status.problems]);
     const others = clusters.length === 1 ? [] : [texts.notShown(troubledOthers.length, clusters.length - 1)];
     return [renderCluster(selected, problems, options), ...others, ...hint].join('\n\n');
   }
+  // No single cluster is selected. Try to show each cluster separately first, and fall back to grouping by cause.
   const { screen = DEFAULT_SCREEN, named } = options;
   const wrongName = named === undefined || clusters.length === 0 ? '' : texts.notAmong(named);
   // If the services are down, the clusters' health is unknown, so no verdict is shown.
-  const isUnjudged = ofServices.length > 0 && clusters.every(({ facts }) => facts.report === undefined);
+  const isUnjudged = serviceProblems.length > 0 && clusters.every(({ facts }) => facts.report === undefined);
   const verdict = isUnjudged ? '' : texts.fleetVerdict(troubledOthers.length, clusters.length);
   const ungrouped = joinParts([
     wrongName,
-    ofServices.length === 0 ? '' : renderProblems(texts.services, ofServices, options),
+    serviceProblems.length === 0 ? '' : renderProblems(texts.services, serviceProblems, options),
     verdict,
-    ...renderEach(clusters, ofServices.length > 0, options),
+    ...renderEach(clusters, serviceProblems.length > 0, options),
     ...hint,
   ]);
   const fits = clusters.length <= FEW_CLUSTERS || fitsScreen(ungrouped, screen);
+  // A long verbose output repeats the verdict at its end, because the first one scrolls away.
   if (options.verbose) return joinParts([ungrouped, fits ? '' : verdict]);
   const causes = groupByCause([
-    ...ofServices.map((problem) => ({ problem })),
+    ...serviceProblems.map((problem) => ({ problem })),
     ...troubledOthers.flatMap(({ status: { cluster, problems }, groups }) =>
       problems.map((problem, index) => ({ cluster, problem, group: groups?.[index] })),
     ),
   ]);
   if (fits && causes.every((cause) => clustersOf(cause).length <= 1)) return ungrouped;
+  // These clusters have no problem, but some of their checks have an unknown result.
   const { length: unconfirmed } = clusters.filter(
     (one) => one.status.problems.length === 0 && !isWell(one.status.invariants),
   );
@@ -139,30 +142,30 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { restorable, others } = summarize(cluster, options);
   // If there is a critical problem, do not list the invariants whose result is unknown. The critical problem explains most of the unknown
   // results, and must not scroll off the screen.
-  const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
-  const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
+  const listsUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
+  const unchecked = listsUnchecked ? invariantRows(status.invariants, options.language, { only: 'unknown' }) : [];
   const rows = [restorable, ...others, ...details.copies(), ...unchecked];
   const head =
     problems.length === 0
       ? describeVerdict(cluster, options)
       : renderProblems(cluster.title ?? status.cluster, problems, options);
-  const more = options.verbose
+  const verboseTables = options.verbose
     ? [
         invariantRows(status.invariants, options.language, { off: unconfigured(facts) }),
         facts.report === undefined ? details.stored() : details.live(),
       ].map(alignRows)
     : [];
-  return isUnseen(cluster) && !options.verbose ? head : [head, alignRows(rows), ...more].join('\n\n');
+  return hasNoBackupInfo(cluster) && !options.verbose ? head : [head, alignRows(rows), ...verboseTables].join('\n\n');
 }
 
 /** Returns whether neither the store nor a service has supplied anything about a cluster's backups. */
-function isUnseen({ status, facts }: ShownCluster): boolean {
+function hasNoBackupInfo({ status, facts }: ShownCluster): boolean {
   return status.repositoryError !== undefined && facts.report === undefined;
 }
 
 /** Returns the verdict on a cluster without problems. */
 export function verdictOf(cluster: ShownCluster, nowMs: number): Verdict {
-  const lacksNewest = missingOf(cluster)?.id === 'changesNotStored';
+  const lacksNewest = missingChangesWarning(cluster)?.id === 'changesNotStored';
   return judgeVerdict(cluster.facts, cluster.status.invariants, { nowMs, lacksNewest });
 }
 
@@ -177,7 +180,7 @@ function describeVerdict(cluster: ShownCluster, { nowMs, language }: RenderOptio
  * Returns the warning that changes are missing from the backups. The warning is derived from the writer record in the repository. If the
  * daemon has just reported its status directly, that report takes precedence over the record.
  */
-function missingOf({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
+function missingChangesWarning({ status: { repository, invariants }, facts }: ShownCluster): Warning | undefined {
   const isOutdated = facts.report !== undefined && (repository?.missing?.id === 'writerSilent' || isWell(invariants));
   return isOutdated ? undefined : repository?.missing;
 }
@@ -195,8 +198,9 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
   const proven =
     provenInStore ??
     (provenInReport?.revision === undefined ? undefined : { at: provenInReport.at, revision: provenInReport.revision });
+  // The active daemon gets a row only if it has not answered itself, as when it runs on another host.
   const writer = report === undefined ? repository?.writer : undefined;
-  const warning = missingOf(cluster);
+  const warning = missingChangesWarning(cluster);
   // Show no warning if the daemon is only late in renewing its record in the repository, and the record has not expired. The table row
   // about the daemon already shows when the daemon last reported.
   const missing = warning?.id === 'writerSilent' && writer !== undefined && !verbose ? undefined : warning;
@@ -208,6 +212,7 @@ function summarize(cluster: ShownCluster, options: RenderOptions): { restorable:
     : report?.repository?.lacksKey === true
       ? texts.notProvable
       : texts.notProven;
+  // Prefer the time until etcd accepted a write, which only a boot test measures, to the time of the restore alone.
   const recoveryMs = repository?.recovery?.recoveryMs;
   const restoreMs = repository?.restoreMs ?? provenInReport?.recoveryMs;
   const recovery =
@@ -242,6 +247,7 @@ function describeRestorable({ status, facts }: ShownCluster, texts: StatusTexts,
   const { report, backups } = facts;
   const storedMs = report && restorableMs(report);
   const reportedAt = storedMs === undefined ? undefined : new Date(storedMs).toISOString();
+  // If this host has not read the repository, only the services' report is available.
   if (backups === undefined || status.repository === undefined) {
     if (reportedAt !== undefined) return texts.restorableUntil(at(reportedAt), restorableState(report!)?.revision);
     const isEmpty = report?.repository?.problems.some(({ id }) => id === 'no-backup') === true;
@@ -250,11 +256,13 @@ function describeRestorable({ status, facts }: ShownCluster, texts: StatusTexts,
   const { restorable } = status.repository;
   if (restorable === undefined) return texts.nothingRestorable;
   const { timeline, revision = Infinity } = report?.durable ?? {};
-  const isComplete = timeline === restorable.timeline && revision === restorable.to;
+  const agreesWithReport = timeline === restorable.timeline && revision === restorable.to;
+  // Without a report, if etcd is still at the last backed-up revision, the backups were complete when the daemon last reached etcd.
   const isAtHead = report === undefined && facts.members && liveHead(facts.members)?.headRevision === restorable.to;
   const seenAt = isAtHead === true ? status.repository.writer?.seenAt : undefined;
+  // The reported time counts if it is for the same revision. Otherwise the later of the other two applies, and ISO times sort as text.
   const until =
-    (isComplete ? reportedAt : undefined) ?? [seenAt ?? [], restorable.toTime ?? []].flat().toSorted().at(-1);
+    (agreesWithReport ? reportedAt : undefined) ?? [seenAt ?? [], restorable.toTime ?? []].flat().toSorted().at(-1);
   return texts.restorableUntil(until === undefined ? texts.unknownTime : at(until), restorable.to);
 }
 

@@ -33,6 +33,7 @@ export async function readReplicas(
     status.destinations.push({
       name,
       store: describeStoreSpec(location),
+      // The receipt is presented as the result of a copy task, which is how a daemon reports it. A receipt is written only after a success.
       ...(lastCopyStart !== undefined && {
         last: {
           version: 1,
@@ -45,9 +46,13 @@ export async function readReplicas(
         behindMs: Math.round((uncopiedTimesMs.at(-1) ?? copiedMs) - copiedMs),
       }),
     });
-    const [sinceMs = Infinity] = uncopiedTimesMs;
-    if (Date.now() - sinceMs > copyLimitMs(periodMs)) {
-      status.problems.push({ id: 'copy-late', since: new Date(sinceMs).toISOString(), facts: { destination: name } });
+    const [oldestMs = Infinity] = uncopiedTimesMs;
+    if (Date.now() - oldestMs > copyLimitMs(periodMs)) {
+      status.problems.push({
+        id: 'copy-late',
+        since: new Date(oldestMs).toISOString(),
+        facts: { destination: name },
+      });
     }
   }
   return status;
@@ -58,9 +63,10 @@ export async function readReplicas(
  * daemon's report.
  */
 export function withReceipts(reported: Destinations, stored: ReplicaStatus | undefined): Destinations {
-  return reported.map((one) => {
-    const { last, behindMs = 0 } = stored?.destinations.find(({ name }) => name === one.name) ?? {};
-    if (last === undefined || last.finishedAt < (one.last?.tick ?? '')) return one;
-    return { ...one, behindMs, ...(last.finishedAt > (one.last?.finishedAt ?? '') && { last }) };
+  return reported.map((destination) => {
+    const { last, behindMs = 0 } = stored?.destinations.find(({ name }) => name === destination.name) ?? {};
+    // Ignore a receipt from before the daemon's last copy was scheduled. ISO times compare as text.
+    if (last === undefined || last.finishedAt < (destination.last?.tick ?? '')) return destination;
+    return { ...destination, behindMs, ...(last.finishedAt > (destination.last?.finishedAt ?? '') && { last }) };
   });
 }

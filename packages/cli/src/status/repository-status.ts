@@ -36,7 +36,6 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { readReplicas, type ReplicaStatus } from './replica-status.ts';
 import type { StatusOptions } from './status-flags.ts';
 
-/** The newest full snapshot or the newest delta in the store. */
 export interface NewestObject {
   key: string;
   timeline: number;
@@ -69,7 +68,6 @@ export interface RepositoryStatus {
   lost?: LostState[];
   /** The newest test restore that passed. `to` is the last revision that was verified against the cluster. */
   proven?: { timeline: number; from: number; to: number; provedAt: string };
-  /** The duration of the newest test restore. */
   restoreMs?: number;
   /** The time from the start of a test restore until a temporary etcd accepted a write. */
   recovery?: NonNullable<Proofs['recovery']>;
@@ -79,7 +77,6 @@ export interface RepositoryStatus {
 
 export interface RepositoryAnswer {
   repository?: RepositoryStatus;
-  /** Why the repository cannot be read. */
   repositoryError?: { code: string; message: string };
 }
 
@@ -126,22 +123,24 @@ export async function readRepository(
     return { cluster, lease: { state: 'unknown' }, status: { repositoryError }, backups: read };
   }
   const { location, store, inventory, proofs, standbys, lease, clockAheadMs } = read;
+  // Convert the times of the writer records to this host's clock.
   const writers = read.writers.map((entry) => ({ ...entry, modifiedAtMs: entry.modifiedAtMs + clockAheadMs }));
-  const running = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
+  const activeWriters = writers.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
+  // A past state (--store-as-of) is expected to be missing the newest changes.
   const [missing] = options.storeAsOf === undefined ? unstoredWarnings({ inventory }, { writers, standbys }) : [];
   const repository = {
     store: store.description,
     ...describeInventory(inventory),
-    ...provenOf(proofs),
-    ...writerOf(running),
+    ...describeTestRestores(proofs),
+    ...describeNewestWriter(activeWriters),
     ...(missing && { missing }),
   };
   // `status` works without a key, so it neither calls a key service nor fails if a key file is unreadable.
-  const naming = {
+  const keyAccess = {
     identities: () => identitiesOf({ identityFile: options.identityFile ?? [] }).catch(() => undefined),
   };
   const backups = await orError(
-    async () => await readBackupFacts(store, { inventory, proofs, naming, nowMs: Date.now() }),
+    async () => await readBackupFacts(store, { inventory, proofs, naming: keyAccess, nowMs: Date.now() }),
   );
   const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
   const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
@@ -194,14 +193,14 @@ function describeInventory(inventory: Inventory): Omit<RepositoryStatus, 'store'
   };
 }
 
-function writerOf(writers: readonly WriterEntry[]): Pick<RepositoryStatus, 'writer'> {
+function describeNewestWriter(writers: readonly WriterEntry[]): Pick<RepositoryStatus, 'writer'> {
   const [newest] = writers.toSorted((left, right) => right.record.seenAt.localeCompare(left.record.seenAt));
   if (newest === undefined) return {};
   const { host, seenAt } = newest.record;
   return { writer: { host, renewedAt: new Date(newest.modifiedAtMs).toISOString(), seenAt } };
 }
 
-function provenOf({
+function describeTestRestores({
   proven,
   restoreMs,
   recovery,

@@ -13,14 +13,12 @@ import { hasBackups } from './repository-status.ts';
 import { statusFailure } from './status-failure.ts';
 import type { StatusOptions } from './status-flags.ts';
 
-/**
- * Runs `etcd-ops status`. The status is printed even if the function then throws.
- * @throws EtcdOpsError as `statusFailure` describes.
- */
+/** Runs `etcd-ops status`. The status is printed even if the function then throws. */
 export async function runStatus(options: StatusOptions): Promise<void> {
   const language = options.output === 'json' ? 'en' : terminalLanguage();
   const reading = await readStatus(options, { language, tell: say });
   const { status, clusters, readings, specs, stateDir, isFleet } = reading;
+  // With nothing to show, only the error at the end is printed. `isEmpty` means that the fleet's NATS has lost its data.
   const isPrinted = options.output !== 'json' && (reading.hasAnswer || reading.isEmpty || clusters.length > 0);
   // The JSON output lists all clusters even if the user specified one, because programs rely on that.
   if (options.output === 'json') emitJson(status);
@@ -35,9 +33,11 @@ export async function runStatus(options: StatusOptions): Promise<void> {
       say(note);
     }
   }
+  // If no backups were found, point the user to the off-site copy.
   if (options.offsite !== undefined && options.output !== 'json' && !readings.some(hasBackups)) {
     say(describeCopy(options.offsite));
   }
+  // Warn if the state directory exposes data that is encrypted in the backups, or if this machine's keys are outdated.
   for (const { cluster, location, isEncrypted, recipients } of readings) {
     const notes = location !== undefined && isEncrypted === true ? exposedStateNotes(cluster, location, stateDir) : [];
     if (cluster === options.clusterName && options.output !== 'json') {

@@ -15,25 +15,29 @@ export function statusFailure(
   { error, services }: NonNullable<StatusReading['unanswered']>,
   { isPrinted }: { isPrinted: boolean },
 ): Error {
-  const unlessPrinted = (shown: EtcdOpsError): Error => (isPrinted ? new ShownFailure(shown) : shown);
-  const ids = [status, ...status.clusters].flatMap(({ problems }) => problems.map(({ id }) => id));
-  if (isFleet) return 'failure' in services && !isEmpty ? unlessPrinted(error) : error;
-  if (services.state === 'forbidden' && ids.includes('services-unknown')) return unlessPrinted(error);
+  // A `ShownFailure` sets the exit code without printing the error again.
+  const withoutRepeating = (failure: EtcdOpsError): Error => (isPrinted ? new ShownFailure(failure) : failure);
+  const problemIds = [status, ...status.clusters].flatMap(({ problems }) => problems.map(({ id }) => id));
+  // The cases go from the most specific explanation to the most general. Only a NATS `failure` is among a fleet's printed problems.
+  if (isFleet) return 'failure' in services && !isEmpty ? withoutRepeating(error) : error;
+  if (services.state === 'forbidden' && problemIds.includes('services-unknown')) return withoutRepeating(error);
   if (services.state === 'silent') return notAnswering(stateDir, error);
+  // A lease is `unknown` if its store is unreadable. `backups` is then the store's error.
   const withoutActiveDaemon = readings.filter(({ lease }) => lease.state !== 'held' && lease.state !== 'unknown');
   const storeError = readings.find(({ lease }) => lease.state === 'unknown')?.backups;
   if (storeError instanceof EtcdOpsError && withoutActiveDaemon.length === 0 && services.state !== 'exited') {
-    return unlessPrinted(storeError);
+    return withoutRepeating(storeError);
   }
-  if (services.state === 'changing' || (ids.includes('daemon-changing') && !ids.includes('no-daemon'))) {
+  if (services.state === 'changing' || (problemIds.includes('daemon-changing') && !problemIds.includes('no-daemon'))) {
     return notActiveYet();
   }
   if (services.state === 'standby') return notTakenOver();
-  const isOfOtherHost =
+  // A lease has a `host` if a daemon held it earlier. If this host's daemon has exited, the more specific error below applies.
+  const haveLeasesLapsed =
     services.state !== 'exited' &&
     withoutActiveDaemon.length > 0 &&
     withoutActiveDaemon.every(({ lease }) => 'host' in lease);
-  if (isOfOtherHost) return noActiveDaemon(status.clusters, withoutActiveDaemon);
+  if (haveLeasesLapsed) return noActiveDaemon(status.clusters, withoutActiveDaemon);
   // The error has a `path` only if it says that no daemon is running in the state directory.
   if (error.facts['path'] !== undefined && readings.some(hasBackups)) {
     const hostStateDir = options.stateDir ?? options.daemonStateDir;
@@ -43,10 +47,10 @@ export function statusFailure(
   const isStateDirRelevant =
     options.stateDir !== undefined || status.clusters.some(({ cluster }) => cluster === options.clusterName);
   if (isStateDirRelevant && services.state !== 'forbidden') return error;
-  const shown = withoutActiveDaemon
+  const shownNames = withoutActiveDaemon
     .map(({ cluster }) => cluster)
     .filter((name) => status.clusters.some(({ cluster }) => cluster === name));
-  return noDaemon(shown);
+  return noDaemon(shownNames);
 }
 
 function notActiveYet(): EtcdOpsError {

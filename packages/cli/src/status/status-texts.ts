@@ -16,6 +16,7 @@ function percent(bytes: number, quotaBytes: number): number {
   return Math.floor((bytes / quotaBytes) * 100);
 }
 
+/** The texts of `etcd-ops status`. Parameters such as `at`, `ago` and `by` are phrases that are already formatted. */
 const EN = {
   allWell: (cluster: string) => `${cluster}: all is well`,
   backupsWell: (cluster: string) => `${cluster}: the backups are healthy, but the state of etcd is unknown`,
@@ -128,9 +129,9 @@ const EN = {
       ...(behindRevisions === undefined ? [] : [formatNumberOf(behindRevisions, 'revision')]),
       ...(lagMs === undefined ? [] : [formatLag(lagMs, 'en')]),
     ];
-    const wanted = delayMs === 0 ? '' : ` (${formatSpan(delayMs, 'en')} on purpose)`;
-    const silent = silentMs === undefined ? '' : `NO REPORT for ${formatSpan(silentMs, 'en')}; before that: `;
-    return `${silent}${state}${behind.length === 0 ? '' : `, ${behind.join(', ')} behind${wanted}`}; ${target}`;
+    const delayNote = delayMs === 0 ? '' : ` (${formatSpan(delayMs, 'en')} on purpose)`;
+    const overdueNote = silentMs === undefined ? '' : `NO REPORT for ${formatSpan(silentMs, 'en')}; before that: `;
+    return `${overdueNote}${state}${behind.length === 0 ? '' : `, ${behind.join(', ')} behind${delayNote}`}; ${target}`;
   },
   failure: ({ kind, at, attempts, cause }: { kind: string; at: string; attempts: number; cause: string }) =>
     `${kind}, ${at}${attempts === 1 ? '' : `, ${attempts} attempts`}: ${cause}`,
@@ -260,10 +261,10 @@ const ZH: StatusTexts = {
       ...(behindRevisions === undefined ? [] : [`${formatCount(behindRevisions)} 个 revision`]),
       ...(lagMs === undefined ? [] : [formatLag(lagMs, 'zh')]),
     ];
-    const wanted = delayMs === 0 ? '' : `（有意落后 ${formatSpan(delayMs, 'zh')}）`;
-    const silent = silentMs === undefined ? '' : `已有 ${formatSpan(silentMs, 'zh')}没有报告；此前：`;
+    const delayNote = delayMs === 0 ? '' : `（有意落后 ${formatSpan(delayMs, 'zh')}）`;
+    const overdueNote = silentMs === undefined ? '' : `已有 ${formatSpan(silentMs, 'zh')}没有报告；此前：`;
     const shown = MIRROR_STATES[state] ?? state;
-    return `${silent}${shown}${behind.length === 0 ? '' : `，落后 ${behind.join('、')}${wanted}`}；${target}`;
+    return `${overdueNote}${shown}${behind.length === 0 ? '' : `，落后 ${behind.join('、')}${delayNote}`}；${target}`;
   },
   failure: ({ kind, at, attempts, cause }) =>
     `${kind}，${at}${attempts === 1 ? '' : `，已尝试 ${attempts} 次`}：${cause}`,

@@ -21,27 +21,29 @@ export type EncryptionOptions = KeyOptions & { stateDir?: string };
  */
 export async function chooseEncryption(
   store: ObjectStore,
-  stored: ClusterSpec | undefined,
+  storedSpec: ClusterSpec | undefined,
   options: EncryptionOptions,
 ): Promise<ClusterSpec['encryption']> {
   const { clusterName: cluster, stateDir = stateDirectory(options) } = options;
-  const { recipients: listed = [], recipientsFile } = stored?.encryption ?? {};
+  const { recipients: listed = [], recipientsFile } = storedSpec?.encryption ?? {};
   // A state directory inside the store is ignored, because anyone who can write to the store could forge it.
   const specs = isInStore(stateDir, storeSpec(options)) ? [] : specsOfStateDir(stateDir);
   const localEncryption = recipientsSpecOf(options) ?? specs.find(({ name }) => name === cluster)?.encryption;
   const localRecipients = localEncryption && (await readRecipients(localEncryption).catch(() => undefined));
+  // Sources 1 and 2. The command's own settings are returned even if their recipients cannot be read. Those of the daemon are not.
   if (localRecipients !== undefined || recipientsSpecOf(options) !== undefined) {
     if (localRecipients !== undefined) await requireCurrentKeys(store, localRecipients.texts, options);
     for (const warning of ignoredRecipients(listed, localRecipients?.texts ?? listed)) say(warning);
     return localEncryption;
   }
-  // A read error is ignored, because the daemon's file of recipients may be on another host.
+  // Sources 3 and 4. A read error is ignored, because the daemon's file of recipients may be on another host.
   const fileRecipients = await readRecipients({ recipientsFile }).catch(() => undefined);
   const recorded = [...listed, ...(fileRecipients?.texts ?? [])];
   const key = await identitiesOf(options);
+  // Undefined means that the backups are not encrypted. An empty list means that they are, but that no recipient is usable.
   const recipients =
     key === undefined
-      ? ((await recipientsInUse(store, { cluster, recorded })) ?? (stored?.encryption && recorded))
+      ? ((await recipientsInUse(store, { cluster, recorded })) ?? (storedSpec?.encryption && recorded))
       : (await confirmRecipients(store, { cluster, recorded, key })).recipients;
   if (recipients === undefined) return undefined;
   if (recipients.length === 0) throw unknownRecipients(cluster);

@@ -22,7 +22,6 @@ const NAME_DIRECTLY_REMEDY = {
 /** The options that select a store. No flag sets `offsite`, which comes from this machine's settings or from its daemon. */
 export type ChosenStoreOptions = RepositoryOptions & DestinationOptions & AsOfOptions & { offsite?: DestinationSpec };
 
-/** Opens the store that `chosenStoreSpec` selects. */
 export async function openChosenStore(options: ChosenStoreOptions): Promise<OpenedStore> {
   return await openGivenStore(await chosenStoreSpec(options), options);
 }
@@ -31,17 +30,18 @@ export async function openChosenStore(options: ChosenStoreOptions): Promise<Open
  * Returns the backup store that a command works on. That is the primary store of --bucket, unless --destination names a secondary store to
  * which the backups are copied. The address of the off-site copy comes only from this machine's settings. Other destinations are read from
  * the primary store.
- * @throws EtcdOpsError CONFIG_INVALID if the configuration is missing, or has no such destination; errors of the primary store.
  */
 export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<StoreSpec> {
   const { clusterName: cluster, destination: name, offsite } = options;
   const primary = storeSpec(options);
   if (name === undefined) return primary;
   if (name === offsite?.name) return offsite.store;
+  // `displaced-2` names the separate repository of a host that was displaced on timeline 2.
   const displacedTimeline = /^displaced-(\d+)$/.exec(name)?.[1];
   if (offsite !== undefined && displacedTimeline !== undefined) {
     return displacedStore(primary, cluster, Number(displacedTimeline));
   }
+  // A machine with an off-site copy in its settings never uses an address from the store.
   if (offsite !== undefined) {
     throw notInSettings(name, { en: `Use --destination ${OFFSITE}.`, zh: `请给出 --destination ${OFFSITE}。` });
   }
@@ -59,6 +59,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
     throw withDestinationRemedy(error, name);
   });
+  // A configured destination that happens to have such a name takes precedence.
   if (displacedTimeline !== undefined && stored?.spec?.destinations?.some((one) => one.name === name) !== true) {
     return displacedStore(primary, cluster, Number(displacedTimeline));
   }
@@ -108,6 +109,6 @@ function notInSettings(name: string, remedy: LocalizedText): EtcdOpsError {
 function withDestinationRemedy(error: unknown, name: string): unknown {
   if (!isEtcdOpsError(error) || error.code === 'CANCELLED') return error;
   const { code, message, facts } = error;
-  const why = `${message}; the location of the destination ${name} is recorded in the primary store`;
-  return EtcdOpsError.relayed(code, { message: why, remedy: NAME_DIRECTLY_REMEDY, facts, cause: error });
+  const explained = `${message}; the location of the destination ${name} is recorded in the primary store`;
+  return EtcdOpsError.relayed(code, { message: explained, remedy: NAME_DIRECTLY_REMEDY, facts, cause: error });
 }

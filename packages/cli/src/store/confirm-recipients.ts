@@ -34,34 +34,35 @@ export function recipientsFingerprint(cluster: string, recipients: readonly stri
 
 /**
  * Returns the confirmed recipients. If the user has a key, the result is never empty, even if the record says that nothing is encrypted.
- * @throws EtcdOpsError from the store.
  */
 export async function confirmRecipients(
   store: ObjectStore,
   { cluster, recorded, key, named = [], fingerprint }: ConfirmOptions,
 ): Promise<{ recipients: string[]; secrets?: HostSecrets | undefined }> {
-  const ofFingerprint = recipientsFingerprint(cluster, recorded) === fingerprint?.toLowerCase() ? recorded : [];
-  if (key === undefined) return { recipients: [...new Set([...ofFingerprint, ...named])] };
+  const matchingFingerprint = recipientsFingerprint(cluster, recorded) === fingerprint?.toLowerCase() ? recorded : [];
+  if (key === undefined) return { recipients: [...new Set([...matchingFingerprint, ...named])] };
 
   const ownRecipients = key.only(key.confirmed).recipients;
   const hasOwnRecipient = (list: readonly string[]): boolean => list.some((one) => ownRecipients.includes(one));
-  const derived = await Promise.all(ownRecipients.map((one) => deriveDaemonKey(key.only([one]), cluster)));
+  // If the user's key is a recovery key, the daemon's key can be derived from it, and is therefore trusted too.
+  const daemonKeys = await Promise.all(ownRecipients.map((one) => deriveDaemonKey(key.only([one]), cluster)));
   const trusted = [
     ...key.confirmed,
     ...named,
-    ...derived.flatMap(({ recipients }) => recipients),
+    ...daemonKeys.flatMap(({ recipients }) => recipients),
     // The recipients that match the fingerprint are trusted only if they include the user's key. Otherwise a fingerprint from before a key
     // rotation would bring back the old keys.
-    ...(hasOwnRecipient(ofFingerprint) ? ofFingerprint : []),
+    ...(hasOwnRecipient(matchingFingerprint) ? matchingFingerprint : []),
   ];
   const record = await readClusterRecord(store, cluster).catch((error: unknown) => {
     if (isDamagedRecord(error)) return undefined;
     throw error;
   });
   const secrets = await openHostSecrets(record, { cluster, key, trusted });
-  const authentic = secrets?.isAuthentic === true ? secrets.recipients : [];
-  const verifiedBefore = hasOwnRecipient(authentic) ? authentic : key.confirmed;
-  const confirmedInRecord = recorded.filter((one) => trusted.includes(one) || authentic.includes(one));
+  // The secrets in `cluster.json` also list recipients, which count only if their MACs are valid.
+  const authenticated = secrets?.isAuthentic === true ? secrets.recipients : [];
+  const verifiedBefore = hasOwnRecipient(authenticated) ? authenticated : key.confirmed;
+  const confirmedInRecord = recorded.filter((one) => trusted.includes(one) || authenticated.includes(one));
   // The list of recipients in the store may omit a previously verified recipient, for example after the daemon's settings were edited. The
   // shorter list is accepted, unless it omits the user's key or contains only the user's key. In those two cases, the previously verified
   // recipients are added back.
@@ -79,7 +80,6 @@ export async function confirmRecipients(
  * the recipients of the latest full snapshot, and returns those that are in both lists. Returns undefined if that snapshot is unencrypted
  * or missing. The comparison detects that the recorded list has changed. It authenticates nothing, because the snapshot's manifest can be
  * forged too.
- * @throws EtcdOpsError from the store.
  */
 export async function recipientsInUse(
   store: ObjectStore,
@@ -90,7 +90,6 @@ export async function recipientsInUse(
   return inUse && recorded.filter((one) => inUse.includes(fingerprintOf(one)));
 }
 
-/** Returns a warning if some recorded recipients are not used. */
 export function ignoredRecipients(recorded: readonly string[], used: readonly string[]): LocalizedText[] {
   const ignored = recorded.filter((one) => !used.includes(one));
   if (ignored.length === 0) return [];

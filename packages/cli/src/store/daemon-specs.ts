@@ -8,6 +8,7 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
     try {
       return [withoutMissingFiles(readTolerantly(clusterSpecSchema, written, 'its configuration').value)];
     } catch (error) {
+      // A spec that this version cannot read is skipped.
       if (isEtcdOpsError(error)) return [];
       throw error;
     }
@@ -22,10 +23,13 @@ export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec 
   }
   // An endpoint without a scheme means https while certificates are configured. It must keep using https after the certificates are
   // removed.
-  return { ...spec, store, endpoints: spec.endpoints.map((one) => (one.includes('://') ? one : `https://${one}`)) };
+  return {
+    ...spec,
+    store,
+    endpoints: spec.endpoints.map((one) => (one.includes('://') ? one : `https://${one}`)),
+  };
 }
 
-/** Drops the credentials of a store if their files do not exist on this host. */
 export function withoutMissingCredentials(store: ClusterSpec['store']): ClusterSpec['store'] {
   if (store.provider === 'Local' || allExist(store.credentials?.directory, store.credentials?.file)) return store;
   const { credentials: _, ...location } = store;

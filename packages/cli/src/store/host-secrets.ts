@@ -41,7 +41,6 @@ export function findEndorsements(keyFileText: string): string[] {
   return keyFileText.match(ENDORSEMENT) ?? [];
 }
 
-/** Adds one MAC over the fields for each of the keys. */
 export function withMacs(fields: Fields, cluster: string, keys: Identities): Fields {
   return { ...fields, macs: macsOf(fields, cluster, keys).join() };
 }
@@ -57,11 +56,16 @@ export async function openHostSecrets(
   const opened = await decrypt(record?.hostSecrets ?? '', key).catch(() => undefined);
   if (opened === undefined) return undefined;
   const { fields, keys } = opened;
+  // The field `identity` is the daemon's key file. A key in it is trusted if the user has confirmed it, or through the first MAC.
   const endorsements = findEndorsements(fields['identity']!);
-  const signers = keys.recipients.filter(
-    (one) => trusted.includes(one) || sharesMac(endorse(key.only(key.confirmed), cluster, one), endorsements),
+  const trustedDaemonKeys = keys.recipients.filter(
+    (one) => trusted.includes(one) || haveCommonMac(endorse(key.only(key.confirmed), cluster, one), endorsements),
   );
-  const isAuthentic = sharesMac(macsOf(fields, cluster, keys.only(signers)), fields['macs']?.split(',') ?? []);
+  // The second MAC must come from one of those keys.
+  const isAuthentic = haveCommonMac(
+    macsOf(fields, cluster, keys.only(trustedDaemonKeys)),
+    fields['macs']?.split(',') ?? [],
+  );
   return { fields, keys, recipients: fields['recipients']?.split(',') ?? [], isAuthentic };
 }
 
@@ -78,7 +82,7 @@ function macsOf(fields: Fields, cluster: string, keys: Identities): string[] {
   return keys.macs('etcd-ops host secrets', JSON.stringify([cluster, entries]));
 }
 
-function sharesMac(expected: readonly string[], found: readonly string[]): boolean {
+function haveCommonMac(expected: readonly string[], found: readonly string[]): boolean {
   const isEqual = (left: Buffer, right: Buffer): boolean =>
     left.length === right.length && timingSafeEqual(left, right);
   return expected.some((one) => found.some((other) => isEqual(Buffer.from(one), Buffer.from(other))));

@@ -9,11 +9,10 @@ import {
 
 export type Facts = Record<string, unknown>;
 
-/** Returns the fields that `etcd-ops info` shows for a full snapshot. */
 export function fullFacts({ key, manifest, hostFiles }: FullEntry): Facts {
   const { version: _, kind, ...facts } = manifest;
-  const filesOf = hostFiles && [...new Set(hostFiles.map(({ host }) => host))].join(', ');
-  return { kind, key, ...facts, ...(filesOf === undefined ? {} : { filesOf }) };
+  const hostNames = hostFiles && [...new Set(hostFiles.map(({ host }) => host))].join(', ');
+  return { kind, key, ...facts, ...(hostNames === undefined ? {} : { filesOf: hostNames }) };
 }
 
 /**
@@ -26,8 +25,8 @@ export async function deltaFacts(
   identities: Identities | undefined,
 ): Promise<Facts> {
   if (entry.encryption !== undefined && identities === undefined) {
-    const { recipients, ...end } = await readDeltaEnd(store, entry);
-    const { timeline, firstRevision, lastRevision, clusterId } = end;
+    const { recipients, ...endFacts } = await readDeltaEnd(store, entry);
+    const { timeline, firstRevision, lastRevision, clusterId } = endFacts;
     const revisions = { timeline, firstRevision, lastRevision, clusterId: clusterId.toString(16) };
     const lastObserved = iso(entry.lastObservedMs);
     const encryption = { format: entry.encryption, recipients };

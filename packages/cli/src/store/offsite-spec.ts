@@ -14,21 +14,20 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { invalidValueProblem } from '../options/resolve-options.ts';
 import { CONNECTION_KEY, storeSpec } from './store-spec.ts';
 
-/**
- * Converts the --offsite flags into a destination.
- * @throws UsageError; EtcdOpsError CONFIG_INVALID naming the flag.
- */
+/** Converts the --offsite flags into a destination. */
 export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): DestinationSpec | undefined {
   const { offsiteBucket, offsiteKeep: keepMs = parseDuration(OFFSITE_KEEP_DEFAULT) } = options;
   const location = offsiteBucket === undefined ? undefined : offsiteLocation(offsiteBucket);
   if (location === undefined) return undefined;
+  // Every --offsite flag except --offsite-bucket and --offsite-keep describes a server.
   const serverOption = OFFSITE_KEYS.find((key) => !/Bucket|Keep/.test(key) && options[key] !== undefined);
   if (location.provider === 'Local' && (serverOption ?? location.mistakenFor) !== undefined) {
-    throw invalid({
+    throw invalidConfig({
       en: `--offsite-bucket ${offsiteBucket} is a local directory, but you seem to mean a remote bucket. For a bucket, write s3://name. For a directory on a mounted share, remove the --offsite flags that describe a server`,
       zh: `--offsite-bucket ${offsiteBucket} 是本机目录，而本意似乎是服务器。请写 s3://名称，或写已挂载共享的路径并去掉服务器的参数`,
     });
   }
+  // Translate the --offsite flags into the options of an ordinary store, on top of those inherited from the primary store.
   const offsiteEntries = Object.entries({
     storeEndpoint: options.offsiteEndpoint ?? location.endpoint,
     storeAccount: location.account,
@@ -48,7 +47,7 @@ export function offsiteSpec(options: OffsiteOptions & RepositoryOptions): Destin
   const retention = { keepWithinMs: keepMs, pointInTimeWindowMs: keepMs };
   const parsed = clusterSpecSchema.shape.destinations.safeParse([{ name: OFFSITE, store, retention, replica: true }]);
   if (parsed.success && keepMs > 0) return parsed.data[0];
-  throw invalid({
+  throw invalidConfig({
     en: '--offsite-keep must be above 0, and at most 100 years',
     zh: '--offsite-keep 必须大于 0，且不超过 100 年',
   });
@@ -85,12 +84,12 @@ export function sharesConnection(
 export function requireOffsiteBucket(options: OffsiteOptions): void {
   const stray = OFFSITE_KEYS.find((key) => options[key] !== undefined);
   if (stray === undefined || options.offsiteBucket !== undefined) return;
-  throw invalid({
+  throw invalidConfig({
     en: `--${flagName(stray)} needs --offsite-bucket`,
     zh: `--${flagName(stray)} 需要与 --offsite-bucket 一同给出`,
   });
 }
 
-function invalid(message: LocalizedText): EtcdOpsError {
+function invalidConfig(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('CONFIG_INVALID', { message });
 }

@@ -17,17 +17,18 @@ export async function openGivenStore(
   spec: StoreSpec,
   { storeAsOf: asOfMs, progress, output }: AsOfOptions & { progress?: ProgressMode; output?: string } = {},
 ): Promise<OpenedStore> {
-  if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS) throw inFuture(new Date(asOfMs).toISOString());
-  // Show no progress if the command has no --progress flag, because the user could not turn it off. With JSON output, progress is also off
-  // by default, because a script may parse both output streams as JSON.
-  const isUnwanted = progress === undefined || (progress === 'auto' && output === 'json');
-  const mode = isUnwanted && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');
+  if (asOfMs !== undefined && asOfMs - Date.now() > CLOCK_SKEW_MS)
+    throw futureTimeError(new Date(asOfMs).toISOString());
+  // Outside a terminal, show no progress if the command has no --progress flag, because the user could not turn it off. With JSON output,
+  // progress is also off by default, because a script may parse both output streams as JSON.
+  const isOffByDefault = progress === undefined || (progress === 'auto' && output === 'json');
+  const mode = isOffByDefault && !process.stderr.isTTY ? 'none' : (progress ?? 'auto');
   const meter = spec.provider === 'Local' || mode === 'none' ? undefined : new StoreProgress(process.stderr, mode);
   const store = await openStore(spec, { meter, firstAnswerMs: FIRST_ANSWER_MS });
   return asOfMs === undefined ? store : await storeAsOf(store, asOfMs);
 }
 
-function inFuture(time: string): EtcdOpsError {
+function futureTimeError(time: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `--store-as-of ${time} is in the future`, zh: `--store-as-of ${time} 是未来的时间` },
     remedy: {

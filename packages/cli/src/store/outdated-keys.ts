@@ -53,14 +53,16 @@ export function areOutdated(
   // counts as replaced if the machine no longer encrypts to it, but still holds its private key.
   if (omitted.length === 0 || omitted.some((one) => decryptable.includes(one))) return false;
   const retired = used.filter((one) => !current.includes(one));
+  // A confirmed key whose private key is not on this machine is a recovery key.
   const isRecoveryKeyRetired = retired.some((one) => confirmed.includes(one) && !decryptable.includes(one));
-  return isRecoveryKeyRetired || retired.length === used.length || used.every((one) => daemonKeys.includes(one));
+  const areAllRetired = retired.length === used.length;
+  // With only the daemon's keys, no recovery key could decrypt the backup.
+  return isRecoveryKeyRetired || areAllRetired || used.every((one) => daemonKeys.includes(one));
 }
 
 /**
  * Rejects outdated recipients that come from the settings of `init`. Recipients from a flag or an environment variable are accepted,
  * because the user chose them explicitly.
- * @throws EtcdOpsError CONFIG_INVALID; errors of the store.
  */
 export async function requireCurrentKeys(
   store: ObjectStore,
@@ -68,8 +70,8 @@ export async function requireCurrentKeys(
   options: KeyOptions,
 ): Promise<void> {
   const { clusterName: cluster, savedByInit: saved, encryptionRecipients, encryptionRecipientsFile } = options;
-  const isNamed = encryptionRecipients !== undefined && saved?.includes('encryptionRecipients') !== true;
-  if (saved === undefined || isNamed || encryptionRecipientsFile !== undefined) return;
+  const isExplicit = encryptionRecipients !== undefined && saved?.includes('encryptionRecipients') !== true;
+  if (saved === undefined || isExplicit || encryptionRecipientsFile !== undefined) return;
   const record = await readClusterRecord(store, cluster).catch((error: unknown) => {
     if (!isDamagedRecord(error)) throw error;
     return undefined;
@@ -84,6 +86,7 @@ export async function requireCurrentKeys(
   };
   const recorded = parseRecordedSpec(record?.spec)?.encryption?.recipients?.map(fingerprintOf);
   const inUse = newestFullOf(await readInventory(store, cluster))?.manifest.encryption?.recipients;
+  // The keys are outdated if either the cluster's record or its newest full snapshot shows newer ones.
   if (![recorded, inUse].some((current) => areOutdated(keys, current ?? []))) return;
   const message = {
     en: `The keys on this machine are outdated, so the current recovery key of ${cluster} could not decrypt a backup that is taken here`,
@@ -97,15 +100,15 @@ export async function requireCurrentKeys(
   }
   const config = options.config === undefined ? [] : ['--config', options.config];
   // Only a host's configuration file lists recipients. A workstation's file does not.
-  const update = (surface: Surface): string =>
+  const updateCommand = (surface: Surface): string =>
     encryptionRecipients === undefined
       ? surface.command('init', '--identity-file', 'FILE', ...config)
       : surface.command('init', '--rotate-key', 'FILE', ...config);
   throw new EtcdOpsError('CONFIG_INVALID', {
     message,
     remedy: (surface) => ({
-      en: `Nothing was changed. Update this machine with ${update(surface)}, where FILE contains the current recovery key. If the keys in the store are not yours, specify your own with --encryption-recipients.`,
-      zh: `未做任何更改。请用 ${update(surface)} 更新本机，其中 FILE 是当前的恢复密钥。若存储中记录的密钥不是你的，请用 --encryption-recipients 指定自己的接收者。`,
+      en: `Nothing was changed. Update this machine with ${updateCommand(surface)}, where FILE contains the current recovery key. If the keys in the store are not yours, specify your own with --encryption-recipients.`,
+      zh: `未做任何更改。请用 ${updateCommand(surface)} 更新本机，其中 FILE 是当前的恢复密钥。若存储中记录的密钥不是你的，请用 --encryption-recipients 指定自己的接收者。`,
     }),
   });
 }

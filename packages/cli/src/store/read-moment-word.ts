@@ -17,14 +17,15 @@ interface MomentWordOptions extends ChosenStoreOptions {
  * Parses an argument that names a point in time: a time (`10m`), a revision (`184467`), the name of a pin, `latest` or `live`. For a time,
  * it prints the exact time that it uses. A large number may be a revision or a Unix time, so it is compared with the latest revision in the
  * backups.
- * @throws UsageError
  */
 export async function readMomentWord(typed: string, options: MomentWordOptions): Promise<MomentWord> {
   let word = parseWord(typed);
   if (word.kind === 'revision' && word.unixTime !== undefined) {
     word = withNewestRevision(word, await newestRevision(options));
   }
+  // A name must be that of an existing pin. With --nats, the restorer service checks this.
   if (word.kind === 'snapshot' && options.nats === undefined) requirePin(await readPins(options), word.key);
+  // From here on, the command prints times in the zone that the user typed.
   if (word.kind === 'time') showTimesIn(word.zone);
   const note = word.kind === 'time' ? understoodTime(`"${typed}"`, word, options) : undefined;
   if (note !== undefined) say(note);
@@ -36,12 +37,12 @@ function parseWord(typed: string): MomentWord {
     return parseMomentWord(typed, { nowMs: Date.now() });
   } catch (error) {
     if (!(error instanceof TimeError)) throw error;
-    const general = {
+    const generalRemedy = {
       en: 'Specify a time (10m, "yesterday 14:00", 2026-11-20T06:00:00Z), a revision (184467), a revision in a timeline (184467@2), the name of a pin, latest or live.',
       zh: '请写时间（10分钟前、“昨天 14:00”、2026-11-20T06:00:00Z）、revision（184467）、某时间线的 revision（184467@2）、固定点的名称、latest 或 live。',
     };
     const message = { en: `"${typed}" is not a point in time`, zh: `"${typed}" 不是一个时间点` };
-    throw new UsageError([{ message, remedy: error.isTimeLike ? error.said : general }]);
+    throw new UsageError([{ message, remedy: error.isTimeLike ? error.said : generalRemedy }]);
   }
 }
 

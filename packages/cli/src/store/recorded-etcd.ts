@@ -7,7 +7,6 @@ import { addressOf } from '../options/etcd-spec.ts';
 import type { Options } from './locations.ts';
 import { withoutMissingFiles } from './daemon-specs.ts';
 
-/** The information that a repository records about its etcd cluster. */
 export interface RecordedEtcd {
   spec: ClusterSpec;
   /** The cluster id in hexadecimal. */
@@ -18,23 +17,21 @@ export interface RecordedEtcd {
   isOnlyLocal: boolean;
 }
 
-/**
- * Reads the spec, id and endpoints of a cluster from its repository. Returns undefined if no spec is recorded.
- * @throws EtcdOpsError of the store.
- */
+/** Reads the spec, id and endpoints of a cluster from its repository. Returns undefined if no spec is recorded. */
 export async function readRecordedEtcd(store: ObjectStore, name: string): Promise<RecordedEtcd | undefined> {
   const spec = (await readStoredSpec(store, name))?.spec;
   if (spec === undefined) return undefined;
   const recorded = await readRecordedCluster(store, name);
   const scheme = spec.tls === undefined ? 'http' : 'https';
   const daemonEndpoints = spec.endpoints.map((one) => (one.includes('://') ? one : `${scheme}://${one}`));
-  const ofMembers = (recorded?.members ?? [])
+  const memberEndpoints = (recorded?.members ?? [])
     .filter(({ isLearner }) => !isLearner)
     .flatMap(({ clientUrls, peerUrls }) =>
       clientUrls.length > 0 ? clientUrls : peerUrls.flatMap((peerUrl) => guessClientUrl(peerUrl, daemonEndpoints[0]!)),
     );
   // Skip etcd's default client URL, localhost:2379, because many members advertise it without listening there.
-  const usable = ofMembers.filter((one) => !/\/\/(?:localhost:2379|0\.0\.0\.0)/.test(one));
+  const usable = memberEndpoints.filter((one) => !/\/\/(?:localhost:2379|0\.0\.0\.0)/.test(one));
+  // Different spellings of one address are listed once.
   const endpoints = [...new Map([...usable, ...daemonEndpoints].map((one) => [addressOf(one), one])).values()];
   const isOnlyLocal = endpoints.map(addressOf).every(isLoopback) && (recorded?.localEndpoints.length ?? 0) === 0;
   return { spec, clusterId: recorded?.clusterId.toString(16), endpoints, isOnlyLocal };
@@ -64,18 +61,23 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
   const hasOwnCredentials = ['cacert', 'cert', 'etcdUsername', 'writeUsername'].some((key) => given[key] !== undefined);
   const hasPassword = (given['etcdUsername'] ?? given['writeUsername']) !== undefined;
   if (hasPassword && (given['cacert'] === undefined || given['insecureSkipTlsVerify'] === true)) return undefined;
-  const allowed = endpoints.filter(
+  // Plain HTTP is allowed only if neither the user nor the record has any credentials or TLS settings.
+  const allowedEndpoints = endpoints.filter(
     (one) => one.startsWith('https://') || !(hasOwnCredentials || spec.tls !== undefined),
   );
   // A recorded loopback address refers to the daemon's host, which may not be this machine.
-  const remote = allowed.filter((one) => !isLoopback(addressOf(one)));
-  if (allowed.length === 0) return undefined;
+  const remoteEndpoints = allowedEndpoints.filter((one) => !isLoopback(addressOf(one)));
+  if (allowedEndpoints.length === 0) return undefined;
   const {
     caFile: cacert,
     certFile: cert,
     keyFile: key,
   } = (hasOwnCredentials ? undefined : withoutMissingFiles(spec).tls) ?? {};
-  return { ...(cacert && { cacert }), ...(cert && { cert, key }), endpoints: remote.length > 0 ? remote : allowed };
+  return {
+    ...(cacert && { cacert }),
+    ...(cert && { cert, key }),
+    endpoints: remoteEndpoints.length > 0 ? remoteEndpoints : allowedEndpoints,
+  };
 }
 
 /** Returns whether a local process listens on etcd's default port (094B in hex). proc_net(5) describes the format of `procNet`. */
@@ -87,5 +89,6 @@ export async function isDefaultPortServed(procNet: string): Promise<boolean> {
   const tables = await Promise.all(
     ['tcp', 'tcp6'].map((name) => readFile(`${procNet}/${name}`, 'latin1').catch(() => '')),
   );
+  // The pattern matches a socket on any address or 127.0.0.1 (0100007F), without a peer, in the state LISTEN (0A).
   return tables.some((table) => / (?:0+|0100007F):094B 0+:0000 0A /.test(table));
 }

@@ -15,7 +15,7 @@ const STOPPING_MS = 30_000;
 
 /**
  * Saves a local copy of the progress record that a recovery keeps on the hosts, so that `status` can show it without ssh. The recovery
- * itself does not need this copy.
+ * itself does not need this copy. Without a record, or once the recovery is done, the copy is deleted.
  */
 export async function saveRecoveryNote(repository: RepositoryOptions, record: HostRecord | undefined): Promise<void> {
   const path = notePath(repository);
@@ -33,13 +33,15 @@ export async function saveRecoveryNote(repository: RepositoryOptions, record: Ho
  * @param seenAt When etcd last responded. If etcd responded after this recovery stopped it, another machine has continued the recovery.
  */
 export async function findRecovery(repository: RepositoryOptions, seenAt = ''): Promise<RecoveryFacts | undefined> {
-  const ofHost = await readHostRecovery(repository.clusterName, Date.now());
+  const hostRecovery = await readHostRecovery(repository.clusterName, Date.now());
   const record = await readFile(notePath(repository), 'utf8')
     .then((text) => parseRecord(text, ''))
     .catch(() => undefined);
-  if (ofHost !== undefined || record === undefined) return ofHost;
+  // The record that a recovery keeps on this host takes precedence over the note of the machine that started it.
+  if (hostRecovery !== undefined || record === undefined) return hostRecovery;
   const facts = recoveryFactsOf(record);
   const hasAnswered = Date.parse(seenAt) > Date.parse(record.updatedAt!) + STOPPING_MS;
+  // A recovery that has stopped etcd stays relevant until etcd responds again. Any other is shown only while its record is recent.
   return (facts.stopped === 'etcd' ? !hasAnswered : isRecent(record, Date.now())) ? facts : undefined;
 }
 

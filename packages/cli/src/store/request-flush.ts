@@ -20,7 +20,7 @@ export interface CapturedBy {
 
 const CLIENT_NAME = 'etcd-ops flush';
 
-/** Connects to a daemon or fleet, and asks it to upload a cluster's backlog. If it does not respond, the result says so. */
+/** Asks a daemon or fleet to upload a cluster's backlog. The result says why changes may be missing, and is undefined if none are known. */
 export async function requestFlush(
   { stateDir, nats }: CapturedBy,
   cluster: string,
@@ -29,10 +29,12 @@ export async function requestFlush(
   try {
     if (nats !== undefined) {
       await using bus = await connectAs('operator', nats);
+      // A fleet may have a second NATS user for the account OPS.
       await using ops = opsOptions(nats) && (await connectAs('operator-ops', requestOptions(nats)));
       return await flushEvents(bus, cluster, { ...flush, ops });
     }
     if (stateDir === undefined) return undefined;
+    // Without this file, no daemon is running. A daemon that stopped with a backlog has left a mark with the time.
     if (!existsSync(join(stateDir, 'nats.json'))) {
       const leftAt = new UnflushedMark(stateDir, cluster).read();
       const reason = 'the daemon stopped before its last delta was stored';

@@ -15,7 +15,6 @@ type StoreOptions = RepositoryOptions & Partial<UploadOptions> & { storeMistaken
 /** Matches the options that describe the connection to a server, and therefore apply to all its buckets. */
 export const CONNECTION_KEY = /^store(?!Folder|Sse)/;
 
-/** Flag for each field of the spec, to name it in errors. */
 const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
   bucket: 'bucket',
   prefix: 'storeFolder',
@@ -32,7 +31,6 @@ const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
 /**
  * Converts the store flags into a validated store spec.
  * @param flagPrefix Prefix of the flag names: `to-` or `offsite-` for the flags of a second store.
- * @throws EtcdOpsError CONFIG_INVALID naming the flag with the invalid value.
  */
 export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['store'] {
   const { storageProvider, bucket, storeMistakenFor: mistakenFor } = options;
@@ -46,11 +44,12 @@ export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['
     ...providerFieldsOf(storageProvider, options, flagPrefix),
   });
   if (parsed.success) return resolveStorePaths(parsed.data, '.');
+  // Name the flag that set the first invalid field: a flag of this provider, or else a common one.
   const issue = parsed.error.issues[0]!;
   const setting = String(issue.path[0]);
   const providerFlag = Object.entries(providerOf(storageProvider).flags).find(([, one]) => one.setting === setting);
   const field = providerFlag?.[0] ?? FLAG_OF_FIELD[setting];
-  const flag = field && spell(flagPrefix, field);
+  const flag = field && flagSpelling(flagPrefix, field);
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
       en: `${flag ?? 'The store'} cannot be used: ${issue.message}`,
@@ -60,28 +59,27 @@ export function storeSpec(options: StoreOptions, flagPrefix = ''): ClusterSpec['
 }
 
 /** Returns the flag for an option. Off-site flags do not contain the word `store`, and the off-site folder is part of --offsite-bucket. */
-function spell(flagPrefix: string, key: string): string {
+function flagSpelling(flagPrefix: string, key: string): string {
   return `--${flagPrefix}${flagName(key)}`
     .replace('offsite-store-folder', 'offsite-bucket')
     .replace('offsite-store', 'offsite');
 }
 
 function fieldsOf(options: StoreOptions): Record<string, unknown> {
-  return definedOf({
+  return withoutUndefined({
     prefix: options.storeFolder,
     endpoint: options.storeEndpoint,
     region: options.storeRegion,
     caFile: options.storeCacert,
     insecureSkipVerify: options.storeInsecureSkipVerify ? true : undefined,
     credentials: credentialsOf(options),
-    sse: sseOf(options) ?? options.configuredSse,
+    sse: serverSideEncryptionOf(options) ?? options.configuredSse,
     partBytes: options.minChunkSize,
     partsInFlightMax: options.maxParallelChunkUploads,
     bytesPerSecondMax: options.uploadBandwidth,
   });
 }
 
-/** Returns the settings that only this provider has. */
 function providerFieldsOf(
   provider: RemoteProviderName,
   options: Readonly<Record<string, unknown>>,
@@ -94,18 +92,19 @@ function providerFieldsOf(
     if (values !== undefined && !Object.hasOwn(values, given)) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `${spell(flagPrefix, key)} ${given} is not valid for ${provider}, which supports ${Object.keys(values).join(' and ')}`,
-          zh: `${spell(flagPrefix, key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
+          en: `${flagSpelling(flagPrefix, key)} ${given} is not valid for ${provider}, which supports ${Object.keys(values).join(' and ')}`,
+          zh: `${flagSpelling(flagPrefix, key)} ${given} 不适用于 ${provider}，它支持 ${Object.keys(values).join(' 和 ')}`,
         },
       });
     }
+    // `values` translates the flag's words into the values of the setting.
     fields[setting] = values === undefined ? given : values[given];
   }
   return fields;
 }
 
 function credentialsOf(options: StoreOptions): Record<string, unknown> | undefined {
-  const given = definedOf({
+  const given = withoutUndefined({
     directory: options.storeCredentialsDir,
     file: options.storeCredentialsFile,
     profile: options.storeProfile,
@@ -113,8 +112,8 @@ function credentialsOf(options: StoreOptions): Record<string, unknown> | undefin
   return Object.keys(given).length === 0 ? undefined : given;
 }
 
-function sseOf({ storeSse, storeSseKmsKeyId }: StoreOptions): Record<string, unknown> | undefined {
-  if (storeSse !== undefined) return definedOf({ mode: storeSse, kmsKeyId: storeSseKmsKeyId });
+function serverSideEncryptionOf({ storeSse, storeSseKmsKeyId }: StoreOptions): Record<string, unknown> | undefined {
+  if (storeSse !== undefined) return withoutUndefined({ mode: storeSse, kmsKeyId: storeSseKmsKeyId });
   if (storeSseKmsKeyId === undefined) return undefined;
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {
@@ -124,6 +123,6 @@ function sseOf({ storeSse, storeSseKmsKeyId }: StoreOptions): Record<string, unk
   });
 }
 
-function definedOf(fields: Record<string, unknown>): Record<string, unknown> {
+function withoutUndefined(fields: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

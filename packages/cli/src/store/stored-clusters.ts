@@ -7,7 +7,6 @@ import { openGivenStore } from './open-given-store.ts';
 import { storeSpec } from './store-spec.ts';
 import { describeStore, repositoriesIn, type Options } from './locations.ts';
 
-/** A repository in a bucket. */
 export interface StoredCluster {
   name: string;
   /** The options that locate the cluster, if it is not directly in the given location. */
@@ -15,7 +14,6 @@ export interface StoredCluster {
 }
 
 export interface StoreHost {
-  /** Overrides how the store is opened. */
   openStore?: (options: Options) => Promise<ObjectStore & AsyncDisposable>;
 }
 
@@ -58,6 +56,7 @@ export async function storedClusters(options: Options, host: StoreHost = {}): Pr
     const bucket = resolve(String(options['bucket']));
     const names = repositoriesIn(bucket);
     if (names.length > 0 || !isRepository(bucket)) return names.toSorted().map((name) => ({ name }));
+    // The directory is itself a repository, so its parent is the store.
     return [{ name: clusterNameOfFolder(basename(bucket)), store: { bucket: dirname(bucket) } }];
   }
   return (await fromStore(options, host, (store) => clustersIn(store, options))) ?? [];
@@ -66,21 +65,25 @@ export async function storedClusters(options: Options, host: StoreHost = {}): Pr
 /** Like `storedClusters`, for a remote store that is already open. */
 export async function clustersIn(store: ObjectStore, options: Options): Promise<StoredCluster[]> {
   const folder = (options['storeFolder'] as string | undefined) ?? '';
-  const wanted = ((options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER).split('/')[0];
+  const requestedName = ((options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER).split('/')[0];
   const folders = await listFolders(store, '');
+  // Timeline directories at the top mean that the location is itself one cluster's folder, so its parent is the store.
   if (folder !== '' && folders.some((one) => /^t\d{8}$/.test(one))) {
-    const above = posix.dirname(folder);
+    const parent = posix.dirname(folder);
     return [
-      { name: clusterNameOfFolder(posix.basename(folder)), store: { storeFolder: above === '.' ? undefined : above } },
+      {
+        name: clusterNameOfFolder(posix.basename(folder)),
+        store: { storeFolder: parent === '.' ? undefined : parent },
+      },
     ];
   }
   const isCluster = async (one: string): Promise<boolean> =>
-    clusterNameOfFolder(one) === wanted ||
+    clusterNameOfFolder(one) === requestedName ||
     folders.length > FOLDERS_MAX ||
     (await listFolders(store, `${one}/`)).some((inner) => REPOSITORY_SUBFOLDER.test(inner));
   const usable = folders.filter(isKeyPart);
-  const verdicts = await Promise.all(usable.map(isCluster));
-  return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: clusterNameOfFolder(one) }));
+  const isClusterByIndex = await Promise.all(usable.map(isCluster));
+  return usable.filter((_, index) => isClusterByIndex[index]).map((one) => ({ name: clusterNameOfFolder(one) }));
 }
 
 /** Returns the cluster name of a folder. Folders that other tools wrote have names that are not encoded. */

@@ -20,6 +20,7 @@ export function clusterAccess(
   { identityFiles, cache }: { identityFiles?: readonly string[] | undefined; cache?: MomentCacheOptions | undefined },
 ): ClusterAccess {
   const { cacheSize, cacheAge } = cacheFlags;
+  // A list of clusters decides alone. Without one, --allow-writes or a user for writing allows writes to all clusters.
   const mayWrite = (cluster: string): boolean =>
     writeClusters?.includes(cluster) ?? (allowWrites || writeUsername !== undefined);
   const writer =
@@ -28,6 +29,7 @@ export function clusterAccess(
     mayWrite,
     writerAuth: async ({ endpoints }, opened) =>
       writer && opened.use(await writerAccess({ endpoints, ...writer })).value.auth,
+    // These flags let a displayed command find the backups (`store`), write to etcd (`etcd`), or repair the cluster (`repair`).
     commandFlags: (spec) => {
       const [store, etcd] = [optionsOfStore(spec.store), optionsOfEtcd(spec)];
       return {

@@ -58,21 +58,22 @@ export interface OpenedFleet {
  */
 export async function openFleet(options: FleetOptions, opened: AsyncDisposableStack): Promise<OpenedFleet | undefined> {
   const natsOptions = requestOptions(options);
+  // `fleetAccess` is set for a fleet (--nats). Where it is undefined below, the console connects to the local daemon in `stateDir`.
   const fleetAccess = natsAccess(natsOptions);
   const stateDir =
     fleetAccess === undefined && !bypassesDaemon({ ...options }) ? await daemonDirectory(options) : undefined;
   // A daemon that the user specified must respond. If there is no daemon in the default location, the console shows only the backups.
-  const isExpected =
+  const expectsDaemon =
     options.stateDir !== undefined || (stateDir !== undefined && (await readConnectionFile(stateDir)) !== undefined);
-  if (fleetAccess === undefined && !isExpected) return undefined;
+  if (fleetAccess === undefined && !expectsDaemon) return undefined;
   // This call throws an error that explains why the daemon cannot be reached.
   if (fleetAccess === undefined) await localDaemon(stateDir!);
   const role = inboxRole(natsOptions, 'gateway');
-  const prefix = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
+  const inboxOption = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
   const name = 'etcd-ops ui';
   const bus = await (fleetAccess === undefined
     ? connectToDaemon(stateDir!, name)
-    : connectBus({ ...fleetAccess, name, ...prefix }));
+    : connectBus({ ...fleetAccess, name, ...inboxOption }));
   opened.defer(async () => await bus.close());
   const lines = new FleetLines(bus, stateDir);
   // The clusters are read once before the console starts, so that a fleet that does not respond is reported in the terminal.
@@ -95,10 +96,10 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   // clusters.
   const isNamed = clusterName !== repositoryFlags.clusterName.defaultValue;
   // An empty list allows writes to no cluster, and undefined allows writes to all.
-  const allowed = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
-  const writeClusters = options.writeClusters ?? allowed;
+  const defaultWriteClusters = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
+  const writeClusters = options.writeClusters ?? defaultWriteClusters;
   const daemon = registeredDaemons(processEnvironment()).find((one) => one.stateDir === resolve(stateDir));
-  const writing = {
+  const writeOptions = {
     allowWrites: true,
     ...(writeClusters && { writeClusters }),
     ...(writeUsername && { writeUsername }),
@@ -107,7 +108,7 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   const identityFiles = options.identityFile ?? daemon?.identityFiles;
   return new DaemonClusters({
     bus,
-    ...clusterAccess(writing, { identityFiles, cache: momentCacheOf(options) }),
+    ...clusterAccess(writeOptions, { identityFiles, cache: momentCacheOf(options) }),
     // If other users can sign in to the console, it shows a live cluster only if the console was started with flags that explicitly allow
     // it.
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,

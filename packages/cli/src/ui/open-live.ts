@@ -21,10 +21,9 @@ export interface OpenedLive {
 }
 
 /**
- * Connects to the running cluster at --endpoints.
+ * Connects to the running cluster at --endpoints. Returns undefined without that flag.
  * @param context `flags` are added to the commands that the console shows. `storeFlags` has the flags with which a repair command finds the
  * backups.
- * @returns undefined without --endpoints.
  */
 export async function openLive(
   options: LiveOptions,
@@ -36,13 +35,17 @@ export async function openLive(
   }: { signal: AbortSignal; opened: AsyncDisposableStack; flags?: readonly string[]; storeFlags: readonly string[] },
 ): Promise<OpenedLive | undefined> {
   if (options.endpoints === undefined) return undefined;
-  const read = opened.use(await accessFromFlags(options)).value;
-  const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
-  const failure = await probeAccess(read, signal);
+  const readAccess = opened.use(await accessFromFlags(options)).value;
+  const writeAccess = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
+  const failure = await probeAccess(readAccess, signal);
   const repairFlags = [...storeFlags, ...connectionFlags('reader', options)];
   return {
-    cluster: await LiveCluster.open({ read, write, repairFlags }, flags, ownBackups(options, signal)),
-    endpoints: read.endpoints,
+    cluster: await LiveCluster.open(
+      { read: readAccess, write: writeAccess, repairFlags },
+      flags,
+      ownBackups(options, signal),
+    ),
+    endpoints: readAccess.endpoints,
     failure,
   };
 }
@@ -50,11 +53,16 @@ export async function openLive(
 /** Returns access to the repository or file that the options name. Returns undefined with --nats, where the fleet has the backups. */
 function ownBackups(options: LiveOptions, signal: AbortSignal): OwnBackups | undefined {
   if ('nats' in options) return undefined;
+  // A file has no cluster name. For a repository, the console's cluster name replaces that of the flags.
   const isFile = 'fromFile' in options || 'dataDir' in options;
-  const sourceOf = (clusterName: string) => ({ ...options, ...(isFile ? {} : { clusterName }), progress: 'none' });
+  const optionsFor = (clusterName: string) => ({
+    ...options,
+    ...(isFile ? {} : { clusterName }),
+    progress: 'none',
+  });
   return {
-    open: (cluster, opened) => backupsOfFlags(sourceOf(cluster) as unknown as SourceOptions, opened, signal),
-    flags: (cluster) => connectionFlags('backups', sourceOf(cluster)),
+    open: (cluster, opened) => backupsOfFlags(optionsFor(cluster) as unknown as SourceOptions, opened, signal),
+    flags: (cluster) => connectionFlags('backups', optionsFor(cluster)),
   };
 }
 

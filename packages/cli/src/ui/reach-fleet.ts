@@ -16,31 +16,33 @@ export async function reachFleet(
   context: { signal: AbortSignal; opened: AsyncDisposableStack },
 ): Promise<{ name: string; live: OpenedLive } | undefined> {
   // A daemon's clusters are reached with the daemon's settings, unless the flags name other endpoints, certificates or a user.
-  const hasOwnAccess = [options.cacert, options.cert, options.etcdUsername].some((given) => given !== undefined);
-  if (options.endpoints === undefined && (!mayWrite(options) || (isDaemon && !hasOwnAccess))) return undefined;
+  const hasOwnCredentials = [options.cacert, options.cert, options.etcdUsername].some((given) => given !== undefined);
+  if (options.endpoints === undefined && (!mayWrite(options) || (isDaemon && !hasOwnCredentials))) return undefined;
   // Any service of a fleet could forge an etcd address on NATS, so a password is never sent to an address that came from NATS.
   if (options.endpoints === undefined && !isDaemon) {
     if (options.writeUsername !== undefined) say(USER_WITHOUT_ENDPOINTS);
+    // Setting `writer` makes the console send its writes to the restorer service.
     else if (await mayRequestWrites(fleet.bus)) fleet.writer = fleet.bus;
     else say(WRITES_NOT_PERMITTED);
     return undefined;
   }
+  // From here on, this process connects to one cluster itself.
   const names = (await fleet.lines.read()).clusters.map(({ cluster }) => cluster);
   const name = meantCluster(names, options.clusterName);
   if (name === undefined) {
     say(NAME_NEEDED);
     return undefined;
   }
-  const reached = { ...options, endpoints: options.endpoints ?? (await readEndpoints(fleet.bus, name)) };
+  const liveOptions = { ...options, endpoints: options.endpoints ?? (await readEndpoints(fleet.bus, name)) };
   const storeFlags = [
     '--cluster-name',
     name,
     ...(isDaemon ? connectionFlags('repository', { ...options, clusterName: undefined }) : fleet.flags),
   ];
   // With `undelete --nats`, the restorer service writes to etcd, so that command accepts no etcd address.
-  const live = await openLive(reached, {
+  const live = await openLive(liveOptions, {
     ...context,
-    flags: isDaemon ? connectionFlags('writer', reached) : [],
+    flags: isDaemon ? connectionFlags('writer', liveOptions) : [],
     storeFlags,
   });
   return { name, live: live! };

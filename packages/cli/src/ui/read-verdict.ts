@@ -11,11 +11,11 @@ import type { CapturedBy } from '../store/request-flush.ts';
 import type { UiOptions } from './ui-flags.ts';
 
 /** How long all requests share one reading, because each reading lists the repository. */
-const FRESH_MS = 2_000;
+const REUSE_MS = 2_000;
 /** How long a request waits for a new reading, before it gets the previous one. An unreachable member delays a reading by seconds. */
 const WAIT_MS = 2_000;
 /** The age after which the previous reading is no longer served. */
-const USABLE_MS = 20_000;
+const STALE_MS = 20_000;
 
 type VerdictOptions = UiOptions & SavedOptions & { capturedBy?: CapturedBy | undefined };
 
@@ -35,8 +35,9 @@ export function verdictReader(options: VerdictOptions): ReadVerdict | undefined 
   return async (name, language) => {
     const { read, asOf } = await readers[language]();
     const cluster = read.clusters.find(({ status }) => status.cluster === name);
-    const lease = read.readings.find((one) => one.cluster === name)?.lease;
+    const lease = read.readings.find((candidate) => candidate.cluster === name)?.lease;
     const problems = problemsByUrgency([...read.status.problems, ...(cluster?.status.problems ?? [])]);
+    // Without problems, a good verdict still needs evidence of an active daemon: its report, or its lease.
     const isBackedUp = cluster !== undefined && (cluster.facts.report !== undefined || lease?.state === 'held');
     const writer = cluster?.status.repository?.writer;
     return {
@@ -49,6 +50,7 @@ export function verdictReader(options: VerdictOptions): ReadVerdict | undefined 
   };
 }
 
+/** Returns a cached reader of the status. Concurrent requests share one reading, and a slow reading falls back to the previous one. */
 function sharedReader(options: VerdictOptions, language: Language): () => Promise<Reading> {
   let last: Reading | undefined;
   let pendingReading: Promise<Reading> | undefined;
@@ -60,9 +62,9 @@ function sharedReader(options: VerdictOptions, language: Language): () => Promis
   return async () => {
     const previous = last;
     const ageMs = monotonicMs() - (previous?.endedMs ?? -Infinity);
-    if (previous !== undefined && ageMs < FRESH_MS) return previous;
+    if (previous !== undefined && ageMs < REUSE_MS) return previous;
     pendingReading ??= readAnew().finally(() => (pendingReading = undefined));
-    return await (previous === undefined || ageMs > USABLE_MS
+    return await (previous === undefined || ageMs > STALE_MS
       ? pendingReading
       : Promise.race([pendingReading, delay(WAIT_MS, previous)]));
   };
@@ -70,8 +72,8 @@ function sharedReader(options: VerdictOptions, language: Language): () => Promis
 
 /** Returns the options that `status` would have. `ui` is given a state directory only while the daemon in it is active. */
 function statusOptions({ capturedBy, ...options }: VerdictOptions): StatusOptions & { progress: 'none' } {
-  const isOfCluster = (one: string | undefined): boolean =>
-    one !== undefined && specsOfStateDir(one).some(({ name }) => name === options.clusterName);
-  const stateDir = options.stateDir ?? [capturedBy?.stateDir, options.daemonStateDir].find(isOfCluster);
+  const backsUpCluster = (candidate: string | undefined): boolean =>
+    candidate !== undefined && specsOfStateDir(candidate).some(({ name }) => name === options.clusterName);
+  const stateDir = options.stateDir ?? [capturedBy?.stateDir, options.daemonStateDir].find(backsUpCluster);
   return { ...options, ...(stateDir !== undefined && { stateDir }), verbose: false, output: 'table', progress: 'none' };
 }

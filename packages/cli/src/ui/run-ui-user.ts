@@ -20,10 +20,7 @@ const PASSWORD_LENGTH_MIN = 12;
 
 export type UiUserAction = 'add' | 'role' | 'password' | 'remove' | 'list';
 
-/**
- * Runs `etcd-ops ui-user`: lists, adds, changes or removes the console's password users.
- * @throws UsageError for a missing or unknown user; EtcdOpsError CONFIG_INVALID.
- */
+/** Runs `etcd-ops ui-user`: lists, adds, changes or removes the console's password users. */
 export async function runUiUser(
   options: UiUserOptions,
   action: UiUserAction,
@@ -36,7 +33,7 @@ export async function runUiUser(
   const existingUser = await users.find(name);
   if (action === 'add') {
     if (existingUser !== undefined) {
-      throw usage(
+      throw usageError(
         { en: `The user ${name} already exists`, zh: `用户 ${name} 已存在` },
         {
           en: 'Change it with `ui-user role` or `ui-user password`.',
@@ -48,29 +45,31 @@ export async function runUiUser(
     return emitText(ownText({ en: `${name} can now sign in.`, zh: `${name} 已可以登录。` }));
   }
   if (existingUser === undefined) {
-    throw usage(
+    throw usageError(
       { en: `There is no user ${name}`, zh: `没有用户 ${name}` },
       { en: '`etcd-ops ui-user list` shows all users.', zh: '`etcd-ops ui-user list` 可列出所有用户。' },
     );
   }
-  await change(users, action, { name, known: existingUser, options });
+  await changeUser(users, action, { name, known: existingUser, options });
 }
 
+/** Opens the list of users: in a fleet's NATS with --nats, or else in a file. */
 async function openUsers(options: UiUserOptions, opened: AsyncDisposableStack): Promise<Users> {
-  const asked = requestOptions(options);
-  const access = natsAccess(asked);
+  const natsOptions = requestOptions(options);
+  const access = natsAccess(natsOptions);
   if (access === undefined) return new FileUsers(options.usersFile);
   const bus = await connectBus({
     ...access,
     name: 'etcd-ops ui-user',
-    inboxPrefix: inboxPrefix(asked.natsUser ?? 'operator-ops'),
+    inboxPrefix: inboxPrefix(natsOptions.natsUser ?? 'operator-ops'),
   });
   opened.defer(async () => await bus.close());
+  // Create the console's storage in NATS if no console has run yet.
   await ensureConsoleTopology(bus, await readReplicas(bus));
   return new BusUsers(bus);
 }
 
-async function change(
+async function changeUser(
   users: Users,
   action: 'role' | 'password' | 'remove',
   { name, known: existingUser, options }: { name: string; known: User; options: UiUserOptions },
@@ -93,7 +92,7 @@ async function change(
 function parseUserName(typedName: string | undefined, action: UiUserAction): string {
   const { data, error } = userNameSchema.safeParse(typedName ?? '');
   if (error === undefined) return data;
-  throw usage(
+  throw usageError(
     { en: `etcd-ops ui-user ${action} needs the name of a user`, zh: `etcd-ops ui-user ${action} 需要用户名` },
     {
       en: `Add the name after the action: etcd-ops ui-user ${action} ada`,
@@ -136,14 +135,11 @@ function renderUsers(users: ReadonlyMap<string, User>): string {
   return renderTable(headings.map(ownText), rows);
 }
 
-function usage(message: LocalizedText, remedy: LocalizedText): UsageError {
+function usageError(message: LocalizedText, remedy: LocalizedText): UsageError {
   return new UsageError([{ message, remedy }]);
 }
 
-/**
- * Prompts twice on a terminal, without echo. Without a terminal, it reads standard input.
- * @throws UsageError if the password is too short, or if the two entries differ.
- */
+/** Prompts twice on a terminal, without echo. Otherwise it reads standard input, without a byte order mark and the final line break. */
 async function askPassword(user: string): Promise<string> {
   const { stdin } = process;
   const password = stdin.isTTY

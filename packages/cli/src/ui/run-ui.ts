@@ -44,6 +44,7 @@ export async function runUi(options: UiOptions): Promise<void> {
   await using opened = new AsyncDisposableStack();
   const kubeTarget = await openKubeTarget(options, opened);
   const fleet = namesFile(options) ? undefined : await openFleet(options, opened);
+  // Without a fleet or daemon, this process reads the backups itself. `live` is a running cluster to which this process connects.
   const served =
     fleet === undefined
       ? await openLocal(options, { signal, opened })
@@ -57,6 +58,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       live: new Map(live === undefined ? [] : [[name, live.cluster]]),
       kubeTarget,
       savedFlags: findSavedFlags(),
+      // The verdict of `status` is available for a repository that is read locally, and for this host's daemon.
       readVerdict: ('hasStatus' in served ? served.hasStatus : served.isDaemon) ? verdictReader(options) : undefined,
       isDaemon: fleet?.isDaemon === true,
       port: options.port,
@@ -69,8 +71,9 @@ export async function runUi(options: UiOptions): Promise<void> {
   const printLink = (): void => void process.stdout.write(`  ${link()}\n\n`);
   process.stdout.write(`${served.location}\n\n`);
   printLink();
+  // Without user accounts, the one-time link is the only way to sign in.
   if (!hasUsers) process.stderr.write(`${localize(LINK_INSTRUCTIONS, terminalLanguage())}\n`);
-  await untilEnd({ signal, onEnter: hasUsers ? () => undefined : printLink });
+  await waitForSignal({ signal, onEnter: hasUsers ? () => undefined : printLink });
 }
 
 async function openLocal(
@@ -88,7 +91,7 @@ async function openLocal(
   return { reads: new LocalReads([source], cache), location: `${name}, ${place}`, name, live, hasStatus };
 }
 
-async function untilEnd({ signal, onEnter }: { signal: AbortSignal; onEnter: () => void }): Promise<void> {
+async function waitForSignal({ signal, onEnter }: { signal: AbortSignal; onEnter: () => void }): Promise<void> {
   const { stdin } = process;
   if (stdin.isTTY) stdin.on('data', onEnter);
   if (!signal.aborted) await new Promise((resolve) => signal.addEventListener('abort', resolve, { once: true }));
@@ -114,7 +117,8 @@ async function openClusterSource(options: UiOptions, context: Context): Promise<
     return await openRepositorySource(options, context);
   } catch (error) {
     const { live } = context;
-    if (live === undefined || namesRepository(options) || !isMissing(error)) throw error;
+    // If the user gave only --endpoints and there are no backups in the default location, the console shows just the running cluster.
+    if (live === undefined || namesRepository(options) || !meansNoBackups(error)) throw error;
     if (live.failure !== undefined) throw live.failure;
     return { source: new LiveSource(live.endpoints[0]!.replace(/^https?:\/\//, ''), live.endpoints) };
   }
@@ -124,7 +128,7 @@ function namesRepository({ bucket, clusterName }: UiOptions): boolean {
   return bucket !== repositoryFlags.bucket.defaultValue || clusterName !== repositoryFlags.clusterName.defaultValue;
 }
 
-function isMissing(error: unknown): boolean {
+function meansNoBackups(error: unknown): boolean {
   return isEtcdOpsError(error) && (error.code === 'NO_BACKUP' || error.code === 'STORE_NOT_FOUND');
 }
 
@@ -145,6 +149,7 @@ async function openRepositorySource(options: UiOptions, { signal, opened }: Cont
     name,
     store,
     flush: (flush) => flushCaptured(options, { ...flush, signal }),
+    // A conversion of another tool's backups never changes, so it is not listed again.
     ...(isTranslated && { readInventory: () => Promise.resolve(inventory) }),
     identities,
     isTranslated,

@@ -11,7 +11,7 @@ import { formatCount, formatNumberOf, oneLine, terminalLanguage, type LocalizedT
 import { joinYaml, renderYaml } from '../output/render-object.ts';
 import { writeStderr } from '../output/say.ts';
 
-const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
+const OMISSION_HEADINGS: Readonly<Record<ManifestOmission, LocalizedText>> = {
   generated: { en: 'Omitted, because Kubernetes recreates them', zh: '已省略，Kubernetes 会自行生成' },
   finished: {
     en: 'Omitted, because they had already finished, and applying them would run them again',
@@ -39,7 +39,7 @@ const omittedEvents = (count: number): LocalizedText => ({
   zh: `已省略 ${formatCount(count)} 个事件`,
 });
 
-const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
+const CAVEAT_HEADINGS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
   token: {
     en: 'Printed without their old token; Kubernetes issues a new one',
     zh: '不含旧 token，Kubernetes 会签发新 token',
@@ -88,15 +88,15 @@ export async function emitManifests(saved: readonly DecodedKey[], options: { gen
   if (events.length > 0) writeStderr(`etcd-ops: ${omittedEvents(events.length)[language]}\n`);
   printNotes(
     omitted.filter(({ object, reason }) => object?.kind !== 'Event' || reason !== 'generated'),
-    OMITTED,
+    OMISSION_HEADINGS,
   );
-  printNotes(caveats, CAVEATS);
-  const unread = omitted.filter(({ reason }) => reason === 'encrypted' || reason === 'unreadable');
-  if (unread.length === 0) return;
+  printNotes(caveats, CAVEAT_HEADINGS);
+  const unreadableKeys = omitted.filter(({ reason }) => reason === 'encrypted' || reason === 'unreadable');
+  if (unreadableKeys.length === 0) return;
   throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
     message: {
-      en: `The manifests are missing ${formatNumberOf(unread.length, 'key')} that could not be read`,
-      zh: `manifest 中缺少 ${unread.length} 个无法读取的 key`,
+      en: `The manifests are missing ${formatNumberOf(unreadableKeys.length, 'key')} that could not be read`,
+      zh: `manifest 中缺少 ${unreadableKeys.length} 个无法读取的 key`,
     },
     remedy: {
       en: "Pass the API server's encryption keys with --encryption-config, or run undelete without -o yaml.",

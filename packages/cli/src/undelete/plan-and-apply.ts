@@ -44,7 +44,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
   steps: Steps<Request, Result>,
 ): Promise<void> {
   const rethrowWithRemedy = (error: unknown): never => {
-    throw options.nats !== undefined && isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
+    throw options.nats !== undefined && isEtcdOpsError(error, 'BUS_UNREACHABLE') ? withRestorerRemedy(error) : error;
   };
   const urgentVolumes = new UrgentVolumes(options);
   const dialog = {
@@ -52,6 +52,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     review: (planned: Result) => steps.checkRegistry(planned, steps.hasWork(planned)),
     volumes: options.plan ? undefined : urgentVolumes,
   };
+  // If the user agrees to cancel pending deletions, the plan is computed again with that permission.
   const firstPlan = await steps.prepare(dialog, {}).catch(rethrowWithRemedy);
   const permissions = (await urgentVolumes.askToCancel(firstPlan.result))
     ? ({ cancelDeletion: true } as const)
@@ -60,6 +61,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     permissions === undefined ? firstPlan : await steps.prepare(dialog, permissions).catch(rethrowWithRemedy);
   // Without --nats, the warnings were already printed when the point in time was opened.
   if (options.nats !== undefined) sayWarnings(plan.moment);
+  // `complete` adds what the dialog has already done to volumes, which a later plan no longer shows.
   let result = urgentVolumes.complete(plan.result);
   const style = {
     language: terminalLanguage(),
@@ -69,6 +71,7 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     flags: [...undoFlags(options), ...flagWords(options, { destination: ANY_VALUE, kubeTarget: ANY_VALUE })],
   };
   if (options.output === 'table') emitUnprefixed(steps.renderPlan(result, style));
+  // A plan without writes may still have to keep volumes, or to wait for namespaces that are being deleted (`terminating`).
   if (!options.plan && (steps.hasWork(result) || hasVolumeWork(result) || result.terminating !== undefined)) {
     result = urgentVolumes.complete(
       await steps
@@ -90,6 +93,7 @@ export function sayProgress(progress: UndeleteProgress): void {
   if (progress.phase === 'await-namespaces') say(texts.awaitNamespaces(progress.namespaces.join(', ')));
   if (progress.phase === 'held-namespaces') {
     const report = reportOf(
+      // The revision is a placeholder, because this report is used only to name keys.
       { ...progress, revision: 0 },
       { language: terminalLanguage(), showAll: false, nowMs: Date.now() },
     );
@@ -117,7 +121,7 @@ export async function openRestorers(
   });
 }
 
-function notServed(cause: EtcdOpsError): EtcdOpsError {
+function withRestorerRemedy(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('BUS_UNREACHABLE', {
     message: cause.message,
     remedy: {

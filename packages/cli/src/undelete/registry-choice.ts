@@ -14,6 +14,7 @@ export type WithoutRegistry<Options> = Omit<Options, 'registryPrefix'> & { regis
 /** Checks that the planned writes use the Kubernetes key prefix that the user intended. `hasWork` is true if anything would be written. */
 export type CheckRegistry = (planned: Planned, hasWork: boolean) => Promise<void>;
 
+/** Aborts the first run, so that the command starts again with the prefix that the user has chosen. */
 class OtherRegistryChosen extends Error {
   readonly prefix: string;
 
@@ -32,18 +33,19 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
   typed: Typed,
   run: (options: Typed & { registryPrefix: string[] }, check: CheckRegistry) => Promise<void>,
 ): Promise<void> {
+  // `check` acts at most once, and never if the user gave --registry-prefix.
   let isSettled = typed.registryPrefix !== undefined;
   const check: CheckRegistry = async ({ otherRegistries: others, deletions }, hasWork) => {
     if (others === undefined || isSettled) return;
     isSettled = true;
-    if (canAsk(typed)) return await ask(others);
+    if (canAsk(typed)) return await askForRegistry(others);
     // The selected Kubernetes key prefix is wrong if the newest deletion happened under another prefix. It is also wrong if the command
     // would find nothing to write and report success, while the namespace stays deleted under another prefix.
     const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
     if (isWrong && !typed.plan) {
-      throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: advice(others) });
+      throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: chooseRegistryRemedy(others) });
     }
-    const [{ en, zh }, remedy] = [describeRegistries(others), advice(others)];
+    const [{ en, zh }, remedy] = [describeRegistries(others), chooseRegistryRemedy(others)];
     const warning = {
       en: `${en}. This plan treats only the keys under ${REGISTRY_PREFIX} as Kubernetes objects. ${remedy.en}`,
       zh: `${zh}。此计划针对 ${REGISTRY_PREFIX}。${remedy.zh}`,
@@ -58,7 +60,7 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
   }
 }
 
-async function ask(others: OtherRegistries): Promise<void> {
+async function askForRegistry(others: OtherRegistries): Promise<void> {
   const { en, zh } = describeRegistries(others);
   const prefix = await choose({
     what: { en: `${en}. Which one do you mean?`, zh: `${zh}。你指的是哪一个？` },
@@ -82,7 +84,7 @@ function describeRegistries(others: OtherRegistries): LocalizedText {
   };
 }
 
-function advice(others: OtherRegistries): LocalizedText {
+function chooseRegistryRemedy(others: OtherRegistries): LocalizedText {
   const { prefix } = others.find(({ deleted }) => deleted !== undefined) ?? others[0]!;
   const [other, own] = [prefixesOfCluster(prefix).join(','), REGISTRY_PREFIX].map(
     (value) => `--registry-prefix ${shellWord(value)}`,

@@ -4,24 +4,24 @@ import { formatCount, type Language } from '@etcd-ops/texts';
 const REFERENCES_MAX = 5;
 
 const EN = {
-  whole: (id: string, parts: number) =>
-    `This plan undoes all ${formatCount(parts)} related deletions in the group ${id}.`,
+  whole: (id: string, deletionCount: number) =>
+    `This plan undoes all ${formatCount(deletionCount)} related deletions in the group ${id}.`,
   cutOff:
     'The revisions after this deletion are not in any readable delta (incremental backup), so MORE KEYS may have been deleted than this plan shows. To restore every key that existed before the deletion, use --revision.',
   left: (id: string, keys: number, first: string) =>
     `${keys === 1 ? `${first} was` : `${formatCount(keys)} other keys, such as ${first}, were`} deleted at about the same time, and will not be restored. To undo all of these deletions, use --deletion ${id}.`,
   missing: 'These objects are MISSING. Undelete or create them, or the objects that need them will not work:',
-  reference: (name: string, by: string) => `  ${name}, needed by ${by}`,
+  reference: (name: string, neededByName: string) => `  ${name}, needed by ${neededByName}`,
   more: (count: number) => `  ... and ${formatCount(count)} more; --show-all lists all`,
 };
 
 const ZH: typeof EN = {
-  whole: (id, parts) => `本次将撤销 ${id} 这一组的全部 ${formatCount(parts)} 次相关删除。`,
+  whole: (id, deletionCount) => `本次将撤销 ${id} 这一组的全部 ${formatCount(deletionCount)} 次相关删除。`,
   cutOff: '其后的 revision 没有可读的增量备份，可能还有【更多 key】被删除。可用 --revision 恢复此前的完整状态。',
   left: (id, keys, first) =>
     `${keys === 1 ? `${first} ` : `另有 ${formatCount(keys)} 个 key（例如 ${first}）`}几乎在同一时间被删除，本次不会恢复。要撤销所有这些删除，请使用 --deletion ${id}。`,
   missing: '以下对象【不存在】；在找回或创建它们之前，依赖它们的对象无法工作：',
-  reference: (name, by) => `  ${name}（${by} 需要它）`,
+  reference: (name, neededByName) => `  ${name}（${neededByName} 需要它）`,
   more: (count) => `  ……另有 ${formatCount(count)} 个；--show-all 列出全部`,
 };
 
@@ -39,14 +39,13 @@ export interface Style {
  */
 export function accidentLines({ accidents = [] }: ChosenMoment, { language, fullNameOf }: Style): string[] {
   const texts = TEXTS[language];
-  return accidents.flatMap(({ id, parts, isCutOff, left }) => [
-    ...(left === undefined && parts > 1 ? [texts.whole(id, parts)] : []),
+  return accidents.flatMap(({ id, parts: deletionCount, isCutOff, left }) => [
+    ...(left === undefined && deletionCount > 1 ? [texts.whole(id, deletionCount)] : []),
     ...(left === undefined ? [] : [texts.left(id, left.keys, fullNameOf(left.firstKey))]),
     ...(isCutOff === true ? [texts.cutOff] : []),
   ]);
 }
 
-/** Lists the missing objects that the restored objects refer to. */
 export function referenceLines(
   { missingReferences = [] }: Pick<UndeleteResult, 'missingReferences'>,
   { language, showAll, fullNameOf }: Style,

@@ -25,22 +25,22 @@ const ZH: typeof EN = {
 
 const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
-type Waiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'leftOut'>;
+type TerminatingFields = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'leftOut'>;
 
 /** Lists the namespaces that are still being deleted, and says how they affect the objects that the command would restore. */
-export function namespaceLines(result: Waiting, style: Style): string[] {
+export function namespaceLines(result: TerminatingFields, style: Style): string[] {
   if (result.terminating === undefined) return [];
   const [texts, names] = [TEXTS[style.language], result.terminating.join(', ')];
-  const skipped = result.leftOut.filter((one) => isSkipped(one, result)).length;
+  const skippedCount = result.leftOut.filter((one) => isSkipped(one, result)).length;
   return [
-    result.skipsTerminating === true ? texts.skipped(names, skipped) : texts.awaited(names),
+    result.skipsTerminating === true ? texts.skipped(names, skippedCount) : texts.awaited(names),
     ...blockerLines(result, style),
   ];
 }
 
 /** Lists the objects whose finalizers keep a namespace in Terminating. */
 export function blockerLines(
-  { heldNamespaces = [] }: Pick<Waiting, 'heldNamespaces'>,
+  { heldNamespaces = [] }: Pick<TerminatingFields, 'heldNamespaces'>,
   { language, showAll, fullNameOf }: Style,
 ): string[] {
   const texts = TEXTS[language];
@@ -55,8 +55,8 @@ export function blockerLines(
 
 /** Whether an object is left out only because its namespace is still being deleted. */
 export function isSkipped(
-  { reason, kind, name, namespace }: Waiting['leftOut'][number],
-  { terminating = [], skipsTerminating }: Waiting,
+  { reason, kind, name, namespace }: TerminatingFields['leftOut'][number],
+  { terminating = [], skipsTerminating }: TerminatingFields,
 ): boolean {
   const namespaceName = kind === 'Namespace' ? name : namespace;
   return skipsTerminating === true && reason === 'terminating' && terminating.includes(namespaceName ?? '');

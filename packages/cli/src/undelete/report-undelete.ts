@@ -22,7 +22,6 @@ export interface ReportStyle {
   nowMs: number;
   /** The flags with which a printed `undelete` reaches the same backups and cluster. */
   flags?: readonly string[];
-  /** The time that the user gave with --time. */
   requestedMs?: number | undefined;
 }
 
@@ -87,15 +86,15 @@ function stateLine(about: ChosenMoment, report: Report): string {
 
 function deletionLines(deletion: ReportedDeletion, report: Report): string[] {
   const { texts, fullNameOf } = report;
-  const what = ({ kind, keys, firstKey }: ReportedDeletion['earlier'][number]): string =>
+  const describeDeletion = ({ kind, keys, firstKey }: ReportedDeletion['earlier'][number]): string =>
     texts.deletion[kind](keys, fullNameOf(firstKey));
   const { revision, isGuessed, expiredSince, earlier } = deletion;
   return [
-    texts.before(when(deletion, report), formatCount(revision), what(deletion)),
+    texts.before(when(deletion, report), formatCount(revision), describeDeletion(deletion)),
     ...(isGuessed === true ? [texts.guessed] : []),
     ...(expiredSince === undefined ? [] : [texts.expiredSince(expiredSince)]),
     ...(earlier.length === 0 ? [] : [texts.earlier]),
-    ...earlier.map((one) => texts.earlierLine(when(one, report), String(one.revision), what(one))),
+    ...earlier.map((one) => texts.earlierLine(when(one, report), String(one.revision), describeDeletion(one))),
   ];
 }
 
@@ -129,7 +128,7 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
     [texts.total(returns.length, returns.length === 0 || style.showAll ? present : 0, leftOut.length)],
     // Some keys have been changed since the selected point in time, and are not reverted. The final report normally mentions them. If there
     // is nothing to write, no final report is printed, so they are mentioned here.
-    returns.length === 0 ? stayChangedLines(result, report) : [],
+    returns.length === 0 ? notRevertedLines(result, report) : [],
   ]);
 }
 
@@ -143,15 +142,16 @@ export function renderOutcome(result: UndeleteResult, style: ReportStyle): strin
     tableLines([texts.headings.key, texts.headings.because], rows, report),
     volumeOutcomeLines(result, report),
     managerLines(result, report),
-    stayChangedLines(result, report),
+    notRevertedLines(result, report),
   ]);
 }
 
-function stayChangedLines({ leftOut }: UndeleteResult, { texts }: Report): string[] {
+function notRevertedLines({ leftOut }: UndeleteResult, { texts }: Report): string[] {
   const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
   return changed === 0 ? [] : [texts.stayChanged(changed)];
 }
 
+/** Warns about objects whose field managers the API server did not restore. */
 export function managerLines({ withoutManagers = [] }: SharedResult, { texts }: Report): string[] {
   const [first] = withoutManagers;
   return first === undefined ? [] : [texts.withoutManagers(withoutManagers.length, oneLine(first.message))];
@@ -183,7 +183,8 @@ export function guardParagraphs(result: SharedResult, report: Report): string[][
   const [{ leftOut }, { texts }] = [result, report];
   return [
     harmlessLines(leftOut.filter(isHarmless), report),
-    missingLines(
+    notRestoredLines(
+      // Objects in a terminating namespace (`isSkipped`) are already summarised by `warningLines`.
       leftOut.filter((one) => !isHarmless(one) && (report.showAll || !isSkipped(one, result))),
       report,
     ),
@@ -216,6 +217,7 @@ export function failureRows(result: SharedResult, { texts, fullNameOf }: Report)
 
 function stepLines(returns: UndeleteResult['returns'], report: Report): string[] {
   const { texts, nameOf, showAll } = report;
+  // A long list is folded into groups, unless that would hide which objects come back without their owner.
   if (isFolded(returns, report) && !returns.some(({ orphaned }) => orphaned === true)) {
     return foldedLines(
       returns.map((one) => ({ ...one, action: texts.action[one.action] })),
@@ -255,17 +257,18 @@ function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
       ', ',
     ),
   ]);
-  const isCut = groups.some(([, keys]) => keys.length > EXAMPLES_MAX);
+  const hidesExamples = groups.some(([, keys]) => keys.length > EXAMPLES_MAX);
   const { count, because: why, suchAs } = texts.headings;
-  return [texts.notNeeded, renderTable([count, why, suchAs], rows), ...(isCut ? [texts.listsAll] : [])];
+  return [texts.notNeeded, renderTable([count, why, suchAs], rows), ...(hidesExamples ? [texts.listsAll] : [])];
 }
 
+/** Returns whether a key was left out because Kubernetes or a running program manages it anyway. */
 function isRoutine({ reason }: LeftOut): boolean {
   return ['generated', 'ephemeral', 'event', 'allocation'].includes(reason);
 }
 
 /** Lists each requested key that will not be restored. The list is never truncated if --accept would write some of the keys. */
-function missingLines(leftOut: readonly LeftOut[], report: Report): string[] {
+function notRestoredLines(leftOut: readonly LeftOut[], report: Report): string[] {
   if (leftOut.length === 0) return [];
   const showAll = report.showAll || leftOut.some(({ reason }) => Object.hasOwn(RISK_OF_REASON, reason));
   return [report.texts.leftOut, ...leftOutTable(leftOut, { ...report, showAll })];
@@ -281,8 +284,10 @@ function leftOutTable(leftOut: readonly LeftOut[], report: Report): string[] {
 }
 
 function hintLines(leftOut: readonly LeftOut[], texts: UndeleteTexts): string[] {
+  // The risk of an unverified encryption key is accepted for one key by name.
   const riskOf = ({ reason, detail }: LeftOut): string | undefined =>
     reason === 'encryption-key' && detail !== undefined ? `${reason}=${keyNameOf(detail)}` : RISK_OF_REASON[reason];
+  // The hint for `identity` explains how to restore a Service's addresses, so it applies to no other kind.
   const hinted = leftOut.filter(({ reason, kind }) => reason !== 'identity' || kind === 'Service');
   const reasons = new Set(hinted.map(({ reason }) => reason as LeftOutReason));
   const risks = new Set(leftOut.flatMap((one) => riskOf(one) ?? []));
@@ -314,6 +319,7 @@ function withDetail(text: string, detail: string | undefined): string {
   return detail === undefined ? text : `${text} (${detail})`;
 }
 
+/** Renders a table, and says how many rows are hidden. `count` is the full number of rows if the caller has already shortened them. */
 export function tableLines(
   headings: string[],
   rows: string[][],

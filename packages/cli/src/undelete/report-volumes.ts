@@ -19,10 +19,11 @@ const objectName = ({ key }: { key: string }): string => key.slice(key.lastIndex
 export function volumePlanParagraphs(result: VolumeReport, naming: Naming): string[][] {
   const texts = VOLUME_TEXTS[naming.language];
   const { endangered = [], kept = [] } = Object.groupBy(result.volumes ?? [], ({ state }) => state);
-  const commands = keepCommands(endangered.map((one) => ({ ...one, name: objectName(one) })));
-  const byHand = commands.length === 0 ? [] : [texts.byHand, ...commands.map((words) => `  ${shellLine(words)}`)];
+  const commands = keepCommands(endangered.map((volume) => ({ ...volume, name: objectName(volume) })));
+  const manualCommandLines =
+    commands.length === 0 ? [] : [texts.byHand, ...commands.map((words) => `  ${shellLine(words)}`)];
   return [
-    [...endangeredLines(endangered, naming), ...byHand],
+    [...endangeredLines(endangered, naming), ...manualCommandLines],
     kept.length === 0 ? [] : [texts.kept, tableOf(kept, naming), ...releasedLines(kept, naming)],
     pendingLines(result, naming),
     manualLines(pauseSteps(result), naming),
@@ -35,19 +36,21 @@ export function endangeredLines(endangered: Volumes, naming: Naming): string[] {
   return [heading, tableOf(endangered, naming), ...releasedLines(endangered, naming)];
 }
 
-/** Says what became of each volume. */
 export function volumeOutcomeLines(result: VolumeReport, naming: Naming): string[] {
   const { volumes = [] } = result;
   const { state, staysKept } = VOLUME_TEXTS[naming.language];
-  const { bound = [], other = [] } = Object.groupBy(volumes, ({ isBound }) => (isBound === true ? 'bound' : 'other'));
-  const lineOf = (one: Volumes[number]): string =>
-    one.state === 'kept' && (one.keptFrom ?? one.wasReleased) !== undefined
-      ? staysKept(objectName(one), one.isBound === true)
-      : state[one.state](objectName(one), one.policy);
+  const { bound = [], other: unbound = [] } = Object.groupBy(volumes, ({ isBound }) =>
+    isBound === true ? 'bound' : 'other',
+  );
+  // A volume stays Retain if GitOps may prune its claim (`keptFrom`), or if its disk may already be gone (`wasReleased`).
+  const lineOf = (volume: Volumes[number]): string =>
+    volume.state === 'kept' && (volume.keptFrom ?? volume.wasReleased) !== undefined
+      ? staysKept(objectName(volume), volume.isBound === true)
+      : state[volume.state](objectName(volume), volume.policy);
   return [
     ...volumes.map(lineOf),
     ...releasedLines(
-      other.filter((one) => one.state !== 'lost'),
+      unbound.filter((volume) => volume.state !== 'lost'),
       naming,
     ),
     ...manualLines(policySteps({ volumes: bound }), naming),
@@ -83,6 +86,7 @@ function tableOf(volumes: Volumes, { language, fullNameOf }: Naming): string {
   );
 }
 
+/** Names the volumes that had already been released, so that a provisioner may have begun to delete their disks. */
 function releasedLines(volumes: Volumes, { language }: Naming): string[] {
   const names = volumes.filter(({ wasReleased }) => wasReleased === true).map(objectName);
   return names.length === 0 ? [] : [VOLUME_TEXTS[language].wasReleased(names.join(', '))];

@@ -41,15 +41,16 @@ interface UndeleteRun {
 
 /** Runs `etcd-ops undelete`: shows the plan, asks for confirmation, and reports what was restored. */
 export async function runUndelete(
-  typed: WithoutRegistry<UndeleteCommandOptions>,
+  typedOptions: WithoutRegistry<UndeleteCommandOptions>,
   words: readonly string[],
 ): Promise<void> {
-  if (typed.nats === undefined && typed.output !== 'yaml') refusePastTarget('undelete', typed);
-  await withChosenRegistry(typed, (options, checkRegistry) => undelete(options, words, checkRegistry));
+  // Refuse to write to the read-only API of `etcd-ops at`, which serves a past state. `-o yaml` writes nothing.
+  if (typedOptions.nats === undefined && typedOptions.output !== 'yaml') refusePastTarget('undelete', typedOptions);
+  await withChosenRegistry(typedOptions, (options, checkRegistry) => undelete(options, words, checkRegistry));
 }
 
 async function undelete(
-  typed: UndeleteCommandOptions,
+  typedOptions: UndeleteCommandOptions,
   words: readonly string[],
   checkRegistry: CheckRegistry,
 ): Promise<void> {
@@ -57,8 +58,8 @@ async function undelete(
   await using opened = new AsyncDisposableStack();
   // An argument such as `deploy` may be an etcd key or a Kubernetes kind. To decide, look for a key of that name in the history. The
   // current keys would not help, because a key that needs undeleting no longer exists.
-  const history = historyOfFlags(typed, { opened, signal: cancel.signal });
-  const { options, keys } = await settleWords(typed, words, history);
+  const history = historyOfFlags(typedOptions, { opened, signal: cancel.signal });
+  const { options, keys } = await settleWords(typedOptions, words, history);
   const request = undeleteRequestOf(options, keys);
   checkKubeconfigFlags(options, { hasKubeTarget: true });
   if (options.nats === undefined) assertNoKubeTarget(request);
@@ -72,6 +73,7 @@ async function undelete(
     hasWork: ({ returns }) => returns.length > 0,
     confirm: (result) => askToWrite(result, target, run),
     apply: async (plan) => (await applyUndelete(plan, context)).result,
+    // If the keys already exist again, only their deletion alarms remain to be closed.
     skip: (plan) => endUndeletedAlarms(plan, context),
     renderOutcome,
     failure: undeleteFailure,
@@ -106,6 +108,7 @@ async function askToWrite(
   const { returns } = result;
   const allowed = await askOtherCluster(request, result, options);
   assertWritable({ request: allowed, result });
+  // Only a direct write to etcd needs an etcd user for writing.
   if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
   const reverted = returns.filter(({ action }) => action === 'revert').length;
   const what = inEachLanguage((language) => UNDELETE_TEXTS[language].question(returns.length, reverted, target));
@@ -144,7 +147,8 @@ async function printManifests(
   const encryption = await openApiServerKeys(options);
   const backups = backupsOfFlags(options, opened, signal);
   const { moment, keys, generated } = await readManifests(request, { backups, encryption, signal });
-  await checkRegistry(moment, true);
+  const hasWork = true;
+  await checkRegistry(moment, hasWork);
   const style = {
     language: terminalLanguage(),
     showAll: options.showAll,

@@ -11,13 +11,11 @@ import type { liveWriteFlags } from '../options/live-write-options.ts';
 export type UndoCommandOptions = OptionsOf<typeof liveWriteFlags> &
   Pick<UndeleteCommandOptions, 'kubeconfig' | 'context' | 'plan' | 'wait' | 'registryPrefix'>;
 
-/**
- * Converts the flags and arguments of `etcd-ops undelete` into a request.
- * @throws UsageError
- */
+/** Converts the flags and arguments of `etcd-ops undelete` into a request. */
 export function undeleteRequestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
   const { prefix, namespace, kind, objectName, selector } = options;
   const deletions = requestFields({ deletion: options.deletion?.join(','), since: isoTime(options.since) });
+  // Keys are selected in exactly one way: by name, by prefix, or as objects. With --deletion or --since, the selection is optional.
   const selectionMethods = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter(
     (way) => way !== undefined,
   );
@@ -42,8 +40,8 @@ export function sharedRequestOf(
     accept: options.accept?.map(parseRisk),
     leaseUnknownTtlSeconds: leaseUnknownTtl === undefined ? undefined : wholeSeconds(leaseUnknownTtl),
   } satisfies Record<ConvertedOption | 'keys', unknown>;
-  const selecting = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'registryPrefix', 'destination'];
-  return { ...requestFields({ ...options, ...converted }, [...selecting, ...fields]), ...momentFields(options) };
+  const selection = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'registryPrefix', 'destination'];
+  return { ...requestFields({ ...options, ...converted }, [...selection, ...fields]), ...momentFields(options) };
 }
 
 export function wholeSeconds(ms: number): number {

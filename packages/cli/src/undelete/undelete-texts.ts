@@ -4,8 +4,9 @@ import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
 
 type Vanished = NonNullable<UndeleteResult['vanished']>[number]['reason'];
 
-const keys = (count: number): string => formatNumberOf(count, 'key');
+const keyCount = (count: number): string => formatNumberOf(count, 'key');
 
+/** The texts of `etcd-ops undelete`. Parameters such as `when` and `what` are phrases that are built from other entries of this table. */
 const EN = {
   at: (time: string, age: string) => `${time} (${age})`,
   atLatest: (time: string, age: string) => `${time} (${age}) or earlier`,
@@ -20,17 +21,20 @@ const EN = {
   before: (when: string, revision: string, what: string) =>
     `State to restore: revision ${revision}, at ${when}, just before ${what}.`,
   deletion: {
-    transaction: (count, first) =>
-      count === 1 ? `${first} was deleted` : `one transaction deleted ${keys(count)}, starting with ${first}`,
-    series: (count, first) =>
-      count === 1 ? `${first} was deleted` : `${keys(count)} were deleted in quick succession, starting with ${first}`,
-    lease: (count, first) => `an expired or revoked lease removed ${keys(count)}, starting with ${first}`,
-    object: (count, first) => (count > 1 ? `the deletion of ${first} removed ${keys(count)}` : `${first} was deleted`),
-  } satisfies Record<ReportedDeletion['kind'], (count: number, first: string) => string>,
+    transaction: (count, firstKey) =>
+      count === 1 ? `${firstKey} was deleted` : `one transaction deleted ${keyCount(count)}, starting with ${firstKey}`,
+    series: (count, firstKey) =>
+      count === 1
+        ? `${firstKey} was deleted`
+        : `${keyCount(count)} were deleted in quick succession, starting with ${firstKey}`,
+    lease: (count, firstKey) => `an expired or revoked lease removed ${keyCount(count)}, starting with ${firstKey}`,
+    object: (count, firstKey) =>
+      count > 1 ? `the deletion of ${firstKey} removed ${keyCount(count)}` : `${firstKey} was deleted`,
+  } satisfies Record<ReportedDeletion['kind'], (count: number, firstKey: string) => string>,
   guessed:
     'The backups have no timestamps for these revisions, so the start of the deletion was estimated. Check the list below.',
   expiredSince: (count: number) =>
-    `Later, an expired or revoked lease removed ${keys(count)}. That does not count as a deletion.`,
+    `Later, an expired or revoked lease removed ${keyCount(count)}. That does not count as a deletion.`,
   earlier:
     'These earlier deletions will not be undone. To include one of them, add the --revision that is shown next to it:',
   earlierLine: (when: string, revision: string, what: string) => `  --revision ${revision}: at ${when}, ${what}`,
@@ -38,10 +42,10 @@ const EN = {
   registry: (prefixes: string) => `Kubernetes objects are stored under ${prefixes}.`,
   otherCluster: (backups: string, live: string) =>
     `These are the backups of ANOTHER CLUSTER: they were taken from ${backups}, but the target is ${live}.`,
-  guessedTtl: (count: number, first: string, seconds: number) =>
-    `The backups do not contain the lease TTL of ${first}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}, so ${seconds} s is assumed. To set the right TTL, use --lease-unknown-ttl.`,
+  guessedTtl: (count: number, firstKey: string, seconds: number) =>
+    `The backups do not contain the lease TTL of ${firstKey}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}, so ${seconds} s is assumed. To set the right TTL, use --lease-unknown-ttl.`,
   stayChanged: (count: number) =>
-    `${keys(count)} with a newer value ${count === 1 ? 'was' : 'were'} NOT reverted. To revert newer values, add --overwrite.`,
+    `${keyCount(count)} with a newer value ${count === 1 ? 'was' : 'were'} NOT reverted. To revert newer values, add --overwrite.`,
   action: { create: 'undelete', revert: 'revert' },
   withoutOwner: ' (without its owner)',
   headings: {
@@ -101,20 +105,20 @@ const EN = {
     unknown: 'unknown: check the disk in your storage system',
   } satisfies Record<ClaimData, string>,
   total: (steps: number, present: number, leftOut: number) =>
-    `${keys(steps)} to write${present === 0 ? '' : `, ${formatCount(present)} already in the cluster`}${leftOut === 0 ? '' : `, ${formatCount(leftOut)} left out`}.`,
+    `${keyCount(steps)} to write${present === 0 ? '' : `, ${formatCount(present)} already in the cluster`}${leftOut === 0 ? '' : `, ${formatCount(leftOut)} left out`}.`,
   question: (steps: number, reverted: number, target: string) =>
-    `${keys(steps)} will be written to ${target}${reverted === 0 ? '' : `, and ${formatCount(reverted)} of them will overwrite newer values`}.`,
+    `${keyCount(steps)} will be written to ${target}${reverted === 0 ? '' : `, and ${formatCount(reverted)} of them will overwrite newer values`}.`,
   awaitBackups: 'waiting for the backups to catch up with the cluster',
   awaitCollector:
     "waiting a minute for Kubernetes' garbage collector to discover the restored kind; otherwise it would delete the restored resources",
   awaitNamespaces: (names: string) =>
     `waiting until ${names} is deleted, because until then Kubernetes would delete the restored objects`,
   awaitDeletions: (count: number) => `waiting until Kubernetes has removed ${formatNumberOf(count, 'object')}`,
-  written: (count: number) => `${keys(count)} written.`,
-  verified: (written: number, there: number) =>
-    there === written
-      ? `${keys(written)} restored and verified.`
-      : `${keys(written)} written, but only ${formatCount(there)} could be verified.`,
+  written: (count: number) => `${keyCount(count)} written.`,
+  verified: (written: number, verifiedCount: number) =>
+    verifiedCount === written
+      ? `${keyCount(written)} restored and verified.`
+      : `${keyCount(written)} written, but only ${formatCount(verifiedCount)} could be verified.`,
   changedMeanwhile: 'not written: another client changed it in the meantime',
   blocked: (message: string) => `restored, but its pods are REFUSED: ${message}`,
   refused: (message: string) => `refused: ${message}`,
@@ -137,11 +141,12 @@ const ZH: typeof EN = {
   atTime: (requested, when, revision) => `恢复到所指定时间 ${requested} 的状态：revision ${revision}，写入于 ${when}。`,
   before: (when, revision, what) => `恢复到 revision ${revision}，时间为 ${when}，即以下删除发生之前：${what}。`,
   deletion: {
-    transaction: (count, first) =>
-      count === 1 ? `${first} 被删除` : `一个事务删除了 ${formatCount(count)} 个 key，第一个是 ${first}`,
-    series: (count, first) => `${formatCount(count)} 个 key 被接连删除，第一个是 ${first}`,
-    lease: (count, first) => `${formatCount(count)} 个绑定租约的 key 消失，第一个是 ${first}`,
-    object: (count, first) => (count > 1 ? `删除 ${first} 时移除了 ${formatCount(count)} 个 key` : `${first} 被删除`),
+    transaction: (count, firstKey) =>
+      count === 1 ? `${firstKey} 被删除` : `一个事务删除了 ${formatCount(count)} 个 key，第一个是 ${firstKey}`,
+    series: (count, firstKey) => `${formatCount(count)} 个 key 被接连删除，第一个是 ${firstKey}`,
+    lease: (count, firstKey) => `${formatCount(count)} 个绑定租约的 key 消失，第一个是 ${firstKey}`,
+    object: (count, firstKey) =>
+      count > 1 ? `删除 ${firstKey} 时移除了 ${formatCount(count)} 个 key` : `${firstKey} 被删除`,
   },
   guessed: '此处没有时间记录，这次删除的起点是按 revision 推断的。请核对下面的列表。',
   expiredSince: (count) => `此后有 ${formatCount(count)} 个 key 随租约消失，这不算删除。`,
@@ -150,8 +155,8 @@ const ZH: typeof EN = {
   moreDeletions: (count) => `……另有 ${formatCount(count)} 次删除；--show-all 列出全部`,
   registry: (prefixes) => `Kubernetes 对象位于 ${prefixes} 之下。`,
   otherCluster: (backups, live) => `这些备份属于【另一个集群】：备份来自 ${backups}，而目标集群是 ${live}。`,
-  guessedTtl: (count, first, seconds) =>
-    `备份中没有 ${first}${count > 1 ? ` 等 ${formatCount(count)} 个 key` : ''} 的租约 TTL。${seconds} 秒只是猜测；可用 --lease-unknown-ttl 指定正确的值。`,
+  guessedTtl: (count, firstKey, seconds) =>
+    `备份中没有 ${firstKey}${count > 1 ? ` 等 ${formatCount(count)} 个 key` : ''} 的租约 TTL。${seconds} 秒只是猜测；可用 --lease-unknown-ttl 指定正确的值。`,
   stayChanged: (count) => `${formatCount(count)} 个 key 已有更新的值，【未】还原；--overwrite 可将其还原。`,
   action: { create: '找回', revert: '还原' },
   withoutOwner: '（去除属主）',
@@ -253,10 +258,10 @@ const ZH: typeof EN = {
   awaitNamespaces: (names) => `正在等待 ${names} 删除完成：在此之前，Kubernetes 会删除写入的对象`,
   awaitDeletions: (count) => `正在等待 Kubernetes 删除 ${formatCount(count)} 个对象`,
   written: (count) => `已写入 ${formatCount(count)} 个 key。`,
-  verified: (written, there) =>
-    there === written
+  verified: (written, verifiedCount) =>
+    verifiedCount === written
       ? `已恢复并验证 ${formatCount(written)} 个 key。`
-      : `已写入 ${formatCount(written)} 个 key，但只有 ${formatCount(there)} 个通过验证。`,
+      : `已写入 ${formatCount(written)} 个 key，但只有 ${formatCount(verifiedCount)} 个通过验证。`,
   changedMeanwhile: '未写入：期间被其他客户端修改',
   blocked: (message) => `已找回，但其 Pod【被拒绝】：${message}`,
   refused: (message) => `被拒绝：${message}`,

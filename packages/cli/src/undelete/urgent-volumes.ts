@@ -30,10 +30,11 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   /** Asks about endangered volumes first, because a disk may be deleted while the user reads a long plan. */
   async askToKeep(planned: Planned): Promise<{ allowOtherCluster: boolean; cancelDeletion: boolean }> {
     const options = this.#options;
-    const report = namingOf(planned);
+    const report = reportFor(planned);
     const endangered = planned.volumes?.filter(({ state }) => state === 'endangered') ?? [];
-    say(endangeredLines(endangered, report));
+    printParagraph(endangeredLines(endangered, report));
     const allowed = await askOtherCluster({ allowOtherCluster: options.allowOtherCluster === true }, planned, options);
+    // Only a direct write to etcd needs an etcd user for writing.
     if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
     await confirm({
       what: inEachLanguage((language) => VOLUME_TEXTS[language].question(endangered.length)),
@@ -46,18 +47,19 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 
   onKept(outcome: Planned): void {
-    say(volumeOutcomeLines({ volumes: this.#recordOutcome(outcome) }, namingOf(outcome)));
+    printParagraph(volumeOutcomeLines({ volumes: this.#recordOutcome(outcome) }, reportFor(outcome)));
   }
 
   /** Asks whether to cancel the pending deletions in a plan. --yes does not answer this question. */
   async askToCancel(planned: Planned): Promise<boolean> {
     const options = this.#options;
+    // An object whose owner is gone would be deleted again, unless --orphans removes the reference.
     const cancellable =
       planned.pendingDeletions?.filter(({ lostOwner }) => lostOwner === undefined || options.orphans === true) ?? [];
     // The Kubernetes API cannot remove a deletionTimestamp.
     if (options.kubeconfig !== undefined) return false;
     if (cancellable.length === 0 || options.plan || options.cancelDeletion === true || !canAsk(options)) return false;
-    const names = cancellable.map(({ key }) => namingOf(planned).fullNameOf(key)).join(', ');
+    const names = cancellable.map(({ key }) => reportFor(planned).fullNameOf(key)).join(', ');
     return await isConfirmed(
       confirm({ what: inEachLanguage((language) => VOLUME_TEXTS[language].cancelQuestion(names)), yes: false }),
     );
@@ -91,6 +93,7 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
   }
 }
 
+/** Converts the result of `confirm`, which throws if the answer is no, into a boolean. */
 async function isConfirmed(question: Promise<void>): Promise<boolean> {
   try {
     await question;
@@ -101,10 +104,10 @@ async function isConfirmed(question: Promise<void>): Promise<boolean> {
   }
 }
 
-function namingOf(planned: Planned): Report {
+function reportFor(planned: Planned): Report {
   return reportOf(planned, { language: terminalLanguage(), showAll: true, nowMs: Date.now() });
 }
 
-function say(lines: readonly string[]): void {
+function printParagraph(lines: readonly string[]): void {
   writeStderr(`${lines.join('\n')}\n\n`);
 }

@@ -34,11 +34,11 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   if (options.check) {
     await reportCheck(fleet);
     // These two calls only validate: they throw if a setting or a private key is unusable.
-    await startSettings(options, fleet);
-    await identitiesOf(keysOf(options, fleet));
+    await readStartSettings(options, fleet);
+    await identitiesOf(identityOptionsOf(options, fleet));
     return;
   }
-  const { http, nats, identityFiles } = await startSettings(options, fleet);
+  const { http, nats, identityFiles } = await readStartSettings(options, fleet);
   const logger = createLogger({
     level: options.logLevel ?? 'info',
     name: 'etcd-ops',
@@ -51,12 +51,13 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     warnOfLocalStores(cluster, logger);
   }
   using _announcement = announceDefaultStorage(clusters, logger);
-  const keys = keysOf(options, fleet);
-  await identitiesAtStart(keys, logger);
+  const identityOptions = identityOptionsOf(options, fleet);
+  await identitiesAtStart(identityOptions, logger);
   const stateDir = options.stateDir ?? settings.stateDir ?? defaultStateDir(fleet);
   registerDaemon({ stateDir, clusters: fleet.clusters, nats, identityFiles }, processEnvironment());
   // On this daemon's host, a suggested command needs only the cluster name to find the backups.
   await using monitor = new DaemonMonitor({ stateDir, notifications: settings.notifications, logger, nats, reach: {} });
+  // Set a deadline for the shutdown.
   limitStop(logger);
   const daemon = await monitor.startDaemon({
     stateDir,
@@ -64,7 +65,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     unsized: fleet.unsized,
     restoreRoots: options.restoreRoot ?? settings.restoreRoots ?? [],
     identityFiles,
-    identityCommand: keys.identityCommand,
+    identityCommand: identityOptions.identityCommand,
     notifications: settings.notifications,
     proofEtcd: options.proofEtcd,
     proofCommand: options.proofCommand,
@@ -85,11 +86,8 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   );
 }
 
-/**
- * Reads the settings and files that the daemon needs, so that mistakes are reported before it starts.
- * @throws EtcdOpsError naming the mistake.
- */
-async function startSettings(
+/** Reads the settings and files that the daemon needs, so that mistakes are reported before it starts. */
+async function readStartSettings(
   options: UpOptions,
   fleet: Fleet,
 ): Promise<Pick<Parameters<DaemonMonitor['startDaemon']>[0], 'http' | 'nats' | 'identityFiles'>> {
@@ -101,12 +99,13 @@ async function startSettings(
 }
 
 /** Returns the options that supply the private keys of encrypted backups. Flags and environment variables override the file. */
-function keysOf(options: UpOptions, { settings }: Fleet): IdentityOptions {
+function identityOptionsOf(options: UpOptions, { settings }: Fleet): IdentityOptions {
   const identityCommand = options.identityCommand ?? settings.identityCommand;
   const identityFile = options.identityFile ?? settings.identityFiles ?? [];
   return { identityFile, ...(identityCommand === undefined ? {} : { identityCommand }) };
 }
 
+/** Returns the names of the file's settings that a flag overrides. Editing those in the file changes nothing, even after a restart. */
 function givenByFlag(options: UpOptions): string[] {
   const {
     stateDir,

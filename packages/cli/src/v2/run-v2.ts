@@ -18,10 +18,7 @@ interface Migrated {
   expired: number;
 }
 
-/**
- * Prints the keys of the v2 API in a data directory, or writes them into a v3 cluster.
- * @throws UsageError; EtcdOpsError NOTHING_TO_DO without such keys, UNDELETE_INCOMPLETE for keys that differ, WAL_DAMAGED, ETCD_*.
- */
+/** Prints the keys of the v2 API in a data directory, or writes them into a v3 cluster. */
 export async function runV2(
   options: V2Options,
   action: 'export' | 'migrate',
@@ -42,23 +39,23 @@ export async function runV2(
       message: { en: `${dataDir} contains no keys of the v2 API`, zh: `${dataDir} 中没有 v2 API 的 key` },
     });
   }
-  if (action === 'export') return print(keys, options.output);
-  const done = await migrate(keys, options);
-  if (options.output === 'json') emitJson(done);
+  if (action === 'export') return printKeys(keys, options.output);
+  const migrated = await migrate(keys, options);
+  if (options.output === 'json') emitJson(migrated);
   else {
-    const verb = done.isPlan ? 'would be written' : 'written';
+    const verb = migrated.isPlan ? 'would be written' : 'written';
     emitText(
       ownText({
-        en: `${formatNumberOf(done.written, 'key')} ${verb}, ${done.present} already in v3, ${done.different.length} in v3 with another value, ${done.expired} expired`,
-        zh: `${done.isPlan ? '将' : '已'}写入 ${done.written} 个 key，已存在 ${done.present} 个，值不同 ${done.different.length} 个，已过期 ${done.expired} 个`,
+        en: `${formatNumberOf(migrated.written, 'key')} ${verb}, ${migrated.present} already in v3, ${migrated.different.length} in v3 with another value, ${migrated.expired} expired`,
+        zh: `${migrated.isPlan ? '将' : '已'}写入 ${migrated.written} 个 key，已存在 ${migrated.present} 个，值不同 ${migrated.different.length} 个，已过期 ${migrated.expired} 个`,
       }),
     );
   }
-  if (done.different.length === 0) return;
+  if (migrated.different.length === 0) return;
   throw new EtcdOpsError('UNDELETE_INCOMPLETE', {
     message: {
-      en: `${formatNumberOf(done.different.length, 'key')} exist in v3 with another value: ${done.different.slice(0, 3).join(', ')}`,
-      zh: `有 ${done.different.length} 个 key 在 v3 中已存在且值不同：${done.different.slice(0, 3).join('、')}`,
+      en: `${formatNumberOf(migrated.different.length, 'key')} exist in v3 with another value: ${migrated.different.slice(0, 3).join(', ')}`,
+      zh: `有 ${migrated.different.length} 个 key 在 v3 中已存在且值不同：${migrated.different.slice(0, 3).join('、')}`,
     },
     remedy: {
       en: 'To use the v2 values, delete these keys in v3 first. To keep both values, use --to-prefix.',
@@ -67,7 +64,7 @@ export async function runV2(
   });
 }
 
-function print(keys: readonly V2Key[], output: 'table' | 'json'): void {
+function printKeys(keys: readonly V2Key[], output: 'table' | 'json'): void {
   const expiresAt = ({ expiresMs }: V2Key): string | undefined =>
     expiresMs === undefined ? undefined : new Date(expiresMs).toISOString();
   if (output === 'json') {
@@ -77,17 +74,18 @@ function print(keys: readonly V2Key[], output: 'table' | 'json'): void {
   emitText(renderTable([{ en: 'size', zh: '大小' }, { en: 'expires', zh: '过期时间' }, 'key'].map(ownText), rows));
 }
 
+/** Writes the unexpired keys that do not exist in v3 yet. It never overwrites a key. */
 async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migrated> {
   await using access = await accessFromFlags(options);
   using client = new EtcdKeys(access.value);
   const nowMs = Date.now();
   const unexpired = keys.filter(({ expiresMs = Infinity }) => expiresMs > nowMs);
-  const named = unexpired.map((one) => ({ ...one, name: Buffer.from(`${options.toPrefix ?? ''}${one.key}`) }));
-  const found = await client.read(named.map(({ name }) => name));
+  const withV3Names = unexpired.map((one) => ({ ...one, name: Buffer.from(`${options.toPrefix ?? ''}${one.key}`) }));
+  const found = await client.read(withV3Names.map(({ name }) => name));
   const v3Values = new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
-  const missing = named.filter(({ name }) => !v3Values.has(name.toString()));
-  const same = named.filter(({ name, value }) => v3Values.get(name.toString()) === value);
-  const different = named.filter(
+  const missing = withV3Names.filter(({ name }) => !v3Values.has(name.toString()));
+  const same = withV3Names.filter(({ name, value }) => v3Values.get(name.toString()) === value);
+  const different = withV3Names.filter(
     ({ name, value }) => v3Values.has(name.toString()) && v3Values.get(name.toString()) !== value,
   );
   const report: Migrated = {
@@ -101,14 +99,15 @@ async function migrate(keys: readonly V2Key[], options: V2Options): Promise<Migr
     // A key without an expiry gets a negative `ttlMs`, and therefore no lease.
     const outcome = options.plan
       ? 'done'
-      : await client.putAll([await putOf(client, { name, value, ttlMs: (expiresMs ?? 0) - nowMs })]);
+      : await client.putAll([await createOnlyPut(client, { name, value, ttlMs: (expiresMs ?? 0) - nowMs })]);
+    // The put fails if another client has created the key since it was read.
     if (outcome === 'done') report.written++;
     else report.different.push(name.toString());
   }
   return report;
 }
 
-async function putOf(
+async function createOnlyPut(
   client: EtcdKeys,
   { name, value, ttlMs }: { name: Buffer; value: string; ttlMs: number },
 ): Promise<GuardedPut> {

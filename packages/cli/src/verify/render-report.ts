@@ -2,7 +2,6 @@ import type { ProofOutcome, ProofRecord, VerifyReport } from '@etcd-ops/core';
 import { formatBytes, formatCount, formatDuration, renderTable, type Language } from '@etcd-ops/texts';
 import { VERIFY_TEXTS, type VerifyTexts } from './verify-texts.ts';
 
-/** Returns the document of `verify -o json`. */
 export function reportDocument({ restorable, findings, ...report }: VerifyReport): unknown {
   return {
     ...report,
@@ -11,13 +10,13 @@ export function reportDocument({ restorable, findings, ...report }: VerifyReport
   };
 }
 
-/** Renders the report of `etcd-ops verify` for the terminal. */
 export function renderReport(report: VerifyReport, language: Language): string {
   const texts = VERIFY_TEXTS[language];
   const { cluster, verdict, depth, bytesRead, durationMs, restorable, proofs, findings } = report;
   const ranges = restorable.map(({ timeline, from, to }) =>
     texts.ofTimeline(texts.range(formatCount(from), formatCount(to)), timeline),
   );
+  // `outcome` describes the restored database: its size, and the result of starting etcd on it.
   const outcome = proofs.find((proof) => proof.outcome !== undefined)?.outcome;
   const failures = findings.filter(({ kind }) => kind === 'failed').length;
   // The only failure is that the restored database could not be used.
@@ -28,7 +27,7 @@ export function renderReport(report: VerifyReport, language: Language): string {
     [texts.rows.objects, texts.objects(report)],
     ...(depth === 'quick' ? [] : [[texts.rows.read, texts.read(formatBytes(bytesRead), formatDuration(durationMs))]]),
     [texts.rows.restorable, ranges.length === 0 ? texts.nothing : ranges.join(texts.comma)],
-    ...(outcome === undefined ? [] : outcomeRows(outcome, texts)),
+    ...(outcome === undefined ? [] : restoredDatabaseRows(outcome, texts)),
   ];
   return [
     renderTable(texts.header, rows),
@@ -37,7 +36,7 @@ export function renderReport(report: VerifyReport, language: Language): string {
   ].join('\n');
 }
 
-function outcomeRows(outcome: ProofOutcome, texts: VerifyTexts): string[][] {
+function restoredDatabaseRows(outcome: ProofOutcome, texts: VerifyTexts): string[][] {
   const { revision, databaseBytes, quotaBytes, isQuotaAssumed: isAssumed = false, recovery, failure } = outcome;
   const quota = quotaBytes === undefined ? undefined : formatBytes(quotaBytes);
   const database = { size: formatBytes(databaseBytes), revision: formatCount(revision), quota, isAssumed };
@@ -52,11 +51,13 @@ function outcomeRows(outcome: ProofOutcome, texts: VerifyTexts): string[][] {
 
 function renderProofs(proofs: readonly ProofRecord[], texts: VerifyTexts): string {
   const rows = proofs.map(({ verdict, full, from, to, provenTo = to, restoreMs, comparisons = [] }) => {
-    const equal = comparisons.filter(({ outcome }) => outcome === 'equal');
+    const matchingComparisons = comparisons.filter(({ outcome }) => outcome === 'equal');
     return [
       { ok: texts.provenTo(formatCount(provenTo)), failed: texts.failed, open: texts.unproven }[verdict],
       texts.range(formatCount(from), formatCount(to)),
-      equal.map(({ with: other, revision }) => texts.equalTo(other, formatCount(revision))).join(texts.comma),
+      matchingComparisons
+        .map(({ with: other, revision }) => texts.equalTo(other, formatCount(revision)))
+        .join(texts.comma),
       restoreMs === undefined ? '' : formatDuration(restoreMs),
       full,
     ];

@@ -42,15 +42,16 @@ import type { VerifyOptions } from './verify-flags.ts';
  * any verdict but `sound`.
  */
 export async function runVerify(given: VerifyOptions): Promise<void> {
-  const options = withImplied(given);
+  const options = withBootDefaults(given);
   const depth = depthOf(options);
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const layout = await readLayout(options, signal);
   const progressLine = new ProgressLine(process.stderr, options.progress);
+  // With --boot, `rehearse` starts an etcd on the restored data.
   const rehearse = options.boot ? await openRehearsal(options, layout.store, progressLine) : undefined;
   const identities = await identitiesOf(options);
-  await using adopted = await adoptedFor(layout, options, signal);
+  await using adopted = await convertForeignBackups(layout, options, signal);
   const { store } = adopted ?? layout;
   // A hold cannot be written to a read-only store. In a read-only store, the backups are protected only by the grace period before
   // deletion. The backups of another tool (`foreign`) get no hold, because that tool would ignore it.
@@ -68,7 +69,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
         },
       }
     : (adopted ?? layout);
-  const clusterHashes = options.againstCluster ? [await hashOfCluster(options, inventory, signal)] : [];
+  const clusterHashes = options.againstCluster ? [await readLiveHash(options, inventory, signal)] : [];
   await using scratch = await makeScratch(options.tempDir);
   try {
     const report = await paced(() =>
@@ -89,7 +90,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
       }),
     );
     progressLine.clear();
-    emit(withDamage(report, adopted?.damaged ?? []), options);
+    emitAndThrowOnFailure(withDamage(report, adopted?.damaged ?? []), options);
     const isRecordable = layout.foreign === undefined && options.storeAsOf === undefined;
     if (isRecordable && !options.record && options.output !== 'json') emitText(`\n${ownText(recordHint(options))}`);
   } finally {
@@ -98,7 +99,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
 }
 
 /** Sets the options that --boot and --then imply. By default only the newest chain is restored, because restoring all backups is slow. */
-function withImplied(options: VerifyOptions): VerifyOptions {
+function withBootDefaults(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {
     throw new EtcdOpsError('USAGE', {
@@ -127,7 +128,7 @@ function depthOf({ quick, prove, againstCluster, record }: VerifyOptions): Verif
 }
 
 /** Converts the backups of another tool before they are verified; `--quick` needs only their names. */
-async function adoptedFor(
+async function convertForeignBackups(
   { store, foreign }: ReadLayout,
   options: VerifyOptions,
   signal: AbortSignal,
@@ -166,6 +167,7 @@ function withDamage(report: VerifyReport, damaged: readonly { key: string; probl
   return { ...report, verdict: 'damaged', findings: [...findings, ...report.findings] };
 }
 
+/** Returns which backups to verify. `adopted` names the selected snapshot in the converted backups of another tool. */
 function scopeOf(options: VerifyOptions, adopted: RestoreTarget | undefined): VerifyScope {
   const { snapshot, revision, newest, timeline } = options;
   if (snapshot !== undefined) return { kind: 'snapshot', key: adopted?.kind === 'snapshot' ? adopted.key : snapshot };
@@ -194,7 +196,7 @@ const FAILURES = {
   damaged: { code: 'OBJECT_DAMAGED', what: { en: 'contains damaged objects', zh: '中有损坏的对象' } },
 } as const;
 
-function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
+function emitAndThrowOnFailure(report: VerifyReport, { output, boot }: VerifyOptions): void {
   const { verdict, findings, cluster, proofs } = report;
   const outcome = proofs.find((proof) => proof.outcome !== undefined)?.outcome;
   if (output === 'json') emitJson(reportDocument(report));
@@ -218,7 +220,7 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   }
   if (verdict === 'sound') return;
   const { code, what } = FAILURES[verdict];
-  const count = findings.filter(({ kind }) => kind !== 'note').length;
+  const findingCount = findings.filter(({ kind }) => kind !== 'note').length;
   if (verdict === 'partial' && findings.every(({ kind, id }) => kind === 'note' || id === 'unreadable')) {
     // Scripts rely on this error code. Its standard explanation is wrong when the cause is a missing key, so a specific cause is set here.
     throw new EtcdOpsError(code, {
@@ -230,8 +232,8 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
   }
   throw new EtcdOpsError(code, {
     message: {
-      en: `The repository of ${cluster} ${what.en}: ${formatNumberOf(count, 'finding')}`,
-      zh: `${cluster} 的仓库${what.zh}：共 ${count} 项发现`,
+      en: `The repository of ${cluster} ${what.en}: ${formatNumberOf(findingCount, 'finding')}`,
+      zh: `${cluster} 的仓库${what.zh}：共 ${findingCount} 项发现`,
     },
     remedy: { en: 'Each finding above says what to do.', zh: '处理方法见上面的各条结果。' },
   });
@@ -242,7 +244,7 @@ function emit(report: VerifyReport, { output, boot }: VerifyOptions): void {
  * other requests while it hashes.
  * @throws EtcdOpsError ETCD_...; ETCD_COMPACTED when the cluster is compacted beyond the backups' end, ETCD_WRONG_CLUSTER.
  */
-async function hashOfCluster(
+async function readLiveHash(
   given: EtcdOptions & RepositoryOptions,
   inventory: Inventory,
   signal: AbortSignal,
@@ -258,6 +260,7 @@ async function hashOfCluster(
   requireSameCluster(cluster, inventory, newestRange.timeline);
   const member = await cluster.pickForSnapshot({ signal });
   const { hash, revision, compactRevision } = await member.hashKV(newestRange.to, { signal });
+  // A cluster that has never been compacted is recorded with the compact revision -1.
   return { with: 'cluster', revision, compactRevision: compactRevision > 0 ? compactRevision : -1, hash };
 }
 
