@@ -65,7 +65,7 @@ function PagesOfClusters({ route }: { route: Route }): ReactNode {
   const cluster = route.cluster ?? (isFleet ? undefined : clusters[0]?.name);
   if (cluster === undefined || (route.page === 'fleet' && isFleet)) return <FleetPages page={route.page} />;
   const source = clusters.find(({ name }) => name === cluster)?.source;
-  const page = pageOf(route.page, source);
+  const page = availablePage(route.page, source);
   return <FrameOfCluster route={{ ...route, cluster, page }} clusters={clusters} />;
 }
 
@@ -83,6 +83,7 @@ function FrameOfCluster({ route: wanted, clusters }: ClusterProps): ReactNode {
   useShortcuts({ '?': showShortcuts });
   // Fall back to the keys page if the server has no access to the running cluster.
   const route = live?.state === 'none' && LIVE_PAGES.has(wanted.page) ? { ...wanted, page: 'keys' as const } : wanted;
+  // An error response means that the server has access to a running cluster, but that the cluster is failing.
   const isLive = live === undefined ? error instanceof ApiProblem : live.state !== 'none';
   const isFleet = clusters.some(({ source }) => source === 'fleet');
   const canRestore = canRestoreFrom(clusters.find(({ name }) => name === cluster)?.source);
@@ -99,7 +100,7 @@ function FrameOfCluster({ route: wanted, clusters }: ClusterProps): ReactNode {
  * Returns the requested page, or a default page if the requested page is unavailable for this cluster. `source` is `etcd` for a running
  * cluster without backups.
  */
-function pageOf(wanted: Page, source: Cluster['source'] | undefined): Page {
+function availablePage(wanted: Page, source: Cluster['source'] | undefined): Page {
   if (source === 'etcd') {
     return ['timeline', 'backups', 'fleet', 'restore', 'deleted', 'undelete', 'rollback', 'tasks'].includes(wanted)
       ? 'keys'
@@ -142,16 +143,18 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
   const { cluster, at, page } = route;
   const { data: timeline, error, refetch } = useTimeline(cluster);
   const moment = useMoment(cluster, at);
-  const lastAt = useRef(at);
-  lastAt.current = at ?? lastAt.current;
-  const lastMoment = useMoment(cluster, lastAt.current);
+  // Remember the last chosen point in time, so that the user can switch back to it from the present.
+  const lastChosenAt = useRef(at);
+  lastChosenAt.current = at ?? lastChosenAt.current;
+  const lastMoment = useMoment(cluster, lastChosenAt.current);
   const { data: live, error: liveError } = useLive(cluster);
   const browsing = useBrowsing(route);
-  const hasMoment = page === 'keys' || page === 'usage';
-  const isPresent = hasMoment ? (at ?? route.since ?? route.lost) === undefined : LIVE_PAGES.has(page);
+  const canShowMoment = page === 'keys' || page === 'usage';
+  // The keys and usage pages show the present unless the URL names a point in time. The pages of `LIVE_PAGES` always do.
+  const wantsPresent = canShowMoment ? (at ?? route.since ?? route.lost) === undefined : LIVE_PAGES.has(page);
   // If the console's server does not respond, show the backup pages, because their error message explains what to do.
-  const isLive = isPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
-  const isLiveStatePending = isPresent && live === undefined && liveError === null;
+  const isLive = wantsPresent && (live === undefined ? liveError instanceof ApiProblem : live.state === 'live');
+  const isLiveStatePending = wantsPresent && live === undefined && liveError === null;
   useShortcuts({
     'g t': () => go({ page: 'timeline', cluster, at }),
     ...(isFleet ? { 'g f': () => go({ page: 'fleet' }) } : {}),
@@ -160,17 +163,20 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
     '.': () => focusDifference(1),
     'g k': () => go({ page: 'keys', cluster, at }),
     n: () =>
-      go(at === undefined || LIVE_PAGES.has(page) ? routeAtMoment(route, lastAt.current) : routeAtPresent(route)),
+      go(at === undefined || LIVE_PAGES.has(page) ? routeAtMoment(route, lastChosenAt.current) : routeAtPresent(route)),
   });
   // Check whether the page needs an etcd quorum. If quorum is lost, the outage page replaces it, because its requests would only time out
   // without showing the cause.
-  const needsQuorum = isPresent && page !== 'members';
+  const needsQuorum = wantsPresent && page !== 'members';
   const mayLackQuorum = needsQuorum && (live === undefined || liveError !== null);
   const { outages } = usePresentMembers(cluster, mayLackQuorum);
   document.title = `${cluster} – etcd-ops`;
+  // A page with unsaved text is never replaced.
   if (mayLackQuorum && outages.length > 0 && unsavedHash() === undefined) {
     return <OutagePage route={route} timeline={timeline} outages={outages} />;
   }
+  // The overview and a fleet's restore page can be shown before the timeline has loaded.
+  const needsTimeline = page !== 'timeline' && !(isFleet && page === 'restore');
   return (
     <>
       {isLive && (
@@ -181,15 +187,11 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
       {!['timeline', 'backups', 'restore'].includes(page) && !isLive && moment.data !== undefined && (
         <WhenStrip route={route} timeline={timeline} moment={moment.data} />
       )}
-      {hasMoment && at === undefined && !isLive && !isLiveStatePending && timeline?.newest !== undefined && (
+      {canShowMoment && at === undefined && !isLive && !isLiveStatePending && timeline?.newest !== undefined && (
         <StoredNowStrip route={route} newest={timeline.newest} last={lastMoment.data} />
       )}
       {isLiveStatePending && <PendingPage title={cluster} error={null} />}
-      {timeline === undefined &&
-      page !== 'timeline' &&
-      !(isFleet && page === 'restore') &&
-      !isLive &&
-      !isLiveStatePending ? (
+      {timeline === undefined && needsTimeline && !isLive && !isLiveStatePending ? (
         <PendingPage title={cluster} error={error} onRetry={() => void refetch()} />
       ) : (
         // The overview page already shows this error below its headline.
@@ -197,7 +199,7 @@ function ClusterPages(props: { route: ClusterRoute; isFleet: boolean; canRestore
       )}
       {/* Pages that open a point in time show this error themselves. If the timeline request fails too, only its error is shown. */}
       {moment.error !== null &&
-        !hasMoment &&
+        !canShowMoment &&
         (page !== 'timeline' || (moment.error instanceof ApiProblem && error === null)) && (
           <Failure error={moment.error} onRetry={() => void moment.refetch()} />
         )}
@@ -218,7 +220,6 @@ function routeAtMoment(route: ClusterRoute, at: string | undefined): ClusterRout
   return at === undefined ? route : { ...route, page: LIVE_PAGES.has(route.page) ? 'keys' : route.page, at };
 }
 
-/** Shows the pages that read the backups. */
 function StoredPages(props: {
   route: ClusterRoute;
   timeline: Timeline | undefined;

@@ -12,26 +12,26 @@ interface SignInFormProps {
   session: SessionFacts;
   /** Whether the form covers an open page, whose state must survive the sign-in. */
   isOverPage?: boolean;
-  /** The user name, if it is already known. */
   user?: string | undefined;
   onDone: (session: SessionFacts) => void;
 }
 
 export function SignInForm({ session, isOverPage = false, user, onDone }: SignInFormProps): ReactNode {
   const texts = useAccessTexts();
+  // `ways` are the sign-in methods that the server offers. `provider` is the name of its OpenID Connect provider.
   const { ways, provider = '' } = session;
-  const attempt = useMutation({
+  const signInRequest = useMutation({
     mutationFn: async ({ name, password }: { name: string; password: string }) => await signIn(name, password),
     onSuccess: onDone,
   });
   const submit = (event: FormEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const fields = new FormData(event.currentTarget);
-    const typed = (name: string): string => {
+    const fieldValue = (name: string): string => {
       const value = fields.get(name);
       return typeof value === 'string' ? value : '';
     };
-    attempt.mutate({ name: typed('user'), password: typed('password') });
+    signInRequest.mutate({ name: fieldValue('user'), password: fieldValue('password') });
   };
   return (
     <>
@@ -45,8 +45,8 @@ export function SignInForm({ session, isOverPage = false, user, onDone }: SignIn
             {texts.password}
             <input name="password" type="password" autoComplete="current-password" required />
           </label>
-          {attempt.error !== null && <Failure error={attempt.error} />}
-          <button type="submit" className="button main" disabled={attempt.isPending}>
+          {signInRequest.error !== null && <Failure error={signInRequest.error} />}
+          <button type="submit" className="button main" disabled={signInRequest.isPending}>
             {texts.signIn}
           </button>
         </form>
@@ -56,6 +56,7 @@ export function SignInForm({ session, isOverPage = false, user, onDone }: SignIn
           <a
             className={ways.includes('password') ? 'button' : 'button main'}
             href={PROVIDER_PATH}
+            // The provider opens in a new tab if the page must survive. Otherwise the route is saved, to return to it afterwards.
             {...(isOverPage ? { target: '_blank', rel: 'noopener' } : { onClick: saveRoute })}
           >
             {texts.signInWith(provider)}

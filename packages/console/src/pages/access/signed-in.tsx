@@ -23,6 +23,7 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   useEffect(() => {
     if (isSignedIn !== true) return undefined;
     if (loadedUser === undefined) {
+      // After a sign-in at the OpenID Connect provider, go back to the page that the user had opened.
       if (hasProvider) returnToRoute();
       setLoadedUser(user);
     }
@@ -31,6 +32,7 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
       forgetUnsaved();
       location.reload();
     }
+    // Check the session again one second after it expires.
     if (endsAt === undefined) return undefined;
     const timer = setTimeout(() => void refetch(), Math.min(Date.parse(endsAt) - Date.now() + 1_000, TIMER_MS_MAX));
     return () => clearTimeout(timer);
@@ -39,17 +41,18 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   if (session === undefined) {
     return error === null ? null : <PendingPage title="etcd-ops" error={error} onRetry={() => void refetch()} />;
   }
-  const done = (next: SessionFacts): void => {
+  const onSignedIn = (next: SessionFacts): void => {
+    // The key that ends in `undefined` is that of the session without a cluster.
     queries.setQueryData([...SESSION_QUERIES.queryKey, undefined], { ...session, ...next });
     // Repeat the requests that were refused while the user was signed out.
     void queries.invalidateQueries();
   };
-  if (loadedUser === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={done} />;
+  if (loadedUser === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={onSignedIn} />;
   if (session.isSignedIn && session.rights.length === 0) return <NoRole user={user} />;
   return (
     <>
       {children}
-      {!session.isSignedIn && <SessionOver session={session} user={loadedUser ?? ''} onDone={done} />}
+      {!session.isSignedIn && <SessionOver session={session} user={loadedUser ?? ''} onDone={onSignedIn} />}
     </>
   );
 }
@@ -65,12 +68,12 @@ function SignInPage({ session, onDone }: SignInProps): ReactNode {
   useRoute();
   const isSignedOut = location.hash === SIGNED_OUT;
   // A user who came with a one-time link gets no sign-in form, because a new link can be obtained only from the terminal.
-  const isLink = session.ways.includes('link');
+  const usesOneTimeLink = session.ways.includes('link');
   return (
     <main className="page entrance">
-      <h1>{isLink ? texts.linkOver : isSignedOut ? texts.signedOut : texts.signIn}</h1>
+      <h1>{usesOneTimeLink ? texts.linkOver : isSignedOut ? texts.signedOut : texts.signIn}</h1>
       <p className="soft">
-        <Prose text={isLink ? texts.linkOverWhy : isSignedOut ? texts.signedOutWhy : texts.signInWhy} />
+        <Prose text={usesOneTimeLink ? texts.linkOverWhy : isSignedOut ? texts.signedOutWhy : texts.signInWhy} />
       </p>
       <SignInForm session={session} onDone={onDone} />
     </main>
@@ -82,7 +85,7 @@ function SessionOver({ session, user, onDone }: SignInProps & { user: string }):
   const dialog = useRef<HTMLDialogElement>(null);
   const title = useRef<HTMLHeadingElement>(null);
   const queries = useQueryClient();
-  const isLink = session.ways.includes('link');
+  const usesOneTimeLink = session.ways.includes('link');
   /** Opens the dialog. It may have to be reopened, because browsers always close a dialog when Escape is pressed twice. */
   const open = (): void => {
     dialog.current?.showModal();
@@ -109,10 +112,10 @@ function SessionOver({ session, user, onDone }: SignInProps & { user: string }):
       onClose={open}
     >
       <h2 id="session-over" ref={title} tabIndex={-1}>
-        {isLink ? texts.linkOver : texts.sessionOver}
+        {usesOneTimeLink ? texts.linkOver : texts.sessionOver}
       </h2>
       <p className="soft">
-        <Prose text={isLink ? texts.linkOverWhy : texts.sessionOverWhy} />
+        <Prose text={usesOneTimeLink ? texts.linkOverWhy : texts.sessionOverWhy} />
       </p>
       <SignInForm session={session} user={user} isOverPage onDone={onDone} />
     </dialog>

@@ -31,16 +31,17 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
   const submit = (): void => {
     const name = typed.trim();
     // Validate the name here, because the services would reject it only after taking the snapshot.
-    const nameMistake = pins.some((pin) => pin.name === name) ? texts.nameTaken : findMistake(name)?.[language];
+    const nameMistake = pins.some((pin) => pin.name === name) ? texts.nameTaken : findNameMistake(name)?.[language];
     setMistake(nameMistake);
     if (nameMistake === undefined) backup.mutate(name);
   };
   // Detect whether a proxy timed out the request for a named backup. The server still finishes the backup, and records its name in a pin.
   // The page therefore reports success once a pin with that name appears.
-  const isCutOff = backup.isError && !(backup.error instanceof ApiProblem) && backup.variables !== '';
-  const isDone = backup.isSuccess || (isCutOff && pins.some(({ name }) => name === backup.variables));
-  const done = backup.variables ? texts.backedUp(backup.variables) : texts.started;
-  const outcome = isDone ? done : isCutOff && texts.mayGoOn;
+  const wasTimedOut = backup.isError && !(backup.error instanceof ApiProblem) && backup.variables !== '';
+  const isDone = backup.isSuccess || (wasTimedOut && pins.some(({ name }) => name === backup.variables));
+  // `backup.variables` is the submitted name. A backup without a name is only queued, and a named one is awaited.
+  const successText = backup.variables ? texts.backedUp(backup.variables) : texts.started;
+  const outcome = isDone ? successText : wasTimedOut && texts.mayGoOn;
   return (
     <div className="back-up">
       <Form className="pin-form" onSubmit={submit}>
@@ -65,7 +66,7 @@ export function BackUp({ cluster, pins }: { cluster: string; pins: Timeline['pin
   );
 }
 
-function findMistake(name: string): LocalizedText | undefined {
+function findNameMistake(name: string): LocalizedText | undefined {
   try {
     if (name !== '') parsePinName(name);
     return undefined;

@@ -25,7 +25,7 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   const { fulls } = timeline;
   if (fulls.length === 0) return undefined;
   const shown = fulls.toReversed().slice(0, showsAll ? undefined : FIRST_ROWS);
-  const verdicts = new Set<string>(shown.flatMap(({ proofs = [] }) => proofs.map(({ verdict }) => verdict)));
+  const shownVerdicts = new Set<string>(shown.flatMap(({ proofs = [] }) => proofs.map(({ verdict }) => verdict)));
   return (
     <div className="backup-list">
       <table className="facts-table stacked">
@@ -47,9 +47,10 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
           {texts.older(fulls.length - shown.length)}
         </button>
       )}
+      {/* The legend explains only the verdicts that occur in the table. */}
       {Object.entries(texts.verdicts).map(
         ([verdict, meaning]) =>
-          verdicts.has(verdict) && (
+          shownVerdicts.has(verdict) && (
             <p key={verdict} className="soft">
               {meaning}
             </p>
@@ -59,6 +60,7 @@ export function BackupList({ cluster, timeline }: ListProps): ReactNode {
   );
 }
 
+/** One full snapshot. `isLeaving` means that retention will delete it. Its timeline is named only if the cluster has several. */
 function Row({
   cluster,
   timeline: { pins, forks },

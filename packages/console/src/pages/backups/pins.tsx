@@ -13,6 +13,7 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { useBackupTexts } from './backup-texts.ts';
 import { ReleasePin } from './release-pin.tsx';
 
+/** Lists the pins, and offers to pin the chosen point in time. Only services (`hasServices`) can create a pin for the console. */
 export function Pins(props: {
   cluster: string;
   timeline: Timeline;
@@ -28,7 +29,7 @@ export function Pins(props: {
   const { isLimited, note, noteId } = useRoleLimit('operate', cluster);
   const [reason, setReason] = useState('');
   const [name, setName] = useState('');
-  const change = useMutation({
+  const createPin = useMutation({
     mutationFn: async (pin: object) => await ask(clusterPath(cluster, 'pins'), {}, pin),
     onSuccess: async () => {
       setReason('');
@@ -36,10 +37,10 @@ export function Pins(props: {
       await queries.invalidateQueries({ queryKey: ['timeline', cluster] });
     },
   });
-  const pin = (): void => {
+  const submit = (): void => {
     if (moment === undefined) return;
-    const { revision, timeline: of } = moment;
-    change.mutate({ revision, timeline: of, reason: reason || name, ...(name !== '' && { name }) });
+    const { revision, timeline: timelineNumber } = moment;
+    createPin.mutate({ revision, timeline: timelineNumber, reason: reason || name, ...(name !== '' && { name }) });
   };
   return (
     <section aria-labelledby="pins">
@@ -48,16 +49,16 @@ export function Pins(props: {
       {hasServices && <RetentionNotice timeline={timeline} />}
       {timeline.pins.length === 0 && <p className="soft">{texts.noPins}</p>}
       <ul className="task-list">
-        {timeline.pins.map((one) => (
-          <li key={one.id}>
+        {timeline.pins.map((pin) => (
+          <li key={pin.id}>
             <span>
-              <Icon sign="flag" /> {nameOf(one)}: {pinLabel(one)}
+              <Icon sign="flag" /> {nameOf(pin)}: {pinLabel(pin)}
             </span>
             <ReleasePin
               cluster={cluster}
-              pin={one}
-              subject={pinLabel(one)}
-              command={one.unpinCommand}
+              pin={pin}
+              subject={pinLabel(pin)}
+              command={pin.unpinCommand}
               purpose="release"
             />
           </li>
@@ -66,7 +67,7 @@ export function Pins(props: {
       {moment === undefined || !hasServices ? (
         hasServices && timeline.newest !== undefined && <p className="soft">{texts.chooseToPin}</p>
       ) : (
-        <Form className="pin-form" onSubmit={pin}>
+        <Form className="pin-form" onSubmit={submit}>
           <input
             ref={scrollIntoView}
             aria-label={texts.pinName}
@@ -82,13 +83,18 @@ export function Pins(props: {
             value={reason}
             onChange={({ target }) => setReason(target.value)}
           />
-          <button type="submit" className="button" disabled={isLimited || change.isPending} aria-describedby={noteId}>
+          <button
+            type="submit"
+            className="button"
+            disabled={isLimited || createPin.isPending}
+            aria-describedby={noteId}
+          >
             {texts.pin(nameOf(moment))}
           </button>
         </Form>
       )}
       {hasServices && note}
-      {change.error !== null && <Failure error={change.error} />}
+      {createPin.error !== null && <Failure error={createPin.error} />}
     </section>
   );
 }

@@ -99,6 +99,7 @@ function Confirmation(
   const { dialog, close } = useModal(onEnd);
   const titleId = useId();
   const { isLimited, note } = useRoleLimit('operate', cluster);
+  // Only the services of a daemon or fleet can remove a pin for the console. Without them, the dialog shows just the command.
   const hasServices = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
   const canRelease = hasServices && !isLimited;
   return (

@@ -1,13 +1,14 @@
 import { localize, type Language } from '@etcd-ops/texts';
 import { parseMomentWord, TimeError, withNewestRevision } from '@etcd-ops/texts/parse';
 
-/** The point in time that the user typed. `beforeDelete` means just before the newest deletion under the prefix. */
+/** The point in time that the user typed. `snapshot` is a pin's name. `beforeDelete` is just before the newest deletion under `prefix`. */
 export type MomentWords =
   | { kind: 'time'; timeMs: number }
   | { kind: 'revision'; revision: number; timeline?: number }
   | { kind: 'snapshot'; key: string }
   | { kind: 'beforeDelete'; prefix: string };
 
+/** Both fields are absent if the text is not a point in time at all. */
 export interface TypedMoment {
   words?: MomentWords;
   /** The reason why a text that looks like a time is not a valid time. */
@@ -33,6 +34,7 @@ export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Co
     // treated as revisions.
     const word = withNewestRevision(parseMomentWord(typed, { nowMs }), 2 * revision);
     if (word.kind === 'revision' || word.kind === 'snapshot') return { words: word };
+    // `live` is not a point in the backups, and `latest` becomes the current time.
     if (word.kind === 'live') return {};
     return { words: { kind: 'time', timeMs: word.kind === 'time' ? word.timeMs : nowMs } };
   } catch (error) {

@@ -76,9 +76,9 @@ export function parseRoute(hash: string): Route {
   return { page, ...Object.fromEntries(QUERY_PARAMETERS.map((name) => [name, parameter(name)])) };
 }
 
-export function hrefOf({ page, ...words }: Route): string {
-  const given = Object.entries(words).filter((entry): entry is [string, string] => entry[1] !== undefined);
-  return `#/${page}?${new URLSearchParams(given).toString()}`;
+export function hrefOf({ page, ...fields }: Route): string {
+  const definedFields = Object.entries(fields).filter((entry): entry is [string, string] => entry[1] !== undefined);
+  return `#/${page}?${new URLSearchParams(definedFields).toString()}`;
 }
 
 export function go(route: Route): void {
@@ -88,6 +88,7 @@ export function go(route: Route): void {
 /** Changes the URL without adding a history entry, for frequent small changes. */
 export function adjust(route: Route): void {
   history.replaceState(history.state, '', hrefOf(route));
+  // `replaceState` fires no event, but `useRoute` must be notified.
   dispatchEvent(new HashChangeEvent('hashchange'));
 }
 

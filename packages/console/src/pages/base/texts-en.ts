@@ -1,5 +1,6 @@
-export const count = (value: number, one: string): string =>
-  `${value.toLocaleString('en')} ${one}${value === 1 ? '' : 's'}`;
+/** Formats a number with its noun, such as `1 key` or `1,200 keys`. */
+export const count = (value: number, singular: string): string =>
+  `${value.toLocaleString('en')} ${singular}${value === 1 ? '' : 's'}`;
 const are = (value: number): string => (value === 1 ? 'is' : 'are');
 
 /** Texts of the pages; `texts-zh.ts` has the Chinese ones. */
@@ -39,6 +40,7 @@ export const TEXTS_EN = {
   hours: (value: number) => count(value, 'hour'),
   days: (value: number) => count(value, 'day'),
 
+  // Errors and progress. A key that ends in `Why` is the explanation below the text of the same name.
   noAnswer: 'The server does not respond',
   noAnswerWhy: 'This page shows the last data that it received.',
   noAnswerRemedy:
@@ -58,6 +60,7 @@ export const TEXTS_EN = {
     'The backup is restored to a temporary copy for browsing. The copy is made only once. After that, keys load immediately.',
   percent: (value: number) => `${value} %`,
 
+  // The timeline, and choosing a point in time.
   restorableTo: (age: string) => `Restorable to ${age}`,
   nothingRestorable: 'Nothing can be restored yet',
   nothingRestorableWhy: 'The backup store has no complete full snapshot.',
@@ -137,6 +140,7 @@ export const TEXTS_EN = {
   withClients: 'For kubectl, Helm, k9s or etcdctl:',
   seeKeysNow: 'See the current keys',
 
+  // The keys page.
   searchKeys: 'Part of a key',
   searchValues: 'Part of a value',
   inValues: 'Search in values',
@@ -207,6 +211,7 @@ export const TEXTS_EN = {
   allVersions: (value: number) =>
     value === 0 ? 'The backups have no version of this key.' : `${count(value, 'version')} in the backups.`,
 
+  // The undelete page. `because` has the reasons why a key is skipped.
   undeleteTitle: (what: string) => `Undelete ${what}`,
   everything: 'every key',
   asItWas: (then: string, now: string) => `The state at ${then}, compared with the backup from ${now}.`,

@@ -1,10 +1,11 @@
 import type { Texts } from './texts-en.ts';
 
-const number = (value: number): string => value.toLocaleString('zh-CN');
+const formatNumber = (value: number): string => value.toLocaleString('zh-CN');
 
 /** Adds a space before Latin letters and digits. Chinese text has no spaces between its own words. */
 export const spaced = (words: string): string => (/^\p{Script=Han}/u.test(words) ? words : ` ${words}`);
 
+/** The Chinese texts of the pages. `texts-en.ts` declares their parameters. */
 export const TEXTS_ZH: Texts = {
   timeline: '时间线',
   firstPage: '概览',
@@ -37,8 +38,8 @@ export const TEXTS_ZH: Texts = {
   ago: (age) => `${age}前`,
   seconds: (value) => `${value} 秒`,
   minutes: (value) => `${value} 分钟`,
-  hours: (value) => `${number(value)} 小时`,
-  days: (value) => `${number(value)} 天`,
+  hours: (value) => `${formatNumber(value)} 小时`,
+  days: (value) => `${formatNumber(value)} 天`,
 
   refusedByProxy: (status) => ({
     title: status === 401 ? '您尚未登录' : '请求被拒绝',
@@ -94,7 +95,9 @@ export const TEXTS_ZH: Texts = {
   noChanges: '备份中没有这段时间的变更。',
   notStored: '不在备份中',
   stepCounts: (writes, deletes) =>
-    deletes === undefined ? `约 ${number(writes)} 个 revision` : `写入 ${number(writes)}，删除 ${number(deletes)}`,
+    deletes === undefined
+      ? `约 ${formatNumber(writes)} 个 revision`
+      : `写入 ${formatNumber(writes)}，删除 ${formatNumber(deletes)}`,
   dragHint: '在图上拖动即可放大。',
   undeleteShort: '找回',
   chooseBefore: '转到删除之前',
@@ -102,7 +105,8 @@ export const TEXTS_ZH: Texts = {
   findingDeletion: '正在查找该次删除',
   estimated: '按 revision 计数；缩短范围可区分删除。',
   mostInStep: (most, time) => `每 ${time} ${most} 次`,
-  burst: (deletes, seconds) => `${seconds >= 1 ? `${Math.round(seconds)} 秒内` : ''}删除了 ${number(deletes)} 个 key`,
+  burst: (deletes, seconds) =>
+    `${seconds >= 1 ? `${Math.round(seconds)} 秒内` : ''}删除了 ${formatNumber(deletes)} 个 key`,
   ofNamespace: (namespace) => `命名空间 ${namespace}`,
   chosenMoment: '选定时间点',
   momentHint: '可输入“02:58”、“15分钟前”、revision 或“删除前 /config/”。',
@@ -112,7 +116,7 @@ export const TEXTS_ZH: Texts = {
   chooseMomentWhy: '点击时间线、使用方向键，或输入时间。',
   chooseRevisionWhy: '输入 revision，或后退一次变更。',
   anotherMoment: '另选时间点',
-  beforeBurst: (deletes) => `${number(deletes)} 个 key 被删除之前`,
+  beforeBurst: (deletes) => `${formatNumber(deletes)} 个 key 被删除之前`,
   atFull: '此处有一个全量备份',
   changeBack: '上一次变更',
   changeOn: '下一次变更',
@@ -138,9 +142,9 @@ export const TEXTS_ZH: Texts = {
   noDifference: '此后没有任何变更',
   more: '显示更多',
   moreFound: '继续搜索',
-  gone: (value, isNow) => `${number(value)} 个${isNow ? '现已' : '已'}删除`,
-  changed: (value) => `${number(value)} 个已变更`,
-  added: (value) => `${number(value)} 个此后新增`,
+  gone: (value, isNow) => `${formatNumber(value)} 个${isNow ? '现已' : '已'}删除`,
+  changed: (value) => `${formatNumber(value)} 个已变更`,
+  added: (value) => `${formatNumber(value)} 个此后新增`,
   goneWord: '现已删除',
   goneLater: '已删除',
   changedWord: '已变更',
@@ -149,7 +153,7 @@ export const TEXTS_ZH: Texts = {
   undeleteAll: (what) => `找回全部${spaced(what)}…`,
   pick: '选择',
   pickNone: '清除选择',
-  keysPicked: (value) => `所选的 ${number(value)} 个 key`,
+  keysPicked: (value) => `所选的 ${formatNumber(value)} 个 key`,
   chooseKey: '选择一个 key',
   chooseKeyWhy: '这里将显示其 value、变更内容与历史。',
   backToKeys: 'Key',
@@ -161,7 +165,7 @@ export const TEXTS_ZH: Texts = {
   encryptedBy: (by) => `由集群加密：${by}`,
   lease: (id) => `租约 ${id}`,
   noLease: '无租约',
-  written: (times, since) => `自 revision ${number(since)} 起写入 ${number(times)} 次`,
+  written: (times, since) => `自 revision ${formatNumber(since)} 起写入 ${formatNumber(times)} 次`,
   cut: '仅显示开头部分。',
   nowIs: (name) => `“现在”指 ${name} 的备份。`,
   useNewer: '改用最新备份',
@@ -171,25 +175,25 @@ export const TEXTS_ZH: Texts = {
   whatItChanged: '此版本改了什么',
   absent: '不存在',
   removed: '已移除',
-  equalLines: (value) => `${number(value)} 行相同`,
+  equalLines: (value) => `${formatNumber(value)} 行相同`,
   equalNow: '与现在相同。',
   goneNow: '此 key 现已删除。',
   sameAt: (name) => `与 ${name} 时相同。`,
   goneAt: (name) => `此 key 在 ${name} 时已删除。`,
   cameBy: (name) => `此 key 在此之后创建，${name} 时的 value：`,
   cameLater: '此 key 在此之后创建，现在的 value：',
-  showAllLines: (value) => `显示全部 ${number(value)} 行`,
+  showAllLines: (value) => `显示全部 ${formatNumber(value)} 行`,
   history: '历史',
   created: '创建',
   deleted: '删除',
   otherBytes: (bytes) => `已变更，${bytes}`,
   before: (time) => `${time} 之前`,
-  foldedFields: (value) => `managedFields：${number(value)} 行`,
+  foldedFields: (value) => `managedFields：${formatNumber(value)} 行`,
   secretHidden: 'Secret 的 value 已隐藏',
   showSecret: '显示 value',
-  showOlder: (value) => `显示更早的版本（${number(value)}）`,
+  showOlder: (value) => `显示更早的版本（${formatNumber(value)}）`,
   allVersions: (value) =>
-    value === 0 ? '备份中没有它的版本。' : `共 ${number(value)} 个版本，直至备份所及的最早时间点。`,
+    value === 0 ? '备份中没有它的版本。' : `共 ${formatNumber(value)} 个版本，直至备份所及的最早时间点。`,
 
   undeleteTitle: (what) => `找回${spaced(what)}`,
   everything: '全部 key',
@@ -199,7 +203,7 @@ export const TEXTS_ZH: Texts = {
   stayChanged: () => '此后已变更，保持不变',
   areEqual: () => '相同',
   nothingToDo: '没有缺失：全部存在且未变更。',
-  allLeftOut: (value) => `不会写入任何内容。${number(value)} 个 key 与备份不同，但因下列原因被跳过。`,
+  allLeftOut: (value) => `不会写入任何内容。${formatNumber(value)} 个 key 与备份不同，但因下列原因被跳过。`,
   areLeftOut: () => '将被跳过',
   commandHereWhy: '请在本控制台所在的机器上运行。它会重新与运行中的集群比较，显示计划并请求确认。',
   inOrder: '按此顺序',
@@ -241,7 +245,7 @@ export const TEXTS_ZH: Texts = {
     'api-version': '所用 API 版本现已停用',
     address: '其地址已被占用',
   },
-  overwriteToo: (value) => `覆盖此后变更的 ${number(value)} 个`,
+  overwriteToo: (value) => `覆盖此后变更的 ${formatNumber(value)} 个`,
   overwriteWhy: '不勾选则保持现状。',
   commandTitle: '用此命令找回',
   commandWhy:

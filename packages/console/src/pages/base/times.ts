@@ -21,6 +21,7 @@ export function shortTime(timeMs: number, language: Language, nowMs = Date.now()
   const [time, now] = [new Date(timeMs), new Date(nowMs)];
   const clock = `${clockTime(timeMs)}:${twoDigits(time.getSeconds())}`;
   if (time.toDateString() === now.toDateString()) return clock;
+  // The limit is six days, so that today's weekday cannot mean last week.
   const isThisWeek = timeMs < nowMs && nowMs - timeMs < 6 * DAY_MS;
   if (isThisWeek) return `${WEEKDAYS[language][time.getDay()]} ${clock}`;
   if (time.getFullYear() === now.getFullYear()) return `${dayTime(timeMs, language)} ${clockTime(timeMs)}`;
@@ -34,10 +35,10 @@ export function zonedTime(timeMs: number, language: Language): string {
 
 /** Returns the local time zone, such as `GMT+1` or `UTC`. */
 export function zoneName(timeMs: number): string {
-  const minutes = -new Date(timeMs).getTimezoneOffset();
-  if (minutes === 0) return 'UTC';
-  const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
-  return `GMT${minutes > 0 ? '+' : '-'}${hours}${rest === 0 ? '' : `:${twoDigits(rest)}`}`;
+  const offsetMinutes = -new Date(timeMs).getTimezoneOffset();
+  if (offsetMinutes === 0) return 'UTC';
+  const [hours, minutes] = [Math.floor(Math.abs(offsetMinutes) / 60), Math.abs(offsetMinutes) % 60];
+  return `GMT${offsetMinutes > 0 ? '+' : '-'}${hours}${minutes === 0 ? '' : `:${twoDigits(minutes)}`}`;
 }
 
 /** Formats a time as `Sunday 20 December, 02:12`. */
@@ -68,6 +69,7 @@ export function typedTime(timeMs: number): string {
   return `${day} ${[time.getHours(), time.getMinutes(), time.getSeconds()].map(twoDigits).join(':')}`;
 }
 
+/** Formats a duration in one rounded unit, such as `45 s` or `3 hours`. The next unit begins at one and a half of it. */
 export function age(ms: number, texts: Texts): string {
   if (ms < 90 * SECOND_MS) return texts.seconds(Math.max(0, Math.round(ms / SECOND_MS)));
   if (ms < 90 * MINUTE_MS) return texts.minutes(Math.round(ms / MINUTE_MS));

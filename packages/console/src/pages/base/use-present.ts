@@ -18,13 +18,15 @@ export interface Present<Data> extends Repeated<Data> {
  */
 export function usePresent<Data>(options: UseQueryOptions<Data> & { enabled?: boolean }): Present<Data> {
   const { enabled = true, refetchInterval } = options;
+  // The time at which the query was enabled. While it is disabled, every cached response counts as too old.
   const openedMs = useMemo(() => (enabled ? Date.now() : Infinity), [enabled]);
   const query = useRepeated(useQuery({ refetchOnWindowFocus: refetchInterval !== undefined, ...options }));
   // Placeholder data has no timestamp, so use the timestamp of the previous response.
-  const lastMs = useRef(0);
-  lastMs.current = query.dataUpdatedAt || lastMs.current;
-  const dataUpdatedAt = lastMs.current;
-  const data = query.error === null && dataUpdatedAt < openedMs - CACHED_MS_MAX ? undefined : query.data;
+  const lastUpdatedMs = useRef(0);
+  lastUpdatedMs.current = query.dataUpdatedAt || lastUpdatedMs.current;
+  const dataUpdatedAt = lastUpdatedMs.current;
+  const isFromEarlierVisit = dataUpdatedAt < openedMs - CACHED_MS_MAX;
+  const data = query.error === null && isFromEarlierVisit ? undefined : query.data;
   const shownMs = enabled && data !== undefined ? dataUpdatedAt : undefined;
   useShownAnswer(shownMs);
   return { ...query, data, dataUpdatedAt, isOld: useIsOld(shownMs) || query.error !== null };

@@ -49,17 +49,20 @@ export function ClusterPage(props: {
   const timelineQuery = useTimeline(cluster);
   const isTimelineUnreadable = timelineQuery.error !== null;
   const isEtcdInDoubt = memberState.isUnknown || memberState.problems.some(({ severity }) => severity === 'critical');
+  // `report` is the services' report, and is undefined while it is missing or stale.
   const report =
     data === undefined || isOld
       ? undefined
       : withSuspectAsUnknown(data.cluster, { etcd: isEtcdInDoubt, chain: isTimelineUnreadable });
   // Wait for the list of problems before showing the timeline chart. The list appears above the chart, and would push it down.
   const isAnswered = data !== undefined || error !== null;
-  // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over.
-  const fallback = useVerdict(cluster, error instanceof ApiProblem && error.problem.code === 'BUS_UNREACHABLE');
-  const verdict = fallback.verdict?.verdict === 'unknown' ? undefined : fallback.verdict;
+  // After a failover, this host's daemon no longer responds, but the repository shows whether another host has taken over. `verdict` is
+  // set only in that case, and then replaces everything that would come from the daemon.
+  const statusFallback = useVerdict(cluster, error instanceof ApiProblem && error.problem.code === 'BUS_UNREACHABLE');
+  const verdict = statusFallback.verdict?.verdict === 'unknown' ? undefined : statusFallback.verdict;
   const problems: ClusterProblem[] =
     verdict?.problems ?? (data === undefined ? [] : problemsOf(data, memberState, timeline));
+  // A critical problem is the page's headline itself, in place of a verdict.
   const isProblemHeadline = problems[0]?.severity === 'critical';
   const isAsking = !isOld && (!isAnswered || memberState.isAsking);
   const uncheckedQuestions = INVARIANT_IDS.filter((id) => report?.invariants?.[id] === 'unknown').map(

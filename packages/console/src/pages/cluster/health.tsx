@@ -9,7 +9,6 @@ import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 import type { SeenMembers } from './use-seen-members.ts';
 
-/** Shows the members, alarms and database size of a cluster. */
 export function Health({ details, seen }: { details: ClusterDetails; seen: SeenMembers }): ReactNode {
   const texts = useClusterTexts();
   const { databaseBytes, quotaBytes } = details.cluster;
@@ -50,9 +49,10 @@ export function MemberTable(props: Pick<ClusterDetails, 'members'> & { silentSin
   const { silentSinceMs } = props;
   const members = props.members.map((member): ClusterMember => {
     if (silentSinceMs === undefined) return member;
-    const { latencyMs: _latency, raftLag: _lag, ...lasting } = member;
-    const since = member.answers ? { answeredAt: new Date(silentSinceMs).toISOString() } : {};
-    return { ...lasting, ...since, answers: false, isLeader: false, state: 'unknown' };
+    const { latencyMs: _latency, raftLag: _lag, ...stableFields } = member;
+    // A member that was responding then was last seen at that time.
+    const lastAnswer = member.answers ? { answeredAt: new Date(silentSinceMs).toISOString() } : {};
+    return { ...stableFields, ...lastAnswer, answers: false, isLeader: false, state: 'unknown' };
   });
   const texts = useClusterTexts();
   const { language } = usePreferences();
@@ -110,7 +110,7 @@ function MemberState({ answers, answeredAt, state = '', differs }: MemberStatePr
   const texts = useClusterTexts();
   const silentLabel =
     answeredAt === undefined ? texts.silent : texts.silentSince(shortTime(Date.parse(answeredAt), language));
-  const labelOfState: Partial<Record<string, [Urgency, string]>> = {
+  const urgencyAndLabel: Partial<Record<string, [Urgency, string]>> = {
     unknown: ['look', silentLabel],
     waiting: ['bad', texts.waiting],
     'cut-off': ['bad', texts.cutOff],
@@ -120,7 +120,7 @@ function MemberState({ answers, answeredAt, state = '', differs }: MemberStatePr
   };
   const [urgency, word]: [Urgency, string] = differs
     ? ['bad', texts.differs]
-    : (labelOfState[state] ?? (answers ? ['fine', texts.answers] : ['bad', silentLabel]));
+    : (urgencyAndLabel[state] ?? (answers ? ['fine', texts.answers] : ['bad', silentLabel]));
   return (
     <span className={`state-word ${urgency}`}>
       <Icon sign={state === 'unknown' ? 'ring' : ({ fine: 'dot', look: 'warn', bad: 'bad' } as const)[urgency]} />
@@ -167,6 +167,7 @@ export function Sizes(props: SizesProps): ReactNode {
       <div>
         <dt>{texts.alarms}</dt>
         <dd className={alarms.length > 0 ? 'late' : ''}>
+          {/* An empty list means "no alarms" only if a member has just responded. */}
           {alarms.length === 0
             ? isOld || !members.some(({ answers }) => answers)
               ? texts.notKnown

@@ -3,7 +3,6 @@ import type { ClusterVerdict, FleetCluster, Timeline, Urgency } from '@etcd-ops/
 export type Level = Urgency | 'unknown';
 export type Safety = Exclude<ClusterVerdict['verdict'], 'critical' | 'warning'> | 'warned' | 'at-risk' | 'asking';
 
-/** The inputs from which the headline of a cluster is chosen. */
 export interface SafetyFacts {
   /** The results of the invariants. They are undefined while there is no current response. */
   invariants: FleetCluster['invariants'];
@@ -14,6 +13,7 @@ export interface SafetyFacts {
 
 /** Returns whether a recent state of the cluster can be restored. */
 export function backupLevel(invariants: FleetCluster['invariants'] = {}): Level {
+  // `keys` can only make the level worse, so it need not be known.
   const { chain, history, keys } = invariants;
   if ([chain, history, keys].includes('no')) return 'bad';
   return chain === 'yes' && history === 'yes' ? 'fine' : 'unknown';
@@ -36,6 +36,7 @@ export function safetyOf(answer: ClusterVerdict | undefined, warnings: number): 
   const { verdict, invariants, writer } = answer;
   if (verdict === 'critical' || Object.values(invariants).includes('no')) return 'at-risk';
   if (verdict !== 'warning' && warnings === 0) return verdict;
+  // There are warnings. The headline calls the cluster backed up only with a restorable chain and an active daemon.
   return invariants['chain'] === 'yes' && writer !== undefined ? 'warned' : 'unknown';
 }
 
@@ -49,15 +50,18 @@ export function lastTest(
   const [newestStored] = fulls
     .flatMap(({ proofs = [] }) => proofs.filter(({ proof }) => proof === 'chain'))
     .toSorted((left, right) => Date.parse(right.provedAt) - Date.parse(left.provedAt));
-  // Prefer the services' report if it is newer, because the listing of the repository may be minutes old.
+  // Prefer the services' report unless a stored result is newer, because the listing of the repository may be minutes old. Without a
+  // stored result, its time is NaN and the comparison is false.
   const isReportNewer = reported !== undefined && !(Date.parse(newestStored?.provedAt ?? '') > Date.parse(reported.at));
-  const last = isReportNewer ? reported : newestStored && { verdict: newestStored.verdict, at: newestStored.provedAt };
-  if (last?.verdict === 'failed') return { outcome: 'failed', at: last.at };
-  if (last?.verdict === 'unreadable') return { outcome: 'unreadable' };
+  const latest = isReportNewer
+    ? reported
+    : newestStored && { verdict: newestStored.verdict, at: newestStored.provedAt };
+  if (latest?.verdict === 'failed') return { outcome: 'failed', at: latest.at };
+  if (latest?.verdict === 'unreadable') return { outcome: 'unreadable' };
   // A report has a `revision` if a test restore verified the backups up to that revision.
   const passedAt =
     isReportNewer && (reported.verdict === 'ok' || reported.revision !== undefined) ? reported.at : provedAt;
   if (passedAt !== undefined) return { outcome: 'passed', at: passedAt };
   if (isProofUnknown) return { outcome: 'unreadable' };
-  return { outcome: last?.verdict === 'open' ? 'open' : 'none' };
+  return { outcome: latest?.verdict === 'open' ? 'open' : 'none' };
 }

@@ -7,7 +7,6 @@ import { Icon } from '../parts/icon.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** Lists the mirrors of this cluster, and how far each one lags behind. */
 export function Mirrors({ mirrors }: { mirrors: readonly ClusterMirror[] }): ReactNode {
   const texts = useClusterTexts();
   if (mirrors.length === 0) return null;
@@ -33,8 +32,8 @@ function Mirror({ mirror }: { mirror: ClusterMirror }): ReactNode {
   const texts = useClusterTexts();
   const common = useTexts();
   const nowMs = useClock();
-  const isSilent = state === 'silent';
-  const since = (time: string): string => age(nowMs - Date.parse(time), common);
+  const hasStoppedReporting = state === 'silent';
+  const ageOf = (time: string): string => age(nowMs - Date.parse(time), common);
   return (
     <tr>
       <th scope="row">
@@ -42,9 +41,9 @@ function Mirror({ mirror }: { mirror: ClusterMirror }): ReactNode {
         <small className="tag">{name}</small>
       </th>
       <td>
-        <span className={`state-word ${isSilent ? 'bad' : 'fine'}`}>
-          <Icon sign={isSilent ? 'bad' : 'dot'} />
-          {isSilent ? texts.silentFor(since(at)) : texts.mirrorStates[state]}
+        <span className={`state-word ${hasStoppedReporting ? 'bad' : 'fine'}`}>
+          <Icon sign={hasStoppedReporting ? 'bad' : 'dot'} />
+          {hasStoppedReporting ? texts.silentFor(ageOf(at)) : texts.mirrorStates[state]}
         </span>
       </td>
       <td>
@@ -53,12 +52,13 @@ function Mirror({ mirror }: { mirror: ClusterMirror }): ReactNode {
       <td className={differences === undefined || differences === 0 ? '' : 'late'}>
         {comparedAt === undefined
           ? '–'
-          : `${differences === 0 ? texts.equal : texts.differ(differences ?? 0)}, ${common.ago(since(comparedAt))}`}
+          : `${differences === 0 ? texts.equal : texts.differ(differences ?? 0)}, ${common.ago(ageOf(comparedAt))}`}
       </td>
     </tr>
   );
 }
 
+/** Shows a mirror's lag in revisions and in time, and how much of it is the intended delay. */
 function Behind({ mirror: { behindRevisions, lagMs, delayMs = 0 } }: { mirror: ClusterMirror }): ReactNode {
   const texts = useClusterTexts();
   const common = useTexts();

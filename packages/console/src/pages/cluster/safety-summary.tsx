@@ -12,6 +12,7 @@ import { useSafetyTexts } from './safety-texts.ts';
 import { StateWord } from './state-word.tsx';
 import type { SeenMembers } from './use-seen-members.ts';
 
+/** A level selects the colour and the icon: `fine` is healthy, `look` is a warning, and `bad` is critical. */
 const VERDICT_LEVELS = {
   well: 'fine',
   'backups-well': 'fine',
@@ -75,8 +76,9 @@ export function Evidence(props: {
   const { cluster, timeline, report, seen, invariants = report?.invariants } = props;
   const [texts, common] = [useSafetyTexts(), useTexts()];
   const nowMs = useClock();
+  // `reach` has the title and note that say up to which time the cluster can be restored.
   const reach = useReach(timeline, report?.restorableTo);
-  const test = lastTest(report?.proof, timeline);
+  const testRestore = lastTest(report?.proof, timeline);
   const { recoveryMs } = timeline;
   return (
     <dl className="evidence">
@@ -87,16 +89,16 @@ export function Evidence(props: {
       />
       <Tile
         subject={texts.test}
-        level={TEST_LEVELS[test.outcome]}
+        level={TEST_LEVELS[testRestore.outcome]}
         title={
-          'at' in test
-            ? texts.decided[test.outcome](common.ago(age(nowMs - Date.parse(test.at), common)))
-            : texts.undecided[test.outcome]
+          'at' in testRestore
+            ? texts.decided[testRestore.outcome](common.ago(age(nowMs - Date.parse(testRestore.at), common)))
+            : texts.undecided[testRestore.outcome]
         }
         note={
-          test.outcome === 'passed' && recoveryMs !== undefined
+          testRestore.outcome === 'passed' && recoveryMs !== undefined
             ? texts.recoveryTook(formatDuration(recoveryMs))
-            : texts.testNotes[test.outcome]
+            : texts.testNotes[testRestore.outcome]
         }
       />
       {seen !== undefined && <MembersTile seen={seen} truth={report?.invariants?.['etcd']} />}
@@ -104,6 +106,7 @@ export function Evidence(props: {
   );
 }
 
+/** Shows how many members respond. `truth` is the result of the invariant `etcd`, and `unasked` counts members without an address. */
 function MembersTile({ seen, truth }: { seen: SeenMembers; truth: string | undefined }): ReactNode {
   const { members, unasked, seenMs, isUnknown, isAsking } = seen;
   const [texts, clusterTexts, common] = [useSafetyTexts(), useClusterTexts(), useTexts()];

@@ -20,9 +20,9 @@ export function Settings({ cluster }: { cluster: string }): ReactNode {
   const texts = useClusterTexts();
   const common = useTexts();
   const [isOpen, setIsOpen] = useState(false);
-  const [withDefaults, setWithDefaults] = useState(false);
+  const [showsDefaults, setShowsDefaults] = useState(false);
   const { data, error, refetch } = useSettings(cluster, isOpen);
-  const shown = (data?.settings ?? []).filter(({ isDefault }) => withDefaults || !isDefault);
+  const shownSettings = (data?.settings ?? []).filter(({ isDefault }) => showsDefaults || !isDefault);
   return (
     <section aria-labelledby="settings">
       <details onToggle={(event) => setIsOpen(event.currentTarget.open)}>
@@ -35,13 +35,13 @@ export function Settings({ cluster }: { cluster: string }): ReactNode {
           <>
             <p className="soft">{data.managedBy === 'file' ? texts.byFile : texts.byOperator}</p>
             <label className="check">
-              <input type="checkbox" checked={withDefaults} onChange={() => setWithDefaults(!withDefaults)} />
+              <input type="checkbox" checked={showsDefaults} onChange={() => setShowsDefaults(!showsDefaults)} />
               {texts.showDefaults}
             </label>
             <table className="facts-table settings-table">
               <TableHead columns={[texts.name, texts.value, texts.origin]} />
               <tbody>
-                {shown.map(({ name, value, isDefault }) => (
+                {shownSettings.map(({ name, value, isDefault }) => (
                   <tr key={name}>
                     <th scope="row">
                       <code>{name}</code>

@@ -22,6 +22,7 @@ export interface PresentVerdict {
 /** Polls what `etcd-ops status` says about a cluster on the console's machine. */
 export function useVerdict(cluster: string, enabled: boolean): PresentVerdict {
   const { language } = usePreferences();
+  // `isOld` means that the latest request has failed or is overdue. An old verdict is never shown.
   const { data, isOld } = usePresent({
     queryKey: ['verdict', cluster, language],
     queryFn: async () => await ask<ClusterVerdict>(clusterPath(cluster, 'verdict')),
@@ -35,8 +36,8 @@ export function useVerdict(cluster: string, enabled: boolean): PresentVerdict {
 /** The headline of `etcd-ops status` for a cluster without a critical problem. */
 export function StatusVerdict({ verdict, isAsking, warnings }: PresentVerdict & { warnings: number }): ReactNode {
   const texts = useSafetyTexts();
-  const writer = useWriterNote(verdict);
-  const note = verdict?.verdict === 'unknown' ? texts.onlyBackups : writer;
+  const writerNote = useWriterNote(verdict);
+  const note = verdict?.verdict === 'unknown' ? texts.onlyBackups : writerNote;
   return <Verdict safety={isAsking ? 'asking' : safetyOf(verdict, warnings)} warnings={warnings} note={note} />;
 }
 

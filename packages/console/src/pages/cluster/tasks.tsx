@@ -15,7 +15,6 @@ import { useClusterTexts } from './cluster-texts.ts';
 /** The name that `etcd-ops init` gives to the off-site copy. The console hides this name, because the user did not choose it. */
 const OFFSITE = 'offsite-copy';
 
-/** Lists a cluster's tasks, with a button that starts a test restore. */
 export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; onStart: () => void }): ReactNode {
   const { cluster, tasks, onStart } = props;
   const texts = useClusterTexts();
@@ -59,23 +58,26 @@ export function Task({ task, children }: { task: ListedTask; children?: ReactNod
   const texts = useClusterTexts();
   const common = useTexts();
   const nowMs = useClock();
+  // The kind of a task for a secondary store includes the store's name, as in `copy.offsite-copy`.
   const [name = '', destination] = kind.split('.');
   const label = texts.kinds[name] ?? name;
-  const shown = destination === undefined || destination === OFFSITE ? label : `${label} (${destination})`;
+  const title = destination === undefined || destination === OFFSITE ? label : `${label} (${destination})`;
   const when = common.ago(age(nowMs - Date.parse(at), common));
   const leftMs = useTimeLeft(bytesDone ?? 0, bytesTotal ?? 0, nowMs);
-  const hasShare = state === 'running' && bytesDone !== undefined && bytesTotal !== undefined && bytesTotal > 0;
-  const done = unproven === undefined ? texts.done : unproven === 'failed' ? texts.failed : texts.unproven[unproven];
-  const running = hasShare && leftMs !== undefined ? texts.left(age(leftMs, common)) : texts.running;
+  const hasProgress = state === 'running' && bytesDone !== undefined && bytesTotal !== undefined && bytesTotal > 0;
+  // `unproven` is set for a test restore that finished without passing.
+  const describeDone =
+    unproven === undefined ? texts.done : unproven === 'failed' ? texts.failed : texts.unproven[unproven];
+  const runningText = hasProgress && leftMs !== undefined ? texts.left(age(leftMs, common)) : texts.running;
   return (
     <li>
       <span>
         {children}
-        {shown}
-        {hasShare && <progress value={bytesDone} max={bytesTotal} aria-label={shown} />}
+        {title}
+        {hasProgress && <progress value={bytesDone} max={bytesTotal} aria-label={title} />}
       </span>
       <span className={state === 'failed' || unproven === 'failed' ? 'late' : 'quiet'}>
-        {state === 'running' ? running : state === 'done' ? done(when) : texts.failed(when)}
+        {state === 'running' ? runningText : state === 'done' ? describeDone(when) : texts.failed(when)}
         {isRepeated && texts.sameFailure}
       </span>
       {failure !== undefined && !isRepeated && (

@@ -27,32 +27,33 @@ export interface SeenMembers extends Pick<ClusterDetails, 'members' | 'alarms'> 
 export function useSeenMembers(cluster: string, { data: details, isOld }: Present<ClusterDetails>): SeenMembers {
   const { language } = usePreferences();
   const liveState = useLive(cluster);
-  const isReached =
+  // An error response means that the server has access to etcd, but that etcd is failing. The members can still be polled.
+  const canPoll =
     liveState.data === undefined ? liveState.error instanceof ApiProblem : liveState.data.state === 'live';
-  const memberPoll = useMembers(cluster, isReached);
-  const watchedMs = Date.parse(details?.seenAt ?? '') || 0;
+  const memberPoll = useMembers(cluster, canPoll);
+  const watcherSeenMs = Date.parse(details?.seenAt ?? '') || 0;
+  // The console's own poll is used if it is newer than the watcher's, and has found members.
   const ownPoll =
-    memberPoll.data?.members.length !== 0 && memberPoll.dataUpdatedAt > watchedMs ? memberPoll.data : undefined;
+    memberPoll.data?.members.length !== 0 && memberPoll.dataUpdatedAt > watcherSeenMs ? memberPoll.data : undefined;
   const { members = [], alarms = [] } = ownPoll ?? details ?? {};
-  const pendingQuery = isReached ? memberPoll : liveState;
+  const pendingQuery = canPoll ? memberPoll : liveState;
   // A status below 500 means that the request was rejected, not that the members are down.
   const hasFailed = memberPoll.error instanceof ApiProblem && memberPoll.error.problem.status >= 500;
   const problems = (memberPoll.isOld ? undefined : memberPoll.data?.problems?.[language]) ?? [];
   // Show a fault that the console has found only until the watcher service polls etcd again. If the watcher does not see the fault, then
   // the fault lies in the connection between the console and etcd.
-  const faults = hasFailed ? 'request' : problems.map(({ id }) => id).join();
-  const noticedMs = useMemo(() => (faults === '' ? 0 : Date.now()), [faults]);
-  const isNewerThanWatcher = noticedMs > watchedMs;
+  const faultSignature = hasFailed ? 'request' : problems.map(({ id }) => id).join();
+  // The time is taken anew only when the set of faults changes.
+  const faultNoticedMs = useMemo(() => (faultSignature === '' ? 0 : Date.now()), [faultSignature]);
+  const isFaultNewer = faultNoticedMs > watcherSeenMs;
   return {
     members: withLastAnswers(members, details),
     alarms,
     unasked: ownPoll?.unasked.length ?? 0,
-    seenMs: ownPoll === undefined ? watchedMs : memberPoll.dataUpdatedAt,
+    seenMs: ownPoll === undefined ? watcherSeenMs : memberPoll.dataUpdatedAt,
     isUnknown:
-      ownPoll === undefined
-        ? details?.isSilent === true || isOld || (hasFailed && isNewerThanWatcher)
-        : memberPoll.isOld,
+      ownPoll === undefined ? details?.isSilent === true || isOld || (hasFailed && isFaultNewer) : memberPoll.isOld,
     isAsking: pendingQuery.data === undefined && pendingQuery.error === null,
-    problems: isNewerThanWatcher ? problems : [],
+    problems: isFaultNewer ? problems : [],
   };
 }

@@ -19,7 +19,7 @@ const MINUTE_MS = 60_000;
  * How long after a deletion the banner checks for PersistentVolumes whose data is at risk. Each check has to plan an undelete. Later checks
  * would be useless, because the storage provisioner has deleted the volumes by then.
  */
-const VOLUMES_MS = 60 * MINUTE_MS;
+const VOLUME_CHECK_MS = 60 * MINUTE_MS;
 
 /**
  * A banner for deletions that raised an alarm and have not been undone. An alarm can have a pin on the state before the deletion. Removing
@@ -29,19 +29,21 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   const texts = useDeletedTexts();
   const common = useTexts();
   const { language } = usePreferences();
-  const alarms = timeline.pins.flatMap(({ alarm, timeline: of, ...pin }) =>
+  const alarms = timeline.pins.flatMap(({ alarm, timeline: pinTimeline, ...pin }) =>
     alarm === undefined || alarm.isUndone === true
       ? []
-      : [{ ...alarm, pin, isEarlier: of !== timeline.newest?.timeline }],
+      : [{ ...alarm, pin, isEarlier: pinTimeline !== timeline.newest?.timeline }],
   );
   const { data, error } = useAlarmDeletions(cluster, timeline);
   if (alarms.length === 0 || (data === undefined && error === null)) return null;
+  // This list has the same indexes as `alarms`. The map below then keeps each accident once.
   const deletionOfAlarm = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
   const accidents = new Map(
     deletionOfAlarm
       .filter((one) => one !== undefined)
       .map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
   );
+  // The state `back` means that the keys exist again.
   const notUndone = [...accidents.values()].filter(({ state }) => state !== 'back');
   // Warn about an alarm whose deletion is missing from the list of deletions. Skip alarms from before a restore, because the restore may
   // have removed that deletion from the history.
@@ -49,7 +51,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
     ({ isEarlier }, index) => !isEarlier && deletionOfAlarm[index] === undefined,
   );
   if (notUndone.length === 0 && unmatchedAlarmIndex < 0) return null;
-  const acknowledge = (index: number, subject: string): ReactNode => {
+  const acknowledgeButton = (index: number, subject: string): ReactNode => {
     const { pin } = alarms[index]!;
     return (
       <ReleasePin
@@ -67,21 +69,24 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
       {notUndone
         .toSorted((left, right) => right.revision - left.revision)
         .slice(0, SHOWN_MAX)
-        .map((one) => (
-          <div key={one.id}>
+        .map((accident) => (
+          <div key={accident.id}>
             <strong>
               {texts.deleted(
-                wordsOf(one, language),
-                shortTime(Date.parse(one.time ?? one.before ?? data!.since), language),
+                wordsOf(accident, language),
+                shortTime(Date.parse(accident.time ?? accident.before ?? data!.since), language),
               )}
             </strong>
-            <AlarmVolumes cluster={cluster} deletion={one} present={data!.timeline} />
-            <a href={undoHref(cluster, data!.timeline, one)} aria-label={texts.undoWhat(wordsOf(one, language))}>
+            <AlarmVolumes cluster={cluster} deletion={accident} present={data!.timeline} />
+            <a
+              href={undoHref(cluster, data!.timeline, accident)}
+              aria-label={texts.undoWhat(wordsOf(accident, language))}
+            >
               {texts.undo}
             </a>
-            {acknowledge(
-              deletionOfAlarm.findIndex((part) => part !== undefined && accidentOrDeletion(part).id === one.id),
-              wordsOf(one, language),
+            {acknowledgeButton(
+              deletionOfAlarm.findIndex((part) => part !== undefined && accidentOrDeletion(part).id === accident.id),
+              wordsOf(accident, language),
             )}
           </div>
         ))}
@@ -89,7 +94,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
         {notUndone.length === 0 && <strong>{texts.alarmUnread}</strong>}
         <a href={hrefOf({ page: 'deleted', cluster })}>{texts.seeAll}</a>
         {notUndone.length === 0 &&
-          acknowledge(
+          acknowledgeButton(
             unmatchedAlarmIndex,
             common.alarmPinAt(shortTime(Date.parse(alarms[unmatchedAlarmIndex]!.time), language)),
           )}
@@ -98,7 +103,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   );
 }
 
-/** Lists the volumes that are at risk because of a recent deletion of Kubernetes objects. */
+/** Lists the volumes that are at risk because of a recent deletion of Kubernetes objects. `present` is the current timeline. */
 function AlarmVolumes({
   cluster,
   deletion,
@@ -110,7 +115,7 @@ function AlarmVolumes({
 }): ReactNode {
   const texts = useVolumeTexts();
   const { id, revision, timeline = present, registryPrefix, time, before } = deletion;
-  const isRecent = useClock() - Date.parse(time ?? before ?? '') < VOLUMES_MS;
+  const isRecent = useClock() - Date.parse(time ?? before ?? '') < VOLUME_CHECK_MS;
   const { data: live } = useLive(cluster);
   const { data } = useQuery({
     queryKey: ['plan', cluster, 'volumes', id],

@@ -28,11 +28,12 @@ export function DeletedPage({ route: { cluster }, timeline }: { route: ClusterRo
   const [limit, setLimit] = useState(LIMIT_FIRST);
   const { data, error, refetch, isPlaceholderData } = useDeleted(cluster, timeline, {
     limit,
+    // The last day is the server's default.
     ...(span === 'day' ? {} : { since: new Date(span === 'week' ? openedMs - WEEK_MS : 0).toISOString() }),
     ...(withRoutine ? { routine: 'show' } : {}),
   });
   const count = (value: number): string => value.toLocaleString(language);
-  const older = data === undefined ? 0 : data.total - data.deletions.length;
+  const olderCount = data === undefined ? 0 : data.total - data.deletions.length;
   return (
     <main className="page deleted-page" aria-busy={isPlaceholderData}>
       <h1>{texts.title}</h1>
@@ -79,13 +80,13 @@ export function DeletedPage({ route: { cluster }, timeline }: { route: ClusterRo
               </tbody>
             </table>
           )}
-          {older > 0 && limit < LIMIT_MAX && (
+          {olderCount > 0 && limit < LIMIT_MAX && (
             <button type="button" className="button" onClick={() => setLimit(Math.min(LIMIT_MAX, limit * 5))}>
-              {texts.more(count(older))}
+              {texts.more(count(olderCount))}
             </button>
           )}
           <p className="soft small">
-            {older > 0 && limit === LIMIT_MAX && <Prose text={`${texts.tooMany(count(older))} `} />}
+            {olderCount > 0 && limit === LIMIT_MAX && <Prose text={`${texts.tooMany(count(olderCount))} `} />}
             {texts.upTo(shortTime(Date.parse(data.until), language))}
           </p>
         </>
@@ -94,13 +95,13 @@ export function DeletedPage({ route: { cluster }, timeline }: { route: ClusterRo
   );
 }
 
-/** Inserts a summary row above each accident. */
+/** Inserts a summary row above each accident, and lists the accident's deletions oldest first. */
 function withAccidents(deletions: readonly Deletion[]): Deletion[] {
   return [...Map.groupBy(deletions, (one) => accidentOrDeletion(one).id).values()].flatMap((parts) => {
-    const first = parts.at(-1)!;
-    if (first.accident === undefined) return parts;
+    const oldest = parts.at(-1)!;
+    if (oldest.accident === undefined) return parts;
     const examples = parts.flatMap((part) => part.examples.slice(0, 1));
-    const { part: _, ...whole } = accidentOrDeletion(first);
+    const { part: _, ...whole } = accidentOrDeletion(oldest);
     return [{ ...whole, examples }, ...parts.toReversed()];
   });
 }
@@ -118,6 +119,7 @@ function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): 
     <tr className={isPart ? 'part' : undefined}>
       <td>
         {before !== undefined && `${texts.before} `}
+        {/* `revision` is the last one before the deletion. Without an exact `time`, `before` is an upper bound. */}
         {when !== undefined && <TimeText time={when} revision={revision + 1} />}
       </td>
       <td className="what">

@@ -33,16 +33,18 @@ export function useDeleted(
 /** Describes what was deleted, and adds the Kubernetes registry prefix if it is not the default. */
 export function wordsOf(deletion: Deletion, language: Language): string {
   const { id, accident, part, registryPrefix = DEFAULT_REGISTRY } = deletion;
-  const tenant = registryPrefix === DEFAULT_REGISTRY ? '' : ` (${registryPrefix})`;
-  const isUnnamed = id === accident?.id && part === undefined;
+  const registrySuffix = registryPrefix === DEFAULT_REGISTRY ? '' : ` (${registryPrefix})`;
+  const isAccidentWithoutName = id === accident?.id && part === undefined;
   return readableKey(
-    (isUnnamed ? accidentInWords(accident.parts) : deletionInWords(part ?? deletion))[language] + tenant,
+    (isAccidentWithoutName ? accidentInWords(accident.parts) : deletionInWords(part ?? deletion))[language] +
+      registrySuffix,
   );
 }
 
 /** Returns the accident that a deletion belongs to, as a single `Deletion`. Other deletions are returned as they are. */
 export function accidentOrDeletion(deletion: Deletion): Deletion {
   const { before: _, accident, ...rest } = deletion;
+  // The accident's fields, such as its id and its counts, replace those of the deletion.
   return accident === undefined
     ? deletion
     : { ...rest, ...accident, accident, part: { ...deletion, moreDeletions: accident.parts - 1 } };
@@ -54,13 +56,14 @@ export function undoHref(cluster: string, present: number, { id, revision, timel
 }
 
 /** How long before a burst to search for its deletion. A deletion is dated by its first key, which may be shortly before the burst. */
-const EARLIER_MS = 60_000;
+const SEARCH_MARGIN_MS = 60_000;
 
 /** Returns a function that checks whether the keys of a burst exist again. */
 export function useIsBack(cluster: string, timeline: Timeline, bursts: readonly Burst[]): (burst: Burst) => boolean {
-  const sinceMs = Math.min(...bursts.map(({ time }) => Date.parse(time))) - EARLIER_MS;
+  const sinceMs = Math.min(...bursts.map(({ time }) => Date.parse(time))) - SEARCH_MARGIN_MS;
   const query = bursts.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };
   const { data } = useDeleted(cluster, timeline, query);
+  // A burst and a deletion are the same if they follow the same revision. The state `back` means that the keys exist again.
   return ({ before }) =>
     data?.timeline === before.timeline &&
     data.deletions.some(({ revision, state }) => revision === before.revision && state === 'back');

@@ -19,10 +19,10 @@ const HEIGHT = 20;
 
 /** A small bar chart of writes per hour. Hours without data stay empty. */
 function Spark({ counts }: { counts: readonly (number | null)[] }): ReactNode {
-  const known = counts.map((count) => count ?? 0);
+  const barHeights = counts.map((count) => count ?? 0);
   return (
     <svg className="spark" viewBox={`0 0 ${counts.length} ${HEIGHT}`} preserveAspectRatio="none" aria-hidden="true">
-      <path d={barsPath(known, { most: Math.max(...known), height: HEIGHT, up: true })} />
+      <path d={barsPath(barHeights, { most: Math.max(...barHeights), height: HEIGHT, up: true })} />
     </svg>
   );
 }
@@ -52,7 +52,6 @@ interface VirtualRowProps {
   style: CSSProperties;
 }
 
-/** One row of the fleet table, with a cluster's state, backups and problems. */
 export function ClusterRow(props: {
   cluster: JudgedCluster;
   /** The problems that the page shows above the list. */
@@ -65,6 +64,7 @@ export function ClusterRow(props: {
   const texts = useFleetTexts();
   const { language } = usePreferences();
   const { name, state, level, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
+  // A problem that several clusters share is described once above the table, so the row only refers to it.
   const messages = oncePerCause(problems).map(({ group, message }) =>
     shared.some((one) => one.group?.key === group?.key) ? texts.seeAbove(group?.store) : message,
   );
@@ -172,12 +172,12 @@ function Size({ cluster: { databaseBytes, quotaBytes, isAlmostFull } }: { cluste
       </span>
     );
   }
-  const share = quotaBytes === undefined ? undefined : databaseBytes / quotaBytes;
+  const quotaFraction = quotaBytes === undefined ? undefined : databaseBytes / quotaBytes;
   return (
     <span role="cell" className="cell c-size">
-      {share !== undefined && (
+      {quotaFraction !== undefined && (
         <i className={`meter${isAlmostFull === true ? ' high' : ''}`} aria-hidden="true">
-          <i style={{ width: `${Math.min(100, share * 100)}%` }} />
+          <i style={{ width: `${Math.min(100, quotaFraction * 100)}%` }} />
         </i>
       )}
       <span>
@@ -188,11 +188,12 @@ function Size({ cluster: { databaseBytes, quotaBytes, isAlmostFull } }: { cluste
   );
 }
 
+/** Links to what the user should do next. Only the current row of the table (`isCurrent`) can be reached with Tab. */
 function NextStep({ cluster, isCurrent }: { cluster: FleetCluster; isCurrent: boolean }): ReactNode {
   const texts = useFleetTexts();
   const { name, state, problems, since, deletion } = cluster;
   if (problems.length === 0) return null;
-  const step = (words: string, route: Route, className?: string): ReactNode => (
+  const stepLink = (words: string, route: Route, className?: string): ReactNode => (
     <a
       className={className}
       href={hrefOf({ ...route, cluster: name })}
@@ -203,13 +204,14 @@ function NextStep({ cluster, isCurrent }: { cluster: FleetCluster; isCurrent: bo
     </a>
   );
   const routes = deletion && deletionRoutes(name, deletion);
-  const hasOthers = problems.some(({ id }) => id !== 'deletion');
+  const hasOtherProblems = problems.some(({ id }) => id !== 'deletion');
   return (
     <>
-      {hasOthers && step(texts.seeRepair, { page: 'timeline' }, isDown(cluster) ? 'button main' : undefined)}
-      {routes && step(texts.undelete, routes.undelete, 'urgent')}
-      {routes && step(texts.seeThen, routes.keys)}
-      {routes === undefined && state === 'keys-lost' && step(texts.seeThen, { page: 'keys', lost: since ?? '' })}
+      {hasOtherProblems && stepLink(texts.seeRepair, { page: 'timeline' }, isDown(cluster) ? 'button main' : undefined)}
+      {routes && stepLink(texts.undelete, routes.undelete, 'urgent')}
+      {routes && stepLink(texts.seeThen, routes.keys)}
+      {/* If no alarm identifies the deletion, the keys page searches for it. */}
+      {routes === undefined && state === 'keys-lost' && stepLink(texts.seeThen, { page: 'keys', lost: since ?? '' })}
     </>
   );
 }

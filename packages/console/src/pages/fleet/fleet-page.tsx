@@ -37,15 +37,15 @@ export function FleetPage(): ReactNode {
   );
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
   const { asOf, problems = [] } = data;
-  const shared = sharedProblems(clusters);
+  const sharedByClusters = sharedProblems(clusters);
   // A problem of the fleet's own services becomes the headline, unless a cluster has a critical problem.
   const isProblemHeadline = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
   return (
     <main className="page fleet">
       {isOld && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       {!isProblemHeadline && <Headline clusters={clusters} nowMs={isOld ? undefined : Date.parse(asOf)} />}
-      <Problems problems={[...problems, ...shared]} leads={isProblemHeadline} />
-      {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} shared={shared} asOf={asOf} />}
+      <Problems problems={[...problems, ...sharedByClusters]} leads={isProblemHeadline} />
+      {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} shared={sharedByClusters} asOf={asOf} />}
     </main>
   );
 }
@@ -55,7 +55,9 @@ function Headline({ clusters, nowMs }: { clusters: readonly JudgedCluster[]; now
   const texts = useFleetTexts();
   if (clusters.length === 0) return <h1>{texts.noCluster}</h1>;
   const count = (wanted: Level): number => clusters.filter(({ level }) => level === wanted).length;
+  // The level `bad` is critical, and `look` is a warning.
   const [bad, look, unknown] = [count('bad'), count('look'), count('unknown')];
+  // A missing time gives NaN, which fails the comparison.
   const fresh = clusters.filter(({ restorableTo }) => (nowMs ?? NaN) - Date.parse(restorableTo ?? '') < FRESH_MS);
   const titleWithoutProblems =
     unknown > 0 ? texts.notKnownOf(unknown, clusters.length) : texts.allFine(clusters.length);
@@ -84,8 +86,13 @@ function Board(props: {
   // Keep the filter in the URL, so that it survives a reload, or opening a cluster's page and coming back.
   const { find: typed = '', state } = useRoute();
   const filter = FILTERS.find((one) => one === state) ?? 'all';
-  const show = (words: string, only: Filter): void =>
-    adjust({ page: 'fleet', find: words === '' ? undefined : words, state: only === 'all' ? undefined : only });
+  const setFilter = (words: string, only: Filter): void =>
+    adjust({
+      page: 'fleet',
+      find: words === '' ? undefined : words,
+      state: only === 'all' ? undefined : only,
+    });
+  // The search also matches the state that a row shows, and the underlying state if another label hides it.
   const matching = clusters.filter((cluster) =>
     matchesWords(
       cluster,
@@ -112,21 +119,21 @@ function Board(props: {
               {texts.groups[one]} <span>{grouped(count(one))}</span>
             </>,
           ])}
-          onChoose={(only) => show(typed, only)}
+          onChoose={(only) => setFilter(typed, only)}
         />
         <input
           type="search"
           aria-label={texts.filterText}
           placeholder={texts.filterText}
           value={typed}
-          onChange={({ target }) => show(target.value, filter)}
+          onChange={({ target }) => setFilter(target.value, filter)}
         />
         <p className="quiet small">{texts.asOf(zonedTime(Date.parse(asOf), language))}</p>
       </div>
       {shown.length === 0 ? (
         <section className="fleet-empty">
           <strong>{typed.trim() === '' || matching.length > 0 ? texts.noneHere : texts.noMatch(typed.trim())}</strong>
-          <button type="button" className="button" onClick={() => show('', 'all')}>
+          <button type="button" className="button" onClick={() => setFilter('', 'all')}>
             {texts.clear}
           </button>
         </section>
@@ -166,6 +173,7 @@ export function Stale({
   return (
     <p className="stale" role="alert">
       <span>
+        {/* A status below 500 is a refusal with its own remedy. Anything else counts as no response. */}
         {error instanceof ApiProblem && error.problem.status < 500 ? (
           <>
             <strong>{error.problem.title}</strong>: <Prose text={error.problem.remedy} />{' '}

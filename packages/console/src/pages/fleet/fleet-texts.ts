@@ -1,26 +1,27 @@
 import type { ClusterState } from '@etcd-ops/http-api';
 import { grouped } from '../base/grouped.ts';
 
-const many = (value: number, one: string, others = `${one}s`): string =>
+const countOf = (value: number, one: string, others = `${one}s`): string =>
   `${grouped(value)} ${value === 1 ? one : others}`;
 
+/** The texts of the fleet page. */
 const EN = {
   clusters: 'Clusters',
-  needYou: (bad: number, all: number) =>
-    all === 1
+  needYou: (bad: number, total: number) =>
+    total === 1
       ? 'Your cluster needs attention'
-      : `${bad} of ${many(all, 'cluster')} ${bad === 1 ? 'needs' : 'need'} attention`,
-  worthALook: (look: number, all: number) =>
-    all === 1
+      : `${bad} of ${countOf(total, 'cluster')} ${bad === 1 ? 'needs' : 'need'} attention`,
+  worthALook: (warned: number, total: number) =>
+    total === 1
       ? 'Your cluster has a warning'
-      : `${look} of ${many(all, 'cluster')} ${look === 1 ? 'has a warning' : 'have warnings'}`,
-  notKnownOf: (unknown: number, all: number) =>
-    `The state of ${all === 1 ? 'your cluster' : `${grouped(unknown)} of ${many(all, 'cluster')}`} is not known`,
-  allFine: (all: number) => (all === 1 ? 'Your cluster is healthy' : `All ${grouped(all)} clusters are healthy`),
-  restorable: (fresh: number, all: number) =>
-    all === 1
+      : `${warned} of ${countOf(total, 'cluster')} ${warned === 1 ? 'has a warning' : 'have warnings'}`,
+  notKnownOf: (unknown: number, total: number) =>
+    `The state of ${total === 1 ? 'your cluster' : `${grouped(unknown)} of ${countOf(total, 'cluster')}`} is not known`,
+  allFine: (total: number) => (total === 1 ? 'Your cluster is healthy' : `All ${grouped(total)} clusters are healthy`),
+  restorable: (fresh: number, total: number) =>
+    total === 1
       ? `Its backups are ${fresh === 1 ? '' : 'not '}current to within a minute.`
-      : `The backups of ${fresh === all ? 'all' : `${grouped(fresh)} of ${grouped(all)}`} clusters are current to within a minute.`,
+      : `The backups of ${fresh === total ? 'all' : `${grouped(fresh)} of ${grouped(total)}`} clusters are current to within a minute.`,
   asOf: (time: string) => `As of ${time}`,
   noAnswerSince: (time: string) => `No response since ${time}.`,
   shownOfThen: 'The page shows the last data that it received.',
@@ -73,7 +74,7 @@ const EN = {
     fine: 'Healthy',
   } satisfies Record<ClusterState, string>,
   shownOf: (time: string) => `The page shows the state at ${time}.`,
-  moreProblems: (count: number) => `and ${many(count, 'more problem')}`,
+  moreProblems: (count: number) => `and ${countOf(count, 'more problem')}`,
   seeAbove: (store: string | undefined) => (store === undefined ? 'See above' : `See above: ${store}`),
   restore: 'Restore…',
   deleted: 'Keys deleted',
@@ -87,14 +88,14 @@ export type FleetTexts = typeof EN;
 
 const ZH: FleetTexts = {
   clusters: '集群',
-  needYou: (bad, all) => (all === 1 ? '集群需要处理' : `${all} 个集群中有 ${bad} 个需要处理`),
-  worthALook: (look, all) => (all === 1 ? '集群有警告' : `${all} 个集群中有 ${look} 个有警告`),
-  notKnownOf: (unknown, all) => (all === 1 ? '集群状态未知' : `${all} 个集群中有 ${unknown} 个状态未知`),
-  allFine: (all) => (all === 1 ? '集群一切正常' : `${all} 个集群全部正常`),
-  restorable: (fresh, all) =>
-    all === 1
+  needYou: (bad, total) => (total === 1 ? '集群需要处理' : `${total} 个集群中有 ${bad} 个需要处理`),
+  worthALook: (warned, total) => (total === 1 ? '集群有警告' : `${total} 个集群中有 ${warned} 个有警告`),
+  notKnownOf: (unknown, total) => (total === 1 ? '集群状态未知' : `${total} 个集群中有 ${unknown} 个状态未知`),
+  allFine: (total) => (total === 1 ? '集群一切正常' : `${total} 个集群全部正常`),
+  restorable: (fresh, total) =>
+    total === 1
       ? `备份${fresh === 1 ? '已' : '未'}覆盖到最近一分钟。`
-      : `${fresh === all ? '各' : `其中 ${fresh} 个`}集群的备份已覆盖到最近一分钟。`,
+      : `${fresh === total ? '各' : `其中 ${fresh} 个`}集群的备份已覆盖到最近一分钟。`,
   asOf: (time) => `截至 ${time}`,
   noAnswerSince: (time) => `自 ${time} 起无响应。`,
   shownOfThen: '页面显示的是最后收到的数据。',

@@ -18,7 +18,7 @@ import { useFleetTexts } from './use-fleet-texts.ts';
 
 type Row = { kind: 'group'; level: Level; count: number } | { kind: 'cluster'; cluster: JudgedCluster };
 
-const HEIGHTS = { group: 40, bad: 57, look: 57, unknown: 33, fine: 33 };
+const ESTIMATED_HEIGHTS_PX = { group: 40, bad: 57, look: 57, unknown: 33, fine: 33 };
 /** The height of the sticky table header, which must not cover the focused row. */
 const HEAD_PX = 36;
 
@@ -34,10 +34,10 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
   // Measure the table's position again when the list of problems that several clusters share changes. That list is above the table, so it
   // moves the table up or down.
   useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), [shared]);
-  const virtual = useVisibleRows(rows, top);
+  const virtualizer = useVisibleRows(rows, top);
   const { current, setCurrent, onKeyDown } = useArrowKeys(rows, {
     board,
-    scrollTo: (index) => virtual.scrollToIndex(index),
+    scrollTo: (index) => virtualizer.scrollToIndex(index),
   });
   return (
     <div
@@ -47,6 +47,7 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
       aria-label={texts.clusters}
       aria-rowcount={rows.length + 1}
       onPointerEnter={() => setIsInteracting(true)}
+      // The interaction lasts until both the pointer and the focus have left the table.
       onPointerLeave={() => setIsInteracting(board.current?.contains(document.activeElement) === true)}
       onFocus={() => setIsInteracting(true)}
       onBlur={() => setIsInteracting(board.current?.matches(':hover') === true)}
@@ -61,11 +62,11 @@ export function Scoreboard(props: { clusters: readonly JudgedCluster[]; shared: 
           ))}
         </div>
       </div>
-      <div role="rowgroup" className="board-rows" style={{ height: virtual.getTotalSize() }}>
-        {virtual.getVirtualItems().map(({ index, start, key }) => {
+      <div role="rowgroup" className="board-rows" style={{ height: virtualizer.getTotalSize() }}>
+        {virtualizer.getVirtualItems().map(({ index, start, key }) => {
           const row = rows[index]!;
           const rowProps = {
-            ref: virtual.measureElement,
+            ref: virtualizer.measureElement,
             'data-index': index,
             // ARIA counts rows from 1, and the header is the first row.
             'aria-rowindex': index + 2,
@@ -106,7 +107,7 @@ function useVisibleRows(rows: readonly Row[], top: number): ReturnType<typeof us
   });
 }
 
-const STEPS: Readonly<Record<string, number>> = {
+const ROWS_MOVED_BY_KEY: Readonly<Record<string, number>> = {
   ArrowDown: 1,
   ArrowUp: -1,
   PageDown: 15,
@@ -124,7 +125,7 @@ function useArrowKeys(
   const names = rows.flatMap((row) => (row.kind === 'cluster' ? [row.cluster.name] : []));
   const current = chosen !== undefined && names.includes(chosen) ? chosen : names[0];
   const onKeyDown = (event: KeyboardEvent): void => {
-    const step = STEPS[event.key];
+    const step = ROWS_MOVED_BY_KEY[event.key];
     if (step === undefined || current === undefined) return;
     event.preventDefault();
     const next = names[Math.min(names.length - 1, Math.max(0, names.indexOf(current) + step))]!;
@@ -149,10 +150,11 @@ function rowsOf(clusters: readonly JudgedCluster[]): Row[] {
 }
 
 function heightOf(row: Row): number {
-  return row.kind === 'group' ? HEIGHTS.group : HEIGHTS[row.cluster.level];
+  return row.kind === 'group' ? ESTIMATED_HEIGHTS_PX.group : ESTIMATED_HEIGHTS_PX[row.cluster.level];
 }
 
 function keyOf(row: Row): string {
+  // The line break keeps a group's key from being equal to a cluster's name.
   return row.kind === 'group' ? `\n${row.level}` : row.cluster.name;
 }
 
@@ -169,10 +171,10 @@ function useSteadyOrder<Named extends { name: string }>(
       return rows;
     }
     const byName = new Map(rows.map((row) => [row.name, row]));
-    const known = order.current.flatMap((name) => byName.get(name) ?? []);
+    const keptRows = order.current.flatMap((name) => byName.get(name) ?? []);
     const names = new Set(order.current);
     const added = rows.filter(({ name }) => !names.has(name));
-    order.current = [...known, ...added].map(({ name }) => name);
-    return [...known, ...added];
+    order.current = [...keptRows, ...added].map(({ name }) => name);
+    return [...keptRows, ...added];
   }, [rows, isInteracting]);
 }

@@ -8,7 +8,7 @@ import type { FleetTexts } from './fleet-texts.ts';
  * The cluster states that take precedence over a deletion alarm in the fleet table. In these states, either keys cannot be undeleted, or
  * most keys are gone anyway.
  */
-const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
+const OUTRANKS_DELETION: ReadonlySet<ClusterState> = new Set([
   'no-quorum',
   'corrupt',
   'refuses-writes',
@@ -30,13 +30,14 @@ export function wordOf(
   if (state === 'fine' && level === 'unknown') return texts.notKnown;
   // Use a general label for a problem of the repository, because no cluster state describes it.
   if (state === 'fine' && deletion === undefined && level !== 'fine') return texts.backupProblem;
-  return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
+  return deletion === undefined || OUTRANKS_DELETION.has(state) ? texts.states[state] : texts.deleted;
 }
 
 /** Returns the time of the last successful test restore, or the reason why there is none: never run, failed or inconclusive. */
 export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, language: Language): string {
   if (proof === undefined) return texts.never;
   if (proof.verdict === 'failed') return texts.proofFailed;
+  // A result with a `revision` has verified the backups up to that revision, and so counts as passed.
   return proof.verdict === 'ok' || proof.revision !== undefined
     ? shortTime(Date.parse(proof.at), language)
     : texts.proofOpen;
@@ -48,9 +49,9 @@ export function isDown({
   failure,
   restorableTo,
 }: Pick<FleetCluster, 'state' | 'failure' | 'restorableTo'>): boolean {
-  const isSilent =
+  const isEtcdUnreachable =
     state === 'not-captured' && ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT', 'ETCD_NO_LEADER'].includes(failure?.code ?? '');
-  return restorableTo !== undefined && (state === 'no-quorum' || isSilent);
+  return restorableTo !== undefined && (state === 'no-quorum' || isEtcdUnreachable);
 }
 
 /**
@@ -62,12 +63,12 @@ export function matchesWords(
   typed: string,
   state = '',
 ): boolean {
-  const texts = [name, state, ...Object.entries(labels).map(([label, value]) => `${label}=${value}`)].map((text) =>
+  const searchable = [name, state, ...Object.entries(labels).map(([label, value]) => `${label}=${value}`)].map((text) =>
     text.toLowerCase(),
   );
   const words = typed
     .toLowerCase()
     .split(/[\s,]+/)
     .filter((word) => word !== '');
-  return words.every((word) => texts.some((text) => text.includes(word)));
+  return words.every((word) => searchable.some((text) => text.includes(word)));
 }

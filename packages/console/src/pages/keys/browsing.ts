@@ -10,7 +10,6 @@ export interface Browsing extends Search {
   /** How the tree groups keys. The default is by Kubernetes object, if there are any. */
   by: TreeBy | undefined;
   setBy: (by: TreeBy) => void;
-  /** The separator that splits raw keys into folders. */
   separator: string;
   setSeparator: (separator: string) => void;
   onlyDifferences: boolean;
@@ -21,7 +20,7 @@ export interface Browsing extends Search {
   togglePicked: (key: string) => void;
   /** Ids of the open folders. */
   opened: RefObject<string[]>;
-  /** The `node` of the chosen folder. */
+  /** The folder that is selected in the tree, by the `node` with which the API names it. */
   folder: RefObject<string | undefined>;
   /** The key or folder from the URL, at which the tree opens. */
   target: TreeTarget | undefined;
@@ -49,6 +48,8 @@ export function useBrowsing(route: Route): Browsing {
   const folder = useRef<string>(undefined);
   const chosen = useRef<string>(undefined);
   const [target, setTarget] = useState<TreeTarget>();
+  // If the URL names a new key or folder, open the tree there, and switch to the grouping that can show it. React allows setting state
+  // during a render, if a condition prevents a loop.
   const urlTarget = route.page === 'keys' ? targetOf(route) : undefined;
   const isFromTree = route.key !== undefined && route.key === chosen.current;
   if (urlTarget !== undefined && !isFromTree && JSON.stringify(urlTarget) !== JSON.stringify(target)) {

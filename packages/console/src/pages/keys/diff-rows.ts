@@ -33,26 +33,27 @@ export function diffRows(before: string, after: string): DiffRow[] {
     { value: afterLines, removed: false, added: true },
   ];
   const rows: DiffRow[] = [];
-  let [left, right] = [0, 0];
+  let [leftNumber, rightNumber] = [0, 0];
   for (let index = 0; index < changes.length; index++) {
     const { value, removed, added } = changes[index]!;
     if (!removed && !added) {
       for (const text of value) {
-        rows.push({ left: plain(++left, text), right: plain(++right, text), isEqual: true });
+        rows.push({ left: plainLine(++leftNumber, text), right: plainLine(++rightNumber, text), isEqual: true });
       }
       continue;
     }
+    // Removed lines that are directly followed by added lines are paired with them, row by row.
     const next = changes[index + 1];
     const isReplaced = removed && next?.added === true;
     const removedLines = removed ? value : [];
     const addedLines = isReplaced ? next.value : added ? value : [];
     if (isReplaced) index++;
     for (let line = 0; line < Math.max(removedLines.length, addedLines.length); line++) {
-      const [one, other] = [removedLines[line], addedLines[line]];
-      const [leftParts, rightParts] = markWords(one, other);
+      const [leftText, rightText] = [removedLines[line], addedLines[line]];
+      const [leftParts, rightParts] = markWords(leftText, rightText);
       rows.push({
-        left: one === undefined ? undefined : { number: ++left, parts: leftParts },
-        right: other === undefined ? undefined : { number: ++right, parts: rightParts },
+        left: leftText === undefined ? undefined : { number: ++leftNumber, parts: leftParts },
+        right: rightText === undefined ? undefined : { number: ++rightNumber, parts: rightParts },
         isEqual: false,
       });
     }
@@ -64,7 +65,7 @@ function linesOf(text: string): string[] {
   return text === '' ? [] : text.replace(/\n$/, '').split('\n');
 }
 
-function plain(number: number, text: string): Line {
+function plainLine(number: number, text: string): Line {
   return { number, parts: [{ text, isDifferent: false }] };
 }
 
@@ -73,8 +74,8 @@ function markWords(before: string | undefined, after: string | undefined): [Part
     return [[{ text: before ?? '', isDifferent: false }], [{ text: after ?? '', isDifferent: false }]];
   }
   const words = diffWordsWithSpace(before, after);
-  const side = (other: 'added' | 'removed', own: 'added' | 'removed'): Part[] =>
-    words.filter((word) => !word[other]).map((word) => ({ text: word.value, isDifferent: word[own] }));
+  const side = (omitted: 'added' | 'removed', highlighted: 'added' | 'removed'): Part[] =>
+    words.filter((word) => !word[omitted]).map((word) => ({ text: word.value, isDifferent: word[highlighted] }));
   return [side('added', 'removed'), side('removed', 'added')];
 }
 
@@ -86,15 +87,15 @@ const FOLDED_MIN = 4;
 
 /** Folds runs of equal lines, but keeps a few lines of context around each difference. */
 export function foldEqual(rows: readonly DiffRow[]): Fold[] {
-  const isNear = rows.map(() => false);
+  const isNearDifference = rows.map(() => false);
   for (const [index, row] of rows.entries()) {
-    if (!row.isEqual) isNear.fill(true, Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
+    if (!row.isEqual) isNearDifference.fill(true, Math.max(0, index - CONTEXT_LINES), index + CONTEXT_LINES + 1);
   }
   const folds: Fold[] = [];
   for (const [index, row] of rows.entries()) {
     const last = folds.at(-1);
-    if (last !== undefined && last.isFolded === !isNear[index]) last.rows.push(row);
-    else folds.push({ rows: [row], isFolded: !isNear[index] });
+    if (last !== undefined && last.isFolded === !isNearDifference[index]) last.rows.push(row);
+    else folds.push({ rows: [row], isFolded: !isNearDifference[index] });
   }
   return folds.map((fold) => (fold.rows.length < FOLDED_MIN ? { ...fold, isFolded: false } : fold));
 }
@@ -102,10 +103,11 @@ export function foldEqual(rows: readonly DiffRow[]): Fold[] {
 /** Folds equal lines. It always folds `managedFields` too, because that field changes with every write. */
 export function foldedDiff(before: string, after: string, form: Form | undefined): Fold[] {
   const rows = diffRows(before, after);
-  const [left, right] = [before, after].map((text) => managedFieldsIn(linesOf(text), form));
-  const isIn = (line: Line | undefined, span: typeof left): boolean =>
+  const [leftSpan, rightSpan] = [before, after].map((text) => managedFieldsIn(linesOf(text), form));
+  // A row that has no line on one side is judged by its other side.
+  const isIn = (line: Line | undefined, span: typeof leftSpan): boolean =>
     line === undefined || (span !== undefined && line.number > span.from && line.number <= span.to);
-  const isManaged = (row: DiffRow): boolean => isIn(row.left, left) && isIn(row.right, right);
+  const isManaged = (row: DiffRow): boolean => isIn(row.left, leftSpan) && isIn(row.right, rightSpan);
   const from = rows.findIndex(isManaged);
   if (from === -1) return foldEqual(rows);
   const end = rows.findIndex((row, index) => index > from && !isManaged(row));

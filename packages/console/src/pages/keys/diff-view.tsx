@@ -18,7 +18,6 @@ export function DiffView({
   form?: Form;
   before: string;
   after: string;
-  /** The headings of the two sides. */
   heads: readonly [ReactNode, ReactNode];
   /** Whether both sides show the running cluster instead of a past point in time. */
   isCurrent?: boolean;
@@ -28,7 +27,7 @@ export function DiffView({
   const texts = useTexts();
   const laterName = useLaterName();
   const folds = useMemo(() => foldedDiff(before, after, form), [before, after, form]);
-  const [opened, setOpened] = useState<readonly number[]>([]);
+  const [openedFolds, setOpenedFolds] = useState<readonly number[]>([]);
   return (
     <div
       className={isCurrent ? 'diff current' : 'diff'}
@@ -51,10 +50,10 @@ export function DiffView({
         </thead>
         {folds.map(({ rows, isFolded, isManagedFields }, index) => (
           <tbody key={`${rows[0]?.left?.number}/${rows[0]?.right?.number}`}>
-            {isFolded && !opened.includes(index) ? (
+            {isFolded && !openedFolds.includes(index) ? (
               <tr className="fold">
                 <td colSpan={4}>
-                  <button type="button" onClick={() => setOpened([...opened, index])}>
+                  <button type="button" onClick={() => setOpenedFolds([...openedFolds, index])}>
                     {(isManagedFields ? texts.foldedFields : texts.equalLines)(rows.length)}
                   </button>
                 </td>
@@ -79,11 +78,11 @@ export function DiffView({
 /** Moves the focus to the next or previous difference on the page, and wraps around at the end. */
 export function focusDifference(step: 1 | -1): void {
   const differenceRows = [...document.querySelectorAll<HTMLElement>('.diff tr[tabindex]')];
-  const focusedIndex = differenceRows.findIndex((start) => start === document.activeElement);
+  const focusedIndex = differenceRows.findIndex((row) => row === document.activeElement);
+  // Without a focused difference, begin at the first (index 0) or the last (index -1).
   differenceRows.at(focusedIndex === -1 ? Math.min(step, 0) : (focusedIndex + step) % differenceRows.length)?.focus();
 }
 
-/** The heading of the side that shows a past state. */
 export function ThenHead({ name }: { name: string }): ReactNode {
   return (
     <>
@@ -93,6 +92,7 @@ export function ThenHead({ name }: { name: string }): ReactNode {
   );
 }
 
+/** The heading of the later side. It is "Now", unless the user compares with another point in time. */
 export function NowHead(): ReactNode {
   const texts = useTexts();
   const other = useContext(ComparedWith);
@@ -123,6 +123,7 @@ function Row({
   );
 }
 
+/** Shows a line's number and text. `side` is the CSS class `then` or `now`, or empty for an equal line, which gets syntax colours. */
 function Side({ line, side, form }: { line: Line | undefined; side: string; form: Form | undefined }): ReactNode {
   if (line === undefined) return <td colSpan={2} className={`nothing ${side}`} />;
   return (

@@ -24,7 +24,7 @@ export function HistoryPane(props: { route: ClusterRoute; at: string; name: stri
   const [revision = 0, timeline = 0] = at.split('@').map(Number);
   const history = useHistory(cluster, { key: name, timeline, reveals });
   const { versions, error } = history;
-  const current = versions?.findIndex((version) => version.revision <= revision) ?? -1;
+  const currentIndex = versions?.findIndex((version) => version.revision <= revision) ?? -1;
   return (
     <section className="history-pane" aria-labelledby="history-title">
       <h2 id="history-title">{texts.history}</h2>
@@ -38,9 +38,9 @@ export function HistoryPane(props: { route: ClusterRoute; at: string; name: stri
               <VersionRow
                 key={version.revision}
                 version={version}
-                isCurrent={index === current}
+                isCurrent={index === currentIndex}
                 onChoose={() => go({ ...route, at: idOf(version), since: undefined })}
-                changed={changedHref(route, version, versions[index + 1])}
+                changed={diffHref(route, version, versions[index + 1])}
               />
             ))}
           </ol>
@@ -66,12 +66,11 @@ function idOf({ revision, timeline }: Version): string {
   return `${revision}@${timeline}`;
 }
 
-function changedHref(route: ClusterRoute, version: Version, before: Version | undefined): string | undefined {
-  if (before === undefined || version.action !== 'changed') return undefined;
-  return hrefOf({ ...route, at: idOf(before), since: idOf(version) });
+function diffHref(route: ClusterRoute, version: Version, previous: Version | undefined): string | undefined {
+  if (previous === undefined || version.action !== 'changed') return undefined;
+  return hrefOf({ ...route, at: idOf(previous), since: idOf(version) });
 }
 
-/** Shows one version of a key, with its time and what changed. */
 export function VersionRow(props: {
   version: Version;
   isCurrent: boolean;
@@ -83,11 +82,12 @@ export function VersionRow(props: {
   const texts = useTexts();
   const { language } = usePreferences();
   const nameOf = useMomentName();
-  const shown = nameOf(version);
+  const momentName = nameOf(version);
   return (
     <li className={isCurrent ? 'current' : undefined}>
       <button type="button" aria-current={isCurrent} onClick={onChoose}>
-        <strong>{version.isTimeClose || version.time === undefined ? shown : texts.before(shown)}</strong>
+        {/* If the time is not close to the write, it is only an upper bound. */}
+        <strong>{version.isTimeClose || version.time === undefined ? momentName : texts.before(momentName)}</strong>
         {version.time !== undefined && <code>{version.revision.toLocaleString(language)}</code>}
         <span>
           {[describeVersion(version, texts), changeLine({ managers: version.managers }, language)]
@@ -100,6 +100,7 @@ export function VersionRow(props: {
   );
 }
 
+/** Describes a change: by its size if no fields are known, by the fields' names, or for a single field by its old and new value. */
 function describeVersion({ action, changes, bytes }: Version, texts: Texts): string {
   if (action === 'created') return texts.created;
   if (action === 'deleted') return texts.deleted;

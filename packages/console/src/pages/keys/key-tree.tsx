@@ -57,13 +57,13 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
   const { tree, error, isLoaded } = useRows(props, scrollTo);
   const items = tree.getItems();
   const rowPx = matchMedia('(pointer: coarse)').matches ? ROW_PX_TOUCH : ROW_PX;
-  const virtual = useVirtualizer({
+  const virtualizer = useVirtualizer({
     count: items.length,
     getScrollElement: () => scroll.current,
     estimateSize: () => rowPx,
     overscan: 12,
   });
-  scrollTo.current = (index) => virtual.scrollToIndex(index);
+  scrollTo.current = (index) => virtualizer.scrollToIndex(index);
   const selectedIndex = selected === undefined ? -1 : items.findIndex((item) => item.getItemData().key === selected);
   const isSelectedLoaded = selectedIndex !== -1;
   useEffect(() => {
@@ -80,8 +80,8 @@ function Tree(props: KeyTreeProps & { onRetry: () => void }): ReactNode {
       {isLoaded && items.length === 0 && (
         <p className="quiet empty">{source.onlyDifferences ? texts.noDifference : texts.noKeys}</p>
       )}
-      <div {...tree.getContainerProps(texts.treeOf)} className="tree" style={{ height: virtual.getTotalSize() }}>
-        {virtual.getVirtualItems().map(({ index, start }) => {
+      <div {...tree.getContainerProps(texts.treeOf)} className="tree" style={{ height: virtualizer.getTotalSize() }}>
+        {virtualizer.getVirtualItems().map(({ index, start }) => {
           const item = items[index]!;
           const isSelected = selected !== undefined && selected === item.getItemData().key;
           return (
@@ -99,7 +99,10 @@ interface Rows {
   isLoaded: boolean;
 }
 
-/** Loads each folder when it is opened. */
+/**
+ * Creates the tree, which loads each folder when it is opened. Each load also expands the next folder on the way to the URL's target, and
+ * selects the chosen folder again with its fresh data. A folder's row has a `node`, and a key's row has a `key`.
+ */
 function useRows(
   { source, onKey, onFolder, browsing: { opened, folder: chosenFolder, target, chosen: chosenKey } }: KeyTreeProps,
   scrollTo: RefObject<(index: number) => void>,
@@ -109,8 +112,8 @@ function useRows(
   const [isLoaded, setLoaded] = useState(false);
   const isMounted = useIsMounted();
   const reselectFolder = (rows: readonly NamedRow[]): void => {
-    const again = rows.find(({ data }) => data.node !== undefined && data.node === chosenFolder.current);
-    if (again !== undefined) onFolder(again.data);
+    const sameFolder = rows.find(({ data }) => data.node !== undefined && data.node === chosenFolder.current);
+    if (sameFolder !== undefined) onFolder(sameFolder.data);
   };
   const addCounts = async (folder: TreePart): Promise<void> => {
     const { rows } = await loadRows(source, { ...folder, counts: 'always' }, texts);
@@ -119,7 +122,7 @@ function useRows(
     updateRows(tree, folder.parent, rows);
     reselectFolder(rows);
   };
-  const openTowardsTarget = (rows: readonly NamedRow[]): void => {
+  const expandTowardsTarget = (rows: readonly NamedRow[]): void => {
     const next = target === undefined || DISMISSED_TARGETS.has(target) ? undefined : folderTowards(target, rows);
     if (target === undefined || next === undefined) return;
     if (!('key' in target)) chosenFolder.current = next.data.node;
@@ -128,8 +131,9 @@ function useRows(
   const load = async (folder: TreePart): Promise<NamedRow[]> => {
     try {
       const { rows, isUncounted } = await loadRows(source, folder, texts);
+      // If counting the keys is slow, the rows are shown first and their counts follow.
       if (isUncounted) addCounts(folder).catch(setError);
-      openTowardsTarget(rows);
+      expandTowardsTarget(rows);
       reselectFolder(rows);
       return rows;
     } catch (failure) {
@@ -141,12 +145,13 @@ function useRows(
       setLoaded(true);
     }
   };
+  // Replaces the "Show more" row (`item`) with the next page of its folder.
   const loadMore = async (item: ItemInstance<TreeRow>, more: NonNullable<TreeRow['more']>): Promise<void> => {
     const rows = await load(more);
     const parent = tree.getItemInstance(more.parent);
     for (const { id, data } of rows) tree.getItemInstance(id).updateCachedData(data, true);
-    const before = parent.getChildren().map((child) => child.getId());
-    parent.updateCachedChildrenIds([...before.filter((id) => id !== item.getId()), ...rows.map(({ id }) => id)]);
+    const loadedIds = parent.getChildren().map((child) => child.getId());
+    parent.updateCachedChildrenIds([...loadedIds.filter((id) => id !== item.getId()), ...rows.map(({ id }) => id)]);
   };
   const tree = useTree<TreeRow>({
     rootItemId: ROOT,
@@ -177,8 +182,8 @@ function updateRows(tree: TreeInstance<TreeRow>, parentId: string, rows: readonl
   const folders = rows.filter(({ data }) => data.node !== undefined);
   for (const { id, data } of folders) tree.getItemInstance(id).updateCachedData(data, true);
   const parent = tree.getItemInstance(parentId);
-  const known = parent.getChildren().map((child) => child.getId());
-  parent.updateCachedChildrenIds([...new Set([...known, ...folders.map(({ id }) => id)])]);
+  const knownIds = parent.getChildren().map((child) => child.getId());
+  parent.updateCachedChildrenIds([...new Set([...knownIds, ...folders.map(({ id }) => id)])]);
 }
 
 interface RowProps {
@@ -231,6 +236,7 @@ function Marks({ row, isFolder }: { row: TreeRow; isFolder: boolean }): ReactNod
   const isNow = useContext(ComparedWith) === undefined;
   const { keys, gone, changed, added } = row;
   if (keys === undefined) return isFolder ? <span className="count">{texts.counting}</span> : null;
+  // Each mark is a CSS class, a short label and a tooltip.
   const marks = [
     ...(gone === 0
       ? []
@@ -249,8 +255,8 @@ function Marks({ row, isFolder }: { row: TreeRow; isFolder: boolean }): ReactNod
       : [['added', isFolder ? `+${added.toLocaleString(language)}` : texts.addedWord, texts.added(added)]]),
   ];
   if (marks.length === 0) return isFolder ? <span className="count">{keys.toLocaleString(language)}</span> : null;
-  return marks.map(([kind, shown, spoken]) => (
-    <span key={kind} className={`became ${kind}`} title={spoken}>
+  return marks.map(([kind, shown, tooltip]) => (
+    <span key={kind} className={`became ${kind}`} title={tooltip}>
       {shown}
     </span>
   ));

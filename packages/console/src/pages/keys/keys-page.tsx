@@ -27,8 +27,9 @@ import { ValuePane } from './value-pane.tsx';
  */
 export function KeysPage(props: { route: ClusterRoute; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { route, timeline, browsing } = props;
+  // "Now" stays fixed while the page is open, unless the user asks for a newer backup.
   const newestAtOpen = useNow(timeline);
-  const [newestOnRequest, setRenewed] = useState<string>();
+  const [newestOnRequest, setNewestOnRequest] = useState<string>();
   const now = newestOnRequest ?? newestAtOpen;
   const newest = timeline.newest && `${timeline.newest.revision}@${timeline.newest.timeline}`;
   const at = route.at ?? now;
@@ -45,7 +46,7 @@ export function KeysPage(props: { route: ClusterRoute; timeline: Timeline; brows
           route={route}
           at={at}
           now={now}
-          onNewest={newest === now ? undefined : () => setRenewed(newest)}
+          onNewest={newest === now ? undefined : () => setNewestOnRequest(newest)}
           browsing={browsing}
           hasObjects={hasObjects}
         />
@@ -70,12 +71,14 @@ function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps)
   const { text, inValues, separator, setBy, setOnlyDifferences } = browsing;
   const by = hasObjects ? (browsing.by ?? 'object') : 'key';
   const [folder, setFolder] = useState<TreeRow>();
-  const [revealed, setRevealed] = useState<string>();
-  if (revealed !== undefined && revealed !== key) setRevealed(undefined);
-  const reveals = revealed !== undefined;
+  const [revealedKey, setRevealedKey] = useState<string>();
+  // A revealed Secret is hidden again as soon as another key is selected.
+  if (revealedKey !== undefined && revealedKey !== key) setRevealedKey(undefined);
+  const reveals = revealedKey !== undefined;
   const mayRead = !useRoleLimit('read', cluster).isLimited;
   const path = momentPath(cluster, at);
   const later = route.since ?? now;
+  // There is nothing to compare if both points in time are the same.
   const since = at === later ? undefined : later;
   const laterMoment = useMoment(cluster, route.since).data;
   const nameOf = useMomentName();
@@ -143,7 +146,7 @@ function OpenKeys({ route, at, now, onNewest, browsing, hasObjects }: OpenProps)
               browsing={browsing}
               name={key}
               reveals={reveals}
-              onReveal={() => setRevealed(key)}
+              onReveal={() => setRevealedKey(key)}
             />
             <HistoryPane key={`history ${key}`} route={route} at={at} name={key} reveals={reveals} />
           </>

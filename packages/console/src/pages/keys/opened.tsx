@@ -16,12 +16,14 @@ export function Opened(props: {
   children: (opening: Extract<Opening, { state: 'open' }>) => ReactNode;
 }): ReactNode {
   const { cluster, moments } = props;
-  const [one, two, three = two] = moments;
+  const [firstMoment, secondMoment, thirdMoment = secondMoment] = moments;
   const texts = useTexts();
-  const first = useOpening(cluster, one);
-  const second = useOpening(cluster, first.data?.state === 'open' ? two : undefined);
-  const third = useOpening(cluster, second.data?.state === 'open' ? three : undefined);
+  // Hooks cannot be called in a loop, so there are always three queries. Each starts when the one before it is open.
+  const first = useOpening(cluster, firstMoment);
+  const second = useOpening(cluster, first.data?.state === 'open' ? secondMoment : undefined);
+  const third = useOpening(cluster, second.data?.state === 'open' ? thirdMoment : undefined);
   if (third.data?.state === 'open') return props.children(third.data);
+  // Show the progress of the first query that is not open yet.
   const { data, error, refetch } =
     first.data?.state !== 'open' ? first : second.data?.state !== 'open' ? second : third;
   const { bytesDone = 0, bytesTotal = 0 } = data?.state === 'opening' ? data : {};

@@ -3,7 +3,7 @@ import { useTexts } from '../base/preferences.ts';
 import { managedFieldsIn, tokensOf } from './syntax.ts';
 import type { Form } from './value-forms.ts';
 
-const LINES_FIRST = 2_000;
+const INITIAL_LINES_MAX = 2_000;
 
 /** Shows a text with line numbers, and with syntax highlighting for JSON and YAML. A very long text is truncated at first. */
 export function PlainText({ text, form }: { text: string; form?: Form }): ReactNode {
@@ -11,9 +11,9 @@ export function PlainText({ text, form }: { text: string; form?: Form }): ReactN
   const [showsAllLines, setShowsAllLines] = useState(false);
   const [isUnfolded, setUnfolded] = useState(false);
   const lines = text.replace(/\n$/, '').split('\n');
-  // The lines from `from` up to `to` are folded. The default range is empty.
+  // The lines of `managedFields`, from `from` up to `to`, are folded, and do not count towards the limit. The default range is empty.
   const { from = 0, to = 0 } = (isUnfolded ? undefined : managedFieldsIn(lines, form)) ?? {};
-  const shown = showsAllLines ? lines : lines.slice(0, LINES_FIRST + to - from);
+  const shown = showsAllLines ? lines : lines.slice(0, INITIAL_LINES_MAX + to - from);
   return (
     <>
       <pre className="plain" tabIndex={0}>
@@ -22,6 +22,7 @@ export function PlainText({ text, form }: { text: string; form?: Form }): ReactN
           if (index < from || index >= to) {
             return <span key={index}>{line === '' ? ' ' : <Coloured line={line} form={form} />}</span>;
           }
+          // One button replaces all folded lines. It advances the CSS line counter by their number.
           return (
             index === from && (
               <button

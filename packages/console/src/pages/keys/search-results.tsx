@@ -8,7 +8,7 @@ import { Failure, Waiting } from '../parts/failure.tsx';
 import { readable, readableKey } from './readable.ts';
 
 /** The search continues automatically until it has found this many keys. */
-const FIRST_FOUND = 50;
+const AUTO_FETCH_KEYS = 50;
 /** The debounce delay of a value search, which may read the whole database. */
 const PAUSE_MS = 500;
 
@@ -29,6 +29,7 @@ export function SearchResults(props: {
     queryKey: ['search', path, inValues, revision, text],
     queryFn: async ({ pageParam }) => {
       const query = { text, after: pageParam, revision };
+      // A value search sends its text in the request's body instead of the URL, because the text may be secret.
       return inValues
         ? await ask<SearchPage>(`${path}/value-keys`, {}, query)
         : await ask<SearchPage>(`${path}/keys`, query);
@@ -42,10 +43,10 @@ export function SearchResults(props: {
   const { hasNextPage, isFetching, fetchNextPage, error } = search;
   // Fetch the next page of results automatically. The server limits the time that it spends on each page, so in a large cluster many pages
   // have no match.
-  const goesOn = hasNextPage && !isFetching && error === null && (keys?.length ?? 0) < FIRST_FOUND;
+  const shouldFetchMore = hasNextPage && !isFetching && error === null && (keys?.length ?? 0) < AUTO_FETCH_KEYS;
   useEffect(() => {
-    if (goesOn) void fetchNextPage();
-  }, [goesOn, fetchNextPage]);
+    if (shouldFetchMore) void fetchNextPage();
+  }, [shouldFetchMore, fetchNextPage]);
   if (search.error !== null) return <Failure error={search.error} onRetry={() => void search.refetch()} />;
   if (keys === undefined) return <Waiting>{texts.loading}</Waiting>;
   return (
@@ -79,26 +80,26 @@ export function SearchResults(props: {
 
 function Marked({ text, wanted }: { text: string; wanted: string }): ReactNode {
   const shown = readableKey(wanted);
-  const at = text.toLowerCase().indexOf(shown.toLowerCase());
-  if (at === -1) return text;
+  const matchIndex = text.toLowerCase().indexOf(shown.toLowerCase());
+  if (matchIndex === -1) return text;
   return (
     <>
-      {text.slice(0, at)}
-      <mark>{text.slice(at, at + shown.length)}</mark>
-      {text.slice(at + shown.length)}
+      {text.slice(0, matchIndex)}
+      <mark>{text.slice(matchIndex, matchIndex + shown.length)}</mark>
+      {text.slice(matchIndex + shown.length)}
     </>
   );
 }
 
 /** Matches the binary bytes of a protobuf, which would make its strings hard to read. */
-const NO_TEXT = /[\p{Cc}\uFFFD]+/gu;
+const BINARY_BYTES = /[\p{Cc}\uFFFD]+/gu;
 
 /** Shows the text around a match in a value. The server sends no excerpt for a Secret. */
 function Excerpt({ excerpt }: { excerpt: NonNullable<SearchPage['excerpts']>[number] | undefined }): ReactNode {
   const texts = useTexts();
   if (excerpt === undefined) return <p className="excerpt">{texts.secretHidden}</p>;
   const [before, match, after] = [excerpt.before, excerpt.match, excerpt.after].map((part) =>
-    readable(part.replaceAll(NO_TEXT, ' ')),
+    readable(part.replaceAll(BINARY_BYTES, ' ')),
   );
   return (
     <p className="excerpt">

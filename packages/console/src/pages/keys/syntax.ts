@@ -9,18 +9,22 @@ export interface Token {
 const LINE_MAX = 2_000;
 const QUOTED = String.raw`"(?:[^"\\]|\\.)*"`;
 const LITERAL = /^(?:-?\d[\d.eE+-]*|true|false|null)$/;
+/** Matches brackets, and YAML's markers of a multi-line text, such as `|-`. */
 const STRUCTURE = /^(?:[[\]{}]+|[|>][-+]?)$/;
-/** The patterns of a line. The server writes one field or item per line, with indentation, a name, a value and, in JSON, a comma. */
-const LINES = {
+/**
+ * The server writes one field or item per line. The five groups are the indentation, the name, the colon, the value and the comma, as in
+ * `  "replicas": 3,` or `  - name: web`. In YAML, the last group is always empty.
+ */
+const LINE_PATTERNS = {
   json: new RegExp(String.raw`^(\s*)(?:(${QUOTED})(: ))?(.*?)(,?)$`),
   yaml: new RegExp(String.raw`^(\s*(?:- )*)(?:(${QUOTED}|[^\s"'][^\s]*)(:(?: |$)))?(.*)()$`),
 };
 
 /** Splits a line of JSON or YAML into tokens for syntax highlighting. Joined together, the tokens equal the line. */
 export function tokensOf(line: string, form: Form | undefined): Token[] {
-  const found = (form === 'json' || form === 'yaml') && line.length <= LINE_MAX ? LINES[form].exec(line) : null;
-  if (found === null) return [{ text: line }];
-  const [, indent = '', name = '', colon = '', value = '', comma = ''] = found;
+  const match = (form === 'json' || form === 'yaml') && line.length <= LINE_MAX ? LINE_PATTERNS[form].exec(line) : null;
+  if (match === null) return [{ text: line }];
+  const [, indent = '', name = '', colon = '', value = '', comma = ''] = match;
   const tokens: Token[] = [
     { text: indent },
     { text: name, kind: 'name' },
@@ -37,10 +41,11 @@ export function managedFieldsIn(
   form: Form | undefined,
 ): { from: number; to: number } | undefined {
   if (form !== 'json' && form !== 'yaml') return undefined;
-  const [first, inner] =
+  // The field's own lines are indented more deeply than its name, or are its closing bracket (JSON) or its list items (YAML).
+  const [fieldLine, nestedLine] =
     form === 'json' ? ['    "managedFields": [', /^ {5}|^ {4}\]/] : ['  managedFields:', /^ {3}|^ {2}- /];
-  const from = lines.indexOf(first);
+  const from = lines.indexOf(fieldLine);
   if (from === -1) return undefined;
-  const to = lines.findIndex((line, index) => index > from && !inner.test(line));
+  const to = lines.findIndex((line, index) => index > from && !nestedLine.test(line));
   return { from, to: to === -1 ? lines.length : to };
 }

@@ -6,7 +6,6 @@ import type { Texts } from '../base/texts-en.ts';
 export interface TreeRow extends Omit<TreeItem, 'keys'> {
   /** The count is undefined until the server has counted the folder. */
   keys: number | undefined;
-  /** Set for a row that loads the rest of its folder. */
   more?: { parent: string; after: string };
 }
 
@@ -45,14 +44,16 @@ export async function loadRows(
   { parent, after, counts = onlyDifferences ? 'always' : 'if-quick' }: TreePart & Pick<TreeQuery, 'counts'>,
   texts: Texts,
 ): Promise<{ rows: NamedRow[]; isUncounted: boolean }> {
-  const node = parent === ROOT ? '' : parent.slice(FOLDER.length);
+  // `node` is the API's name for a folder. The id of a folder's row is that name with a prefix.
+  const node = parent === ROOT ? '' : parent.slice(FOLDER_ID_PREFIX.length);
   const query = { by, node, separator, since, after, revision, counts };
   const { items, next, isUncounted = false } = await ask<TreePage>(`${path}/tree`, query);
   const shown = onlyDifferences ? items.filter(({ gone, changed, added }) => gone + changed + added > 0) : items;
   const rows = shown.map((item): NamedRow => ({
-    id: item.node === undefined ? `${KEY}${item.key}` : `${FOLDER}${item.node}`,
+    id: item.node === undefined ? `${KEY_ID_PREFIX}${item.key}` : `${FOLDER_ID_PREFIX}${item.node}`,
     data: {
       ...item,
+      // The folder without a name contains the objects that have no namespace.
       name: item.name === '' ? texts.clusterWide : item.name,
       keys: isUncounted && item.node !== undefined ? undefined : item.keys,
     },
@@ -63,5 +64,5 @@ export async function loadRows(
   return { rows, isUncounted };
 }
 
-const FOLDER = 'folder/';
-const KEY = 'key/';
+const FOLDER_ID_PREFIX = 'folder/';
+const KEY_ID_PREFIX = 'key/';

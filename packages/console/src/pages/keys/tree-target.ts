@@ -19,8 +19,8 @@ export function targetOf({
 }): TreeTarget | undefined {
   if (key !== undefined) return { key };
   try {
-    const { namespace, prefix, key: one, keys } = JSON.parse(select ?? '{}') as Record<string, unknown>;
-    const first: unknown = one ?? (Array.isArray(keys) ? keys[0] : undefined);
+    const { namespace, prefix, key: singleKey, keys } = JSON.parse(select ?? '{}') as Record<string, unknown>;
+    const first: unknown = singleKey ?? (Array.isArray(keys) ? keys[0] : undefined);
     if (typeof namespace === 'string') return { namespace };
     if (typeof prefix === 'string') return { prefix };
     return typeof first === 'string' ? { key: first } : undefined;
@@ -43,17 +43,18 @@ export function folderTowards<Row extends { data: Pick<TreeRow, 'node' | 'select
   target: TreeTarget,
   rows: readonly Row[],
 ): Row | undefined {
-  const namespaced = (name: string | undefined): Row | undefined =>
+  const folderOfNamespace = (name: string | undefined): Row | undefined =>
     rows.find(({ data: { select } }) => select !== undefined && 'namespace' in select && select.namespace === name);
-  if ('namespace' in target) return namespaced(target.namespace);
+  if ('namespace' in target) return folderOfNamespace(target.namespace);
   const path = readableKey('key' in target ? target.key : target.prefix);
+  // Prefer a folder whose prefix matches, then the folder of the key's namespace, and then that of the cluster-scoped objects.
   return (
     rows.findLast(
       ({ data: { select } }) =>
         select !== undefined && 'prefix' in select && path.startsWith(readableKey(select.prefix)),
     ) ??
     // The key of a namespaced object ends in `<namespace>/<name>`.
-    namespaced(path.split('/').at(-2)) ??
+    folderOfNamespace(path.split('/').at(-2)) ??
     rows.find(({ data }) => data.node === WITHOUT_NAMESPACE)
   );
 }

@@ -4,7 +4,6 @@ import { useKept } from '../base/use-kept.ts';
 import { useSettled } from '../base/use-settled.ts';
 
 export interface Search {
-  /** Text to search for. */
   text: string;
   setText: (text: string) => void;
   /** Whether to search the values instead of the key names. */
@@ -21,6 +20,7 @@ const TEXT_MAX = 1_000;
  * be secret, and the browser must not write it to disk. It is therefore stored on the server, under a random id.
  */
 export function useSearch(cluster: string | undefined): Search {
+  // `useKept` stores a value in the browser's history. A stored `id` means that the last search was in values.
   const [kept, setKept] = useKept<{ text: string; id?: string }>('search', { text: '' }, undefined, cluster);
   const [text, setText] = useState(kept.text);
   const [inValues, setInValues] = useState(kept.id !== undefined);
@@ -37,11 +37,12 @@ export function useSearch(cluster: string | undefined): Search {
       )
       .finally(() => setRestored(true));
   }, [id, isRestored]);
-  const settled = useSettled(text, PAUSE_MS);
+  const debouncedText = useSettled(text, PAUSE_MS);
   useEffect(() => {
-    if (!isRestored || settled !== text) return;
+    // Save only after the old text has been fetched, and once the user has paused typing.
+    if (!isRestored || debouncedText !== text) return;
     setKept(inValues ? { text: '', id } : { text });
     if (inValues) ask(`searches/${id}`, {}, { text: text.slice(0, TEXT_MAX) }).catch(() => undefined);
-  }, [settled, text, inValues, id, isRestored, setKept]);
+  }, [debouncedText, text, inValues, id, isRestored, setKept]);
   return { text, setText, inValues, setInValues };
 }

@@ -19,17 +19,19 @@ export function plainTextIn(value: ShownValue, form: Form): string {
   return value[form] ?? value.text ?? value.hex;
 }
 
+/** Returns a value for display. Hex is shown in rows of 16 bytes, with a space after each byte. */
 export function textIn(value: ShownValue | undefined, form: Form): string {
   if (value === undefined) return '';
   const text = plainTextIn(value, form);
   return form === 'hex' ? text.replaceAll(/(..)/g, '$1 ').replaceAll(/((?:.. ){16})/g, '$1\n') : readable(text);
 }
 
+/** Returns the line that describes a value: its encoding, its size, its lease and how often it was written. */
 export function factsOf(value: ShownValue, texts: Texts): string {
   const { stored, bytes, lease, isCut, encryption, version, createRevision } = value;
-  const how = encryption === undefined ? texts.stored[stored] : texts.encryptedBy(encryption);
-  const leased = lease === undefined ? texts.noLease : texts.lease(lease);
+  const encoding = encryption === undefined ? texts.stored[stored] : texts.encryptedBy(encryption);
+  const leaseText = lease === undefined ? texts.noLease : texts.lease(lease);
   const writes = version === 1 ? [] : [texts.written(version, createRevision)];
-  const parts = [how, formatBytes(bytes), leased, ...writes];
+  const parts = [encoding, formatBytes(bytes), leaseText, ...writes];
   return `${parts.join(texts.comma)}${isCut ? `${texts.stop}${texts.cut}` : ''}`;
 }

@@ -46,9 +46,10 @@ export function ValuePane({ route, at, since, browsing, name, reveals, onReveal 
     ...(reveals && { gcTime: 0 }),
     staleTime: Infinity,
   });
-  const title = data?.value?.kind ?? data?.since?.kind;
+  // `data.value` is the value at the chosen point in time, and `data.since` the value at the later one. Either may be missing.
+  const kind = data?.value?.kind ?? data?.since?.kind;
   const lastName = lastNameOf(name);
-  const secret = data?.isHidden === true ? (data.value ?? data.since) : undefined;
+  const hiddenSecret = data?.isHidden === true ? (data.value ?? data.since) : undefined;
   return (
     <section className="value-pane" aria-labelledby="value-title value-path">
       <a className="back-link" href={hrefOf({ ...route, key: undefined })}>
@@ -57,7 +58,7 @@ export function ValuePane({ route, at, since, browsing, name, reveals, onReveal 
       </a>
       <header>
         <div>
-          <h1 id="value-title">{title === undefined ? lastName : `${title} ${lastName}`}</h1>
+          <h1 id="value-title">{kind === undefined ? lastName : `${kind} ${lastName}`}</h1>
           <code id="value-path" className="path">
             {readableKey(name)}
           </code>
@@ -68,8 +69,8 @@ export function ValuePane({ route, at, since, browsing, name, reveals, onReveal 
       </header>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
       {data === undefined && error === null && <Waiting>{texts.loading}</Waiting>}
-      {secret !== undefined && <HiddenSecret cluster={cluster} value={secret} onReveal={onReveal} />}
-      {data !== undefined && secret === undefined && (
+      {hiddenSecret !== undefined && <HiddenSecret cluster={cluster} value={hiddenSecret} onReveal={onReveal} />}
+      {data !== undefined && hiddenSecret === undefined && (
         <Content data={data} isPast={since !== undefined} route={route} at={at} />
       )}
     </section>
@@ -98,7 +99,7 @@ function UndeleteActions(props: Pick<ValueProps, 'route' | 'browsing' | 'name'> 
   );
 }
 
-/** Shows the text or the diff. `data.value` is the value at the chosen point in time, and `data.since` the value at the later one. */
+/** Shows the text or the diff. `isPast` means that there is a later point in time to compare with. */
 function Content({
   data,
   isPast,
@@ -117,8 +118,8 @@ function Content({
   const shown = value ?? since;
   const forms = formsOf(shown);
   const [form, setForm] = useState<Form>(forms[0] ?? 'hex');
-  const [compares, setCompares] = useState(true);
-  useShortcuts({ d: () => setCompares(!compares) });
+  const [showsDiff, setShowsDiff] = useState(true);
+  useShortcuts({ d: () => setShowsDiff(!showsDiff) });
   const laterName = useContext(ComparedWith);
   if (value === undefined && (since === undefined || !isPast)) {
     return (
@@ -129,7 +130,7 @@ function Content({
     );
   }
   const [thenText, laterText] = [textIn(value, form), textIn(since, form)];
-  const isDifferent = isPast && compares && value !== undefined && since !== undefined && thenText !== laterText;
+  const hasDiff = isPast && showsDiff && value !== undefined && since !== undefined && thenText !== laterText;
   const note = isPast ? noteOf(data, data.isEqual === true, { texts, other: laterName }) : undefined;
   return (
     <>
@@ -145,13 +146,13 @@ function Content({
         <span className="quiet small">{factsOf(shown!, texts)}</span>
         {isPast && value !== undefined && since !== undefined && (
           <label className="check">
-            <input type="checkbox" checked={compares} onChange={() => setCompares(!compares)} />
+            <input type="checkbox" checked={showsDiff} onChange={() => setShowsDiff(!showsDiff)} />
             {laterName === undefined ? texts.compareNow : texts.compareWith(laterName)}
           </label>
         )}
       </div>
       {note !== undefined && <p className="quiet note">{note}</p>}
-      {isDifferent ? (
+      {hasDiff ? (
         <DiffView
           form={form}
           before={thenText}

@@ -1,14 +1,14 @@
 import { textsHook } from '../base/preferences.ts';
 import { count } from '../base/texts-en.ts';
 
-/** Texts of the pages for watching, leases and users. */
+/** Texts of the pages for members, watching, leases and users. */
 const EN = {
   members: 'Members',
-  allAnswer: (all: number) => (all === 1 ? 'The member responds' : `All ${all} members respond`),
-  answerWithProblem: (all: number) =>
-    `${all === 1 ? 'The member responds' : `All ${all} members respond`}, but the cluster has a problem`,
-  silentMembers: (silent: number, all: number) =>
-    `${silent} of ${all} members ${silent === 1 ? 'does' : 'do'} not respond`,
+  allAnswer: (total: number) => (total === 1 ? 'The member responds' : `All ${total} members respond`),
+  answerWithProblem: (total: number) =>
+    `${total === 1 ? 'The member responds' : `All ${total} members respond`}, but the cluster has a problem`,
+  silentMembers: (silent: number, total: number) =>
+    `${silent} of ${total} members ${silent === 1 ? 'does' : 'do'} not respond`,
   unasked: (names: string) => `Not checked: ${names}. Add the addresses of these members to --endpoints.`,
   watchTitle: 'Changes as they happen',
   watchPrefix: 'Key prefix',
@@ -84,13 +84,13 @@ const EN = {
 
 export type AdminTexts = typeof EN;
 
-const number = (value: number): string => value.toLocaleString('zh-CN');
+const formatNumber = (value: number): string => value.toLocaleString('zh-CN');
 
 const ZH: AdminTexts = {
   members: '成员',
-  allAnswer: (all) => `全部 ${all} 个成员均有响应`,
-  answerWithProblem: (all) => `全部 ${all} 个成员均有响应，但集群存在问题`,
-  silentMembers: (silent, all) => `${all} 个成员中有 ${silent} 个无响应`,
+  allAnswer: (total) => `全部 ${total} 个成员均有响应`,
+  answerWithProblem: (total) => `全部 ${total} 个成员均有响应，但集群存在问题`,
+  silentMembers: (silent, total) => `${total} 个成员中有 ${silent} 个无响应`,
   unasked: (names) => `未查询：${names}。请用 --endpoints 一并指定其地址。`,
   watchTitle: '实时变更',
   watchPrefix: 'Key 前缀',
@@ -99,9 +99,9 @@ const ZH: AdminTexts = {
   waiting: (revision) => `自 revision ${revision} 以来没有变更。`,
   reconnecting: '连接已断开，正在自动重连，不会遗漏变更。',
   pause: '暂停',
-  resume: (value) => (value === 0 ? '继续' : `继续，有 ${number(value)} 处变更`),
+  resume: (value) => (value === 0 ? '继续' : `继续，有 ${formatNumber(value)} 处变更`),
   clear: '清空',
-  lost: (value) => `变更过快，有 ${number(value)} 处未显示。`,
+  lost: (value) => `变更过快，有 ${formatNumber(value)} 处未显示。`,
   gap: '部分尚未读取的变更已被 etcd 压缩，此处可能有缺失。',
   revision: 'Revision',
   key: 'Key',
@@ -111,10 +111,10 @@ const ZH: AdminTexts = {
   actions: { created: '创建', changed: '变更', deleted: '删除' },
   change: 'Key、变更与 value',
 
-  leasesTitle: (value) => (value === 0 ? '没有租约' : `${number(value)} 个租约`),
+  leasesTitle: (value) => (value === 0 ? '没有租约' : `${formatNumber(value)} 个租约`),
   leasesWhy: '租约到期后，etcd 会删除其 key。',
   asOf: (time) => `截至 ${time}`,
-  moreLeases: (value) => `另有 ${number(value)} 个未列出。`,
+  moreLeases: (value) => `另有 ${formatNumber(value)} 个未列出。`,
   lease: '租约',
   endsIn: '剩余',
   of: (seconds) => `共 ${seconds}`,
@@ -122,7 +122,7 @@ const ZH: AdminTexts = {
   renew: '续期',
   revoke: '撤销',
   revokeTitle: (id) => `撤销租约 ${id}`,
-  revokeWhy: (value) => (value === 0 ? '它没有 key。' : `这会删除 ${number(value)} 个 key，且无法在此恢复。`),
+  revokeWhy: (value) => (value === 0 ? '它没有 key。' : `这会删除 ${formatNumber(value)} 个 key，且无法在此恢复。`),
   typeCount: (value) => `输入 ${value} 以确认`,
   grant: '新建租约',
   grantSeconds: '秒数',

@@ -27,22 +27,23 @@ export function CreatePane(props: {
   const [key, setKey] = useState(begin.key);
   const lease = useNewLease(cluster);
   const [text, setText] = useState(begin.text);
-  const [taken, setTaken] = useState<string>();
+  const [existingKey, setExistingKey] = useState<string>();
   useUnsaved(key !== begin.key || text !== begin.text, texts.leaveUnsaved);
   const canSave = key !== '' && lease.isRight && !writes.isBusy && !lease.isBusy;
   const save = async (): Promise<void> => {
     if (!canSave) return;
     // Grants a new lease if the user entered a TTL. An empty id means no lease, and undefined means that the grant failed.
-    const id = await lease.settle();
-    if (id === undefined) return;
+    const leaseId = await lease.settle();
+    if (leaseId === undefined) return;
     // An expected mod revision of 0 makes the write fail if the key exists.
-    const change = { key, expect: 0, put: { text }, ...(id === '' ? {} : { lease: id }) };
+    const change = { key, expect: 0, put: { text }, ...(leaseId === '' ? {} : { lease: leaseId }) };
     const answer = await writes.write([change], texts.created(key));
     if (answer?.outcome === 'done') {
       forgetUnsaved();
       props.onOpen(key);
     }
-    if (answer?.outcome === 'changed') setTaken(key);
+    // `changed` means that the expectation failed, so the key already exists.
+    if (answer?.outcome === 'changed') setExistingKey(key);
   };
   return (
     <section className="value-pane edit" aria-labelledby="create-title">
@@ -61,7 +62,7 @@ export function CreatePane(props: {
             isLocked={writes.isBusy || lease.isBusy}
           />
         </Suspense>
-        {taken === key && (
+        {existingKey === key && (
           <div className="foreign" role="alert">
             <strong>{texts.existsAlready}</strong>
             <button type="button" className="button" onClick={() => props.onOpen(key)}>

@@ -29,22 +29,23 @@ interface DeletePrefixProps {
 export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: DeletePrefixProps): ReactNode {
   const texts = useLiveTexts();
   const { dialog, close } = useModal(onEnd);
-  const [typed, setTyped] = useState('');
-  const { error: failure, isBusy, run } = useActing();
+  const [typedCount, setTypedCount] = useState('');
+  const { error: deletionError, isBusy, run } = useActing();
   const [wasChanged, setChanged] = useState(false);
   const { data, error, refetch } = useQuery({
     queryKey: ['live-prefix', cluster, prefix],
     queryFn: async () => await ask<LivePrefix>(livePath(cluster, '/prefix'), { prefix }),
     gcTime: 0,
   });
-  const remove = async ({ revision }: LivePrefix): Promise<void> =>
+  const deleteKeys = async ({ revision }: LivePrefix): Promise<void> =>
     await run(async () => {
       const answer = await ask<LivePrefixDeleted>(livePath(cluster, '/prefix-deletions'), {}, { prefix, revision });
       if (answer.outcome === 'done') {
         writes.wrote(answer.revision, { text: texts.deletedKeys(answer.keys, prefix), undo: answer.undo });
         return close();
       }
-      setTyped('');
+      // The keys have changed since the `revision` at which they were counted, so nothing was deleted. The user must confirm the new count.
+      setTypedCount('');
       setChanged(true);
       await refetch();
     });
@@ -57,7 +58,7 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
       {data !== undefined && (
         <Form
           onSubmit={() => {
-            if (typed === String(data.keys) && !isBusy) void remove(data);
+            if (typedCount === String(data.keys) && !isBusy) void deleteKeys(data);
           }}
         >
           <Examples prefix={prefix} found={data} />
@@ -71,16 +72,16 @@ export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: Del
               {wasChanged && <Warning text={texts.changedMeanwhile} />}
               <Field
                 label={texts.typeCount(data.keys)}
-                value={typed}
+                value={typedCount}
                 focuses
-                onChange={(text) => setTyped(text.trim())}
+                onChange={(text) => setTypedCount(text.trim())}
               />
             </>
           )}
-          {failure !== undefined && <Failure error={failure} />}
+          {deletionError !== undefined && <Failure error={deletionError} />}
           <div className="edit-actions">
             {!data.isOwned && (
-              <button type="submit" className="button danger" disabled={typed !== String(data.keys) || isBusy}>
+              <button type="submit" className="button danger" disabled={typedCount !== String(data.keys) || isBusy}>
                 {texts.deleteCount(data.keys)}
               </button>
             )}

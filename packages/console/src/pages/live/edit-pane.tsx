@@ -29,11 +29,14 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   const texts = useLiveTexts();
   const [base, setBase] = useState(latest.value);
   const [content, setContent] = useState<Content>(() => contentOf(begin ?? latest.value!)!);
-  const [formatCount, setFormatCount] = useState(0);
+  // The editor reads its text only when it is mounted, so reformatting the JSON changes its React key.
+  const [editorKey, setEditorKey] = useState(0);
   const savedText = (base === undefined ? undefined : contentOf(base)?.text) ?? '';
   useUnsaved(content.text !== savedText, texts.leaveUnsaved);
   const editedText = useDeferredValue(content.text);
+  // `put` is the value to write. It is undefined if the text is not valid hex.
   const put = putOf(content);
+  // During our own write, a new mod revision is not another client's change.
   const hasConflict = latest.value?.modRevision !== base?.modRevision && !writes.isBusy;
   const canSave = put !== undefined && !hasConflict && !writes.isBusy && content.text !== savedText;
   const save = async (): Promise<void> => {
@@ -44,13 +47,13 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   const { json } = base ?? {};
   const format = (): void => {
     setContent({ ...content, text: json! });
-    setFormatCount(formatCount + 1);
+    setEditorKey(editorKey + 1);
   };
   return (
     <div className="edit">
       <Suspense fallback={<Waiting>{texts.loading}</Waiting>}>
         <Editor
-          key={formatCount}
+          key={editorKey}
           label={content.isHex ? texts.valueHex : texts.value}
           text={content.text}
           onChange={(text) => setContent({ ...content, text })}
@@ -89,7 +92,6 @@ export function EditPane({ name, latest, begin, writes, onEnd }: EditProps): Rea
   );
 }
 
-/** Warns that another client changed the value while the user was editing it. */
 function OtherWriter(props: {
   value: ShownValue | undefined;
   onCompare: () => void;

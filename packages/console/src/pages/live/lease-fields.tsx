@@ -8,8 +8,8 @@ import { useLiveTexts } from './live-texts.ts';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 
-const LEASE = /^[0-9a-f]{0,16}$/;
-const SECONDS = /^(?:[1-9]\d{0,8})?$/;
+const LEASE_ID_OR_EMPTY = /^[0-9a-f]{0,16}$/;
+const TTL_OR_EMPTY = /^(?:[1-9]\d{0,8})?$/;
 
 /** The lease of a new key, which is either an existing lease or a new one with a TTL. */
 interface NewLease {
@@ -17,6 +17,7 @@ interface NewLease {
   setId: (id: string) => void;
   seconds: string;
   setSeconds: (seconds: string) => void;
+  /** Whether both fields are valid or empty. */
   isRight: boolean;
   isBusy: boolean;
   error: Error | undefined;
@@ -24,7 +25,6 @@ interface NewLease {
   settle: () => Promise<string | undefined>;
 }
 
-/** Keeps the lease inputs of the form that creates a key. */
 export function useNewLease(cluster: string): NewLease {
   const [id, setId] = useState('');
   const [seconds, setSeconds] = useState('');
@@ -37,30 +37,30 @@ export function useNewLease(cluster: string): NewLease {
     if (granted !== undefined) setId(granted.id);
     return granted?.id;
   };
-  const isRight = LEASE.test(id) && SECONDS.test(seconds);
+  const isRight = LEASE_ID_OR_EMPTY.test(id) && TTL_OR_EMPTY.test(seconds);
   return { id, setId, seconds, setSeconds, isRight, isBusy, error, settle };
 }
 
 export function LeaseFields({ lease }: { lease: NewLease }): ReactNode {
   const texts = useLiveTexts();
   const { id, seconds, error } = lease;
-  const isId = LEASE.test(id);
+  const isIdValid = LEASE_ID_OR_EMPTY.test(id);
   return (
     <>
       <Field
         label={texts.leaseOfKey}
         value={id}
         hint={texts.leaseHint}
-        isWrong={!isId}
+        isWrong={!isIdValid}
         onChange={(typed) => lease.setId(typed.trim().toLowerCase())}
       />
-      {!isId && <Warning text={texts.notLease} />}
+      {!isIdValid && <Warning text={texts.notLease} />}
       {id === '' && (
         <Field
           label={texts.lifetime}
           value={seconds}
           hint={texts.lifetimeHint}
-          isWrong={!SECONDS.test(seconds)}
+          isWrong={!TTL_OR_EMPTY.test(seconds)}
           onChange={(typed) => lease.setSeconds(typed.trim())}
         />
       )}

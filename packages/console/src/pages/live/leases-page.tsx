@@ -26,7 +26,7 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
   const { language } = usePreferences();
   const { cluster } = route;
   const acting = useActing();
-  const [granted, setGranted] = useState<string>();
+  const [grantedId, setGrantedId] = useState<string>();
   const [leaseToRevoke, setLeaseToRevoke] = useState<Lease>();
   const { data, error, refetch } = usePresent({
     queryKey: ['live-leases', cluster],
@@ -34,8 +34,9 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
     refetchInterval: LIVE_MS,
   });
   const act = async (action: LeaseAction): Promise<void> => {
-    const done = await acting.run(async () => await ask<{ id: string }>(livePath(cluster, '/leases'), {}, action));
-    if (done !== undefined) setGranted(action.action === 'grant' ? done.id : undefined);
+    // `acting.run` returns undefined after a failure, and keeps the error.
+    const answer = await acting.run(async () => await ask<{ id: string }>(livePath(cluster, '/leases'), {}, action));
+    if (answer !== undefined) setGrantedId(action.action === 'grant' ? answer.id : undefined);
     await refetch();
   };
   if (data === undefined) return <PendingPage title={title} error={error} onRetry={() => void refetch()} />;
@@ -46,7 +47,7 @@ export function LeasesPage({ route, canWrite }: { route: ClusterRoute; canWrite:
       <p className="quiet small">{texts.asOf(zonedTime(Date.parse(data.asOf), language))}</p>
       {!canWrite && <NoWrites cluster={cluster} />}
       <GrantForm canWrite={canWrite && !acting.isBusy} onGrant={(ttl) => void act({ action: 'grant', ttl })} />
-      <p role="status">{granted !== undefined && texts.granted(granted)}</p>
+      <p role="status">{grantedId !== undefined && texts.granted(grantedId)}</p>
       {(acting.error ?? error) && <Failure error={(acting.error ?? error)!} />}
       {data.leases.length > 0 && (
         <LeaseTable
@@ -108,9 +109,9 @@ interface TableProps {
 
 function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps): ReactNode {
   const texts = useAdminTexts();
-  const base = useTexts();
-  const live = useLiveTexts();
-  const spanOf = (seconds: number): string => age(seconds * 1_000, base);
+  const common = useTexts();
+  const liveTexts = useLiveTexts();
+  const formatSeconds = (seconds: number): string => age(seconds * 1_000, common);
   return (
     <div className="table-scroll" role="region" aria-label={texts.lease} tabIndex={0}>
       <table className="facts-table stacked">
@@ -122,10 +123,10 @@ function LeaseTable({ cluster, canWrite, leases, onRenew, onRevoke }: TableProps
                 <code>{lease.id}</code>
               </td>
               <td>
-                {spanOf(lease.ttl)} <span className="quiet">{texts.of(spanOf(lease.granted))}</span>
+                {formatSeconds(lease.ttl)} <span className="quiet">{texts.of(formatSeconds(lease.granted))}</span>
               </td>
               <td className="long">
-                {live.keysIn(lease.keys)}
+                {liveTexts.keysIn(lease.keys)}
                 {lease.examples.map((key) => (
                   <a key={key} className="example" href={hrefOf({ page: 'keys', cluster, key })}>
                     <code>{readableKey(key)}</code>

@@ -12,7 +12,7 @@ import { useLiveTexts } from './live-texts.ts';
 import { livePath } from './use-live.ts';
 
 /** How often the page checks which timeline the cluster is on. The interval can be long, because only a restore starts a new timeline. */
-const TIMELINE_MS = 30_000;
+const TIMELINE_STALE_MS = 30_000;
 
 interface LiveHistoryProps {
   route: ClusterRoute;
@@ -44,18 +44,17 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
   const backups = useStoredHistory(cluster, { name, hasBackups, reveals });
   // The versions from the backups are loaded page by page, newest first. Until all pages are loaded, hide any version from etcd that is
   // older than the oldest version loaded so far. Otherwise the merged list would have holes.
-  const oldest = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
+  const oldestShownRevision = backups.older > 0 ? backups.versions!.at(-1)!.revision : 0;
   const versions = mergeVersions(
-    data?.versions.filter(({ revision }) => revision >= oldest) ?? [],
+    data?.versions.filter(({ revision }) => revision >= oldestShownRevision) ?? [],
     backups.versions ?? [],
   );
   const choose = (version: Version): void => {
     if (version.revision === current) return onCompare(undefined);
     // A timeline number of 0 means that the version came from etcd instead of the backups, so there is no backup to open.
     if (version.action === 'deleted' && version.timeline === 0) return onCompare(undefined);
-    if (version.action !== 'deleted' && data?.versions.some(({ revision }) => revision === version.revision) === true) {
-      return onCompare(version.revision);
-    }
+    const isInEtcd = data?.versions.some(({ revision }) => revision === version.revision) === true;
+    if (version.action !== 'deleted' && isInEtcd) return onCompare(version.revision);
     go({ ...route, at: `${version.revision}@${version.timeline}` });
   };
   return (
@@ -74,6 +73,7 @@ export function LiveHistoryPane(props: LiveHistoryProps): ReactNode {
           />
         ))}
       </ol>
+      {/* Without versions from the backups, `begins` says why etcd's own history goes back no further. */}
       {data !== undefined && backups.versions === undefined && !backups.isFetching && (
         <p className="quiet small">
           {versions.length === 0 && data.begins !== 'unknown' ? liveTexts.noHistory : liveTexts.begins[data.begins]}
@@ -102,7 +102,7 @@ function useStoredHistory(
     queryKey: ['continued-timeline', cluster],
     queryFn: async () => await ask<LiveTimeline>(livePath(cluster, '/timeline')),
     enabled: hasBackups,
-    staleTime: TIMELINE_MS,
+    staleTime: TIMELINE_STALE_MS,
   });
   const timeline = liveTimeline.data?.timeline;
   const history = useHistory(cluster, { key: name, timeline, reveals });

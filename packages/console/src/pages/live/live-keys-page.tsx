@@ -33,12 +33,13 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
   const { canWrite } = live;
   const writes = useWrites(cluster);
   const { dataUpdatedAt: atMs } = useLive(cluster);
-  const [treeRead, setTreeRead] = useState(() => ({ revision: live.revision, atMs }));
+  // The revision at which the tree is shown, and when that revision was current.
+  const [treeState, setTreeState] = useState(() => ({ revision: live.revision, atMs }));
   const [newKey, setNewKey] = useState<NewKey>();
   const [prefixToDelete, setPrefixToDelete] = useState<string>();
   // Refresh the tree after a write from this page, so that the write appears immediately.
-  if (writes.revision > treeRead.revision) setTreeRead({ revision: writes.revision, atMs: Date.now() });
-  const refresh = (): void => setTreeRead({ revision: Math.max(live.revision, writes.revision), atMs });
+  if (writes.revision > treeState.revision) setTreeState({ revision: writes.revision, atMs: Date.now() });
+  const refresh = (): void => setTreeState({ revision: Math.max(live.revision, writes.revision), atMs });
   const onKey = (chosen: string): void => {
     // Ask for confirmation before discarding unsaved text. The console normally asks when the URL changes, but closing the form for a new
     // key does not change the URL.
@@ -46,8 +47,8 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
     setNewKey(undefined);
     go({ ...route, key: chosen });
   };
-  const onCreate = (begin: string): void => {
-    if (newKey === undefined && mayLeave()) setNewKey({ key: begin, text: '' });
+  const onCreate = (prefix: string): void => {
+    if (newKey === undefined && mayLeave()) setNewKey({ key: prefix, text: '' });
   };
   const hasBackups = timeline?.newest !== undefined;
   return (
@@ -56,7 +57,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
         route={route}
         timeline={timeline}
         last={last}
-        shown={treeRead}
+        shown={treeState}
         newest={live.revision}
         onRefresh={refresh}
       />
@@ -67,7 +68,7 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
           live={live}
           browsing={browsing}
           onKey={onKey}
-          revision={treeRead.revision}
+          revision={treeState.revision}
           selected={key}
           isBeside={newKey !== undefined}
           onCreate={onCreate}
@@ -115,7 +116,6 @@ export function LiveKeysPage({ route, live, browsing, timeline, last }: LiveKeys
   );
 }
 
-/** Shows the last write, with a button that undoes it. */
 function NoticeBar({ writes }: { writes: Writes }): ReactNode {
   const texts = useLiveTexts();
   const { notice, error, isBusy } = writes;

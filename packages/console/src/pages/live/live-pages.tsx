@@ -16,6 +16,7 @@ import { WatchPage } from './watch-page.tsx';
 
 const PAGES_WITH_TITLE = ['usage', 'watch', 'leases', 'users'] as const;
 
+/** Shows the route's page of the running cluster, below the bar that says how current the data is. */
 export function LivePages(props: {
   route: ClusterRoute;
   timeline: Timeline | undefined;
@@ -49,6 +50,7 @@ export function LivePages(props: {
       </>
     );
   }
+  // Writing needs both a console that may write and a user whose role allows it.
   const canWrite = data.canWrite && !isLimited;
   const live = { ...data, canWrite };
   if (route.page === 'keys') {

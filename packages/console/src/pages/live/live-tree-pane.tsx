@@ -37,7 +37,7 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
   // Drop the chosen folder when the revision changes, because its key count is then stale.
   const folder = chosen?.revision === revision ? chosen.row : undefined;
   const path = livePath(cluster);
-  const choose = (choice: TreeBy): void => {
+  const changeGrouping = (choice: TreeBy): void => {
     browsing.setBy(choice);
     setChosen(undefined);
   };
@@ -46,7 +46,7 @@ export function LiveTreePane(props: LiveTreeProps): ReactNode {
       <TreeTools
         label={liveTexts.runningCluster}
         hasObjects={live.hasObjects}
-        onBy={choose}
+        onBy={changeGrouping}
         browsing={browsing}
         mayRead={mayRead}
         by={by}
@@ -111,6 +111,7 @@ function FolderFoot(props: {
   );
 }
 
+/** Returns a folder's key prefix. A folder that groups Kubernetes objects by namespace has none. */
 function prefixOf(folder: TreeRow | undefined): string | undefined {
   return folder?.select !== undefined && 'prefix' in folder.select ? folder.select.prefix : undefined;
 }

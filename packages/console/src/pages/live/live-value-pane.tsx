@@ -38,12 +38,15 @@ interface ValueProps {
 /** Shows the current value of a key and its history. The value is polled from the running cluster. */
 export function LiveValuePanes({ route, name, canWrite, hasBackups, writes, onCopy }: ValueProps): ReactNode {
   const texts = useTexts();
-  const live = useLiveTexts();
+  const liveTexts = useLiveTexts();
   const [reveals, setReveals] = useState(false);
+  // Set while the editor is open. `begin` is an older version to start from, or undefined for the current value.
   const [editing, setEditing] = useState<{ begin: ShownValue | undefined }>();
+  // The revision of the older version that is compared with the current value.
   const [compared, setCompared] = useState<number>();
   const { latest, older } = useLiveValue(livePath(route.cluster, reveals ? '/secret-value' : '/value'), name, compared);
   const { data, error, refetch } = latest;
+  // A key has an `owner` if it is a Kubernetes object, which only the API server may write.
   const isEditable = canWrite && data !== undefined && data.owner === undefined;
   const endEdit = (): void => {
     setEditing(undefined);
@@ -67,12 +70,12 @@ export function LiveValuePanes({ route, name, canWrite, hasBackups, writes, onCo
           onEdit={() => setEditing({ begin: undefined })}
         />
         {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
-        {data === undefined && error === null && <Waiting>{live.loading}</Waiting>}
+        {data === undefined && error === null && <Waiting>{liveTexts.loading}</Waiting>}
         {data !== undefined && editing !== undefined && (
           <EditPane name={name} writes={writes} latest={data} begin={editing.begin} onEnd={endEdit} />
         )}
         {data !== undefined && editing === undefined && (
-          <Shown
+          <ValueView
             data={data}
             compared={compared}
             cluster={route.cluster}
@@ -129,12 +132,12 @@ interface HeadProps {
   onCopy: ValueProps['onCopy'];
 }
 
-/** Shows the name of the key and its action buttons. */
 function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, onCopy }: HeadProps): ReactNode {
   const texts = useLiveTexts();
   const lastName = lastNameOf(name);
   const { value, owner } = data ?? {};
-  const remove = (modRevision: number): void => {
+  const deleteKey = (modRevision: number): void => {
+    // A change without `put` deletes the key, provided that it still has this mod revision.
     void writes.write([{ key: name, expect: modRevision }], texts.deleted(name)).then((answer) => {
       if (answer?.outcome === 'changed') writes.setNotice({ text: texts.changedSince(name), undo: [] });
     });
@@ -172,7 +175,7 @@ function ValueHead({ cluster, name, data, canWrite, writes, isEditing, onEdit, o
               type="button"
               className="button"
               disabled={!canWrite || writes.isBusy}
-              onClick={() => remove(value.modRevision)}
+              onClick={() => deleteKey(value.modRevision)}
             >
               {texts.remove}
             </button>
@@ -202,9 +205,9 @@ interface ShownProps {
 }
 
 /** The current value, beside an older version if one is chosen. */
-function Shown({ cluster, data, compared, older, isOlderHidden, onReveal, onBack, onEdit }: ShownProps): ReactNode {
+function ValueView({ cluster, data, compared, older, isOlderHidden, onReveal, onBack, onEdit }: ShownProps): ReactNode {
   const texts = useTexts();
-  const live = useLiveTexts();
+  const liveTexts = useLiveTexts();
   const { language } = usePreferences();
   const { value, isHidden } = data;
   const shown = value ?? older;
@@ -227,7 +230,7 @@ function Shown({ cluster, data, compared, older, isOlderHidden, onReveal, onBack
         <span className="quiet small">
           {factsOf(shown, texts)}
           {texts.stop}
-          {live.changedAt(shown.modRevision.toLocaleString(language))}
+          {liveTexts.changedAt(shown.modRevision.toLocaleString(language))}
         </span>
       </div>
       {compared === undefined || older === undefined ? (
@@ -237,18 +240,18 @@ function Shown({ cluster, data, compared, older, isOlderHidden, onReveal, onBack
           <div className="edit-actions">
             {onEdit !== undefined && (
               <button type="button" className="button" onClick={onEdit}>
-                {live.editVersion}
+                {liveTexts.editVersion}
               </button>
             )}
             <button type="button" className="button bare" onClick={onBack}>
-              {live.backToNow}
+              {liveTexts.backToNow}
             </button>
           </div>
           <DiffView
             form={form}
             before={textIn(older, form)}
             after={textIn(value, form)}
-            heads={[<ThenHead name={live.versionAt(compared.toLocaleString(language))} />, <NowHead />]}
+            heads={[<ThenHead name={liveTexts.versionAt(compared.toLocaleString(language))} />, <NowHead />]}
           />
         </>
       )}

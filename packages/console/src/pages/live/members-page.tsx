@@ -14,7 +14,7 @@ import { useAdminTexts } from './admin-texts.ts';
 import { useMembers } from './use-members.ts';
 
 /** The kinds of advice that are shown next to the list of problems, because they add information that the list does not have. */
-const BESIDE_PROBLEMS = new Set([
+const ADVICE_BESIDE_PROBLEMS = new Set([
   'access',
   'split',
   'not-listed',
@@ -24,7 +24,6 @@ const BESIDE_PROBLEMS = new Set([
   'endpoint-unused',
 ]);
 
-/** The members of the running cluster, its alarms and its size. */
 export function MembersPage({ route }: { route: ClusterRoute }): ReactNode {
   const texts = useAdminTexts();
   const { language } = usePreferences();
@@ -33,13 +32,14 @@ export function MembersPage({ route }: { route: ClusterRoute }): ReactNode {
   const { data, error, refetch, dataUpdatedAt, isOld } = useMembers(cluster);
   // In a fleet, the watcher service knows when a member stopped responding, even if this page was not open at the time.
   const isFleet = useClusters().data?.some(({ source }) => source === 'fleet') === true;
-  const { data: watched } = useClusterState(cluster, isFleet);
+  const { data: watcherState } = useClusterState(cluster, isFleet);
   if (data === undefined) return <PendingPage title={texts.members} error={error} onRetry={() => void refetch()} />;
-  const members = withLastAnswers(data.members, watched);
+  const members = withLastAnswers(data.members, watcherState);
+  // `unasked` names the members that were not polled, because the console has no address for them.
   const { unasked, alarms, quotaBytes, advice = [] } = data;
   const problems = data.problems?.[language] ?? [];
   // A restorer service of an older version sends advice but no list of problems. In that case, show all of its advice.
-  const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
+  const notes = advice.filter(({ problem }) => data.problems === undefined || ADVICE_BESIDE_PROBLEMS.has(problem));
   const unresponsiveCount = members.filter(({ answers }) => !answers).length;
   const memberCount = members.length + unasked.length;
   const titleIfAllRespond =

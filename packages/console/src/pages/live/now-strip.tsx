@@ -22,6 +22,7 @@ export function NowStrip(props: {
   last: Moment | undefined;
   /** The revision and time of the page's data, once it is loaded. */
   shown?: { revision: number; atMs: number } | undefined;
+  /** The current revision of etcd. */
   newest?: number | undefined;
   onRefresh?: () => void;
 }): ReactNode {
@@ -34,21 +35,23 @@ export function NowStrip(props: {
   const clusterTexts = useClusterTexts();
   const { error, dataUpdatedAt } = useLive(route.cluster);
   // A status below 500 means that the request was rejected, not that the cluster is down.
-  const isSilent = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
+  const isUnreachable = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
   const backup = timeline?.newest;
   const pastMomentId = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);
   const newerRevisions = shown === undefined ? 0 : newest - shown.revision;
   const queries = useQueryClient();
-  const answersMs = useOldestAnswer();
+  const oldestAnswerMs = useOldestAnswer();
   // Determine the age of the data on the page. The console polls etcd's current revision, and the keys are up to date as long as that
   // revision is unchanged. The members page ignores the result of this polling, because the polling fails without a quorum.
   const polledMs = route.page === 'members' || dataUpdatedAt === 0 ? Infinity : dataUpdatedAt;
-  const oldestMs = Math.min(answersMs, polledMs, shown !== undefined && newerRevisions > 0 ? shown.atMs : Infinity);
-  const isOld = useIsOld(oldestMs) || (isSilent && polledMs < Infinity);
+  const outdatedKeysMs = shown !== undefined && newerRevisions > 0 ? shown.atMs : Infinity;
+  // The page is as old as its oldest part. Infinity stands for a part that does not count.
+  const oldestMs = Math.min(oldestAnswerMs, polledMs, outdatedKeysMs);
+  const isOld = useIsOld(oldestMs) || (isUnreachable && polledMs < Infinity);
   const staleLabel = isOld ? texts.asOf(shortTime(oldestMs, language)) : undefined;
   const onRefresh = props.onRefresh ?? (isOld ? () => refreshLive(queries) : undefined);
   return (
-    <section className={isSilent ? 'when live silent' : 'when live'} aria-label={liveTexts.runningCluster}>
+    <section className={isUnreachable ? 'when live silent' : 'when live'} aria-label={liveTexts.runningCluster}>
       {pastMomentId === undefined ? (
         <p className="direction">
           <NowLabel dated={staleLabel} />
@@ -62,7 +65,7 @@ export function NowStrip(props: {
         />
       )}
       <p className="facts">
-        {isSilent && (
+        {isUnreachable && (
           <span className="state-word bad" role="status">
             <Icon sign="bad" />
             {dataUpdatedAt === 0 ? clusterTexts.silent : clusterTexts.silentSince(shortTime(dataUpdatedAt, language))}

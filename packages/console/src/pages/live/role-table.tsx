@@ -9,7 +9,6 @@ import { useAdminTexts, type AdminTexts } from './admin-texts.ts';
 
 type Role = LiveUsers['roles'][number];
 
-/** The roles with the keys that each may read and write. */
 export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readonly Role[] }): ReactNode {
   const texts = useAdminTexts();
   const [name, setName] = useState('');
@@ -41,7 +40,9 @@ export function RoleTable({ roles, isDisabled, act }: ActProps & { roles: readon
           {texts.newRole}
         </button>
       </Form>
-      {roles.length > 0 && <Permit isDisabled={isDisabled} act={act} roles={roles.map((role) => role.name)} />}
+      {roles.length > 0 && (
+        <GrantPermissionForm isDisabled={isDisabled} act={act} roles={roles.map((role) => role.name)} />
+      )}
     </section>
   );
 }
@@ -54,14 +55,14 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
       <td>
         {role.permissions.map((permission) => {
           const { access, key, kind, end } = permission;
-          const said = describe(permission, texts);
+          const description = describePermission(permission, texts);
           return (
             <span key={`${access}/${kind}/${key}/${end}`} className="tag">
-              {said}
+              {description}
               <button
                 type="button"
                 disabled={isDisabled}
-                aria-label={texts.takeNamed(said, role.name)}
+                aria-label={texts.takeNamed(description, role.name)}
                 onClick={() => act({ action: 'forbid', role: role.name, key, kind, end })}
               >
                 ×
@@ -85,17 +86,18 @@ function RoleRow({ role, isDisabled, act }: ActProps & { role: Role }): ReactNod
   );
 }
 
-function describe({ access, key, kind, end }: LivePermission, texts: AdminTexts): string {
+function describePermission({ access, key, kind, end }: LivePermission, texts: AdminTexts): string {
   const what = kind === 'prefix' && key === '' ? texts.everything : `${texts.kinds[kind]} ${readableKey(key)}`;
   return `${texts.accessOf[access]}: ${what}${kind === 'range' ? ` ${texts.upTo(readableKey(end))}` : ''}`;
 }
 
-function Permit({ roles, isDisabled, act }: ActProps & { roles: readonly string[] }): ReactNode {
+function GrantPermissionForm({ roles, isDisabled, act }: ActProps & { roles: readonly string[] }): ReactNode {
   const texts = useAdminTexts();
   const [chosen, setRole] = useState('');
   const [access, setAccess] = useState<LivePermission['access']>('Read');
   const [kind, setKind] = useState<'prefix' | 'key'>('prefix');
   const [key, setKey] = useState('');
+  // The first role is used until one is chosen, or if the chosen one has been deleted.
   const role = roles.includes(chosen) ? chosen : roles[0]!;
   return (
     <Form
@@ -105,14 +107,14 @@ function Permit({ roles, isDisabled, act }: ActProps & { roles: readonly string[
         setKey('');
       }}
     >
-      <Choice label={texts.role} value={role} choices={roles.map((one) => [one, one])} onChoose={setRole} />
-      <Choice
+      <Select label={texts.role} value={role} choices={roles.map((one) => [one, one])} onChoose={setRole} />
+      <Select
         label={texts.permissions}
         value={access}
         choices={(['Read', 'Write', 'Readwrite'] as const).map((one) => [one, texts.accessOf[one]])}
         onChoose={setAccess}
       />
-      <Choice
+      <Select
         label={texts.whichKeys}
         value={kind}
         choices={(['prefix', 'key'] as const).map((one) => [one, texts.kinds[one]])}
@@ -126,7 +128,7 @@ function Permit({ roles, isDisabled, act }: ActProps & { roles: readonly string[
   );
 }
 
-function Choice<Value extends string>(props: {
+function Select<Value extends string>(props: {
   label: string;
   value: Value;
   choices: readonly (readonly [Value, string])[];

@@ -35,9 +35,9 @@ export function useWrites(cluster: string): Writes {
   // Keep a copy of the notice about the last write in the browser's history, so that the user can still undo that write after a reload.
   const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
   const [notice, setShown] = useState(kept ?? undefined);
-  const setNotice = (newNotice: Notice | undefined, undo: Notice['undo'] = []): void => {
+  const setNotice = (newNotice: Notice | undefined, keptUndo: Notice['undo'] = []): void => {
     setShown(newNotice);
-    setKept(newNotice === undefined ? null : { text: newNotice.text, undo });
+    setKept(newNotice === undefined ? null : { text: newNotice.text, undo: keptUndo });
   };
   const { error, isBusy, run } = useActing();
   const [revision, setRevision] = useState(0);
@@ -58,15 +58,17 @@ export function useWrites(cluster: string): Writes {
   const undo = async (): Promise<void> => {
     const changes = notice?.undo ?? [];
     await run(async () => {
+      // The undo of an undo is a redo, which the next notice offers. `keptRedo` is its copy without values.
       const redo: LiveChange[] = [];
       const keptRedo: LiveChange[] = [];
       let undoneCount = 0;
-      let newest = revision;
+      let newestRevision = revision;
+      // A large undo is sent in several requests. It stops at the first one whose keys another client has changed.
       for (const request of requestsOf(changes)) {
         const answer = await send(request);
         if (answer.outcome === 'changed') break;
         undoneCount += request.length;
-        newest = answer.revision;
+        newestRevision = answer.revision;
         redo.push(...answer.undo);
         keptRedo.push(...withoutValues(answer.undo, answer.revision));
       }
@@ -77,7 +79,7 @@ export function useWrites(cluster: string): Writes {
           : changes.length === 1
             ? texts.changedSince(firstKey)
             : texts.undonePartly(undoneCount, changes.length);
-      wrote(newest, { text, undo: redo }, keptRedo);
+      wrote(newestRevision, { text, undo: redo }, keptRedo);
     });
   };
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };

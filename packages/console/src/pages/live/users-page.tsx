@@ -18,6 +18,7 @@ import { TypedDialog } from './typed-dialog.tsx';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 
+/** The page that manages etcd's own users and roles, not those of the console. */
 export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: boolean }): ReactNode {
   const texts = useAdminTexts();
   const path = livePath(route.cluster, '/users');
@@ -28,17 +29,19 @@ export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: 
     queryKey: ['live-users', path],
     queryFn: async () => await ask<LiveUsers>(path),
   });
-  const run = (action: UserAction): void => {
+  const sendAction = (action: UserAction): void => {
+    // The response is the new list of users and roles, so it replaces the cached one.
     void acting.run(async () => queries.setQueryData(['live-users', path], await ask<LiveUsers>(path, {}, action)));
   };
   // Deleting a user or a role cannot be undone here, so the user must first confirm by typing its name.
   const act = (action: UserAction): void => {
     if (action.action === 'delete-user' || action.action === 'delete-role') setPendingRemoval(action);
-    else run(action);
+    else sendAction(action);
   };
   if (data === undefined) return <PendingPage title={texts.usersTitle} error={error} onRetry={() => void refetch()} />;
   const isDisabled = !canWrite || acting.isBusy;
-  const name = pendingRemoval === undefined ? '' : 'user' in pendingRemoval ? pendingRemoval.user : pendingRemoval.role;
+  const removedName =
+    pendingRemoval === undefined ? '' : 'user' in pendingRemoval ? pendingRemoval.user : pendingRemoval.role;
   return (
     <main className="page">
       <h1>{texts.usersTitle}</h1>
@@ -54,11 +57,11 @@ export function UsersPage({ route, canWrite }: { route: ClusterRoute; canWrite: 
       <RoleTable roles={data.roles} isDisabled={isDisabled} act={act} />
       {pendingRemoval !== undefined && (
         <TypedDialog
-          title={texts.removeNamed(name)}
-          label={texts.confirmName(name)}
-          wanted={name}
+          title={texts.removeNamed(removedName)}
+          label={texts.confirmName(removedName)}
+          wanted={removedName}
           action={texts.remove}
-          onConfirm={() => run(pendingRemoval)}
+          onConfirm={() => sendAction(pendingRemoval)}
           onEnd={() => setPendingRemoval(undefined)}
         >
           {null}

@@ -52,15 +52,16 @@ function useWatch(
     );
     source.addEventListener('open', () => setConnection({ state: 'open', error: undefined }));
     source.addEventListener('message', ({ data }: MessageEvent<string>) =>
-      setLog((before) => withChanges(before, JSON.parse(data) as LiveChanges)),
+      setLog((previous) => withChanges(previous, JSON.parse(data) as LiveChanges)),
     );
+    // The server reports an error in the stream as a `problem` event. Closing the source stops the automatic reconnection.
     source.addEventListener('problem', ({ data }: MessageEvent<string>) => {
       source.close();
       setConnection({ state: 'lost', error: new ApiProblem(JSON.parse(data) as Problem) });
     });
     source.addEventListener('error', () => {
-      const isOver = source.readyState === EventSource.CLOSED;
-      if (isOver) void refusalOf(source.url).then((error) => setConnection({ state: 'lost', error }));
+      const hasGivenUp = source.readyState === EventSource.CLOSED;
+      if (hasGivenUp) void refusalOf(source.url).then((error) => setConnection({ state: 'lost', error }));
       else setConnection({ state: 'lost', error: undefined });
     });
     return () => source.close();
@@ -80,6 +81,7 @@ function Log({ cluster, prefix }: { cluster: string; prefix: string }): ReactNod
   const texts = useAdminTexts();
   const { language } = usePreferences();
   const [log, setLog, { state, error }] = useWatch(cluster, prefix);
+  // `waiting` are the changes that arrived during a pause, and `lost` counts those that were dropped. `isGap` is set after a compaction.
   const { shown, waiting, isPaused, revision, lost, isGap } = log;
   return (
     <>
@@ -87,14 +89,16 @@ function Log({ cluster, prefix }: { cluster: string; prefix: string }): ReactNod
         <button
           type="button"
           className="button"
-          onClick={() => setLog((before) => (before.isPaused ? withWaiting(before) : { ...before, isPaused: true }))}
+          onClick={() =>
+            setLog((previous) => (previous.isPaused ? withWaiting(previous) : { ...previous, isPaused: true }))
+          }
         >
           {isPaused ? texts.resume(waiting.length) : texts.pause}
         </button>
         <button
           type="button"
           className="button bare"
-          onClick={() => setLog((before) => ({ ...before, shown: [], lost: 0, isGap: false }))}
+          onClick={() => setLog((previous) => ({ ...previous, shown: [], lost: 0, isGap: false }))}
         >
           {texts.clear}
         </button>

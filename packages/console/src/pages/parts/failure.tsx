@@ -33,12 +33,14 @@ export function shownDetail(error: Pick<Problem, 'title' | 'detail' | 'isDetailO
 export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void }): ReactNode {
   const texts = useTexts();
   const remedy = useNoAnswerRemedy();
+  // Any error other than an API response means that the server did not respond.
   const described =
     error instanceof ApiProblem
       ? error.problem
       : { title: texts.noAnswer, detail: texts.noAnswerWhy, remedy, code: '' };
   const { notInRole } = useAccessTexts();
-  const needs = error instanceof ApiProblem && described.code === 'NOT_ALLOWED' ? error.problem.needs : undefined;
+  const missingRight =
+    error instanceof ApiProblem && described.code === 'NOT_ALLOWED' ? error.problem.needs : undefined;
   if (lacksKey(error)) {
     return (
       <p className="no-key">
@@ -59,7 +61,7 @@ export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void
           </p>
         )}
         <p>
-          <Prose text={needs === undefined ? described.remedy : notInRole(needs as Right)} />
+          <Prose text={missingRight === undefined ? described.remedy : notInRole(missingRight as Right)} />
         </p>
         {described.code !== '' && <p className="quiet small">{described.code}</p>}
         {onRetry !== undefined && (
@@ -84,7 +86,7 @@ export function PendingPage(props: { title: string; error: Error | null; onRetry
   );
 }
 
-/** A loading indicator. It appears after a short delay, because most responses arrive sooner. */
+/** A loading indicator. It appears after a short delay, because most responses arrive sooner. `share` is the progress, from 0 to 1. */
 export function Waiting({ children, share }: { children: ReactNode; share?: number | undefined }): ReactNode {
   const texts = useTexts();
   return (
@@ -100,7 +102,6 @@ export function Waiting({ children, share }: { children: ReactNode; share?: numb
   );
 }
 
-/** The page for a cluster that has no complete full snapshot. */
 export function NothingRestorable(): ReactNode {
   const texts = useTexts();
   return (

@@ -16,18 +16,18 @@ export function Find(props: FindProps): ReactNode {
   const texts = useTexts();
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState('');
-  const focusField = (): boolean => {
+  const tryFocusPageSearch = (): boolean => {
     const field = document.querySelector<HTMLElement>('main input[type="search"]');
     field?.focus();
     return field !== null && field === document.activeElement;
   };
   const open = (): void => {
     // The fleet overview has its own filter field, which replaces the dialog.
-    if (props.route.cluster === undefined) return void focusField();
+    if (props.route.cluster === undefined) return void tryFocusPageSearch();
     setText('');
     dialog.current?.showModal();
   };
-  useShortcuts({ '/': () => void (focusField() || open()) });
+  useShortcuts({ '/': () => void (tryFocusPageSearch() || open()) });
   return (
     <>
       <button type="button" className="find-button" aria-label={texts.find} onClick={open}>
@@ -50,16 +50,17 @@ function Choices(props: FindProps & { text: string; setText: (text: string) => v
   const choices = findChoices(text, pages, clusters);
   const { cluster, at } = route;
   if (find !== '') choices.push({ name: texts.findInKeys(find), route: { page: 'keys', cluster, at, find } });
-  const active = Math.min(highlighted, choices.length - 1);
+  const activeIndex = Math.min(highlighted, choices.length - 1);
   const choose = (choice: Choice): void => {
     onEnd();
     go(choice.route);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
+    // Enter and the arrow keys belong to the input method while it is composing, as for Chinese.
     if (event.nativeEvent.isComposing) return;
-    if (event.key === 'Enter') choose(choices[active]!);
-    else if (event.key === 'ArrowDown') setHighlighted((active + 1) % choices.length);
-    else if (event.key === 'ArrowUp') setHighlighted((active + choices.length - 1) % choices.length);
+    if (event.key === 'Enter') choose(choices[activeIndex]!);
+    else if (event.key === 'ArrowDown') setHighlighted((activeIndex + 1) % choices.length);
+    else if (event.key === 'ArrowUp') setHighlighted((activeIndex + choices.length - 1) % choices.length);
     else return;
     event.preventDefault();
   };
@@ -69,7 +70,7 @@ function Choices(props: FindProps & { text: string; setText: (text: string) => v
         role="combobox"
         aria-expanded
         aria-controls="choices"
-        aria-activedescendant={`choice-${active}`}
+        aria-activedescendant={`choice-${activeIndex}`}
         aria-label={texts.findWhat}
         placeholder={texts.findWhat}
         value={text}
@@ -86,7 +87,7 @@ function Choices(props: FindProps & { text: string; setText: (text: string) => v
             key={index}
             id={`choice-${index}`}
             role="option"
-            aria-selected={index === active}
+            aria-selected={index === activeIndex}
             onClick={() => choose(choice)}
           >
             <span>{choice.name}</span>

@@ -9,17 +9,19 @@ const HEADINGS = 'h1, h2, h3';
  */
 export function keepFocus(root: HTMLElement): void {
   let lastFocused: HTMLElement | undefined;
-  let list: Element | null = null;
+  let focusedList: Element | null = null;
   let ancestors: readonly Element[] = [];
   let wasDisabled = false;
+  // Record the ancestors now, because a removed element no longer has them.
   addEventListener('focusin', ({ target }) => {
     if (!(target instanceof HTMLElement)) return;
     lastFocused = target;
-    list = target.closest(LISTS);
+    focusedList = target.closest(LISTS);
     ancestors = ancestorsOf(target);
     wasDisabled = false;
   });
   addEventListener('focusout', ({ relatedTarget }) => {
+    // Nothing is lost if the focus moves to another element or another window.
     if (relatedTarget !== null || !document.hasFocus()) return;
     const blurred = lastFocused;
     // Check again later, because browsers also send this event when an element is about to be removed. If the element still exists at that
@@ -34,12 +36,13 @@ export function keepFocus(root: HTMLElement): void {
     if (lastFocused === undefined) return;
     const isDisabled = lastFocused.isConnected && lastFocused.matches(':disabled');
     wasDisabled ||= isDisabled;
+    // Wait while the element is disabled. The focus is lost only if it has fallen back to the body.
     if (isDisabled || document.activeElement !== document.body) return;
     if (lastFocused.isConnected) {
       if (wasDisabled) lastFocused.focus({ preventScroll: true });
       return;
     }
-    if (list?.isConnected === true) return;
+    if (focusedList?.isConnected === true) return;
     const heading = headingNear(ancestors);
     if (heading === undefined) return;
     heading.tabIndex = -1;
@@ -50,22 +53,22 @@ export function keepFocus(root: HTMLElement): void {
 
 /** Returns the ancestors of an element within the page's content, nearest first. */
 function ancestorsOf(element: Element): Element[] {
-  const parts: Element[] = [];
-  let part = element.parentElement;
-  while (part !== null && part.closest('main') !== null) {
-    parts.push(part);
-    part = part.parentElement;
+  const ancestors: Element[] = [];
+  let parent = element.parentElement;
+  while (parent !== null && parent.closest('main') !== null) {
+    ancestors.push(parent);
+    parent = parent.parentElement;
   }
-  return parts;
+  return ancestors;
 }
 
 /** Finds the heading to focus, and prefers that of an open dialog. */
 function headingNear(ancestors: readonly Element[]): HTMLElement | undefined {
   const dialog = document.querySelector<HTMLElement>('dialog[open] h2');
   if (dialog !== null) return dialog;
-  const parts = ancestors.filter(({ isConnected }) => isConnected);
-  for (const part of [...parts, ...document.querySelectorAll('main')]) {
-    const heading = part.querySelector<HTMLElement>(HEADINGS);
+  const remaining = ancestors.filter(({ isConnected }) => isConnected);
+  for (const container of [...remaining, ...document.querySelectorAll('main')]) {
+    const heading = container.querySelector<HTMLElement>(HEADINGS);
     if (heading !== null) return heading;
   }
   return undefined;

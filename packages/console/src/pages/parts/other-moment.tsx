@@ -13,12 +13,13 @@ import type { FoundMoment } from './use-found-moment.ts';
 export function OtherMoment(props: { label: string; shown: Moment | undefined; found: FoundMoment }): ReactNode {
   const { label, shown, found } = props;
   const texts = useTexts();
-  const text = typedMoment(shown);
-  const [typed, setTyped] = useState(text);
-  useEffect(() => setTyped(text), [text]);
+  const shownText = typedMoment(shown);
+  const [typed, setTyped] = useState(shownText);
+  useEffect(() => setTyped(shownText), [shownText]);
   const { language } = usePreferences();
+  // `words` is the parsed point in time, and `cause` says why a text that looks like a time is invalid.
   const { words, cause } = parseMoment(typed, { nowMs: Date.now(), language, revision: shown?.revision });
-  const isWrong = typed.trim() !== '' && typed !== text && words === undefined;
+  const isInvalid = typed.trim() !== '' && typed !== shownText && words === undefined;
   const { error } = found;
   return (
     <Form
@@ -30,17 +31,18 @@ export function OtherMoment(props: { label: string; shown: Moment | undefined; f
       <input
         value={typed}
         aria-label={label}
-        aria-invalid={isWrong}
+        aria-invalid={isInvalid}
         placeholder={texts.momentShort}
         autoComplete="off"
         spellCheck={false}
         onChange={({ target }) => setTyped(target.value)}
       />
       <p className="wrong small" role="status">
-        {isWrong && (cause ?? texts.notUnderstood)}
-        {!isWrong && error !== null && <Prose text={refusalOf(error, texts)} />}
+        {isInvalid && (cause ?? texts.notUnderstood)}
+        {!isInvalid && error !== null && <Prose text={refusalOf(error, texts)} />}
       </p>
-      {typed !== text && words?.kind === 'time' && (
+      {typed !== shownText && words?.kind === 'time' && (
+        // Preview how the typed time is read, before the user presses Enter.
         <p className="quiet small">{`${texts.understood.time} ${zonedTime(words.timeMs, language)} ↵`}</p>
       )}
     </Form>

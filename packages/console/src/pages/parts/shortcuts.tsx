@@ -3,8 +3,9 @@ import { prefer, preferences, usePreferences, useTexts } from '../base/preferenc
 
 /** Binds actions to single keys, or to two-key sequences such as `g t`. It ignores keys that are typed into a field. */
 export function useShortcuts(actions: Readonly<Record<string, () => void>>): void {
-  const latest = useRef(actions);
-  latest.current = actions;
+  // The ref lets the listener be added only once, and still call the actions of the latest render.
+  const latestActions = useRef(actions);
+  latestActions.current = actions;
   useEffect(() => {
     let pendingPrefix = '';
     const onKey = (event: KeyboardEvent): void => {
@@ -15,8 +16,9 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
       if (!preferences().shortcuts || event.defaultPrevented) return;
       // Ignore shortcuts while a dialog is open.
       if (document.querySelector('dialog[open]') !== null) return;
-      const pair = `${pendingPrefix} ${event.key}`;
-      const action = latest.current[pair] ?? latest.current[event.key];
+      const sequence = `${pendingPrefix} ${event.key}`;
+      const action = latestActions.current[sequence] ?? latestActions.current[event.key];
+      // Every two-key sequence begins with `g`.
       pendingPrefix = event.key === 'g' ? 'g' : '';
       if (action === undefined) return;
       event.preventDefault();
@@ -30,13 +32,12 @@ export function useShortcuts(actions: Readonly<Record<string, () => void>>): voi
 export function ShortcutList(props: {
   dialog: React.RefObject<HTMLDialogElement | null>;
   isFleet: boolean;
-  /** Whether the restore page is available. */
   canRestore: boolean;
 }): ReactNode {
   const { dialog, isFleet, canRestore } = props;
   const texts = useTexts();
   const { shortcuts } = usePreferences();
-  const all = [
+  const entries = [
     ...(isFleet ? [texts.fleetShortcut] : []),
     ...(canRestore ? [texts.restoreShortcut] : []),
     ...texts.shortcutList,
@@ -45,7 +46,7 @@ export function ShortcutList(props: {
     <dialog ref={dialog} aria-labelledby="shortcuts">
       <h2 id="shortcuts">{texts.shortcuts}</h2>
       <dl className="shortcuts">
-        {all.map(([keys, meaning]) => (
+        {entries.map(([keys, meaning]) => (
           <div key={meaning}>
             <dt>
               {keys.split(' ').map((key) => (

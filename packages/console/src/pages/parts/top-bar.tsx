@@ -28,7 +28,6 @@ const TABS = [
   'users',
 ] as const;
 
-/** The top bar, which shows the current cluster and page and links to the others. */
 export function TopBar(props: {
   /** The current route. If it has no cluster, the page is about all clusters. */
   route: Route;
@@ -43,12 +42,14 @@ export function TopBar(props: {
   const fleetTexts = useFleetTexts();
   const deletedTexts = useDeletedTexts();
   const restoreTexts = useRestoreTexts();
-  const current = isPlanPage(route.page) ? 'keys' : route.page;
+  // The undelete and rollback pages have no tab of their own.
+  const currentTab = isPlanPage(route.page) ? 'keys' : route.page;
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
   const source = clusters.find(({ name }) => name === cluster)?.source;
   const session = useKnownSession();
-  const audit = session?.rights.includes('admin') === true ? (['audit'] as const) : [];
+  const auditTabs = session?.rights.includes('admin') === true ? (['audit'] as const) : [];
   const canRestore = isFleet || source === 'repository';
+  // The source `etcd` is a running cluster without backups.
   const isOffered = {
     timeline: source !== 'etcd',
     backups: canRestore,
@@ -69,7 +70,7 @@ export function TopBar(props: {
   // If the console serves a single cluster, add the audit log tab here. In a fleet, that tab is beside the cluster list. A user who signed
   // in with the one-time link of `etcd-ops ui` gets no audit log tab, because that user can read the log in the terminal.
   if (!isFleet && session?.user !== undefined) {
-    pages.push(...audit.map((page) => ({ name: texts.audit, route: { page, cluster } })));
+    pages.push(...auditTabs.map((page) => ({ name: texts.audit, route: { page, cluster } })));
   }
   return (
     <header className="top-bar">
@@ -97,8 +98,8 @@ export function TopBar(props: {
       )}
       {cluster === undefined ? (
         <nav aria-label="etcd-ops">
-          {(['fleet', 'tasks', ...audit] as const).map((page) => (
-            <a key={page} href={hrefOf({ page })} aria-current={page === current ? 'page' : undefined}>
+          {(['fleet', 'tasks', ...auditTabs] as const).map((page) => (
+            <a key={page} href={hrefOf({ page })} aria-current={page === currentTab ? 'page' : undefined}>
               {page === 'fleet' ? fleetTexts.clusters : texts[page]}
             </a>
           ))}
@@ -109,9 +110,9 @@ export function TopBar(props: {
             <a
               key={name}
               href={hrefOf(to)}
-              aria-current={to.page === current ? 'page' : undefined}
-              ref={to.page === current ? showTab : undefined}
-              onKeyUp={({ currentTarget }) => showTab(currentTarget)}
+              aria-current={to.page === currentTab ? 'page' : undefined}
+              ref={to.page === currentTab ? centreTab : undefined}
+              onKeyUp={({ currentTarget }) => centreTab(currentTarget)}
             >
               {name}
             </a>
@@ -130,7 +131,7 @@ export function TopBar(props: {
 }
 
 /** Scrolls a tab to the middle of the bar without scrolling the page. On a phone, the tabs scroll sideways. */
-function showTab(tab: HTMLAnchorElement | null): void {
+function centreTab(tab: HTMLAnchorElement | null): void {
   const tabs = tab?.parentElement;
   if (tab && tabs) tabs.scrollLeft = tab.offsetLeft - (tabs.clientWidth - tab.offsetWidth) / 2;
 }

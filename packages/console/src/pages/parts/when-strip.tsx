@@ -34,7 +34,7 @@ export function WhenStrip(props: { route: Route; moment: Moment; timeline: Timel
   const texts = useTexts();
   const nowMs = useClock();
   const nameOf = useMomentName();
-  const shown = nameOf(moment);
+  const momentName = nameOf(moment);
   const toNow = (): void => go(routeAtPresent(route));
   return (
     <section className="when" aria-label={texts.chosenMoment}>
@@ -42,17 +42,17 @@ export function WhenStrip(props: { route: Route; moment: Moment; timeline: Timel
         <p className="direction">
           <span className="chip">
             <Icon sign="clock" />
-            {shown}
+            {momentName}
           </span>
           → <span className="now-dot" /> {texts.now}
         </p>
       ) : (
-        <MomentSwitch value="then" then={shown} onNow={toNow} />
+        <MomentSwitch value="then" then={momentName} onNow={toNow} />
       )}
       {moment.time === undefined || timeline === undefined ? (
         <span />
       ) : (
-        <Strip cluster={route.cluster!} timeMs={Date.parse(moment.time)} timeline={timeline} />
+        <Chart cluster={route.cluster!} timeMs={Date.parse(moment.time)} timeline={timeline} />
       )}
       <p className="facts">
         {moment.time !== undefined && (
@@ -97,18 +97,20 @@ export function StoredNowStrip(props: { route: Route; newest: Point; last: Momen
 
 const WRITES_PX = 18;
 const DELETES_PX = 10;
-const IDLE_MS = 400;
+const IDLE_AFTER_MS = 400;
 
 /** A small chart of the writes and deletes in the hour around the point in time, or less if the backups cover less than an hour. */
-function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
+function Chart({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
   // Load the chart only after the page's other requests have finished, because they read the same backups.
   const requestsInFlight = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });
-  const isIdle = useSettled(String(requestsInFlight), IDLE_MS) === '0';
+  const isIdle = useSettled(String(requestsInFlight), IDLE_AFTER_MS) === '0';
   const [enabled, setEnabled] = useState(false);
+  // Once enabled, the query stays enabled, because its own request ends the idle state.
   if (isIdle && !enabled) setEnabled(true);
   const [nowMs] = useState(Date.parse(timeline.asOf));
-  const storedMs = nowMs - Date.parse(timeline.ranges[0]?.fromTime ?? '');
-  const range = (['fiveMinutes', 'quarter'] as const).find((name) => storedMs < RANGES[name] * 0.9) ?? 'hour';
+  const backupSpanMs = nowMs - Date.parse(timeline.ranges[0]?.fromTime ?? '');
+  // Choose the shortest range that shows all backups with a margin.
+  const range = (['fiveMinutes', 'quarter'] as const).find((name) => backupSpanMs < RANGES[name] * 0.9) ?? 'hour';
   const view = viewOf(range, Math.max(nowMs, timeMs), timeMs);
   const {
     writes = [],
@@ -125,6 +127,7 @@ function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number;
           d={barsPath(deletes, { most: Math.max(0, ...deletes), height: DELETES_PX, up: false })}
         />
         <path
+          // The bursts are drawn over the other deletes in their own colour.
           className="many"
           transform={`translate(0 ${WRITES_PX})`}
           d={barsPath(barsOfBursts(view, deletes, bursts), {

@@ -1,18 +1,23 @@
+/** Matches a heading such as `## <a id="room"></a>Disk space`. The groups are the `#` marks, the optional anchor and the title. */
 const HEADING = /^(#+) (?:<a id="([^"]+)"><\/a>)?(.*)$/;
 
-/** Returns the text below the heading with this anchor, up to the next heading of the same or a higher rank. An empty anchor means the title. */
+/**
+ * Returns the text below the heading with this anchor, up to the next heading of the same or a higher rank. An empty anchor means the
+ * page's title. Subheadings become bold lines.
+ */
 export function manualSection(page: string, anchor: string): string | undefined {
-  let rank: number | undefined;
-  let isCode = false;
+  // The number of `#` marks of the section's heading. It is undefined until that heading is found.
+  let sectionLevel: number | undefined;
+  let isInCodeBlock = false;
   const section: string[] = [];
   for (const line of page.split('\n')) {
-    if (line.trimStart().startsWith('```')) isCode = !isCode;
-    const [, marks, id, title = ''] = (isCode ? null : HEADING.exec(line)) ?? [];
-    if (rank !== undefined && marks !== undefined && marks.length <= rank) break;
-    if (rank !== undefined) section.push(marks === undefined ? line : `**${title}**`);
-    else if (marks !== undefined && ['', id ?? anchorOf(title)].includes(anchor)) rank = marks.length;
+    if (line.trimStart().startsWith('```')) isInCodeBlock = !isInCodeBlock;
+    const [, hashes, id, title = ''] = (isInCodeBlock ? null : HEADING.exec(line)) ?? [];
+    if (sectionLevel !== undefined && hashes !== undefined && hashes.length <= sectionLevel) break;
+    if (sectionLevel !== undefined) section.push(hashes === undefined ? line : `**${title}**`);
+    else if (hashes !== undefined && ['', id ?? anchorOf(title)].includes(anchor)) sectionLevel = hashes.length;
   }
-  return rank === undefined ? undefined : section.join('\n').trim();
+  return sectionLevel === undefined ? undefined : section.join('\n').trim();
 }
 
 /** Returns the anchor of a heading, by the same rule as GitHub. */

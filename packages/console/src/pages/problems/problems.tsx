@@ -62,21 +62,22 @@ interface ProblemsProps {
 /** Lists problems, the most urgent first. Each takes one line until the user opens it. A critical problem at the top starts open. */
 export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey = false }: ProblemsProps): ReactNode {
   const texts = TEXTS[usePreferences().language];
-  const [toggled, setToggled] = useKept<Record<string, boolean>>('problems', {}, undefined, cluster);
+  const [openByUser, setOpenByUser] = useKept<Record<string, boolean>>('problems', {}, undefined, cluster);
   if (problems.length === 0) return null;
-  const kinds = problems.map(({ id, deletion }) => `${id} ${deletion?.revision ?? ''}`);
+  const identities = problems.map(({ id, deletion }) => `${id} ${deletion?.revision ?? ''}`);
   return (
     <ul className="problems" aria-label={texts.problems}>
       {problems.map((problem, index) => {
         // The message cannot be the React key, because it changes with the displayed ages and the language.
-        const key = `${kinds[index]} ${kinds.slice(0, index).filter((kind) => kind === kinds[index]).length}`;
+        const occurrence = identities.slice(0, index).filter((one) => one === identities[index]).length;
+        const key = `${identities[index]} ${occurrence}`;
         const isLead = leads && index === 0;
         const buttons = buttonsOf?.(problem, isLead);
         const needsCommand = buttons === undefined || lacksKey;
         // A deletion is not urgent if the state before it is pinned and no PersistentVolume is at risk.
         const isUrgent =
           index === 0 && problem.severity === 'critical' && (needsCommand || problem.unpin === undefined);
-        const isOpen = toggled[key] ?? (isUrgent || problem.hasVolumes === true);
+        const isOpen = openByUser[key] ?? (isUrgent || problem.hasVolumes === true);
         const Problem = isLead ? LeadingProblem : ProblemLine;
         return (
           <Problem
@@ -85,7 +86,7 @@ export function Problems({ problems, cluster, leads = false, buttonsOf, lacksKey
             buttons={buttons}
             needsCommand={needsCommand}
             isOpen={isOpen}
-            onToggle={() => setToggled({ ...toggled, [key]: !isOpen })}
+            onToggle={() => setOpenByUser({ ...openByUser, [key]: !isOpen })}
           />
         );
       })}
@@ -111,6 +112,7 @@ function AffectedClusters({ problem: { clusters } }: { problem: SharedProblem })
 }
 
 function splitHeadline(message: string): [headline: string, cause: string] {
+  // The pattern splits at the first colon, in English or Chinese.
   const [, head, cause = ''] =
     message.length > HEADLINE_LENGTH_MAX ? (/^(.+?)(?:: |：)(.+)$/s.exec(message) ?? []) : [];
   return [head ?? message, cause];

@@ -9,7 +9,6 @@ import { useMembers } from '../live/use-members.ts';
 const OUTAGES = new Set(['split', 'no-quorum', 'quorum-unknown', 'etcd-unreachable']);
 
 export interface PresentMembers {
-  /** The names of the members that respond. */
   answering: string[];
   problems: HealthProblem[];
   /** The problems that keep the cluster from serving. */
@@ -19,17 +18,20 @@ export interface PresentMembers {
 /** Returns the current state of the members. If the console's server cannot reach them, it uses the watcher's last observation. */
 export function usePresentMembers(cluster: string, enabled = true): PresentMembers {
   const { language } = usePreferences();
-  const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
-  const { data: watched, isOld: isWatchedOld } = useClusterState(cluster, enabled && isWatched);
-  // Without a quorum, the request for the cluster's state fails, but the members can still be polled.
+  const hasWatcher = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
+  const { data: watcherState, isOld: isWatcherOld } = useClusterState(cluster, enabled && hasWatcher);
+  // Without a quorum, the request of `useLive` gets an error response, but the members can still be polled.
   const liveState = useLive(cluster);
-  const isReached =
+  const canPoll =
     liveState.data === undefined ? liveState.error instanceof ApiProblem : liveState.data.state !== 'none';
-  const { data: polled, isOld } = useMembers(cluster, enabled && isReached);
-  const freshPoll = isOld ? undefined : polled;
+  const { data: polled, isOld: isPollOld } = useMembers(cluster, enabled && canPoll);
+  const freshPoll = isPollOld ? undefined : polled;
+  // If our own poll has failed, or the watcher's result is stale or empty, no member counts as responding.
   const members =
-    freshPoll?.members ?? (isOld || isWatchedOld || watched?.isSilent === true ? [] : watched?.members) ?? [];
-  const reported = watched?.cluster.problems ?? [];
+    freshPoll?.members ??
+    (isPollOld || isWatcherOld || watcherState?.isSilent === true ? [] : watcherState?.members) ??
+    [];
+  const reported = watcherState?.cluster.problems ?? [];
   // Prefer the watcher service's report of the same problem, so that every page shows the same repair command.
   const problems =
     freshPoll?.problems?.[language].map((seen) => reported.find(({ message }) => message === seen.message) ?? seen) ??

@@ -9,7 +9,6 @@ import { Failure, PendingPage } from '../parts/failure.tsx';
 import { TableHead } from '../parts/table-head.tsx';
 import { useRecordTexts } from './record-texts.ts';
 
-/** The audit trail, newest first. */
 export function AuditPage(): ReactNode {
   const texts = useRecordTexts();
   const common = useTexts();
@@ -57,8 +56,9 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
   const { time, user, role, cluster = '', action, about = {}, outcome, address } = line;
   const texts = useRecordTexts();
   const { language } = usePreferences();
+  // `action` is an HTTP method and a route. Its text is found by the method and the route's last part, as in `POST pins`.
   const actionKey = `${action.split(' ')[0]} ${action.split('/').findLast((part) => part !== '')}`;
-  const facts = Object.entries(about).map(
+  const details = Object.entries(about).map(
     ([what, value]) =>
       `${what} ${[value]
         .flat()
@@ -73,13 +73,14 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
         </time>
       </td>
       <td title={address}>
+        {/* A request with a role but no user came through the one-time link. With neither, only its address is known. */}
         {user === undefined ? (role === undefined ? address : texts.byLink) : readable(user)}
         {user !== undefined && role !== undefined && <small className="tag">{role}</small>}
       </td>
       <td>{readable(cluster)}</td>
       <td title={action}>{texts.actions[actionKey] ?? action.replace(/\/api\/v1(?:\/clusters\/:cluster)?/, '')}</td>
       <td className="long">
-        <code>{facts.join('; ')}</code>
+        <code>{details.join('; ')}</code>
       </td>
       <td className={outcome === 'ok' ? undefined : 'late'}>{outcome === 'ok' ? texts.ok : outcome}</td>
     </tr>

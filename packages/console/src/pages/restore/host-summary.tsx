@@ -25,9 +25,11 @@ export function HostSummary(props: {
   onAnother: () => void;
 }): ReactNode {
   const { cluster, isRunning, isReady, onAnother } = props;
+  // `begin` starts the restores, and `begun` is set from then on. `again` retries one host.
   const { request, plan, begin, begun, again } = props.hosts;
   const texts = useRestoreTexts();
-  const shown = begun?.plan ?? plan.data;
+  // Once the restores have begun, their plan stays on the page, whatever happens to the query.
+  const shownPlan = begun?.plan ?? plan.data;
   const error = begun === undefined ? plan.error : null;
   const starts = begun?.starts ?? request.hosts.map((host): HostStart => ({ host }));
   return (
@@ -35,10 +37,10 @@ export function HostSummary(props: {
       <section className="summary">
         <h2 id="summary">{texts.happens}</h2>
         {error !== null && <Failure error={error} onRetry={() => void plan.refetch()} />}
-        {shown === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
-        {shown !== undefined && error === null && (
+        {shownPlan === undefined && error === null && <Waiting>{texts.planning}</Waiting>}
+        {shownPlan !== undefined && error === null && (
           <>
-            <PlanFacts plan={shown} write={(bytes) => texts.directories(starts.length, bytes)} />
+            <PlanFacts plan={shownPlan} write={(bytes) => texts.directories(starts.length, bytes)} />
             {begun === undefined && <StillRuns cluster={cluster} />}
             <ul className="host-restores">
               {starts.map(({ host, ...outcome }) => (
@@ -49,7 +51,7 @@ export function HostSummary(props: {
                     <HostRestoreProgress
                       cluster={cluster}
                       host={host}
-                      commands={shown.starts}
+                      commands={shownPlan.starts}
                       {...outcome}
                       onAgain={() => void again(host)}
                     />
@@ -69,7 +71,7 @@ export function HostSummary(props: {
                   type="button"
                   className="button main past"
                   disabled={!isReady || plan.isPlaceholderData || begin.isPending}
-                  onClick={() => begin.mutate(shown)}
+                  onClick={() => begin.mutate(shownPlan)}
                 >
                   {texts.begin(starts.length)}
                 </button>
@@ -82,11 +84,12 @@ export function HostSummary(props: {
           </>
         )}
       </section>
-      {shown !== undefined && <SameCommand command={shown.commands.map(shellCommand).join('\n\n')} />}
+      {shownPlan !== undefined && <SameCommand command={shownPlan.commands.map(shellCommand).join('\n\n')} />}
     </aside>
   );
 }
 
+/** Shows one host's restore. `error` means that it could not be started, and `id` is its task once it has been. */
 function HostRestoreProgress({
   cluster,
   host,

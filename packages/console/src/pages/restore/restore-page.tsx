@@ -38,7 +38,7 @@ interface RestoreProps {
 /** The restore wizard, which shows a plan and then restores a cluster into new data directories. */
 export function RestorePage(props: RestoreProps): ReactNode {
   const [wizardKey, setWizardKey] = useState(0);
-  const beginAnew = (): void => {
+  const startOver = (): void => {
     forgetKept();
     setWizardKey(wizardKey + 1);
   };
@@ -56,7 +56,7 @@ export function RestorePage(props: RestoreProps): ReactNode {
       {isDownloadOnly ? (
         <StoredRestorePage {...props} timeline={timeline} peers={writePeers(votersOf(state.members)) || undefined} />
       ) : (
-        <Wizard key={wizardKey} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
+        <Wizard key={wizardKey} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={startOver} />
       )}
     </Suspense>
   );
@@ -86,12 +86,13 @@ function Wizard({
    * backup would make the server write another snapshot file.
    */
   const [downloadingPoint, setDownloadingPoint] = useState<Point>();
-  const downloaded = isDownload ? (isNewest ? (downloadingPoint ?? newest) : moment) : undefined;
+  const pointToDownload = isDownload ? (isNewest ? (downloadingPoint ?? newest) : moment) : undefined;
   const [safeBump, setSafeBump] = useKept('safeBump', true);
   const { data: settings } = useSettings(cluster);
   const [typedRoot, setRoot] = useKept<string | undefined>('root', undefined);
   const root = typedRoot ?? `${settings?.restoreRoots[0] ?? '/restored'}/${cluster}`;
   const { data: state, error, refetch } = useClusterState(cluster);
+  // A timestamp such as `2026-12-20-02-58-40`, for the names of new folders.
   const [openedAt] = useKept('openedAt', typedTime(Date.now()).replaceAll(/\D+/g, '-'));
   const answers = {
     wanted,
@@ -125,9 +126,10 @@ function Wizard({
           moment={moment}
           isNewest={isNewest}
           newest={texts.newest}
-          setIsNewest={(isIt) => setIgnoredAt(isIt ? at : undefined)}
+          setIsNewest={(wantsNewest) => setIgnoredAt(wantsNewest ? at : undefined)}
         />
         <Question title={texts.what}>
+          {/* A restore on the members' hosts is offered only if the cluster has restorer pools for them. */}
           {choicesOf(wanted === 'hosts' || settings?.memberPools !== undefined).map((one) => (
             <Choice
               key={one}
@@ -164,11 +166,11 @@ function Wizard({
         </Question>
         <SafeBumpQuestion safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
-      {downloaded !== undefined ? (
+      {pointToDownload !== undefined ? (
         <Suspense fallback={<Waiting>{texts.planning}</Waiting>}>
           <RestoreSummary
             cluster={cluster}
-            shown={downloaded}
+            shown={pointToDownload}
             safeBump={safeBump}
             directories={undefined}
             onBegin={() => setDownloadingPoint(newest)}

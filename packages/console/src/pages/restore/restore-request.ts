@@ -44,6 +44,7 @@ export function readPeers(text: string): Peer[] | undefined {
     .map((word) => /^(?<name>[^=]+)=(?<peerUrl>https?:\/\/.+)$/.exec(word)?.groups as Peer | undefined);
   const validPeers = peers.filter((peer) => peer !== undefined);
   const names = new Set(validPeers.map(({ name }) => name));
+  // An invalid entry and a repeated name both make `names` smaller than `peers`.
   return peers.length > 0 && names.size === peers.length ? validPeers.map((peer) => ({ ...peer })) : undefined;
 }
 
@@ -64,6 +65,7 @@ export function buildRestoreRequest(
       dataDir: `${folder}/${wanted === 'file' ? fileFolder : name}`,
     })),
     ...(wanted === 'file' ? { asFile: true } : {}),
+    // The API asks whether clients watch the cluster, and bumps the revision if they do.
     isWatched: safeBump,
   };
 }
@@ -99,9 +101,10 @@ export function directoriesCommand(
   { members, directory, token }: { members: string; directory: string; token: string },
 ): string[] {
   const names = members.split(',').map((member) => member.split('=')[0]!.trim());
-  const dataDirs = [...new Set(names)].map((member, _, all) => ({
+  const dataDirs = [...new Set(names)].map((member, _, uniqueNames) => ({
     member,
-    dataDir: all.length === 1 ? directory.replaceAll('{name}', member) : directory,
+    // For several members, the command itself replaces `{name}`.
+    dataDir: uniqueNames.length === 1 ? directory.replaceAll('{name}', member) : directory,
   }));
   return [...commandStart, ...dataDirWords({ dataDirs, initialCluster: members.trim(), token })];
 }

@@ -1,5 +1,6 @@
 import { textsHook } from '../base/preferences.ts';
 
+/** The texts of the restore pages. A key that ends in `Why` is the explanation below the text of the same name. */
 const EN = {
   restore: 'Restore',
   title: (cluster: string) => `Restore ${cluster}`,

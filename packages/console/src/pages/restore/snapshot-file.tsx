@@ -28,22 +28,22 @@ export function SnapshotFile(props: {
   const common = useTexts();
   const { isLimited, note, noteId } = useRoleLimit('read-secrets', cluster);
   const watched = String(safeBump);
-  const choice = `${at}/${watched}`;
+  const currentOptions = `${at}/${watched}`;
   /** The options that were selected when the user pressed the button. If the options change, the user must press the button again. */
-  const [wanted, setWanted] = useState<string>();
-  const isWanted = wanted === choice;
-  if (wanted !== undefined && !isWanted) setWanted(undefined);
+  const [requestedOptions, setRequestedOptions] = useState<string>();
+  const isRequested = requestedOptions === currentOptions;
+  if (requestedOptions !== undefined && !isRequested) setRequestedOptions(undefined);
   const { data, error, refetch, dataUpdatedAt } = useQuery({
     queryKey: ['snapshot', cluster, at, watched],
     queryFn: async () => await ask<SnapshotState>(momentPath(cluster, at, '/snapshot'), { watched }),
-    enabled: isWanted,
+    enabled: isRequested,
     // Polling stops after a failure, because another request would restart the work. Only the user retries.
     refetchInterval: ({ state: { status, data: last } }) =>
       status === 'success' && last?.state === 'writing' ? REFRESH_MS : false,
     staleTime: Infinity,
     gcTime: 0,
   });
-  if (!isWanted) {
+  if (!isRequested) {
     return (
       <>
         <button
@@ -52,7 +52,7 @@ export function SnapshotFile(props: {
           disabled={isLimited}
           aria-describedby={noteId}
           onClick={() => {
-            setWanted(choice);
+            setRequestedOptions(currentOptions);
             onBegin();
           }}
         >
@@ -80,6 +80,7 @@ export function SnapshotFile(props: {
   );
 }
 
+/** Starts the download once by clicking its link. When the server has deleted the file, it offers to write the file again. */
 function Ready(props: {
   file: Extract<SnapshotState, { state: 'ready' }>;
   readyMs: number;
@@ -91,10 +92,10 @@ function Ready(props: {
   const nowMs = useClock();
   const { name, bytes, sha256 } = file;
   const link = useRef<HTMLAnchorElement>(null);
-  const hasBegun = useRef(false);
+  const hasClickedLink = useRef(false);
   useEffect(() => {
-    if (hasBegun.current) return;
-    hasBegun.current = true;
+    if (hasClickedLink.current) return;
+    hasClickedLink.current = true;
     link.current?.click();
   }, []);
   if (!isFileKept(readyMs, nowMs)) {

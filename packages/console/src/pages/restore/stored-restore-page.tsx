@@ -29,6 +29,7 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
   const { cluster, at } = route;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
+  // `useKept` preserves the answers across reloads.
   const [isNewest, setIsNewest] = useKept('isNewest', at === undefined);
   const [isFile, setIsFile] = useKept('isFile', true);
   const [safeBump, setSafeBump] = useKept('safeBump', true);
@@ -44,7 +45,7 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
   if (newest === undefined) {
     return <NothingRestorable />;
   }
-  const shown = isNewest || moment === undefined ? newest : moment;
+  const point = isNewest || moment === undefined ? newest : moment;
   const directories = isFile ? undefined : { members, directory, token };
   return (
     <main className="page restore">
@@ -57,7 +58,7 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
           moment={moment}
           setIsNewest={setIsNewest}
           newest={`${texts.newest}: ${nameOf(newest)}`}
-          isNewest={shown === newest}
+          isNewest={point === newest}
         />
         <Question title={texts.what}>
           <Choice name="wanted" isChosen={isFile} onChoose={() => setIsFile(true)} title={texts.file}>
@@ -79,7 +80,7 @@ export function StoredRestorePage({ route, timeline, moment, peers }: StoredRest
       <RestoreSummary
         cluster={cluster}
         safeBump={safeBump}
-        shown={shown}
+        shown={point}
         directories={directories}
         onBegin={() => setDownloadingPoint(newest)}
       />
@@ -98,7 +99,6 @@ export function RestoreSummary(props: {
   safeBump: boolean;
   /** The data directories to restore, or undefined for a snapshot file. */
   directories: { members: string; directory: string; token: string } | undefined;
-  /** Called when the user requests the file. */
   onBegin: () => void;
 }): ReactNode {
   const { cluster, shown, safeBump, directories, onBegin } = props;
@@ -113,8 +113,9 @@ export function RestoreSummary(props: {
     },
     placeholderData: keepPreviousData,
   });
-  const words = directories === undefined ? data?.command : directoriesCommand(data?.commandStart ?? [], directories);
-  const command = words === undefined ? '' : shellCommand(words);
+  const commandWords =
+    directories === undefined ? data?.command : directoriesCommand(data?.commandStart ?? [], directories);
+  const command = commandWords === undefined ? '' : shellCommand(commandWords);
   return (
     <aside aria-labelledby="summary">
       <section className="summary">

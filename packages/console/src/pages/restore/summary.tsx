@@ -35,6 +35,7 @@ interface SummaryProps {
 /** The last step of the restore wizard: the plan, the start button or the progress, and the equivalent command. */
 export function Summary({ cluster, request, wanted, restore, isRunning, isReady, onAnother }: SummaryProps): ReactNode {
   const texts = useRestoreTexts();
+  // `begin` starts the restore, and `begun` is set from then on. Its plan then stays on the page, whatever happens to the query.
   const { plan, begin, begun, reset } = restore;
   const { refetch, isPlaceholderData } = plan;
   const data = begun?.plan ?? plan.data;
@@ -96,7 +97,6 @@ export function AnotherRestore({ onClick }: { onClick: () => void }): ReactNode 
   );
 }
 
-/** Shows where the restorer service wrote a snapshot file, and how to verify the file. */
 function FileFacts({ file: { path, bytes, sha256 } }: { file: NonNullable<TaskState['file']> }): ReactNode {
   const texts = useRestoreTexts();
   return (
@@ -136,7 +136,7 @@ export function RestoreProgress(props: {
   });
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
   const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure, waitingFor, phase } = data ?? {};
-  const awaited = waitingFor?.reason ?? (phase === 'store-outage' ? 'store' : '');
+  const waitReason = waitingFor?.reason ?? (phase === 'store-outage' ? 'store' : '');
   if (state === 'done' && file !== undefined) return <FileFacts file={file} />;
   if (state === 'done') {
     return (
@@ -156,7 +156,7 @@ export function RestoreProgress(props: {
       {state !== 'failed' && (
         <>
           <p>
-            <strong>{texts.waitsFor[awaited] ?? texts.phases[state] ?? state}</strong>
+            <strong>{texts.waitsFor[waitReason] ?? texts.phases[state] ?? state}</strong>
           </p>
           <progress
             value={bytesTotal === undefined ? undefined : bytesDone}
